@@ -26,17 +26,35 @@ internal sealed class Apply(int jobs, Store kind) : Scenario
         report.Add("RSS, peak", Measures.PeakResidentMiB(node.RunningProcessId), "MiB");
     }
 
-    private async Task ApplyAsync(NodeUnderTest node, HttpClient http, byte[] lines, Report report, string result, double? below)
+    private async Task ApplyAsync(
+        NodeUnderTest node,
+        HttpClient http,
+        byte[] lines,
+        Report report,
+        string result,
+        double? below
+    )
     {
         var cpu = new CpuMeter(node.RunningProcessId);
         var since = TimeProvider.System.GetTimestamp();
-        using var body = new ByteArrayContent(lines) { Headers = { ContentType = new MediaTypeHeaderValue("application/x-ndjson") } };
+        using var body = new ByteArrayContent(lines)
+        {
+            Headers = { ContentType = new MediaTypeHeaderValue("application/x-ndjson") },
+        };
         using var answer = await http.PostAsync("api/jobs:apply", body);
-        if (!answer.IsSuccessStatusCode) throw new BenchException($"jobs:apply was answered by {(int)answer.StatusCode}: {await answer.Content.ReadAsStringAsync()}");
+        if (!answer.IsSuccessStatusCode)
+            throw new BenchException(
+                $"jobs:apply was answered by {(int)answer.StatusCode}: {await answer.Content.ReadAsStringAsync()}"
+            );
         using var json = JsonDocument.Parse(await answer.Content.ReadAsStreamAsync());
         report.Add($"{result}: until answered", TimeProvider.System.GetElapsedTime(since).TotalSeconds, "s", below);
         report.Add($"{result}: CPU of the node", cpu.Seconds, "s");
-        report.Add($"{result}: jobs", json.RootElement.GetProperty("summary").GetProperty(result).GetInt32(), "", exactly: jobs);
+        report.Add(
+            $"{result}: jobs",
+            json.RootElement.GetProperty("summary").GetProperty(result).GetInt32(),
+            "",
+            exactly: jobs
+        );
     }
 
     private string CreateJobJson(int i)

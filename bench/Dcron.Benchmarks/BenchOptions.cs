@@ -3,34 +3,40 @@ namespace Dcron.Benchmarks;
 /// <summary>The parsed command line.</summary>
 /// <param name="NodeSettings">Node settings in the format of dcrond's <c>--set</c>.</param>
 /// <param name="ExitCode">The exit code if parsing printed help or an error. Null if the scenarios should run.</param>
-internal sealed record BenchOptions(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<string> NodeSettings, int Runs, int? ExitCode)
+internal sealed record BenchOptions(
+    IReadOnlyList<Scenario> Scenarios,
+    IReadOnlyList<string> NodeSettings,
+    int Runs,
+    int? ExitCode
+)
 {
     public const int UsageExitCode = 64;
 
-    private static string Help => $"""
-        usage: ./build.sh bench [NAME...] [OPTION...]
+    private static string Help =>
+        $"""
+            usage: ./build.sh bench [NAME...] [OPTION...]
 
-        Measures real nodes on loopback. The CPU and memory of a node include its shims. Without a name: spread, burst and shell.
-        The name all stands for these:
+            Measures real nodes on loopback. The CPU and memory of a node include its shims. Without a name: spread, burst and shell.
+            The name all stands for these:
 
-        {FormatScenarioList(onlyByName: false)}
+            {FormatScenarioList(onlyByName: false)}
 
-        Only by name, since they take long or need PostgreSQL, Node.js, Chromium or etcd (./build.sh deps)
+            Only by name, since they take long or need PostgreSQL, Node.js, Chromium or etcd (./build.sh deps)
 
-        {FormatScenarioList(onlyByName: true)}
+            {FormatScenarioList(onlyByName: true)}
 
-          --short         small numbers, to see that the program works; the figures mean nothing
-          --runs N        everything N times, each on new nodes; the medians are told
-          --jobs N,...    this many jobs, one number after the other
-          --nodes N,...   this many executors, one number after the other
-          --store S,...   sqlite (the default), postgresql, etcd; the server is started for the run
-          --seconds S     measure for this long
-          --settle S      wait for this long before; below the 15 s that are armed ahead a rate flatters
-          --events N      this many events
-          --set P=V       a setting of the node, as dcrond takes it: to see what it changes. For example dcron.executor.orphans=adopt
+              --short         small numbers, to see that the program works; the figures mean nothing
+              --runs N        everything N times, each on new nodes; the medians are told
+              --jobs N,...    this many jobs, one number after the other
+              --nodes N,...   this many executors, one number after the other
+              --store S,...   sqlite (the default), postgresql, etcd; the server is started for the run
+              --seconds S     measure for this long
+              --settle S      wait for this long before; below the 15 s that are armed ahead a rate flatters
+              --events N      this many events
+              --set P=V       a setting of the node, as dcrond takes it: to see what it changes. For example dcron.executor.orphans=adopt
 
-        Exit code: 0 all was measured, whatever the figures; 1 something could not be measured; 64 a wrong call.
-        """;
+            Exit code: 0 all was measured, whatever the figures; 1 something could not be measured; 64 a wrong call.
+            """;
 
     public static BenchOptions Parse(string[] args)
     {
@@ -54,10 +60,10 @@ internal sealed record BenchOptions(IReadOnlyList<Scenario> Scenarios, IReadOnly
     private static BenchOptions ParseArguments(Queue<string> words)
     {
         var named = new List<Catalogue.Entry>();
-var settings = new List<string>();
-var sizes = new List<string>();
+        var settings = new List<string>();
+        var sizes = new List<string>();
         var size = new ScaleOptions();
-var runs = 1;
+        var runs = 1;
         while (words.TryDequeue(out var word))
         {
             switch (word)
@@ -73,48 +79,79 @@ var runs = 1;
                     break;
                 case "--set":
                     settings.Add(NextValue());
-                    if (settings[^1].IndexOf('=') < 1) throw new BenchException("--set needs a setting such as dcron.scheduler.arm-ahead=20s");
+                    if (settings[^1].IndexOf('=') < 1)
+                        throw new BenchException("--set needs a setting such as dcron.scheduler.arm-ahead=20s");
                     break;
                 case ['-', ..]:
                     size = ApplySizeOption(size, word, NextValue());
                     sizes.Add(word);
                     break;
                 default:
-                    named.Add(Catalogue.All.FirstOrDefault(e => e.Name == word)
-                        ?? throw new BenchException($"'{word}' is not one of {string.Join(", ", Catalogue.All.Select(e => e.Name))}"));
+                    named.Add(
+                        Catalogue.All.FirstOrDefault(e => e.Name == word)
+                            ?? throw new BenchException(
+                                $"'{word}' is not one of {string.Join(", ", Catalogue.All.Select(e => e.Name))}"
+                            )
+                    );
                     break;
             }
         }
 
         // A short run shares the machine with the tests, so a node may get no CPU for seconds.
-        if (size.Short) settings.Insert(0, "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
-        if (named.Count == 0) named.AddRange(Catalogue.Default);
+        if (size.Short)
+            settings.Insert(0, "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
+        if (named.Count == 0)
+            named.AddRange(Catalogue.Default);
         foreach (var entry in named)
-            if (sizes.Except(entry.Options.Split(' ')).FirstOrDefault() is { } unsupported) throw new BenchException($"{entry.Name} takes no {unsupported}");
-        return new BenchOptions([.. named.Distinct().SelectMany(entry => entry.CreateScenarios(size))], settings, runs, null);
+            if (sizes.Except(entry.Options.Split(' ')).FirstOrDefault() is { } unsupported)
+                throw new BenchException($"{entry.Name} takes no {unsupported}");
+        return new BenchOptions(
+            [.. named.Distinct().SelectMany(entry => entry.CreateScenarios(size))],
+            settings,
+            runs,
+            null
+        );
 
         string NextValue() => words.TryDequeue(out var value) ? value : "";
     }
 
-    private static ScaleOptions ApplySizeOption(ScaleOptions size, string option, string value) => option switch
-    {
-        "--jobs" => size with { JobCounts = [.. value.Split(',').Select(one => ParseNumber(option, one, 1, 1_000_000)).Distinct().Order()] },
-        "--nodes" => size with { NodeCounts = [.. value.Split(',').Select(one => ParseNumber(option, one, 1, 20_000)).Distinct().Order()] },
-        "--store" => size with { Stores = [.. value.Split(',').Select(ParseStore)] },
-        "--seconds" => size with { Seconds = ParseNumber(option, value, 1, 1_000_000) },
-        "--settle" => size with { Settle = ParseNumber(option, value, 0, 1_000_000) },
-        "--events" => size with { Events = ParseNumber(option, value, 1000, 1_000_000_000) },
-        _ => throw new BenchException($"there is no option {option}"),
-    };
+    private static ScaleOptions ApplySizeOption(ScaleOptions size, string option, string value) =>
+        option switch
+        {
+            "--jobs" => size with
+            {
+                JobCounts =
+                [
+                    .. value.Split(',').Select(one => ParseNumber(option, one, 1, 1_000_000)).Distinct().Order(),
+                ],
+            },
+            "--nodes" => size with
+            {
+                NodeCounts =
+                [
+                    .. value.Split(',').Select(one => ParseNumber(option, one, 1, 20_000)).Distinct().Order(),
+                ],
+            },
+            "--store" => size with { Stores = [.. value.Split(',').Select(ParseStore)] },
+            "--seconds" => size with { Seconds = ParseNumber(option, value, 1, 1_000_000) },
+            "--settle" => size with { Settle = ParseNumber(option, value, 0, 1_000_000) },
+            "--events" => size with { Events = ParseNumber(option, value, 1000, 1_000_000_000) },
+            _ => throw new BenchException($"there is no option {option}"),
+        };
 
-    private static Store ParseStore(string name) => name.All(char.IsLetter) && Enum.TryParse<Store>(name, ignoreCase: true, out var store)
-        ? store
-        : throw new BenchException("--store needs sqlite, postgresql or etcd");
+    private static Store ParseStore(string name) =>
+        name.All(char.IsLetter) && Enum.TryParse<Store>(name, ignoreCase: true, out var store)
+            ? store
+            : throw new BenchException("--store needs sqlite, postgresql or etcd");
 
-    private static int ParseNumber(string option, string text, int min, int max) => int.TryParse(text, out var number) && number >= min && number <= max
-        ? number
-        : throw new BenchException($"{option} needs a whole number from {min} to {max}");
+    private static int ParseNumber(string option, string text, int min, int max) =>
+        int.TryParse(text, out var number) && number >= min && number <= max
+            ? number
+            : throw new BenchException($"{option} needs a whole number from {min} to {max}");
 
     private static string FormatScenarioList(bool onlyByName) =>
-        string.Join('\n', Catalogue.All.Where(e => e.OnlyByName == onlyByName).Select(e => $"  {e.Name,-14}{e.Description}"));
+        string.Join(
+            '\n',
+            Catalogue.All.Where(e => e.OnlyByName == onlyByName).Select(e => $"  {e.Name, -14}{e.Description}")
+        );
 }

@@ -1,9 +1,13 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Measures what it costs the scheduler node to update another node's read model, while a thousand jobs change several times a second.</summary>
+/// <summary>
+/// Measures what it costs the scheduler node to update another node's read model, while a thousand jobs change several
+/// times a second.
+/// </summary>
 internal sealed class Feed(int jobs, Timing timing) : Scenario
 {
-    public override string Title => $"feed: {jobs:#,0} jobs due every second, without and with another api node, {timing.Seconds} s each";
+    public override string Title =>
+        $"feed: {jobs:#,0} jobs due every second, without and with another api node, {timing.Seconds} s each";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -12,9 +16,19 @@ internal sealed class Feed(int jobs, Timing timing) : Scenario
         report.Add("CPU per thousand fires, alone", await MeasureCpuPerThousandFiresAsync(node, node), "s");
 
         await using var reader = node.CreateSibling();
-        await reader.StartAsync("akka.cluster.roles=api", $"akka.cluster.seed-nodes={node.Address}", "dcron.node.name=reader");
-        await reader.UntilAsync("the other node lists all jobs", TimeSpan.FromMinutes(2), async () => await Jobs.CountAsync(reader) == jobs);
-        report.Add("CPU per thousand fires, with another api node", await MeasureCpuPerThousandFiresAsync(node, node), "s");
+        await reader.StartAsync(
+            "akka.cluster.roles=api",
+            $"akka.cluster.seed-nodes={node.Address}",
+            "dcron.node.name=reader"
+        );
+        await reader.UntilAsync("the other node lists all jobs", TimeSpan.FromMinutes(2), async () =>
+            await Jobs.CountAsync(reader) == jobs
+        );
+        report.Add(
+            "CPU per thousand fires, with another api node",
+            await MeasureCpuPerThousandFiresAsync(node, node),
+            "s"
+        );
         report.Add("CPU of that node per thousand fires", await MeasureCpuPerThousandFiresAsync(reader, node), "s");
     }
 

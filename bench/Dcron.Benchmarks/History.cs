@@ -11,19 +11,27 @@ internal static class History
 
     /// <summary>Waits until every job has an execution for each second of the window, or until the timeout.</summary>
     /// <returns>The runs found, and the seconds that elapsed before the last query.</returns>
-    public static async Task<(Runs Runs, double Lag)> WaitForRunsAsync(NodeUnderTest node, Window window, int jobs, TimeSpan timeout)
+    public static async Task<(Runs Runs, double Lag)> WaitForRunsAsync(
+        NodeUnderTest node,
+        Window window,
+        int jobs,
+        TimeSpan timeout
+    )
     {
         // Let the window end first, or the node would also count upcoming runs.
         await Task.Delay(PollInterval, TimeProvider.System);
         // Poll only the last second at first: it is cheap to count and is recorded last.
         var queried = new Window(window.To - 1, 1);
-        for (var since = TimeProvider.System.GetTimestamp(); ;)
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
             var lag = TimeProvider.System.GetElapsedTime(since);
             var runs = await CountAsync(node, queried);
-            if (runs.Count < jobs * (long)queried.Seconds && lag < timeout) await Task.Delay(PollInterval, TimeProvider.System);
-            else if (queried == window) return (runs, lag.TotalSeconds);
-            else queried = window;
+            if (runs.Count < jobs * (long)queried.Seconds && lag < timeout)
+                await Task.Delay(PollInterval, TimeProvider.System);
+            else if (queried == window)
+                return (runs, lag.TotalSeconds);
+            else
+                queried = window;
         }
     }
 
@@ -31,20 +39,39 @@ internal static class History
     public static async Task<List<DateTimeOffset[]>> GetStartTimesAsync(NodeUnderTest node, string job)
     {
         var page = await node.Http.GetFromJsonAsync<JsonElement>($"api/jobs/{job}/executions?limit=1000");
-        return [.. page.GetProperty("items").EnumerateArray().Select(execution => execution.GetProperty("attempts").EnumerateArray()
-            .Select(attempt => attempt.GetProperty("startedAt")).Where(at => at.ValueKind != JsonValueKind.Null)
-            .Select(at => at.GetDateTimeOffset()).ToArray())];
+        return
+        [
+            .. page.GetProperty("items")
+                .EnumerateArray()
+                .Select(execution =>
+                    execution
+                        .GetProperty("attempts")
+                        .EnumerateArray()
+                        .Select(attempt => attempt.GetProperty("startedAt"))
+                        .Where(at => at.ValueKind != JsonValueKind.Null)
+                        .Select(at => at.GetDateTimeOffset())
+                        .ToArray()
+                ),
+        ];
     }
 
     private static async Task<Runs> CountAsync(NodeUnderTest node, Window window)
     {
-        var chart = await node.Http.GetFromJsonAsync<JsonElement>($"api/timeline?from={FormatTime(window.From)}&to={FormatTime(window.To)}&step={window.Seconds}s");
+        var chart = await node.Http.GetFromJsonAsync<JsonElement>(
+            $"api/timeline?from={FormatTime(window.From)}&to={FormatTime(window.To)}&step={window.Seconds}s"
+        );
         var step = chart.GetProperty("items")[0];
-        return new Runs(step.GetProperty("outcomes").TryGetProperty("Succeeded", out var ran) ? ran.GetInt64() : 0, GetLateness("median"), GetLateness("p99"), GetLateness("worst"));
+        return new Runs(
+            step.GetProperty("outcomes").TryGetProperty("Succeeded", out var ran) ? ran.GetInt64() : 0,
+            GetLateness("median"),
+            GetLateness("p99"),
+            GetLateness("worst")
+        );
 
-        double GetLateness(string name) => step.GetProperty("late") is { ValueKind: JsonValueKind.Object } late
-            ? double.Parse(late.GetProperty(name).GetString()![..^"ms".Length], CultureInfo.InvariantCulture)
-            : double.PositiveInfinity;
+        double GetLateness(string name) =>
+            step.GetProperty("late") is { ValueKind: JsonValueKind.Object } late
+                ? double.Parse(late.GetProperty(name).GetString()![..^"ms".Length], CultureInfo.InvariantCulture)
+                : double.PositiveInfinity;
     }
 
     private static string FormatTime(long second) => $"{DateTimeOffset.FromUnixTimeSeconds(second):s}Z";

@@ -9,15 +9,23 @@ internal sealed class Idle(int jobs, Timing timing) : Scenario
     {
         await node.StartAsync();
         await using var executor = node.CreateSibling();
-        executor.StartWithoutWaiting(["akka.cluster.roles=executor", "dcron.node.name=worker", $"akka.cluster.seed-nodes={node.Address}"]);
+        executor.StartWithoutWaiting([
+            "akka.cluster.roles=executor",
+            "dcron.node.name=worker",
+            $"akka.cluster.seed-nodes={node.Address}",
+        ]);
         await executor.UntilAsync("the executor is known", TimeSpan.FromMinutes(2), async () =>
-            (await node.Http.GetStringAsync("api/nodes")).Contains("\"worker\"", StringComparison.Ordinal));
+            (await node.Http.GetStringAsync("api/nodes")).Contains("\"worker\"", StringComparison.Ordinal)
+        );
         var minute = TimeProvider.System.GetUtcNow().AddMinutes(30).Minute;
-        await Jobs.ApplyAsync(node, Enumerable.Range(0, jobs).Select(i => ($"hourly-{i:000000}", Jobs.Noop($"{minute} * * * *"))));
+        await Jobs.ApplyAsync(
+            node,
+            Enumerable.Range(0, jobs).Select(i => ($"hourly-{i:000000}", Jobs.Noop($"{minute} * * * *")))
+        );
         await timing.SettleAsync();
 
         var ofNode = new CpuMeter(node.RunningProcessId);
-var ofExecutor = new CpuMeter(executor.RunningProcessId);
+        var ofExecutor = new CpuMeter(executor.RunningProcessId);
         await timing.WaitForMeasurementAsync();
         Add("node", node.RunningProcessId, ofNode, 120);
         Add("executor", executor.RunningProcessId, ofExecutor, 70);

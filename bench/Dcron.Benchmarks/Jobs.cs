@@ -15,18 +15,31 @@ internal static class Jobs
     private const int PageSize = 1000;
     private const int MaxTries = 10;
 
-    /// <summary>Creates the jobs, <see cref="Connections"/> at a time, retrying on 503. Returns the response times in milliseconds, ascending.</summary>
-    public static async Task<List<double>> PutAsync(NodeUnderTest node, int count, Func<int, (string Name, string Document)> job)
+    /// <summary>
+    /// Creates the jobs, <see cref="Connections"/> at a time, retrying on 503. Returns the response times in
+    /// milliseconds, ascending.
+    /// </summary>
+    public static async Task<List<double>> PutAsync(
+        NodeUnderTest node,
+        int count,
+        Func<int, (string Name, string Document)> job
+    )
     {
         var millis = new ConcurrentBag<double>();
-        await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = Connections }, async (i, cancel) =>
-        {
-            var (name, document) = job(i);
-            var since = TimeProvider.System.GetTimestamp();
-            for (var tries = 1; !await TryPutAsync(node, name, document, cancel); tries++)
-                if (tries == MaxTries) throw new BenchException($"PUT {name} was answered by 503 {MaxTries} times");
-            millis.Add(TimeProvider.System.GetElapsedTime(since).TotalMilliseconds);
-        });
+        await Parallel.ForAsync(
+            0,
+            count,
+            new ParallelOptions { MaxDegreeOfParallelism = Connections },
+            async (i, cancel) =>
+            {
+                var (name, document) = job(i);
+                var since = TimeProvider.System.GetTimestamp();
+                for (var tries = 1; !await TryPutAsync(node, name, document, cancel); tries++)
+                    if (tries == MaxTries)
+                        throw new BenchException($"PUT {name} was answered by 503 {MaxTries} times");
+                millis.Add(TimeProvider.System.GetElapsedTime(since).TotalMilliseconds);
+            }
+        );
         var sorted = millis.ToList();
         sorted.Sort();
         return sorted;
@@ -42,16 +55,30 @@ internal static class Jobs
         var took = TimeProvider.System.GetElapsedTime(since);
         using var json = JsonDocument.Parse(await answer.EnsureSuccessStatusCode().Content.ReadAsStreamAsync());
         var summary = json.RootElement.GetProperty("summary");
-        return summary.GetProperty("refused").GetInt32() == 0 ? took : throw new BenchException($"not all jobs were applied: {summary}");
+        return summary.GetProperty("refused").GetInt32() == 0
+            ? took
+            : throw new BenchException($"not all jobs were applied: {summary}");
     }
 
     // Returns false on 503, which the caller retries.
-    private static async Task<bool> TryPutAsync(NodeUnderTest node, string name, string document, CancellationToken cancel)
+    private static async Task<bool> TryPutAsync(
+        NodeUnderTest node,
+        string name,
+        string document,
+        CancellationToken cancel
+    )
     {
-        using var body = new ByteArrayContent(Encoding.UTF8.GetBytes(document)) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
+        using var body = new ByteArrayContent(Encoding.UTF8.GetBytes(document))
+        {
+            Headers = { ContentType = new MediaTypeHeaderValue("application/json") },
+        };
         using var answer = await node.Http.PutAsync($"api/jobs/{name}", body, cancel);
-        if (answer.StatusCode == HttpStatusCode.ServiceUnavailable) return false;
-        if (!answer.IsSuccessStatusCode) throw new BenchException($"PUT {name} was answered by {(int)answer.StatusCode}: {await answer.Content.ReadAsStringAsync(cancel)}");
+        if (answer.StatusCode == HttpStatusCode.ServiceUnavailable)
+            return false;
+        if (!answer.IsSuccessStatusCode)
+            throw new BenchException(
+                $"PUT {name} was answered by {(int)answer.StatusCode}: {await answer.Content.ReadAsStringAsync(cancel)}"
+            );
         return true;
     }
 
@@ -66,12 +93,12 @@ internal static class Jobs
             using var page = JsonDocument.Parse(await node.Http.GetStreamAsync(at));
             count += page.RootElement.GetProperty("items").GetArrayLength();
             cursor = page.RootElement.GetProperty("next").GetString();
-        }
-        while (cursor is not null);
+        } while (cursor is not null);
 
         return count;
     }
 
     /// <summary>A no-op job whose history is not trimmed while it is measured.</summary>
-    public static string Noop(string schedule) => $$"""{"schedule": "{{schedule}}", "work": {"kind": "noop"}, "history": {"keep": 1000000} }""";
+    public static string Noop(string schedule) =>
+        $$"""{"schedule": "{{schedule}}", "work": {"kind": "noop"}, "history": {"keep": 1000000} }""";
 }

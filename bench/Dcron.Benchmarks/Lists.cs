@@ -4,7 +4,9 @@ using System.Text;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Measures the response time of job list pages with various filters and sort orders, on an idle node.</summary>
+/// <summary>
+/// Measures the response time of job list pages with various filters and sort orders, on an idle node.
+/// </summary>
 internal sealed class Lists(int jobs) : Scenario
 {
     private const int Requests = 300;
@@ -30,9 +32,11 @@ internal sealed class Lists(int jobs) : Scenario
         await ApplyAsync(node, jobs);
         foreach (var (name, query) in Pages)
         {
-            for (var i = 0; i < Math.Min(jobs, WarmUp); i++) await MeasurePageAsync(node, query(i));
+            for (var i = 0; i < Math.Min(jobs, WarmUp); i++)
+                await MeasurePageAsync(node, query(i));
             var millis = new List<double>();
-            for (var i = 0; i < Math.Min(jobs, Requests); i++) millis.Add(await MeasurePageAsync(node, query(WarmUp + i)));
+            for (var i = 0; i < Math.Min(jobs, Requests); i++)
+                millis.Add(await MeasurePageAsync(node, query(WarmUp + i)));
             millis.Sort();
             report.Add($"{name}, p50", Measures.Percentile(millis, 0.5), "ms");
             report.Add($"{name}, p95", Measures.Percentile(millis, 0.95), "ms", below: 30);
@@ -46,11 +50,23 @@ internal sealed class Lists(int jobs) : Scenario
     {
         var lines = new StringBuilder();
         for (var i = 0; i < jobs; i++)
-            lines.Append($$"""{"name": "job-{{i:000000}}", "schedule": "{{i % 60}} {{i / 60 % 24}} * * *", "labels": {"team": "t{{i % 20}}"}, "work": {"kind": "shell", "command": "/opt/backup --number {{i}}"} }""").Append('\n');
-        using var body = new ByteArrayContent(Encoding.UTF8.GetBytes(lines.ToString())) { Headers = { ContentType = new MediaTypeHeaderValue("application/x-ndjson") } };
+            lines
+                .Append(
+                    $$"""{"name": "job-{{i:000000}}", "schedule": "{{i % 60}} {{i / 60 % 24}} * * *", "labels": {"team": "t{{i % 20}}"}, "work": {"kind": "shell", "command": "/opt/backup --number {{i}}"} }"""
+                )
+                .Append('\n');
+        using var body = new ByteArrayContent(Encoding.UTF8.GetBytes(lines.ToString()))
+        {
+            Headers = { ContentType = new MediaTypeHeaderValue("application/x-ndjson") },
+        };
         using var answer = await node.Http.PostAsync("api/jobs:apply", body);
-        if (!answer.IsSuccessStatusCode) throw new BenchException($"jobs:apply was answered by {(int)answer.StatusCode}: {await answer.Content.ReadAsStringAsync()}");
-        await node.UntilAsync("all jobs are listed", TimeSpan.FromMinutes(2), async () => await Jobs.CountAsync(node) == jobs);
+        if (!answer.IsSuccessStatusCode)
+            throw new BenchException(
+                $"jobs:apply was answered by {(int)answer.StatusCode}: {await answer.Content.ReadAsStringAsync()}"
+            );
+        await node.UntilAsync("all jobs are listed", TimeSpan.FromMinutes(2), async () =>
+            await Jobs.CountAsync(node) == jobs
+        );
     }
 
     /// <summary>Returns the time to the last byte of a page, in milliseconds.</summary>
@@ -58,7 +74,8 @@ internal sealed class Lists(int jobs) : Scenario
     {
         var since = TimeProvider.System.GetTimestamp();
         using var answer = await node.Http.GetAsync("api/jobs?limit=100" + query);
-        if (!answer.IsSuccessStatusCode) throw new BenchException($"GET {query} was answered by {(int)answer.StatusCode}");
+        if (!answer.IsSuccessStatusCode)
+            throw new BenchException($"GET {query} was answered by {(int)answer.StatusCode}");
         return TimeProvider.System.GetElapsedTime(since).TotalMilliseconds;
     }
 }
@@ -77,10 +94,15 @@ internal sealed class Readers(int jobs, int seconds) : Scenario
         var millis = new ConcurrentBag<double>();
         var cpu = new CpuMeter(node.RunningProcessId);
         using var end = new CancellationTokenSource(TimeSpan.FromSeconds(seconds), TimeProvider.System);
-        await Task.WhenAll(Enumerable.Range(0, Count).Select(async reader =>
-        {
-            while (!end.IsCancellationRequested) millis.Add(await Lists.MeasurePageAsync(node, $"&label=team=t{reader % 20}&sort=next"));
-        }));
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, Count)
+                .Select(async reader =>
+                {
+                    while (!end.IsCancellationRequested)
+                        millis.Add(await Lists.MeasurePageAsync(node, $"&label=team=t{reader % 20}&sort=next"));
+                })
+        );
         var sorted = millis.Order().ToList();
         report.Add("pages a second", sorted.Count / (double)seconds);
         report.Add("a page, p50", Measures.Percentile(sorted, 0.5), "ms");

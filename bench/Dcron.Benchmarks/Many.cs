@@ -2,7 +2,10 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Measures the memory of many daily jobs, and their recovery time after a restart. Each partition also has a canary job that is due every second. Its first start after a restart shows that the partition is scheduling again.</summary>
+/// <summary>
+/// Measures the memory of many daily jobs, and their recovery time after a restart. Each partition also has a canary
+/// job that is due every second. Its first start after a restart shows that the partition is scheduling again.
+/// </summary>
 internal sealed class Many(int jobs, TimeSpan settleTime) : Scenario
 {
     private const int SecondsPerDay = 24 * 60 * 60;
@@ -19,7 +22,9 @@ internal sealed class Many(int jobs, TimeSpan settleTime) : Scenario
     {
         await node.StartAsync();
         var cpu = new CpuMeter(node.RunningProcessId);
-        var daily = Enumerable.Range(0, jobs).Select(i => ($"daily-{i:000000}", Jobs.Noop(DailySchedule((int)((long)i * SecondsPerDay / jobs)))));
+        var daily = Enumerable
+            .Range(0, jobs)
+            .Select(i => ($"daily-{i:000000}", Jobs.Noop(DailySchedule((int)((long)i * SecondsPerDay / jobs)))));
         report.Add("apply", (await Jobs.ApplyAsync(node, daily)).TotalSeconds, "s", below: 60);
         report.Add("apply: CPU of the node", cpu.Seconds, "s");
         await Jobs.PutAsync(node, Partitions, i => (canaryJobs[i], Jobs.Noop("* * * * * *")));
@@ -39,22 +44,40 @@ internal sealed class Many(int jobs, TimeSpan settleTime) : Scenario
         report.Add($"{when}: ready", (await node.StartAsync()).TotalSeconds, "s");
         var last = launched;
         foreach (var witness in canaryJobs)
-            if (await WaitForFirstStartAsync(node, witness, launched) is var first && first > last) last = first;
-        report.Add($"{when}: all partitions start work", (last - launched).TotalSeconds, "s", below: jobs <= 100_000 ? 4 : 10);
+            if (await WaitForFirstStartAsync(node, witness, launched) is var first && first > last)
+                last = first;
+        report.Add(
+            $"{when}: all partitions start work",
+            (last - launched).TotalSeconds,
+            "s",
+            below: jobs <= 100_000 ? 4 : 10
+        );
         report.Add($"{when}: CPU of the node until that was seen", Measures.CpuSeconds(node.RunningProcessId), "s");
 
-        await node.UntilAsync("jobs are listed", WaitTimeout, async () => (await node.Http.GetAsync("api/jobs?limit=1")).IsSuccessStatusCode);
+        await node.UntilAsync("jobs are listed", WaitTimeout, async () =>
+            (await node.Http.GetAsync("api/jobs?limit=1")).IsSuccessStatusCode
+        );
         report.Add($"{when}: jobs listed", await Jobs.CountAsync(node), "", exactly: jobs + Partitions);
-        report.Add($"{when}: all jobs have been listed", (TimeProvider.System.GetUtcNow() - launched).TotalSeconds, "s");
+        report.Add(
+            $"{when}: all jobs have been listed",
+            (TimeProvider.System.GetUtcNow() - launched).TotalSeconds,
+            "s"
+        );
         AddMemory(report, node, when);
     }
 
-    private static async Task<DateTimeOffset> WaitForFirstStartAsync(NodeUnderTest node, string witness, DateTimeOffset launched)
+    private static async Task<DateTimeOffset> WaitForFirstStartAsync(
+        NodeUnderTest node,
+        string witness,
+        DateTimeOffset launched
+    )
     {
         var starts = new List<DateTimeOffset>();
         await node.UntilAsync($"{witness} has run", WaitTimeout, async () =>
         {
-            starts.AddRange((await History.GetStartTimesAsync(node, witness)).SelectMany(all => all).Where(at => at >= launched));
+            starts.AddRange(
+                (await History.GetStartTimesAsync(node, witness)).SelectMany(all => all).Where(at => at >= launched)
+            );
             return starts.Count > 0;
         });
         return starts.Min();
@@ -69,5 +92,8 @@ internal sealed class Many(int jobs, TimeSpan settleTime) : Scenario
     private static string DailySchedule(int second) => $"{second % 60} {second / 60 % 60} {second / 3600} * * *";
 
     private static string FindCanaryJobName(int partition) =>
-        Enumerable.Range(0, int.MaxValue).Select(i => $"witness-{i}").First(name => JobId.Of(name).PartitionOf(Partitions) == partition);
+        Enumerable
+            .Range(0, int.MaxValue)
+            .Select(i => $"witness-{i}")
+            .First(name => JobId.Of(name).PartitionOf(Partitions) == partition);
 }

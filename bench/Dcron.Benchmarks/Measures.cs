@@ -11,30 +11,37 @@ internal static class Measures
     private const string ShimName = "dcron-shim";
 
     /// <summary>User and system CPU time of all of a process's threads. Excludes the commands that it runs.</summary>
-    public static double CpuSeconds(int process) => WithShims(process).Sum(one => ReadStatFields(one)[11..13].Sum()) / TicksPerSecond;
+    public static double CpuSeconds(int process) =>
+        WithShims(process).Sum(one => ReadStatFields(one)[11..13].Sum()) / TicksPerSecond;
 
     /// <summary>Like <see cref="CpuSeconds"/>, but includes child processes that have exited.</summary>
-    public static double CpuSecondsWithChildren(int process) => WithShims(process).Sum(one => ReadStatFields(one)[11..15].Sum()) / TicksPerSecond;
+    public static double CpuSecondsWithChildren(int process) =>
+        WithShims(process).Sum(one => ReadStatFields(one)[11..15].Sum()) / TicksPerSecond;
 
     /// <summary>The current resident set size (RSS).</summary>
     public static double ResidentMiB(int process) => SumProcFieldMiB(process, "status", "VmRSS:");
 
-    /// <summary>The proportional set size (PSS), which divides each shared page among the processes that map it.</summary>
+    /// <summary>
+    /// The proportional set size (PSS), which divides each shared page among the processes that map it.
+    /// </summary>
     public static double ProportionalMiB(int process) => SumProcFieldMiB(process, "smaps_rollup", "Pss:");
 
     /// <summary>The peak RSS. For a node with a shim, the sum of both peaks.</summary>
     public static double PeakResidentMiB(int process) => SumProcFieldMiB(process, "status", "VmHWM:");
 
     /// <summary>RSS without file-backed pages, which processes share and the kernel can reclaim.</summary>
-    public static double PrivateMiB(int process) => ResidentMiB(process) - SumProcFieldMiB(process, "status", "RssFile:");
+    public static double PrivateMiB(int process) =>
+        ResidentMiB(process) - SumProcFieldMiB(process, "status", "RssFile:");
 
     /// <summary>Bytes written to disk by a process and its exited children.</summary>
     public static double BytesWritten(int process) => SumProcField(process, "io", "write_bytes:");
 
-    public static int CountOpenFiles(int process) => WithShims(process).Sum(one => Directory.EnumerateFileSystemEntries($"/proc/{one}/fd").Count());
+    public static int CountOpenFiles(int process) =>
+        WithShims(process).Sum(one => Directory.EnumerateFileSystemEntries($"/proc/{one}/fd").Count());
 
     /// <summary>Empty for a release without a shim, and for any other program.</summary>
-    public static IReadOnlyList<int> FindShims(int node) => [.. FindChildren(node).Where(child => child.Name == ShimName).Select(child => child.Id)];
+    public static IReadOnlyList<int> FindShims(int node) =>
+        [.. FindChildren(node).Where(child => child.Name == ShimName).Select(child => child.Id)];
 
     public static IReadOnlyList<(int Id, string Name)> FindChildren(int parent)
     {
@@ -43,7 +50,10 @@ internal static class Measures
         {
             try
             {
-                if (int.TryParse(Path.GetFileName(folder), out var process) && (int)ReadStatFields(process)[1] == parent)
+                if (
+                    int.TryParse(Path.GetFileName(folder), out var process)
+                    && (int)ReadStatFields(process)[1] == parent
+                )
                     children.Add((process, File.ReadAllText($"{folder}/comm").TrimEnd()));
             }
             catch (IOException)
@@ -58,35 +68,52 @@ internal static class Measures
     /// <summary>Non-idle CPU time of the whole machine, including time stolen by other virtual machines.</summary>
     public static double BusySeconds()
     {
-        var fields = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1).Select(f => double.Parse(f, CultureInfo.InvariantCulture)).ToArray();
+        var fields = File.ReadLines("/proc/stat")
+            .First()
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Skip(1)
+            .Select(f => double.Parse(f, CultureInfo.InvariantCulture))
+            .ToArray();
         // user, nice, system, idle, iowait, irq, softirq, steal
         return (fields[0] + fields[1] + fields[2] + fields[5] + fields[6] + fields[7]) / TicksPerSecond;
     }
 
     /// <param name="sorted">Ascending, not empty.</param>
     /// <param name="part">Between 0 and 1.</param>
-    public static double Percentile(IReadOnlyList<double> sorted, double part) => sorted[Math.Clamp((int)Math.Ceiling(part * sorted.Count) - 1, 0, sorted.Count - 1)];
+    public static double Percentile(IReadOnlyList<double> sorted, double part) =>
+        sorted[Math.Clamp((int)Math.Ceiling(part * sorted.Count) - 1, 0, sorted.Count - 1)];
 
-    // Returns the fields from the third on, because the second is the program name, which may contain spaces and parentheses.
+    // Returns the fields from the third on, because the second is the program name, which may contain spaces and
+    // parentheses.
     private static double[] ReadStatFields(int process)
     {
         var text = File.ReadAllText($"/proc/{process}/stat");
-        return [.. text[(text.LastIndexOf(')') + 2)..].Split(' ').Select(f => double.TryParse(f, CultureInfo.InvariantCulture, out var number) ? number : 0)];
+        return
+        [
+            .. text[(text.LastIndexOf(')') + 2)..]
+                .Split(' ')
+                .Select(f => double.TryParse(f, CultureInfo.InvariantCulture, out var number) ? number : 0),
+        ];
     }
 
     private static IEnumerable<int> WithShims(int process) => [process, .. FindShims(process)];
 
-    private static double SumProcFieldMiB(int process, string file, string name) => SumProcField(process, file, name) / 1024;
+    private static double SumProcFieldMiB(int process, string file, string name) =>
+        SumProcField(process, file, name) / 1024;
 
-    private static double SumProcField(int process, string file, string name) => WithShims(process)
-        .SelectMany(one => File.ReadLines($"/proc/{one}/{file}").Where(line => line.StartsWith(name, StringComparison.Ordinal)))
-        .Sum(line => double.Parse(line[name.Length..].Replace("kB", "").Trim(), CultureInfo.InvariantCulture));
+    private static double SumProcField(int process, string file, string name) =>
+        WithShims(process)
+            .SelectMany(one =>
+                File.ReadLines($"/proc/{one}/{file}").Where(line => line.StartsWith(name, StringComparison.Ordinal))
+            )
+            .Sum(line => double.Parse(line[name.Length..].Replace("kB", "").Trim(), CultureInfo.InvariantCulture));
 }
 
 /// <summary>CPU seconds, and bytes written to the disk.</summary>
 internal readonly record struct Spent(double CpuSeconds, double BytesWritten)
 {
-    public static Spent ForProcess(int process) => new(Measures.CpuSecondsWithChildren(process), Measures.BytesWritten(process));
+    public static Spent ForProcess(int process) =>
+        new(Measures.CpuSecondsWithChildren(process), Measures.BytesWritten(process));
 
     /// <summary>Includes running child processes, because PostgreSQL has one per connection.</summary>
     public static Spent ForProcessAndChildren(int parent)
@@ -107,10 +134,12 @@ internal readonly record struct Spent(double CpuSeconds, double BytesWritten)
         return new(all.Sum(one => one.CpuSeconds), all.Sum(one => one.BytesWritten));
     }
 
-    public static Spent operator +(Spent a, Spent b) => new(a.CpuSeconds + b.CpuSeconds, a.BytesWritten + b.BytesWritten);
+    public static Spent operator +(Spent a, Spent b) =>
+        new(a.CpuSeconds + b.CpuSeconds, a.BytesWritten + b.BytesWritten);
 
     /// <summary>The usage since <paramref name="before"/>, divided by the number of fires.</summary>
-    public Spent PerFireSince(Spent before, long fires) => new((CpuSeconds - before.CpuSeconds) / fires, (BytesWritten - before.BytesWritten) / fires);
+    public Spent PerFireSince(Spent before, long fires) =>
+        new((CpuSeconds - before.CpuSeconds) / fires, (BytesWritten - before.BytesWritten) / fires);
 }
 
 /// <summary>Measures a process's CPU time since the meter was created.</summary>
@@ -142,7 +171,11 @@ internal sealed class BackgroundLoadMeter
     /// <summary>Above this background load, the results are unreliable.</summary>
     public const double MaxOtherCores = 0.1;
 
-    public double OtherCores => Math.Max(0, Measures.BusySeconds() - busy - (GetOwnCpuSeconds() - own)) / TimeProvider.System.GetElapsedTime(since).TotalSeconds;
+    public double OtherCores =>
+        Math.Max(0, Measures.BusySeconds() - busy - (GetOwnCpuSeconds() - own))
+        / TimeProvider.System.GetElapsedTime(since).TotalSeconds;
 
-    private double GetOwnCpuSeconds() => Measures.CpuSecondsWithChildren(Environment.ProcessId) + (node.ProcessId is { } running ? Measures.CpuSecondsWithChildren(running) : 0);
+    private double GetOwnCpuSeconds() =>
+        Measures.CpuSecondsWithChildren(Environment.ProcessId)
+        + (node.ProcessId is { } running ? Measures.CpuSecondsWithChildren(running) : 0);
 }

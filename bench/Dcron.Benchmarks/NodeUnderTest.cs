@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>A real dcrond process on loopback, configured by single.conf, with SQLite in a temporary directory.</summary>
+/// <summary>
+/// A real dcrond process on loopback, configured by single.conf, with SQLite in a temporary directory.
+/// </summary>
 internal sealed partial class NodeUnderTest : IAsyncDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(120);
@@ -21,7 +23,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     public NodeUnderTest(IReadOnlyList<string> settings, List<string>? log = null)
     {
         Settings = settings;
-this.log = log ?? [];
+        this.log = log ?? [];
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = MaxConnections };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => IsClusterCertificate(shown);
         Http = new HttpClient(handler) { BaseAddress = Endpoint, Timeout = TimeSpan.FromMinutes(5) };
@@ -39,36 +41,53 @@ this.log = log ?? [];
     /// <summary>Null if the node is not running.</summary>
     public int? ProcessId => process is { HasExited: false } running ? running.Id : null;
 
-    public int RunningProcessId => ProcessId ?? throw new BenchException($"the node ended with {process?.ExitCode}: {string.Join(" | ", Log.TakeLast(3))}");
+    public int RunningProcessId =>
+        ProcessId
+        ?? throw new BenchException($"the node ended with {process?.ExitCode}: {string.Join(" | ", Log.TakeLast(3))}");
 
     /// <summary>Returns a path in the node's temporary directory.</summary>
     public string GetFilePath(string name) => Path.Combine(directory, name);
 
     public IReadOnlyList<string> Log
     {
-        get { lock (log) return [.. log]; }
+        get
+        {
+            lock (log)
+                return [.. log];
+        }
     }
 
     /// <summary>Size of the databases, in MiB.</summary>
-    public double StoredMiB => Directory.EnumerateFiles(directory, "*.db*").Sum(f => new FileInfo(f).Length) / 1024.0 / 1024;
+    public double StoredMiB =>
+        Directory.EnumerateFiles(directory, "*.db*").Sum(f => new FileInfo(f).Length) / 1024.0 / 1024;
 
     /// <summary>Size of all files in the data directory, in MiB.</summary>
-    public double DataMiB => new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Exists ? f.Length : 0) / 1024.0 / 1024;
+    public double DataMiB =>
+        new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Exists ? f.Length : 0)
+        / 1024.0
+        / 1024;
 
-    /// <summary>Starts the node, reusing the data of any earlier run, and returns how long it took to become ready.</summary>
+    /// <summary>
+    /// Starts the node, reusing the data of any earlier run, and returns how long it took to become ready.
+    /// </summary>
     /// <param name="more">Scenario-specific settings in the format of <c>--set</c>.</param>
     public async Task<TimeSpan> StartAsync(params IReadOnlyList<string> more)
     {
         var since = TimeProvider.System.GetTimestamp();
         StartWithoutWaiting(more);
-        await UntilAsync("the node is ready", StartTimeout, async () => (await Http.GetAsync("health/ready")).IsSuccessStatusCode);
+        await UntilAsync("the node is ready", StartTimeout, async () =>
+            (await Http.GetAsync("health/ready")).IsSuccessStatusCode
+        );
         return TimeProvider.System.GetElapsedTime(since);
     }
 
     /// <summary>Starts the node without waiting for readiness, for nodes that have no HTTP API.</summary>
     public void StartWithoutWaiting(IReadOnlyList<string> more)
     {
-        var config = GetFilePath("node.conf") is var own && File.Exists(own) ? own : Path.Combine(AppContext.BaseDirectory, "hocon", "single.conf");
+        var config =
+            GetFilePath("node.conf") is var own && File.Exists(own)
+                ? own
+                : Path.Combine(AppContext.BaseDirectory, "hocon", "single.conf");
         process = Launch("dcrond.dll", ["--config", config, .. BuildSetArguments(more)]);
         CaptureOutput(process, AppendToLog);
     }
@@ -80,7 +99,8 @@ this.log = log ?? [];
     public async Task<TimeSpan> StopAsync()
     {
         var since = TimeProvider.System.GetTimestamp();
-        using (var kill = Process.Start("kill", ["-TERM", $"{RunningProcessId}"])) await kill.WaitForExitAsync();
+        using (var kill = Process.Start("kill", ["-TERM", $"{RunningProcessId}"]))
+            await kill.WaitForExitAsync();
         using var deadline = new CancellationTokenSource(StopTimeout, TimeProvider.System);
         await process!.WaitForExitAsync(deadline.Token);
         return TimeProvider.System.GetElapsedTime(since);
@@ -89,7 +109,8 @@ this.log = log ?? [];
     /// <summary>Kills the node with SIGKILL, without a graceful shutdown.</summary>
     public async Task KillAsync()
     {
-        if (process is not { HasExited: false } running) return;
+        if (process is not { HasExited: false } running)
+            return;
         running.Kill();
         await running.WaitForExitAsync();
     }
@@ -103,7 +124,8 @@ this.log = log ?? [];
             _ = RunningProcessId;
             try
             {
-                if (await isTrue()) return;
+                if (await isTrue())
+                    return;
             }
             catch (Exception e) when (e is HttpRequestException or SocketException)
             {
@@ -117,22 +139,41 @@ this.log = log ?? [];
     }
 
     /// <summary>Starts a program, with its output redirected.</summary>
-    public static Process Launch(string program, IEnumerable<string> arguments) => Process.Start(
-        new ProcessStartInfo("dotnet", [FindExecutable(program), .. arguments]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
+    public static Process Launch(string program, IEnumerable<string> arguments) =>
+        Process.Start(
+            new ProcessStartInfo("dotnet", [FindExecutable(program), .. arguments])
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            }
+        )!;
 
-    /// <summary>Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that is unset. The CLI also falls back, because CI does not publish it.</summary>
+    /// <summary>
+    /// Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that is unset. The CLI also falls
+    /// back, because CI does not publish it.
+    /// </summary>
     public static string FindExecutable(string program)
     {
         var beside = Path.Combine(AppContext.BaseDirectory, program);
-        if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is not { Length: > 0 } published) return beside;
+        if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is not { Length: > 0 } published)
+            return beside;
         var path = Path.Combine(Path.GetFullPath(published), Path.GetFileNameWithoutExtension(program), program);
         return program == "dcron.dll" && !File.Exists(path) ? beside : path;
     }
 
     public static void CaptureOutput(Process process, Action<string> onLine)
     {
-        process.OutputDataReceived += (_, e) => { if (e.Data is { } line) onLine(line); };
-        process.ErrorDataReceived += (_, e) => { if (e.Data is { } line) onLine(line); };
+        process.OutputDataReceived += (_, e) =>
+        {
+            if (e.Data is { } line)
+                onLine(line);
+        };
+        process.ErrorDataReceived += (_, e) =>
+        {
+            if (e.Data is { } line)
+                onLine(line);
+        };
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
     }
@@ -144,7 +185,13 @@ this.log = log ?? [];
         await KillAsync();
         foreach (var shim in shims)
         {
-            using var kill = Process.Start(new ProcessStartInfo("kill", ["-KILL", $"{shim}"]) { UseShellExecute = false, RedirectStandardError = true })!;
+            using var kill = Process.Start(
+                new ProcessStartInfo("kill", ["-KILL", $"{shim}"])
+                {
+                    UseShellExecute = false,
+                    RedirectStandardError = true,
+                }
+            )!;
             await kill.WaitForExitAsync();
         }
 
@@ -157,16 +204,23 @@ this.log = log ?? [];
     {
         string[] all =
         [
-            $"dcron.data-dir={directory}", $"dcron.http.port={ports[0]}", $"akka.remote.dot-netty.tcp.port={ports[1]}",
-            "dcron.node.name=bench", "dcron.log.level=warning", "dcron.log.format=text",
+            $"dcron.data-dir={directory}",
+            $"dcron.http.port={ports[0]}",
+            $"akka.remote.dot-netty.tcp.port={ports[1]}",
+            "dcron.node.name=bench",
+            "dcron.log.level=warning",
+            "dcron.log.format=text",
             // A long timeout, because a million executions are counted while the cores are busy.
-            "dcron.client.timeout=60s", .. more, .. Settings,
+            "dcron.client.timeout=60s",
+            .. more,
+            .. Settings,
         ];
         return all.SelectMany(s => new[] { "--set", s });
     }
 
     private void AppendToLog(string line)
     {
-        lock (log) log.Add(line);
+        lock (log)
+            log.Add(line);
     }
 }

@@ -2,7 +2,10 @@ using Microsoft.Playwright;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Measures the web UI with many jobs in a real browser: page load time, search latency, and what open pages cost the active scheduler.</summary>
+/// <summary>
+/// Measures the web UI with many jobs in a real browser: page load time, search latency, and what open pages cost the
+/// active scheduler.
+/// </summary>
 internal sealed class Pages(int jobs, int running, int browsers, Timing timing) : Scenario
 {
     private const int Rounds = 12;
@@ -27,18 +30,29 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
         })
         """;
 
-    public override string Title => $"pages: the web UI with {jobs:#,0} jobs and {running:#,0} running, and {browsers} pages open at once";
+    public override string Title =>
+        $"pages: the web UI with {jobs:#,0} jobs and {running:#,0} running, and {browsers} pages open at once";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync([$"dcron.executor.max-running={running + (10 * JobsPerSecond)}"]);
         await Lists.ApplyAsync(node, jobs);
-        await Jobs.PutAsync(node, running, i => ($"long-{i:0000}", """{"schedule": "@manually", "work": {"kind": "shell", "command": "exec sleep 240"} }"""));
-        await Parallel.ForAsync(0, running, async (i, cancel) => (await node.Http.PostAsync($"api/jobs/long-{i:0000}/run", null, cancel)).EnsureSuccessStatusCode());
+        await Jobs.PutAsync(node, running, i =>
+            ($"long-{i:0000}", """{"schedule": "@manually", "work": {"kind": "shell", "command": "exec sleep 240"} }""")
+        );
+        await Parallel.ForAsync(0, running, async (i, cancel) =>
+            (await node.Http.PostAsync($"api/jobs/long-{i:0000}/run", null, cancel)).EnsureSuccessStatusCode()
+        );
         await Jobs.PutAsync(node, JobsPerSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
 
         using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = "/usr/bin/chromium", Args = ["--disable-background-networking", "--disable-component-update", "--disable-sync"] });
+        await using var browser = await playwright.Chromium.LaunchAsync(
+            new BrowserTypeLaunchOptions
+            {
+                ExecutablePath = "/usr/bin/chromium",
+                Args = ["--disable-background-networking", "--disable-component-update", "--disable-sync"],
+            }
+        );
         await MeasurePageAsync(report, browser, node.Endpoint, "", "now", "main h1");
         var page = await MeasurePageAsync(report, browser, node.Endpoint, "jobs", "jobs", "table.rows tbody tr.job a");
         await MeasureSearchAsync(report, page);
@@ -46,17 +60,28 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
         await MeasureOpenPagesAsync(node, report, browser);
     }
 
-    private static async Task<IPage> MeasurePageAsync(Report report, IBrowser browser, Uri node, string address, string name, string content)
+    private static async Task<IPage> MeasurePageAsync(
+        Report report,
+        IBrowser browser,
+        Uri node,
+        string address,
+        string name,
+        string content
+    )
     {
         var page = await browser.NewPageAsync();
         var millis = new List<double>();
         for (var i = 0; i < Rounds; i++)
         {
             var since = TimeProvider.System.GetTimestamp();
-            await page.GotoAsync(new Uri(node, address).AbsoluteUri, new PageGotoOptions { WaitUntil = WaitUntilState.Commit });
+            await page.GotoAsync(
+                new Uri(node, address).AbsoluteUri,
+                new PageGotoOptions { WaitUntil = WaitUntilState.Commit }
+            );
             await page.WaitForSelectorAsync(content);
             // Skip the first two rounds, which warm up the browser and the node.
-            if (i > 1) millis.Add(TimeProvider.System.GetElapsedTime(since).TotalMilliseconds);
+            if (i > 1)
+                millis.Add(TimeProvider.System.GetElapsedTime(since).TotalMilliseconds);
             await Task.Delay(Pause, TimeProvider.System);
         }
 
@@ -80,10 +105,18 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
     private async Task MeasureOpenPagesAsync(NodeUnderTest node, Report report, IBrowser browser)
     {
         await using var apiNode = new NodeUnderTest([]);
-        await apiNode.StartAsync(["dcron.node.name=face", "dcron.cluster.alone=off", "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"{node.Address}\"]"]);
+        await apiNode.StartAsync([
+            "dcron.node.name=face",
+            "dcron.cluster.alone=off",
+            "akka.cluster.roles=[api]",
+            $"akka.cluster.seed-nodes=[\"{node.Address}\"]",
+        ]);
         await timing.SettleAsync();
         var (without, _) = await MeasureCpuAsync(node, apiNode);
-        for (var i = 0; i < browsers; i++) await (await browser.NewPageAsync()).GotoAsync(new Uri(apiNode.Endpoint, PagePaths[i % PagePaths.Length]).AbsoluteUri);
+        for (var i = 0; i < browsers; i++)
+            await (await browser.NewPageAsync()).GotoAsync(
+                new Uri(apiNode.Endpoint, PagePaths[i % PagePaths.Length]).AbsoluteUri
+            );
         await timing.SettleAsync();
         var (with, shown) = await MeasureCpuAsync(node, apiNode);
         report.Add("CPU of the node that schedules, without pages", without, "%");
@@ -94,7 +127,7 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
     private async Task<(double Scheduler, double Face)> MeasureCpuAsync(NodeUnderTest node, NodeUnderTest apiNode)
     {
         var scheduler = new CpuMeter(node.RunningProcessId);
-var api = new CpuMeter(apiNode.RunningProcessId);
+        var api = new CpuMeter(apiNode.RunningProcessId);
         await timing.WaitForMeasurementAsync();
         return (scheduler.Cores * 100, api.Cores * 100);
     }

@@ -1,9 +1,11 @@
 using Dcron.Benchmarks;
 
-if (args is [SimulatedExecutors.Verb, var first, var count, .. var set]) return SimulatedExecutors.Run(int.Parse(first), int.Parse(count), set);
+if (args is [SimulatedExecutors.Verb, var first, var count, .. var set])
+    return SimulatedExecutors.Run(int.Parse(first), int.Parse(count), set);
 
 var options = BenchOptions.Parse(args);
-if (options.ExitCode is { } ended) return ended;
+if (options.ExitCode is { } ended)
+    return ended;
 if (!OperatingSystem.IsLinux())
 {
     Console.Error.WriteLine("bench: the measures are read from /proc, which only Linux has.");
@@ -22,7 +24,8 @@ foreach (var scenario in options.Scenarios)
         ConsoleReporter.PrintFooter(reports[^1]);
     }
 
-    if (options.Runs == 1) continue;
+    if (options.Runs == 1)
+        continue;
     reports.Add(Report.FromMedians(reports[^options.Runs..]));
     Console.WriteLine($"\n{reports[^1].Title}");
     reports[^1].Figures.ForEach(ConsoleReporter.Print);
@@ -31,5 +34,6 @@ foreach (var scenario in options.Scenarios)
 }
 
 Console.WriteLine($"\nWritten to {ResultFile.Write(machine, options.NodeSettings, reports)}");
-foreach (var failed in reports.Where(r => r.Failure is not null)) Console.WriteLine($"NOT MEASURED: {failed.Title}: {failed.Failure}");
+foreach (var failed in reports.Where(r => r.Failure is not null))
+    Console.WriteLine($"NOT MEASURED: {failed.Title}: {failed.Failure}");
 return reports.TrueForAll(r => r.Failure is null) ? 0 : 1;

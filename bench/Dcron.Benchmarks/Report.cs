@@ -20,7 +20,8 @@ internal abstract class Scenario
         {
             await RunAsync(node, report);
         }
-        catch (Exception e) when (e is BenchException or HttpRequestException or OperationCanceledException or IOException)
+        catch (Exception e)
+            when (e is BenchException or HttpRequestException or OperationCanceledException or IOException)
         {
             report.Failure = e.Message;
         }
@@ -52,7 +53,10 @@ internal sealed class Report(string title)
     /// <summary>The node's log lines, at warning level and above.</summary>
     public IReadOnlyList<string> NodeLog { get; set; } = [];
 
-    /// <summary>Takes each figure's median over the runs that have it (the lower middle value for an even count), and the worst background load.</summary>
+    /// <summary>
+    /// Takes each figure's median over the runs that have it (the lower middle value for an even count), and the worst
+    /// background load.
+    /// </summary>
     public static Report FromMedians(IReadOnlyList<Report> runs)
     {
         var median = new Report($"{runs[0].Title}: medians of {runs.Count} runs")
@@ -61,7 +65,12 @@ internal sealed class Report(string title)
             OtherCores = runs.Max(run => run.OtherCores),
         };
         foreach (var same in runs.SelectMany(run => run.Figures).GroupBy(figure => figure.Name))
-            median.Figures.Add(same.First() with { Value = Measures.Percentile([.. same.Select(figure => figure.Value).Order()], 0.5) });
+            median.Figures.Add(
+                same.First() with
+                {
+                    Value = Measures.Percentile([.. same.Select(figure => figure.Value).Order()], 0.5),
+                }
+            );
         median.Notes.AddRange(runs.SelectMany(run => run.Notes));
         return median;
     }
@@ -73,7 +82,14 @@ internal sealed class Report(string title)
     }
 
     /// <summary>Adds a figure and prints it immediately, because a scenario may take many minutes.</summary>
-    public void Add(string name, double value, string unit = "", double? below = null, double? exactly = null, double? atLeast = null)
+    public void Add(
+        string name,
+        double value,
+        string unit = "",
+        double? below = null,
+        double? exactly = null,
+        double? atLeast = null
+    )
     {
         Figures.Add(new Figure(name, value, unit, below, exactly, atLeast));
         ConsoleReporter.Print(Figures[^1]);
@@ -90,20 +106,24 @@ internal sealed record Figure(string Name, double Value, string Unit, double? Be
     {
         get
         {
-            if (Below is { } below) return Value < below;
-            if (Exactly is { } exactly) return Value == exactly;
-            if (AtLeast is { } least) return Value >= least;
+            if (Below is { } below)
+                return Value < below;
+            if (Exactly is { } exactly)
+                return Value == exactly;
+            if (AtLeast is { } least)
+                return Value >= least;
             return null;
         }
     }
 
-    public string Target => this switch
-    {
-        { Below: { } below } => $"< {Format(below)}",
-        { Exactly: { } exactly } => $"= {Format(exactly)}",
-        { AtLeast: { } least } => $">= {Format(least)}",
-        _ => "",
-    };
+    public string Target =>
+        this switch
+        {
+            { Below: { } below } => $"< {Format(below)}",
+            { Exactly: { } exactly } => $"= {Format(exactly)}",
+            { AtLeast: { } least } => $">= {Format(least)}",
+            _ => "",
+        };
 
     [JsonIgnore]
     public string ValueText => Format(Value);

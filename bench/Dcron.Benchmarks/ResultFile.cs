@@ -23,7 +23,19 @@ internal static class ResultFile
         Directory.CreateDirectory(OutputDirectory);
         var at = TimeProvider.System.GetUtcNow();
         var path = Path.Combine(OutputDirectory, $"{at:yyyyMMdd'T'HHmmss'Z'}.json");
-        File.WriteAllText(path, JsonSerializer.Serialize(new { At = at, Machine = machine, NodeSettings = nodeSettings, Scenarios = reports }, JsonOptions) + "\n");
+        File.WriteAllText(
+            path,
+            JsonSerializer.Serialize(
+                new
+                {
+                    At = at,
+                    Machine = machine,
+                    NodeSettings = nodeSettings,
+                    Scenarios = reports,
+                },
+                JsonOptions
+            ) + "\n"
+        );
         return path;
     }
 }

@@ -1,6 +1,7 @@
 namespace Dcron.Benchmarks;
 
-/// <param name="Settle">The warm-up time, in which the node compiles its hot paths and runs the attempts that it armed under lighter load.</param>
+/// <param name="Settle">The warm-up time, in which the node compiles its hot paths and runs the attempts that it armed
+/// under lighter load.</param>
 /// <param name="Seconds">The length of the measurement.</param>
 internal sealed record Timing(TimeSpan Settle, int Seconds)
 {
@@ -8,7 +9,8 @@ internal sealed record Timing(TimeSpan Settle, int Seconds)
 
     public Task WaitForMeasurementAsync() => Task.Delay(TimeSpan.FromSeconds(Seconds), TimeProvider.System);
 
-    public Window NextWindow() => new((TimeProvider.System.GetUtcNow() + Settle + Window.ReadLeadTime).ToUnixTimeSeconds() + 1, Seconds);
+    public Window NextWindow() =>
+        new((TimeProvider.System.GetUtcNow() + Settle + Window.ReadLeadTime).ToUnixTimeSeconds() + 1, Seconds);
 }
 
 /// <summary>The range of due times to measure.</summary>

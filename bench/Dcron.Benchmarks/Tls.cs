@@ -1,11 +1,15 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Measures the cost of TLS. The scheduler and the executor are separate nodes, so every order, report and record crosses the network.</summary>
+/// <summary>
+/// Measures the cost of TLS. The scheduler and the executor are separate nodes, so every order, report and record
+/// crosses the network.
+/// </summary>
 internal sealed class Tls(int jobs, Timing timing) : Scenario
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
 
-    public override string Title => $"tls: {jobs:#,0} jobs due every second on another node, without and with certificates, {timing.Seconds} s each";
+    public override string Title =>
+        $"tls: {jobs:#,0} jobs due every second on another node, without and with certificates, {timing.Seconds} s each";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -20,8 +24,8 @@ internal sealed class Tls(int jobs, Timing timing) : Scenario
         await StartAsync(scheduler, executor, withTls);
         await Jobs.PutAsync(scheduler, jobs, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
         var window = timing.NextWindow();
-var fires = jobs * (long)timing.Seconds;
-var how = withTls ? "TLS" : "plain";
+        var fires = jobs * (long)timing.Seconds;
+        var how = withTls ? "TLS" : "plain";
 
         await window.WaitForStartAsync();
         CpuMeter[] meters = [new(scheduler.RunningProcessId), new(executor.RunningProcessId)];
@@ -40,12 +44,20 @@ var how = withTls ? "TLS" : "plain";
     private static async Task StartAsync(NodeUnderTest scheduler, NodeUnderTest executor, bool withTls)
     {
         string[] first = ["akka.cluster.roles=scheduler,api"];
-        string[] second = ["akka.cluster.roles=executor", "dcron.node.name=worker", $"akka.cluster.seed-nodes={scheduler.Address}"];
-        if (withTls) await scheduler.InitAsync(first);
+        string[] second =
+        [
+            "akka.cluster.roles=executor",
+            "dcron.node.name=worker",
+            $"akka.cluster.seed-nodes={scheduler.Address}",
+        ];
+        if (withTls)
+            await scheduler.InitAsync(first);
         await scheduler.StartAsync(first);
-        if (withTls) await executor.JoinAsync(scheduler, second);
+        if (withTls)
+            await executor.JoinAsync(scheduler, second);
         executor.StartWithoutWaiting(second);
         await executor.UntilAsync("the executor is known", WaitTimeout, async () =>
-            (await scheduler.Http.GetStringAsync("api/nodes")).Contains("\"worker\"", StringComparison.Ordinal));
+            (await scheduler.Http.GetStringAsync("api/nodes")).Contains("\"worker\"", StringComparison.Ordinal)
+        );
     }
 }

@@ -1,19 +1,28 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Measures what many event stream subscribers on an API node cost the active scheduler. Every subscriber receives the events of all jobs.</summary>
+/// <summary>
+/// Measures what many event stream subscribers on an API node cost the active scheduler. Every subscriber receives the
+/// events of all jobs.
+/// </summary>
 internal sealed class Watchers(int watchers, Timing timing) : Scenario
 {
     private const int JobsPerSecond = 20;
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    public override string Title => $"watchers: {watchers:#,0} of the events of {JobsPerSecond} jobs each second, {timing.Seconds} s without and with them";
+    public override string Title =>
+        $"watchers: {watchers:#,0} of the events of {JobsPerSecond} jobs each second, {timing.Seconds} s without and with them";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync();
         await using var apiNode = node.CreateSibling();
-        await apiNode.StartAsync(["dcron.node.name=face", "dcron.cluster.alone=off", "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"{node.Address}\"]"]);
+        await apiNode.StartAsync([
+            "dcron.node.name=face",
+            "dcron.cluster.alone=off",
+            "akka.cluster.roles=[api]",
+            $"akka.cluster.seed-nodes=[\"{node.Address}\"]",
+        ]);
         await Jobs.PutAsync(node, JobsPerSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
         await timing.SettleAsync();
         await MeasureAsync(node, apiNode, report, "without watchers");
@@ -21,11 +30,20 @@ internal sealed class Watchers(int watchers, Timing timing) : Scenario
         using var http = new HttpClient(new SocketsHttpHandler()) { BaseAddress = apiNode.Endpoint };
         using var leave = new CancellationTokenSource();
         var received = new int[watchers];
-        var watching = Enumerable.Range(0, watchers).Select(i => WatchAsync(http, count => received[i] += count, leave.Token)).ToList();
-        await apiNode.UntilAsync("every watcher has seen something", WaitTimeout, () => Task.FromResult(Array.TrueForAll(received, count => count > 0)));
+        var watching = Enumerable
+            .Range(0, watchers)
+            .Select(i => WatchAsync(http, count => received[i] += count, leave.Token))
+            .ToList();
+        await apiNode.UntilAsync("every watcher has seen something", WaitTimeout, () =>
+            Task.FromResult(Array.TrueForAll(received, count => count > 0))
+        );
         var before = received.Sum(count => (long)count);
         await MeasureAsync(node, apiNode, report, "with them");
-        report.Add("bytes to a watcher each second", (received.Sum(count => (long)count) - before) / (double)watchers / timing.Seconds, "B");
+        report.Add(
+            "bytes to a watcher each second",
+            (received.Sum(count => (long)count) - before) / (double)watchers / timing.Seconds,
+            "B"
+        );
         await leave.CancelAsync();
         await Task.WhenAll(watching);
     }
@@ -33,7 +51,7 @@ internal sealed class Watchers(int watchers, Timing timing) : Scenario
     private async Task MeasureAsync(NodeUnderTest node, NodeUnderTest apiNode, Report report, string when)
     {
         var scheduler = new CpuMeter(node.RunningProcessId);
-var api = new CpuMeter(apiNode.RunningProcessId);
+        var api = new CpuMeter(apiNode.RunningProcessId);
         await timing.WaitForMeasurementAsync();
         report.Add($"{when}: CPU of the node that schedules, of one core", scheduler.Cores * 100, "%");
         report.Add($"{when}: CPU of the node that is watched", api.Cores * 100, "%");
@@ -45,7 +63,8 @@ var api = new CpuMeter(apiNode.RunningProcessId);
         try
         {
             await using var events = await http.GetStreamAsync("api/events", cancellation);
-            while (await events.ReadAsync(buffer, cancellation) is > 0 and var count) onBytesRead(count);
+            while (await events.ReadAsync(buffer, cancellation) is > 0 and var count)
+                onBytesRead(count);
         }
         catch (OperationCanceledException)
         {

@@ -4,29 +4,42 @@ using Hangfire.Server;
 
 namespace Dcron.Peers;
 
-/// <summary>Hangfire on PostgreSQL. More workers or faster polling take CPU from its scheduler. At its default 15 s poll interval, it cannot run a job every second.</summary>
+/// <summary>
+/// Hangfire on PostgreSQL. More workers or faster polling take CPU from its scheduler. At its default 15 s poll
+/// interval, it cannot run a job every second.
+/// </summary>
 public sealed class HangfirePeer : IPeer
 {
     public HangfirePeer(string database)
     {
-        GlobalConfiguration.Configuration.SetDataCompatibilityLevel(CompatibilityLevel.Version_180).UsePostgreSqlStorage(
-            storage => storage.UseNpgsqlConnection(database),
-            new PostgreSqlStorageOptions { EnableLongPolling = true, QueuePollInterval = TimeSpan.FromSeconds(5) });
+        GlobalConfiguration
+            .Configuration.SetDataCompatibilityLevel(CompatibilityLevel.Version_180)
+            .UsePostgreSqlStorage(
+                storage => storage.UseNpgsqlConnection(database),
+                new PostgreSqlStorageOptions { EnableLongPolling = true, QueuePollInterval = TimeSpan.FromSeconds(5) }
+            );
         // The server runs until the process exits.
-        _ = new BackgroundJobServer(new BackgroundJobServerOptions
-        {
-            WorkerCount = 8,
-            SchedulePollingInterval = TimeSpan.FromSeconds(0.2),
-            MaxDegreeOfParallelismForSchedulers = 4,
-        });
+        _ = new BackgroundJobServer(
+            new BackgroundJobServerOptions
+            {
+                WorkerCount = 8,
+                SchedulePollingInterval = TimeSpan.FromSeconds(0.2),
+                MaxDegreeOfParallelismForSchedulers = 4,
+            }
+        );
     }
 
-    /// <summary>Uses the run's creation second as its due time, which saves a query. That second is never earlier, so the error favours Hangfire.</summary>
-    public static void Noop(PerformContext context) => Starts.Note(new DateTimeOffset(context.BackgroundJob.CreatedAt.ToUniversalTime()));
+    /// <summary>
+    /// Uses the run's creation second as its due time, which saves a query. That second is never earlier, so the error
+    /// favours Hangfire.
+    /// </summary>
+    public static void Noop(PerformContext context) =>
+        Starts.Note(new DateTimeOffset(context.BackgroundJob.CreatedAt.ToUniversalTime()));
 
     public Task AddAsync(IEnumerable<string> names)
     {
-        foreach (var name in names) RecurringJob.AddOrUpdate(name, () => Noop(null!), "* * * * * *");
+        foreach (var name in names)
+            RecurringJob.AddOrUpdate(name, () => Noop(null!), "* * * * * *");
         return Task.CompletedTask;
     }
 }

@@ -24,7 +24,10 @@ while (Console.ReadLine() is { } line)
             Console.WriteLine();
             break;
         case ["calls", var period, var file] when peer is QuartzPeer quartz:
-            await quartz.AddCallsAsync(int.Parse(period), File.ReadLines(file).Select(job => job.Split(' ')).Select(job => (int.Parse(job[0]), job[1])));
+            await quartz.AddCallsAsync(
+                int.Parse(period),
+                File.ReadLines(file).Select(job => job.Split(' ')).Select(job => (int.Parse(job[0]), job[1]))
+            );
             Console.WriteLine();
             break;
         case ["late", var from, var to]:

@@ -13,5 +13,6 @@ internal static class Starts
         All.Enqueue(((uint)second, (int)(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() - (second * 1000))));
     }
 
-    public static IEnumerable<int> Lateness(long from, long to) => All.Where(run => run.Due >= from && run.Due < to).Select(run => run.Late);
+    public static IEnumerable<int> Lateness(long from, long to) =>
+        All.Where(run => run.Due >= from && run.Due < to).Select(run => run.Late);
 }

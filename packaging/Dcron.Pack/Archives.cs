@@ -2,7 +2,10 @@ using System.IO.Compression;
 
 namespace Dcron.Pack;
 
-/// <summary>Writes the tar.gz and zip archives. The connectors archive has the same top-level directory, so it unpacks into the main one.</summary>
+/// <summary>
+/// Writes the tar.gz and zip archives. The connectors archive has the same top-level directory, so it unpacks into the
+/// main one.
+/// </summary>
 internal static class Archives
 {
     private const int RegularFile = 0x8000;
@@ -10,10 +13,27 @@ internal static class Archives
     public static void Write(Plan plan, string platform, Entry[] help)
     {
         var top = $"dcron-{Plan.Version}-{platform}";
-        Entry[] more = platform.Split('-')[0] switch { "linux" => [.. help, Entry.FromSourceFile("dcrond.service", "dcrond.service")], "osx" => help, _ => [] };
-        WriteTarAndZip(plan, top, [.. Entry.FromDirectory(top, plan.GetLayoutDirectory(platform)), .. more.Select(entry => entry.InDirectory(top))]);
-        if (!plan.ConnectorPlatforms.Contains(platform)) return;
-        WriteTarAndZip(plan, $"dcron-connectors-{Plan.Version}-{platform}", [.. Entry.FromDirectory($"{top}/connectors", plan.GetPublishDirectory("Dcron.Connectors", platform))]);
+        Entry[] more = platform.Split('-')[0] switch
+        {
+            "linux" => [.. help, Entry.FromSourceFile("dcrond.service", "dcrond.service")],
+            "osx" => help,
+            _ => [],
+        };
+        WriteTarAndZip(
+            plan,
+            top,
+            [
+                .. Entry.FromDirectory(top, plan.GetLayoutDirectory(platform)),
+                .. more.Select(entry => entry.InDirectory(top)),
+            ]
+        );
+        if (!plan.ConnectorPlatforms.Contains(platform))
+            return;
+        WriteTarAndZip(
+            plan,
+            $"dcron-connectors-{Plan.Version}-{platform}",
+            [.. Entry.FromDirectory($"{top}/connectors", plan.GetPublishDirectory("Dcron.Connectors", platform))]
+        );
     }
 
     private static void WriteTarAndZip(Plan plan, string name, Entry[] entries)

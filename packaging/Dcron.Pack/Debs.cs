@@ -3,7 +3,10 @@ using System.Text;
 
 namespace Dcron.Pack;
 
-/// <summary>Builds the dcron, dcron-connectors and dcron-cron packages from packaging/debian. It does not use dpkg, so it works on any machine.</summary>
+/// <summary>
+/// Builds the dcron, dcron-connectors and dcron-cron packages from packaging/debian. It does not use dpkg, so it works
+/// on any machine.
+/// </summary>
 internal sealed class Debs(Plan plan, string platform, string architecture)
 {
     // A staging directory. Nothing runs from here: see postinst.
@@ -26,57 +29,115 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
             Entry.FromText("triggers", $"interest-noawait /{UnpackedDirectory}/connectors\n"),
             .. MaintainerScripts("", "postinst", "prerm", "postrm"),
         ];
-        Write("dcron", control,
-        [
-            .. settings,
-            .. Entry.FromDirectory(UnpackedDirectory, plan.GetLayoutDirectory(platform)),
-            .. help.Select(entry => entry.InDirectory("usr")),
-            .. Entry.FromDirectory("usr/share/doc/dcron", "docs").Where(page => !page.Name.Contains("/images/", StringComparison.Ordinal)),
-            Entry.FromText("usr/lib/systemd/system/dcrond.service", string.Concat(ReadUnitLines().Where(line => !WaitsForNetwork(line)))),
-            Entry.FromText(DropInPath, "[Unit]\n" + string.Concat(ReadUnitLines().Where(WaitsForNetwork))),
-            Entry.CreateSymlink("usr/bin/dcron", "../lib/dcron/current/dcron"),
-            Entry.CreateSymlink("usr/bin/dcrond", "../lib/dcron/current/dcrond"),
-        ]);
-        Write("dcron-connectors", [], [.. Entry.FromDirectory($"{UnpackedDirectory}/connectors", plan.GetPublishDirectory("Dcron.Connectors", platform))]);
-        Write("dcron-cron", [Entry.FromText("conffiles", "/etc/pam.d/dcron-cron\n"), .. MaintainerScripts("dcron-cron.", "preinst", "postinst", "postrm")],
-        [
-            Entry.FromSourceFile("etc/pam.d/dcron-cron", "debian/dcron-cron.pam"),
-            Entry.FromSourceFile(DropInPath, "debian/dcron-cron.conf"),
-            // A removed cron leaves a dpkg-statoverride, which would make a regular file setgid.
-            Entry.CreateSymlink("usr/bin/crontab", "dcrond"),
-            Entry.FromSourceFile("usr/share/man/man1/crontab.1", "debian/crontab.1").Gzipped(CompressionLevel.SmallestSize),
-        ]);
+        Write(
+            "dcron",
+            control,
+            [
+                .. settings,
+                .. Entry.FromDirectory(UnpackedDirectory, plan.GetLayoutDirectory(platform)),
+                .. help.Select(entry => entry.InDirectory("usr")),
+                .. Entry
+                    .FromDirectory("usr/share/doc/dcron", "docs")
+                    .Where(page => !page.Name.Contains("/images/", StringComparison.Ordinal)),
+                Entry.FromText(
+                    "usr/lib/systemd/system/dcrond.service",
+                    string.Concat(ReadUnitLines().Where(line => !WaitsForNetwork(line)))
+                ),
+                Entry.FromText(DropInPath, "[Unit]\n" + string.Concat(ReadUnitLines().Where(WaitsForNetwork))),
+                Entry.CreateSymlink("usr/bin/dcron", "../lib/dcron/current/dcron"),
+                Entry.CreateSymlink("usr/bin/dcrond", "../lib/dcron/current/dcrond"),
+            ]
+        );
+        Write(
+            "dcron-connectors",
+            [],
+            [
+                .. Entry.FromDirectory(
+                    $"{UnpackedDirectory}/connectors",
+                    plan.GetPublishDirectory("Dcron.Connectors", platform)
+                ),
+            ]
+        );
+        Write(
+            "dcron-cron",
+            [
+                Entry.FromText("conffiles", "/etc/pam.d/dcron-cron\n"),
+                .. MaintainerScripts("dcron-cron.", "preinst", "postinst", "postrm"),
+            ],
+            [
+                Entry.FromSourceFile("etc/pam.d/dcron-cron", "debian/dcron-cron.pam"),
+                Entry.FromSourceFile(DropInPath, "debian/dcron-cron.conf"),
+                // A removed cron leaves a dpkg-statoverride, which would make a regular file setgid.
+                Entry.CreateSymlink("usr/bin/crontab", "dcrond"),
+                Entry
+                    .FromSourceFile("usr/share/man/man1/crontab.1", "debian/crontab.1")
+                    .Gzipped(CompressionLevel.SmallestSize),
+            ]
+        );
     }
 
     private static IEnumerable<Entry> MaintainerScripts(string prefix, params string[] names) =>
         from name in names
         let functions = File.ReadAllText("packaging/debian/functions").TrimEnd()
-        let script = File.ReadAllText($"packaging/debian/{prefix}{name}").Replace("#FUNCTIONS#", functions, StringComparison.Ordinal)
-        select Entry.FromText(name, script) with { Mode = Entry.Executable };
+        let script = File.ReadAllText($"packaging/debian/{prefix}{name}")
+            .Replace("#FUNCTIONS#", functions, StringComparison.Ordinal)
+        select Entry.FromText(name, script) with
+        {
+            Mode = Entry.Executable,
+        };
 
-    private static bool WaitsForNetwork(string line) => line.EndsWith("=network-online.target\n", StringComparison.Ordinal);
+    private static bool WaitsForNetwork(string line) =>
+        line.EndsWith("=network-online.target\n", StringComparison.Ordinal);
 
     // Omits the header comment, which describes manual installation.
-    private static IEnumerable<string> ReadUnitLines() => File.ReadLines("packaging/dcrond.service").SkipWhile(line => line.StartsWith('#'))
-        .Select(line => line.Replace("/opt/dcron/dcrond/dcrond", "/usr/bin/dcrond", StringComparison.Ordinal) + "\n");
+    private static IEnumerable<string> ReadUnitLines() =>
+        File.ReadLines("packaging/dcrond.service")
+            .SkipWhile(line => line.StartsWith('#'))
+            .Select(line =>
+                line.Replace("/opt/dcron/dcrond/dcrond", "/usr/bin/dcrond", StringComparison.Ordinal) + "\n"
+            );
 
-    private static Entry LintianOverrides(string package) => Entry.FromSourceFile($"usr/share/lintian/overrides/{package}", "debian/lintian-overrides");
+    private static Entry LintianOverrides(string package) =>
+        Entry.FromSourceFile($"usr/share/lintian/overrides/{package}", "debian/lintian-overrides");
 
     private void Write(string package, Entry[] control, Entry[] data)
     {
-        data = [Entry.FromSourceFile($"usr/share/doc/{package}/copyright", "debian/copyright"), LintianOverrides(package), .. data];
+        data =
+        [
+            Entry.FromSourceFile($"usr/share/doc/{package}/copyright", "debian/copyright"),
+            LintianOverrides(package),
+            .. data,
+        ];
         var fields = new StringBuilder(File.ReadAllText($"packaging/debian/{package}.control"))
-            .Replace("@VERSION@", Plan.Version).Replace("@ARCHITECTURE@", architecture).Replace("@SIZE@", $"{data.Sum(entry => (entry.Length / 1024) + 1)}");
-        var sums = data.Where(entry => entry.Target is null && entry.Name.StartsWith("usr/", StringComparison.Ordinal)).Select(e => $"{e.Md5()}  {e.Name}\n");
-        control = [Entry.FromText("control", fields.ToString()), Entry.FromText("md5sums", string.Concat(sums)), .. control];
+            .Replace("@VERSION@", Plan.Version)
+            .Replace("@ARCHITECTURE@", architecture)
+            .Replace("@SIZE@", $"{data.Sum(entry => (entry.Length / 1024) + 1)}");
+        var sums = data.Where(entry => entry.Target is null && entry.Name.StartsWith("usr/", StringComparison.Ordinal))
+            .Select(e => $"{e.Md5()}  {e.Name}\n");
+        control =
+        [
+            Entry.FromText("control", fields.ToString()),
+            Entry.FromText("md5sums", string.Concat(sums)),
+            .. control,
+        ];
 
         var parts = Path.Combine(plan.WorkDirectory, $"deb-{architecture}");
         Directories.Recreate(parts);
         var path = plan.GetPackagePath($"{package}_{Plan.Version}_{architecture}.deb");
-        WriteAr(path, Entry.FromText("debian-binary", "2.0\n"), WriteTarMember("control", control), WriteTarMember("data", data));
+        WriteAr(
+            path,
+            Entry.FromText("debian-binary", "2.0\n"),
+            WriteTarMember("control", control),
+            WriteTarMember("data", data)
+        );
         Directories.Delete(parts);
 
-        Entry WriteTarMember(string name, Entry[] entries) => Tar.Write(Path.Combine(parts, name + ".tar.gz"), entries.Select(entry => entry.InDirectory(".")), plan.Compression);
+        Entry WriteTarMember(string name, Entry[] entries) =>
+            Tar.Write(
+                Path.Combine(parts, name + ".tar.gz"),
+                entries.Select(entry => entry.InDirectory(".")),
+                plan.Compression
+            );
     }
 
     private static void WriteAr(string path, params Entry[] members)
@@ -85,9 +146,14 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
         file.Write("!<arch>\n"u8);
         foreach (var member in members)
         {
-            file.Write(Encoding.ASCII.GetBytes($"{member.Name,-16}{Entry.Time.ToUnixTimeSeconds(),-12}0     0     100644  {member.Length,-10}`\n"));
+            file.Write(
+                Encoding.ASCII.GetBytes(
+                    $"{member.Name, -16}{Entry.Time.ToUnixTimeSeconds(), -12}0     0     100644  {member.Length, -10}`\n"
+                )
+            );
             member.CopyTo(file);
-            if (member.Length % 2 == 1) file.Write("\n"u8);
+            if (member.Length % 2 == 1)
+                file.Write("\n"u8);
         }
     }
 }

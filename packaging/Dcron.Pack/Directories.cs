@@ -4,7 +4,8 @@ internal static class Directories
 {
     public static void Delete(string folder)
     {
-        if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
+        if (Directory.Exists(folder))
+            Directory.Delete(folder, recursive: true);
     }
 
     public static void Recreate(string folder)

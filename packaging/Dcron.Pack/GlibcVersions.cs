@@ -14,9 +14,13 @@ internal static partial class GlibcVersions
     {
         foreach (var file in Directory.GetFiles(directory).Where(file => Path.GetExtension(file) is "" or ".so"))
         {
-            var needed = GlibcVersionPattern().Matches(File.ReadAllText(file, Encoding.Latin1)).Max(match => Version.Parse(match.Groups["version"].Value));
+            var needed = GlibcVersionPattern()
+                .Matches(File.ReadAllText(file, Encoding.Latin1))
+                .Max(match => Version.Parse(match.Groups["version"].Value));
             if (needed > DocumentedMinimum)
-                throw new IOException($"{file} needs glibc {needed}, but the deb and the manual state {DocumentedMinimum}. Update both.");
+                throw new IOException(
+                    $"{file} needs glibc {needed}, but the deb and the manual state {DocumentedMinimum}. Update both."
+                );
         }
     }
 

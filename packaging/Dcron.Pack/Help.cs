@@ -4,11 +4,13 @@ namespace Dcron.Pack;
 
 internal static class Help
 {
-    /// <summary>Generates the man pages and shell completions by running the programs. Entry names start with <c>share/</c>.</summary>
+    /// <summary>
+    /// Generates the man pages and shell completions by running the programs. Entry names start with <c>share/</c>.
+    /// </summary>
     public static async Task<Entry[]> GenerateAsync(Plan plan)
     {
         var cli = Path.Combine(plan.GetBuildDirectory("Dcron.Cli"), "dcron.dll");
-var node = Path.Combine(plan.GetBuildDirectory("Dcron.Node"), "dcrond.dll");
+        var node = Path.Combine(plan.GetBuildDirectory("Dcron.Node"), "dcrond.dll");
         return
         [
             (await CaptureOutputAsync("man/man1/dcron.1", cli, "[man]")).Gzipped(CompressionLevel.SmallestSize),
@@ -19,5 +21,6 @@ var node = Path.Combine(plan.GetBuildDirectory("Dcron.Node"), "dcrond.dll");
         ];
     }
 
-    private static async Task<Entry> CaptureOutputAsync(string name, params string[] call) => Entry.FromText($"share/{name}", await Programs.RunAsync("dotnet", call));
+    private static async Task<Entry> CaptureOutputAsync(string name, params string[] call) =>
+        Entry.FromText($"share/{name}", await Programs.RunAsync("dotnet", call));
 }

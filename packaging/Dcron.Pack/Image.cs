@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Dcron.Pack;
 
-/// <summary>Writes an OCI image layout as one tar with two layers: the base from packaging/image/base.sh, and Dcron.</summary>
+/// <summary>
+/// Writes an OCI image layout as one tar with two layers: the base from packaging/image/base.sh, and Dcron.
+/// </summary>
 internal static class Image
 {
     private const string MediaTypePrefix = "application/vnd.oci.image.";
@@ -18,42 +20,87 @@ internal static class Image
         Entry[] layers =
         [
             Entry.FromFile("base.tar", Path.Combine(work, "base.tar")),
-            Tar.Write(Path.Combine(work, "dcron.tar"),
-            [
-                .. Entry.FromDirectory("usr/lib/dcron", plan.GetLayoutDirectory(Plan.HostLinuxPlatform)),
-                Entry.CreateSymlink("usr/bin/dcron", "../lib/dcron/dcron"),
-                Entry.CreateSymlink("usr/bin/dcrond", "../lib/dcron/dcrond"),
-                Entry.FromScript("usr/bin/dcron-health", "image/dcron-health"),
-            ]),
+            Tar.Write(
+                Path.Combine(work, "dcron.tar"),
+                [
+                    .. Entry.FromDirectory("usr/lib/dcron", plan.GetLayoutDirectory(Plan.HostLinuxPlatform)),
+                    Entry.CreateSymlink("usr/bin/dcron", "../lib/dcron/dcron"),
+                    Entry.CreateSymlink("usr/bin/dcrond", "../lib/dcron/dcrond"),
+                    Entry.FromScript("usr/bin/dcron-health", "image/dcron-health"),
+                ]
+            ),
         ];
-        Tar.Write(plan.GetPackagePath($"dcron-{Plan.Version}-{Plan.HostLinuxPlatform}.oci.tar"), CreateLayout(plan, architecture, layers));
+        Tar.Write(
+            plan.GetPackagePath($"dcron-{Plan.Version}-{Plan.HostLinuxPlatform}.oci.tar"),
+            CreateLayout(plan, architecture, layers)
+        );
         Directories.Delete(work);
     }
 
     private static Entry[] CreateLayout(Plan plan, string architecture, Entry[] layers)
     {
-        var settings = File.ReadAllText("packaging/image/config.json").Replace("@VERSION@", Plan.Version, StringComparison.Ordinal);
+        var settings = File.ReadAllText("packaging/image/config.json")
+            .Replace("@VERSION@", Plan.Version, StringComparison.Ordinal);
         var rootfs = new { type = "layers", diff_ids = layers.Select(layer => $"sha256:{layer.Sha256()}") };
-        var config = Blob(Json("", new { created = Entry.Time.UtcDateTime, architecture, os = "linux", config = JsonElement.Parse(settings), rootfs }));
+        var config = Blob(
+            Json(
+                "",
+                new
+                {
+                    created = Entry.Time.UtcDateTime,
+                    architecture,
+                    os = "linux",
+                    config = JsonElement.Parse(settings),
+                    rootfs,
+                }
+            )
+        );
         var packed = layers.Select(layer => Blob(layer.Gzipped(plan.Compression))).ToList();
-        var manifest = Blob(Json("", new
-        {
-            schemaVersion = 2,
-            mediaType = MediaTypePrefix + "manifest.v1+json",
-            config = Descriptor(config, "config.v1+json"),
-            layers = packed.Select(layer => Descriptor(layer, "layer.v1.tar+gzip")),
-        }));
-        // The name is fully qualified, because containerd does not expand short names, and so that it cannot resolve to a third party's image.
+        var manifest = Blob(
+            Json(
+                "",
+                new
+                {
+                    schemaVersion = 2,
+                    mediaType = MediaTypePrefix + "manifest.v1+json",
+                    config = Descriptor(config, "config.v1+json"),
+                    layers = packed.Select(layer => Descriptor(layer, "layer.v1.tar+gzip")),
+                }
+            )
+        );
+        // The name is fully qualified, because containerd does not expand short names, and so that it cannot resolve to
+        // a third party's image.
         var named = Descriptor(manifest, "manifest.v1+json");
-var name = $"localhost/dcron:{Plan.Version}";
+        var name = $"localhost/dcron:{Plan.Version}";
         named["annotations"] = new Dictionary<string, string> { ["org.opencontainers.image.ref.name"] = name };
         return
         [
             Json("oci-layout", new { imageLayoutVersion = "1.0.0" }),
-            Json("index.json", new { schemaVersion = 2, mediaType = MediaTypePrefix + "index.v1+json", manifests = new[] { named } }),
+            Json(
+                "index.json",
+                new
+                {
+                    schemaVersion = 2,
+                    mediaType = MediaTypePrefix + "index.v1+json",
+                    manifests = new[] { named },
+                }
+            ),
             // 'docker load' reads this file when Docker does not store its images in containerd.
-            Json("manifest.json", new[] { new { Config = config.Name, RepoTags = new[] { name }, Layers = packed.Select(layer => layer.Name) } }),
-            manifest, config, .. packed,
+            Json(
+                "manifest.json",
+                new[]
+                {
+                    new
+                    {
+                        Config = config.Name,
+                        RepoTags = new[] { name },
+                        Layers = packed.Select(layer => layer.Name),
+                    },
+                }
+            ),
+            manifest,
+            config,
+            .. packed,
         ];
     }
 
@@ -62,5 +109,10 @@ var name = $"localhost/dcron:{Plan.Version}";
     private static Entry Blob(Entry content) => content with { Name = $"blobs/sha256/{content.Sha256()}" };
 
     private static Dictionary<string, object> Descriptor(Entry blob, string type) =>
-        new() { ["mediaType"] = MediaTypePrefix + type, ["digest"] = $"sha256:{Path.GetFileName(blob.Name)}", ["size"] = blob.Length };
+        new()
+        {
+            ["mediaType"] = MediaTypePrefix + type,
+            ["digest"] = $"sha256:{Path.GetFileName(blob.Name)}",
+            ["size"] = blob.Length,
+        };
 }

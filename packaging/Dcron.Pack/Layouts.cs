@@ -2,7 +2,10 @@ using Dcron.Suite;
 
 namespace Dcron.Pack;
 
-/// <summary>Publishes one directory per platform with the node, the CLI and their shared runtime. The same build creates the NuGet packages.</summary>
+/// <summary>
+/// Publishes one directory per platform with the node, the CLI and their shared runtime. The same build creates the
+/// NuGet packages.
+/// </summary>
 internal static class Layouts
 {
     private const string Glibc = "linux-x64";
@@ -13,13 +16,29 @@ internal static class Layouts
         // Precompiling is most of the work, and its result does not depend on the C library.
         var muslReusesGlibc = plan.Platforms.Contains(Musl) && plan.Platforms.Contains(Glibc);
         var precompiled = plan.Platforms.Where(platform => !plan.IsForTests && !(muslReusesGlibc && platform == Musl));
-        Console.Write(await Programs.RunAsync(
-            "dotnet", "msbuild", "packaging/Publish.proj", "-restore", "-nologo", "-verbosity:quiet", "-maxCpuCount:1", "-nodeReuse:false",
-            $"-p:Work={plan.WorkDirectory}", $"-p:Packages={plan.StagingDirectory}", $"-p:Built={plan.PrebuiltConfiguration}", $"-p:Platforms={string.Join(' ', plan.Platforms)}",
-            $"-p:Precompiled={string.Join(' ', precompiled)}", $"-p:WithConnectors={string.Join(' ', plan.ConnectorPlatforms)}"));
+        Console.Write(
+            await Programs.RunAsync(
+                "dotnet",
+                "msbuild",
+                "packaging/Publish.proj",
+                "-restore",
+                "-nologo",
+                "-verbosity:quiet",
+                "-maxCpuCount:1",
+                "-nodeReuse:false",
+                $"-p:Work={plan.WorkDirectory}",
+                $"-p:Packages={plan.StagingDirectory}",
+                $"-p:Built={plan.PrebuiltConfiguration}",
+                $"-p:Platforms={string.Join(' ', plan.Platforms)}",
+                $"-p:Precompiled={string.Join(' ', precompiled)}",
+                $"-p:WithConnectors={string.Join(' ', plan.ConnectorPlatforms)}"
+            )
+        );
 
-        foreach (var platform in plan.Platforms) Merge(plan, platform);
-        if (muslReusesGlibc) CopyPrecompiledToMusl(plan);
+        foreach (var platform in plan.Platforms)
+            Merge(plan, platform);
+        if (muslReusesGlibc)
+            CopyPrecompiledToMusl(plan);
         if (plan.IsForTests && Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { } published)
             Precompiled.CopyInto(plan.GetLayoutDirectory(Plan.HostLinuxPlatform), published);
     }
@@ -28,17 +47,21 @@ internal static class Layouts
     private static void Merge(Plan plan, string platform)
     {
         var layout = plan.GetLayoutDirectory(platform);
-var cli = plan.GetPublishDirectory("Dcron.Cli", platform);
+        var cli = plan.GetPublishDirectory("Dcron.Cli", platform);
         Directories.Delete(layout);
         Directory.CreateDirectory(Path.GetDirectoryName(layout)!);
         Directory.Move(plan.GetPublishDirectory("Dcron.Node", platform), layout);
-        foreach (var file in new DirectoryInfo(cli).GetFiles().Where(file => !File.Exists(Path.Combine(layout, file.Name))))
+        foreach (
+            var file in new DirectoryInfo(cli).GetFiles().Where(file => !File.Exists(Path.Combine(layout, file.Name)))
+        )
             file.MoveTo(Path.Combine(layout, file.Name));
         Directories.Delete(cli);
-        if (platform.StartsWith("linux-", StringComparison.Ordinal)) GlibcVersions.Check(layout);
+        if (platform.StartsWith("linux-", StringComparison.Ordinal))
+            GlibcVersions.Check(layout);
         File.Copy("LICENSE", Path.Combine(layout, "LICENSE"));
         File.WriteAllText(Path.Combine(layout, Notices.FileName), Notices.Generate(plan, layout));
-        if (!plan.ConnectorPlatforms.Contains(platform)) return;
+        if (!plan.ConnectorPlatforms.Contains(platform))
+            return;
         var connectors = plan.GetPublishDirectory("Dcron.Connectors", platform);
         File.WriteAllText(Path.Combine(connectors, Notices.FileName), Notices.Generate(plan, connectors));
     }
@@ -47,10 +70,15 @@ var cli = plan.GetPublishDirectory("Dcron.Cli", platform);
     {
         foreach (var project in (string[])["Dcron.Cli", "Dcron.Node"])
         {
-            foreach (var library in new DirectoryInfo(Path.Combine(plan.WorkDirectory, "obj", project, $"release_{Glibc}", "R2R")).GetFiles("*.dll"))
+            foreach (
+                var library in new DirectoryInfo(
+                    Path.Combine(plan.WorkDirectory, "obj", project, $"release_{Glibc}", "R2R")
+                ).GetFiles("*.dll")
+            )
             {
                 var own = Path.Combine(plan.GetLayoutDirectory(Musl), library.Name);
-                if (File.Exists(own)) File.Copy(Path.Combine(plan.GetLayoutDirectory(Glibc), library.Name), own, overwrite: true);
+                if (File.Exists(own))
+                    File.Copy(Path.Combine(plan.GetLayoutDirectory(Glibc), library.Name), own, overwrite: true);
             }
         }
     }

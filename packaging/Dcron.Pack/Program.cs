@@ -4,7 +4,9 @@ using Dcron.Pack;
 if (Plan.Parse(args) is not { } plan)
 {
     var helpRequested = args is ["--help" or "-h"];
-    (helpRequested ? Console.Out : Console.Error).WriteLine($"usage: ./build.sh pack [PLATFORM...]\nWithout any, all: {string.Join(' ', Plan.AllPlatforms)}");
+    (helpRequested ? Console.Out : Console.Error).WriteLine(
+        $"usage: ./build.sh pack [PLATFORM...]\nWithout any, all: {string.Join(' ', Plan.AllPlatforms)}"
+    );
     return helpRequested ? 0 : 64;
 }
 
@@ -17,16 +19,25 @@ try
     await Parallel.ForEachAsync(plan.Platforms, async (platform, _) =>
     {
         Archives.Write(plan, platform, help);
-        if (Plan.GetDebianArchitecture(platform) is not { } architecture) return;
+        if (Plan.GetDebianArchitecture(platform) is not { } architecture)
+            return;
         new Debs(plan, platform, architecture).Write(help);
-        if (platform == Image.Platform) await Image.WriteAsync(plan, architecture);
+        if (platform == Image.Platform)
+            await Image.WriteAsync(plan, architecture);
     });
 
-    var files = new DirectoryInfo(plan.StagingDirectory).GetFiles().OrderBy(file => file.Name, StringComparer.Ordinal).ToList();
+    var files = new DirectoryInfo(plan.StagingDirectory)
+        .GetFiles()
+        .OrderBy(file => file.Name, StringComparer.Ordinal)
+        .ToList();
     var sums = files.Select(file => $"{Entry.FromFile(file.Name, file.FullName).Sha256()}  {file.Name}\n");
     await File.WriteAllTextAsync(plan.GetPackagePath("SHA256SUMS"), string.Concat(sums));
-    foreach (var file in files) Console.WriteLine($"{file.Length / 1e6,6:0.0} MB  {Path.GetRelativePath(".", Path.Combine(plan.PackagesDirectory, file.Name))}");
-    if (!plan.Platforms.Contains(Image.Platform)) Console.WriteLine("No image: it is made on Debian or Ubuntu, for the platform of that machine.");
+    foreach (var file in files)
+        Console.WriteLine(
+            $"{file.Length / 1e6, 6:0.0} MB  {Path.GetRelativePath(".", Path.Combine(plan.PackagesDirectory, file.Name))}"
+        );
+    if (!plan.Platforms.Contains(Image.Platform))
+        Console.WriteLine("No image: it is made on Debian or Ubuntu, for the platform of that machine.");
     Directories.Delete(plan.PackagesDirectory);
     Directory.Move(plan.StagingDirectory, plan.PackagesDirectory);
     return 0;

@@ -9,11 +9,17 @@ internal static class Programs
     /// <exception cref="IOException">The program failed. Its output has already been printed.</exception>
     public static async Task<string> RunAsync(string program, params string[] arguments)
     {
-        var start = new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true, StandardOutputEncoding = Encoding.UTF8 };
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            StandardOutputEncoding = Encoding.UTF8,
+        };
         using var process = Process.Start(start)!;
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
-        if (process.ExitCode == 0) return output;
+        if (process.ExitCode == 0)
+            return output;
         await Console.Error.WriteAsync(output);
         throw new IOException($"{program} {arguments[0]} ended with {process.ExitCode}");
     }

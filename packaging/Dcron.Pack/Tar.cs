@@ -5,7 +5,10 @@ namespace Dcron.Pack;
 
 internal static class Tar
 {
-    /// <summary>Writes all entries as owned by root, with each directory before its contents. Uses the GNU format, because dpkg cannot read the POSIX one.</summary>
+    /// <summary>
+    /// Writes all entries as owned by root, with each directory before its contents. Uses the GNU format, because dpkg
+    /// cannot read the POSIX one.
+    /// </summary>
     /// <param name="gzip">Null for an uncompressed tar.</param>
     public static Entry Write(string path, IEnumerable<Entry> entries, CompressionLevel? gzip = null)
     {
@@ -14,12 +17,22 @@ internal static class Tar
         var folders = new HashSet<string>();
         foreach (var entry in entries)
         {
-            var parents = entry.Name.Index().Where(letter => letter.Item == '/').Select(slash => entry.Name[..(slash.Index + 1)]);
-            foreach (var folder in parents.Where(folders.Add)) tar.WriteEntry(Header(TarEntryType.Directory, folder, Entry.Executable));
+            var parents = entry
+                .Name.Index()
+                .Where(letter => letter.Item == '/')
+                .Select(slash => entry.Name[..(slash.Index + 1)]);
+            foreach (var folder in parents.Where(folders.Add))
+                tar.WriteEntry(Header(TarEntryType.Directory, folder, Entry.Executable));
             using var content = entry.Open();
-            var header = Header(entry.Target is null ? TarEntryType.RegularFile : TarEntryType.SymbolicLink, entry.Name, entry.Mode);
-            if (entry.Target is null) header.DataStream = content;
-            else header.LinkName = entry.Target;
+            var header = Header(
+                entry.Target is null ? TarEntryType.RegularFile : TarEntryType.SymbolicLink,
+                entry.Name,
+                entry.Mode
+            );
+            if (entry.Target is null)
+                header.DataStream = content;
+            else
+                header.LinkName = entry.Target;
             tar.WriteEntry(header);
         }
 
@@ -27,5 +40,11 @@ internal static class Tar
     }
 
     private static GnuTarEntry Header(TarEntryType type, string name, UnixFileMode mode) =>
-        new(type, name) { Mode = mode, ModificationTime = Entry.Time, UserName = "root", GroupName = "root" };
+        new(type, name)
+        {
+            Mode = mode,
+            ModificationTime = Entry.Time,
+            UserName = "root",
+            GroupName = "root",
+        };
 }

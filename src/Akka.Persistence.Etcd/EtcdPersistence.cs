@@ -7,7 +7,10 @@ using Akka.Persistence.Etcd.Keys;
 
 namespace Akka.Persistence.Etcd;
 
-/// <summary>The etcd connections of one actor system. Plugins with the same settings share a connection. The public members refer to the one configured under <c>akka.persistence.etcd</c>.</summary>
+/// <summary>
+/// The etcd connections of one actor system. Plugins with the same settings share a connection. The public members
+/// refer to the one configured under <c>akka.persistence.etcd</c>.
+/// </summary>
 public sealed class EtcdPersistence : IExtension
 {
     private readonly ExtendedActorSystem system;
@@ -27,8 +30,10 @@ public sealed class EtcdPersistence : IExtension
         HousekeepingSettings.From(shared, EtcdSettings.Section);
         system.RegisterOnTermination(Close);
 
-        // Start housekeeping before any plugin is used, unless plugins set their own endpoints: the shared ones may then be unconfigured.
-        if (!AnyPluginHasOwnEndpoints("journal") && !AnyPluginHasOwnEndpoints("snapshot-store")) GetAccess(EtcdSettings.Section, section: null);
+        // Start housekeeping before any plugin is used, unless plugins set their own endpoints: the shared ones may
+        // then be unconfigured.
+        if (!AnyPluginHasOwnEndpoints("journal") && !AnyPluginHasOwnEndpoints("snapshot-store"))
+            GetAccess(EtcdSettings.Section, section: null);
     }
 
     /// <summary>The defaults: this assembly's commented reference.conf.</summary>
@@ -38,10 +43,15 @@ public sealed class EtcdPersistence : IExtension
     /// <summary>The settings under <c>akka.persistence.etcd</c>.</summary>
     public EtcdSettings Settings { get; }
 
-    /// <summary>The connection for <see cref="Settings"/>, used by leases and by every plugin without its own <c>connection</c>.</summary>
+    /// <summary>
+    /// The connection for <see cref="Settings"/>, used by leases and by every plugin without its own <c>connection</c>.
+    /// </summary>
     public EtcdConnection Connection => Shared.Connection;
 
-    /// <summary>The cached result of the health check that runs every <c>status-interval</c>. Null before the first check, or if the check is disabled.</summary>
+    /// <summary>
+    /// The cached result of the health check that runs every <c>status-interval</c>. Null before the first check, or if
+    /// the check is disabled.
+    /// </summary>
     public EtcdHealth? LatestHealth => Shared.LatestHealth;
 
     internal EtcdKeys Keys => Shared.Keys;
@@ -49,8 +59,10 @@ public sealed class EtcdPersistence : IExtension
     private EtcdAccess Shared => GetAccess(EtcdSettings.Section, section: null);
 
     /// <summary>Returns the extension of an actor system, creating it on first use.</summary>
-    /// <exception cref="ConfigurationException">A setting under <c>akka.persistence.etcd</c> is unknown or out of range.</exception>
-    public static EtcdPersistence Get(ActorSystem system) => system.WithExtension<EtcdPersistence, EtcdPersistenceProvider>();
+    /// <exception cref="ConfigurationException">A setting under <c>akka.persistence.etcd</c> is unknown or out of
+    /// range.</exception>
+    public static EtcdPersistence Get(ActorSystem system) =>
+        system.WithExtension<EtcdPersistence, EtcdPersistenceProvider>();
 
     /// <summary>Queries the status of every member and the active alarms.</summary>
     public Task<EtcdHealth> CheckHealthAsync(CancellationToken cancel) => Shared.CheckHealthAsync(cancel);
@@ -65,24 +77,32 @@ public sealed class EtcdPersistence : IExtension
         var housekeeping = HousekeepingSettings.From(from, settings.Path);
         lock (gate)
         {
-            if (opened.TryGetValue(settings.Identity, out var known)) return known;
+            if (opened.TryGetValue(settings.Identity, out var known))
+                return known;
 
             // Run housekeeping once per etcd cluster, regardless of the number of key prefixes.
             var isFirst = clustersWithHousekeeping.Add((string.Join(' ', settings.Endpoints), housekeeping));
-            return opened[settings.Identity] = new EtcdAccess(settings, isFirst ? housekeeping : HousekeepingSettings.Off, log);
+            return opened[settings.Identity] = new EtcdAccess(
+                settings,
+                isFirst ? housekeeping : HousekeepingSettings.Off,
+                log
+            );
         }
     }
 
     private bool AnyPluginHasOwnEndpoints(string kind)
     {
         var plugins = system.Settings.Config.GetConfig($"akka.persistence.{kind}");
-        return plugins.AsEnumerable().Any(p => p.Value.IsObject() && plugins.HasPath($"\"{p.Key}\".{PluginConnection.Key}.endpoints"));
+        return plugins
+            .AsEnumerable()
+            .Any(p => p.Value.IsObject() && plugins.HasPath($"\"{p.Key}\".{PluginConnection.Key}.endpoints"));
     }
 
     private void Close()
     {
         lock (gate)
-            foreach (var access in opened.Values) access.Dispose();
+            foreach (var access in opened.Values)
+                access.Dispose();
     }
 }
 

@@ -11,10 +11,14 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors;
 
-/// <summary>Starts the actors for a node's per-node crontab lines, in a separate actor system that needs no cluster, store or certificate.</summary>
+/// <summary>
+/// Starts the actors for a node's per-node crontab lines, in a separate actor system that needs no cluster, store or
+/// certificate.
+/// </summary>
 public static class CrontabHosting
 {
-    private const string StuckScanMessage = "Reading the crontabs hangs, so changes have no effect. Check their file system and the user database";
+    private const string StuckScanMessage =
+        "Reading the crontabs hangs, so changes have no effect. Check their file system and the user database";
 
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(1);
@@ -22,28 +26,54 @@ public static class CrontabHosting
     /// <param name="folder">The directory for the planner's and the executor's files.</param>
     /// <param name="watch">Called once this process owns the directory.</param>
     public static AkkaConfigurationBuilder WithLocalJobs(
-        this AkkaConfigurationBuilder builder, DcronSettings settings, NodeCrontabs crontabs, string folder, Func<ICrontabWatcher> watch, TimeProvider clock) =>
-        builder.AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
+        this AkkaConfigurationBuilder builder,
+        DcronSettings settings,
+        NodeCrontabs crontabs,
+        string folder,
+        Func<ICrontabWatcher> watch,
+        TimeProvider clock
+    ) =>
+        builder
+            .AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
             .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
-            .WithActors((system, registry) =>
-            {
-                var own = WithLocalPaths(settings, folder);
-                var store = OpenStore(folder, own.Fallback!, system.Log);
-                system.RegisterOnTermination(store.Dispose);
-                var self = new Incarnation(Random.Shared.NextInt64(1, long.MaxValue));
-                var node = new NodeInfo(settings.NodeName, self, ImmutableSortedDictionary<string, string>.Empty);
-                var boot = BootId.Current(clock, new BootClock());
-                crontabs.Planner = system.ActorOf(Props.Create(() => new LocalPlannerActor(settings, node, crontabs, store, boot, clock)), "planner");
-                // Its work never moves to another node, so it needs neither a fence nor a short lease.
-                StartExecutor(system, own with { IsOnlyScheduler = true, Lease = TimeSpan.FromDays(1) }, self, crontabs, clock);
-                _ = Task.Run(() => ScanAsync(watch, crontabs, system, clock));
-            });
+            .WithActors(
+                (system, registry) =>
+                {
+                    var own = WithLocalPaths(settings, folder);
+                    var store = OpenStore(folder, own.Fallback!, system.Log);
+                    system.RegisterOnTermination(store.Dispose);
+                    var self = new Incarnation(Random.Shared.NextInt64(1, long.MaxValue));
+                    var node = new NodeInfo(settings.NodeName, self, ImmutableSortedDictionary<string, string>.Empty);
+                    var boot = BootId.Current(clock, new BootClock());
+                    crontabs.Planner = system.ActorOf(
+                        Props.Create(() => new LocalPlannerActor(settings, node, crontabs, store, boot, clock)),
+                        "planner"
+                    );
+                    // Its work never moves to another node, so it needs neither a fence nor a short lease.
+                    StartExecutor(
+                        system,
+                        own with
+                        {
+                            IsOnlyScheduler = true,
+                            Lease = TimeSpan.FromDays(1),
+                        },
+                        self,
+                        crontabs,
+                        clock
+                    );
+                    _ = Task.Run(() => ScanAsync(watch, crontabs, system, clock));
+                }
+            );
 
-    /// <summary>For a node that has stopped watching crontabs. The shim of a line that was running would otherwise wait for it forever.</summary>
+    /// <summary>
+    /// For a node that has stopped watching crontabs. The shim of a line that was running would otherwise wait for it
+    /// forever.
+    /// </summary>
     /// <returns>Whether there was such a shim.</returns>
     public static bool ReleaseLocalShims(DcronSettings settings, string folder)
     {
-        if (!Directory.Exists(folder)) return false;
+        if (!Directory.Exists(folder))
+            return false;
         var released = 0;
         LocalStore.Try(() =>
         {
@@ -55,7 +85,11 @@ public static class CrontabHosting
     }
 
     private static DcronSettings WithLocalPaths(DcronSettings settings, string folder) =>
-        settings with { StartsFile = Path.Combine(folder, "local.starts"), Fallback = new FallbackFolder(folder) };
+        settings with
+        {
+            StartsFile = Path.Combine(folder, "local.starts"),
+            Fallback = new FallbackFolder(folder),
+        };
 
     private static LocalStore OpenStore(string folder, FallbackFolder fallback, ILoggingAdapter log)
     {
@@ -65,25 +99,50 @@ public static class CrontabHosting
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartException(NodeExitCode.Store, $"Cannot open {folder}: {e.Message} "
-                + "Check that no node with the same name and dcron.data-dir is already running, and that this user can write there.");
+            throw new StartException(
+                NodeExitCode.Store,
+                $"Cannot open {folder}: {e.Message} "
+                    + "Check that no node with the same name and dcron.data-dir is already running, and that this user can write there."
+            );
         }
     }
 
-    private static void StartExecutor(ActorSystem system, DcronSettings settings, Incarnation self, NodeCrontabs crontabs, TimeProvider clock)
+    private static void StartExecutor(
+        ActorSystem system,
+        DcronSettings settings,
+        Incarnation self,
+        NodeCrontabs crontabs,
+        TimeProvider clock
+    )
     {
         try
         {
-            DcronHosting.StartExecutor(system, settings, self, new LocalPeers(crontabs.Planner), traces: null, clock, crontabs);
+            DcronHosting.StartExecutor(
+                system,
+                settings,
+                self,
+                new LocalPeers(crontabs.Planner),
+                traces: null,
+                clock,
+                crontabs
+            );
         }
         catch (StartLedgerException e) when (settings.StartsFile is not null)
         {
-            system.Log.Warning("Crontab lines run without a start ledger, so their commands will not survive a restart: {0}", e.InnerException?.Message);
+            system.Log.Warning(
+                "Crontab lines run without a start ledger, so their commands will not survive a restart: {0}",
+                e.InnerException?.Message
+            );
             StartExecutor(system, settings with { StartsFile = null }, self, crontabs, clock);
         }
     }
 
-    internal static async Task ScanAsync(Func<ICrontabWatcher> watch, NodeCrontabs crontabs, ActorSystem system, TimeProvider clock)
+    internal static async Task ScanAsync(
+        Func<ICrontabWatcher> watch,
+        NodeCrontabs crontabs,
+        ActorSystem system,
+        TimeProvider clock
+    )
     {
         ICrontabWatcher? watcher = null;
         using var timer = new PeriodicTimer(ScanInterval, clock);
@@ -92,17 +151,27 @@ public static class CrontabHosting
         {
             try
             {
-                using var stuck = clock.CreateTimer(_ => crontabs.ScanProblem = StuckScanMessage, null, StuckAfter, Timeout.InfiniteTimeSpan);
-                if ((watcher ??= watch()).Scan() is { } scan) crontabs.Publish(scan);
+                using var stuck = clock.CreateTimer(
+                    _ => crontabs.ScanProblem = StuckScanMessage,
+                    null,
+                    StuckAfter,
+                    Timeout.InfiniteTimeSpan
+                );
+                if ((watcher ??= watch()).Scan() is { } scan)
+                    crontabs.Publish(scan);
                 crontabs.ScanProblem = null;
             }
             catch (Exception e)
             {
-                if (crontabs.ScanProblem is null) system.Log.Error(e, "Cannot read the watched crontabs. The last lines that were read keep running.");
-                crontabs.ScanProblem = "The watched crontabs cannot be read, so changes have no effect. See the node's log";
+                if (crontabs.ScanProblem is null)
+                    system.Log.Error(
+                        e,
+                        "Cannot read the watched crontabs. The last lines that were read keep running."
+                    );
+                crontabs.ScanProblem =
+                    "The watched crontabs cannot be read, so changes have no effect. See the node's log";
             }
-        }
-        while (await timer.WaitForNextTickAsync());
+        } while (await timer.WaitForNextTickAsync());
         watcher?.Dispose();
     }
 }

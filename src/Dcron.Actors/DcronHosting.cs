@@ -32,8 +32,8 @@ using Dcron.Runners.Shell.Shim;
 namespace Dcron.Actors;
 
 /// <summary>
-/// One extension for each part of a cluster member. Actors start in the order of the calls, and later parts find earlier ones in the actor registry.
-/// The scheduler and its features are in <see cref="SchedulerHosting"/>.
+/// One extension for each part of a cluster member. Actors start in the order of the calls, and later parts find
+/// earlier ones in the actor registry. The scheduler and its features are in <see cref="SchedulerHosting"/>.
 /// </summary>
 public static class DcronHosting
 {
@@ -43,70 +43,152 @@ public static class DcronHosting
     /// <summary>Adds the actors that every member runs. Call it first.</summary>
     /// <param name="members">The store of the membership table, or null if this node uses none.</param>
     public static AkkaConfigurationBuilder WithMembership(
-        this AkkaConfigurationBuilder builder, DcronSettings settings, ClusterContact contact, IMemberStore? members, TimeProvider clock) => builder
-        .AddHocon(DcronSerialization.Config(), HoconAddMode.Prepend)
-        .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
-        .WithActors((system, registry) =>
-        {
-            // Start the mediator first, or it misses messages published before it exists.
-            DistributedPubSub.Get(system);
-            var failover = Props.Create(() => new SingletonFailover($"/user/{SchedulerHosting.ManagerName}", $"/user/{SchedulerHosting.ProxyName}"));
-            system.EventStream.Subscribe(system.ActorOf(failover, "succession"), typeof(MembershipMode));
-            var membership = members is null ? null : StartMembership(system, settings, contact, members, clock);
-            if (membership is not null) registry.Register<MembershipActor>(membership);
-            Func<IEnumerable<string>> seeds = () => contact.FindSeeds();
-            if (!Cluster.Get(system).SelfRoles.Contains(NodeRoles.Scheduler))
-                system.ActorOf(Props.Create(() => new EvictionDetector(seeds, clock)), ClusterPeers.MembershipName);
-            registry.Register<NodeDirectoryActor>(system.ActorOf(Props.Create(() => new NodeDirectoryActor(clock, membership)), ClusterPeers.DirectoryName));
-            system.ActorOf(Props.Create(() => new ProfileAnnouncer(clock)), "profile");
-            var probe = settings.FastCrashDetection ? new PortProbe(clock) : null;
-            system.ActorOf(Props.Create(() => new CrashDetector(probe, clock)), ClusterPeers.CrashDetectorName);
-        });
+        this AkkaConfigurationBuilder builder,
+        DcronSettings settings,
+        ClusterContact contact,
+        IMemberStore? members,
+        TimeProvider clock
+    ) =>
+        builder
+            .AddHocon(DcronSerialization.Config(), HoconAddMode.Prepend)
+            .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
+            .WithActors(
+                (system, registry) =>
+                {
+                    // Start the mediator first, or it misses messages published before it exists.
+                    DistributedPubSub.Get(system);
+                    var failover = Props.Create(() =>
+                        new SingletonFailover(
+                            $"/user/{SchedulerHosting.ManagerName}",
+                            $"/user/{SchedulerHosting.ProxyName}"
+                        )
+                    );
+                    system.EventStream.Subscribe(system.ActorOf(failover, "succession"), typeof(MembershipMode));
+                    var membership = members is null
+                        ? null
+                        : StartMembership(system, settings, contact, members, clock);
+                    if (membership is not null)
+                        registry.Register<MembershipActor>(membership);
+                    Func<IEnumerable<string>> seeds = () => contact.FindSeeds();
+                    if (!Cluster.Get(system).SelfRoles.Contains(NodeRoles.Scheduler))
+                        system.ActorOf(
+                            Props.Create(() => new EvictionDetector(seeds, clock)),
+                            ClusterPeers.MembershipName
+                        );
+                    registry.Register<NodeDirectoryActor>(
+                        system.ActorOf(
+                            Props.Create(() => new NodeDirectoryActor(clock, membership)),
+                            ClusterPeers.DirectoryName
+                        )
+                    );
+                    system.ActorOf(Props.Create(() => new ProfileAnnouncer(clock)), "profile");
+                    var probe = settings.FastCrashDetection ? new PortProbe(clock) : null;
+                    system.ActorOf(Props.Create(() => new CrashDetector(probe, clock)), ClusterPeers.CrashDetectorName);
+                }
+            );
 
     /// <summary>Starts the history writer, on scheduler nodes.</summary>
     public static AkkaConfigurationBuilder WithHistory(
-        this AkkaConfigurationBuilder builder, DcronSettings settings, PackedHistory store, FormatGate formats, TimeProvider clock) =>
-        builder.WithActors((system, _) =>
-        {
-            store.Rule = PackingRule.ForCluster(system, settings.HistoryPackAbove, formats, clock);
-            system.ActorOf(Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge)), ClusterPeers.HistoryName);
-        });
+        this AkkaConfigurationBuilder builder,
+        DcronSettings settings,
+        PackedHistory store,
+        FormatGate formats,
+        TimeProvider clock
+    ) =>
+        builder.WithActors(
+            (system, _) =>
+            {
+                store.Rule = PackingRule.ForCluster(system, settings.HistoryPackAbove, formats, clock);
+                system.ActorOf(
+                    Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge)),
+                    ClusterPeers.HistoryName
+                );
+            }
+        );
 
     /// <summary>Starts the watchdog, on scheduler nodes.</summary>
-    public static AkkaConfigurationBuilder WithWatchdog(this AkkaConfigurationBuilder builder, TimeProvider clock) => builder.WithActors((system, _) =>
-    {
-        var mediator = DistributedPubSub.Get(system).Mediator;
-        Func<string, bool> isSpokesman = new ClusterPeers(system).IsOldestExcept;
-        Action<Update> publish = update => mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
-        system.ActorOf(Props.Create(() => new WatchdogActor(clock, isSpokesman, publish)), ClusterPeers.WatchdogName);
-    });
+    public static AkkaConfigurationBuilder WithWatchdog(this AkkaConfigurationBuilder builder, TimeProvider clock) =>
+        builder.WithActors(
+            (system, _) =>
+            {
+                var mediator = DistributedPubSub.Get(system).Mediator;
+                Func<string, bool> isSpokesman = new ClusterPeers(system).IsOldestExcept;
+                Action<Update> publish = update =>
+                    mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
+                system.ActorOf(
+                    Props.Create(() => new WatchdogActor(clock, isSpokesman, publish)),
+                    ClusterPeers.WatchdogName
+                );
+            }
+        );
 
     public static AkkaConfigurationBuilder WithExecutor(
-        this AkkaConfigurationBuilder builder, DcronSettings settings, ExecutionTraces? traces, TimeProvider clock,
-        NodeCrontabs? crontabs = null) => builder.WithActors((system, _) =>
-    {
-        var self = new Incarnation(Cluster.Get(system).SelfUniqueAddress.Uid);
-        var executor = StartExecutor(system, settings, self, new ClusterPeers(system), traces, clock, crontabs);
-        Draining.RegisterStopTimeReport(system, executor, stoppedBy => Draining.ReportStopAsync(system, self, stoppedBy));
-    });
+        this AkkaConfigurationBuilder builder,
+        DcronSettings settings,
+        ExecutionTraces? traces,
+        TimeProvider clock,
+        NodeCrontabs? crontabs = null
+    ) =>
+        builder.WithActors(
+            (system, _) =>
+            {
+                var self = new Incarnation(Cluster.Get(system).SelfUniqueAddress.Uid);
+                var executor = StartExecutor(system, settings, self, new ClusterPeers(system), traces, clock, crontabs);
+                Draining.RegisterStopTimeReport(system, executor, stoppedBy =>
+                    Draining.ReportStopAsync(system, self, stoppedBy)
+                );
+            }
+        );
 
-    /// <summary>Adds Dcron's own transport if certificates or linked executors need it, and the gateway for linked executors. Requires the scheduler's proxy.</summary>
-    public static AkkaConfigurationBuilder WithTransport(this AkkaConfigurationBuilder builder, DcronSettings settings, NodeTrust? trust, TimeProvider clock)
+    /// <summary>
+    /// Adds Dcron's own transport if certificates or linked executors need it, and the gateway for linked executors.
+    /// Requires the scheduler's proxy.
+    /// </summary>
+    public static AkkaConfigurationBuilder WithTransport(
+        this AkkaConfigurationBuilder builder,
+        DcronSettings settings,
+        NodeTrust? trust,
+        TimeProvider clock
+    )
     {
-        var gateway = settings.AcceptsLinks ? new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+        var gateway = settings.AcceptsLinks
+            ? new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously)
+            : null;
         if (trust is not null || gateway is not null)
-            builder.AddHocon(RemotingSetup.Config, HoconAddMode.Prepend).AddSetup(new RemotingSetup(trust, clock, gateway?.Task));
-        return gateway is null ? builder : builder.WithActors((system, registry) =>
-        {
-            var history = system.ActorSelection($"/user/{ClusterPeers.HistoryName}");
-            var membership = registry.TryGet<MembershipActor>(out var own) ? own : null;
-            var neighbours = new GatewayDependencies(registry.Get<NodeDirectoryActor>(), history, registry.Get<SchedulerProxy>(), membership, trust);
-            gateway.SetResult(system.ActorOf(Props.Create(() => new GatewayActor(settings, neighbours, clock, new BootClock())), ClusterPeers.GatewayName));
-        });
+            builder
+                .AddHocon(RemotingSetup.Config, HoconAddMode.Prepend)
+                .AddSetup(new RemotingSetup(trust, clock, gateway?.Task));
+        return gateway is null
+            ? builder
+            : builder.WithActors(
+                (system, registry) =>
+                {
+                    var history = system.ActorSelection($"/user/{ClusterPeers.HistoryName}");
+                    var membership = registry.TryGet<MembershipActor>(out var own) ? own : null;
+                    var neighbours = new GatewayDependencies(
+                        registry.Get<NodeDirectoryActor>(),
+                        history,
+                        registry.Get<SchedulerProxy>(),
+                        membership,
+                        trust
+                    );
+                    gateway.SetResult(
+                        system.ActorOf(
+                            Props.Create(() => new GatewayActor(settings, neighbours, clock, new BootClock())),
+                            ClusterPeers.GatewayName
+                        )
+                    );
+                }
+            );
     }
 
     /// <summary>Starts the actor that maintains the read model of all jobs, on API nodes.</summary>
-    public static void StartProjection(ActorSystem system, IReadOnlyActorRegistry registry, JobProjection projection, TimeProvider clock)
+    public static void StartProjection(
+        ActorSystem system,
+        IReadOnlyActorRegistry registry,
+        JobProjection projection,
+        TimeProvider clock
+    )
     {
         var scheduler = registry.Get<SchedulerProxy>();
         system.ActorOf(Props.Create(() => new ProjectionActor(projection, scheduler, clock)), ProjectionActor.Name);
@@ -114,36 +196,75 @@ public static class DcronHosting
 
     /// <summary>The client of a running node.</summary>
     /// <param name="projection">The read model to refresh after changes, or null if the node has none.</param>
-    public static IDcronClient CreateClient(ActorSystem system, IReadOnlyActorRegistry registry, DcronSettings settings, TimeProvider clock, JobProjection? projection = null) =>
+    public static IDcronClient CreateClient(
+        ActorSystem system,
+        IReadOnlyActorRegistry registry,
+        DcronSettings settings,
+        TimeProvider clock,
+        JobProjection? projection = null
+    ) =>
         new DcronClient(
-            registry.Get<SchedulerProxy>(), registry.Get<NodeDirectoryActor>(), new ClusterPeers(system), settings.ClientTimeout, clock, projection);
+            registry.Get<SchedulerProxy>(),
+            registry.Get<NodeDirectoryActor>(),
+            new ClusterPeers(system),
+            settings.ClientTimeout,
+            clock,
+            projection
+        );
 
-    private static IActorRef StartMembership(ActorSystem system, DcronSettings settings, ClusterContact contact, IMemberStore store, TimeProvider clock)
+    private static IActorRef StartMembership(
+        ActorSystem system,
+        DcronSettings settings,
+        ClusterContact contact,
+        IMemberStore store,
+        TimeProvider clock
+    )
     {
         var cluster = Cluster.Get(system);
-        var self = new ListedNode(new Incarnation(cluster.SelfUniqueAddress.Uid), settings.NodeName, ClusterMembers.AddressOf(cluster.SelfAddress));
+        var self = new ListedNode(
+            new Incarnation(cluster.SelfUniqueAddress.Uid),
+            settings.NodeName,
+            ClusterMembers.AddressOf(cluster.SelfAddress)
+        );
         var mayPause = system.Settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause");
-        var coordinator = new MembershipCoordinator(self, settings.ClusterName, contact.FindSeeds(), () => Guid.NewGuid().ToString("n"), mayPause)
+        var coordinator = new MembershipCoordinator(
+            self,
+            settings.ClusterName,
+            contact.FindSeeds(),
+            () => Guid.NewGuid().ToString("n"),
+            mayPause
+        )
         {
             ChecksRevocations = contact.Trust is not null,
         };
         var effects = new MembershipEffects(system, contact.Trust, settings.RollbackFile, clock);
         var stableAfter = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new JournalWarmUp(clock)), "journal-warm-up"), typeof(MemberList));
+        system.EventStream.Subscribe(
+            system.ActorOf(Props.Create(() => new JournalWarmUp(clock)), "journal-warm-up"),
+            typeof(MemberList)
+        );
         var membership = system.ActorOf(
-            Props.Create(() => new MembershipActor(self, coordinator, store, effects, stableAfter, clock, new BootClock())), ClusterPeers.MembershipName);
+            Props.Create(() =>
+                new MembershipActor(self, coordinator, store, effects, stableAfter, clock, new BootClock())
+            ),
+            ClusterPeers.MembershipName
+        );
 
-        // Deregister on graceful shutdown, so that the next node to start need not wait to detect that this one is gone.
+        // Deregister on graceful shutdown, so that the next node to start need not wait to detect that this one is
+        // gone.
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "leave-in-order", () =>
         {
-            if (!NodeRemoval.IsRemoved(system)) coordinator.Leave();
+            if (!NodeRemoval.IsRemoved(system))
+                coordinator.Leave();
             return Task.FromResult(Done.Instance);
         });
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "strike-off", async () =>
         {
             if (!NodeRemoval.IsRemoved(system))
-                await membership.Ask<Deregistered>(new Deregister(), DeregisterTimeout).ContinueWith(_ => Done.Instance, TaskScheduler.Default);
+                await membership
+                    .Ask<Deregistered>(new Deregister(), DeregisterTimeout)
+                    .ContinueWith(_ => Done.Instance, TaskScheduler.Default);
             await store.DisposeAsync();
             return Done.Instance;
         });
@@ -151,28 +272,65 @@ public static class DcronHosting
     }
 
     internal static IActorRef StartExecutor(
-        ActorSystem system, DcronSettings settings, Incarnation incarnation, IPeers peers, ExecutionTraces? traces, TimeProvider clock, NodeCrontabs? crontabs)
+        ActorSystem system,
+        DcronSettings settings,
+        Incarnation incarnation,
+        IPeers peers,
+        ExecutionTraces? traces,
+        TimeProvider clock,
+        NodeCrontabs? crontabs
+    )
     {
         // Fail at startup, not at the first job, if this file is unusable or the node is already running.
-        using var starts = StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log, fallback: settings.Fallback);
+        using var starts = StartLedger.Open(
+            settings.StartsFile,
+            incarnation,
+            BootId.Current(clock, new BootClock()),
+            system.Log,
+            fallback: settings.Fallback
+        );
         var rules = CreateRules(RunnerSettings.Read(system.Settings.Config));
-        var connectors = peers.AreLocal ? [] : ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
-        var runners = RunnerSet.All(rules, connectors, settings.ShimProgram.IsEmpty ? null : OpenShims(system, settings, incarnation, clock));
+        var connectors = peers.AreLocal
+            ? []
+            : ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
+        var runners = RunnerSet.All(
+            rules,
+            connectors,
+            settings.ShimProgram.IsEmpty ? null : OpenShims(system, settings, incarnation, clock)
+        );
         starts.Dispose();
-        ReloadedSettings.For(system).Runners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : CreateRules(reloaded));
+        ReloadedSettings
+            .For(system)
+            .Runners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : CreateRules(reloaded));
         _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimit, clock));
         var executor = system.ActorOf(
-            Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)), ClusterPeers.ExecutorName);
+            Props.Create(() =>
+                new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)
+            ),
+            ClusterPeers.ExecutorName
+        );
         Draining.Register(system, executor, settings, clock);
         return executor;
 
-        NodeRules CreateRules(RunnerOptions options) => NodeRules.Create(options, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
+        NodeRules CreateRules(RunnerOptions options) =>
+            NodeRules.Create(options, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
     }
 
     // Runs before the executor is created, because adoption must be complete when a scheduler requests the ledger.
-    private static Shims OpenShims(ActorSystem system, DcronSettings settings, Incarnation incarnation, TimeProvider clock)
+    private static Shims OpenShims(
+        ActorSystem system,
+        DcronSettings settings,
+        Incarnation incarnation,
+        TimeProvider clock
+    )
     {
-        var options = new ShimOptions(settings.ShimProgram, settings.NodeName, incarnation, settings.ShimFolder, settings.IsAdoptionEnabled)
+        var options = new ShimOptions(
+            settings.ShimProgram,
+            settings.NodeName,
+            incarnation,
+            settings.ShimFolder,
+            settings.IsAdoptionEnabled
+        )
         {
             Fallback = settings.Fallback,
         };

@@ -5,17 +5,25 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors;
 
-/// <summary>Shortens the <see cref="Draining"/> of an actor system's executor, for reasons that only the process knows.</summary>
+/// <summary>
+/// Shortens the <see cref="Draining"/> of an actor system's executor, for reasons that only the process knows.
+/// </summary>
 public static class ExecutorShutdown
 {
     private static readonly TimeSpan DrainGracePeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan KillAfter = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// For a node whose store is failing, where the drain would wait until its timeout for acknowledgements that cannot come. It shuts down without
-    /// them, unless an attempt is running. The next process reports those results from the start ledger.
+    /// For a node whose store is failing, where the drain would wait until its timeout for acknowledgements that cannot
+    /// come. It shuts down without them, unless an attempt is running. The next process reports those results from the
+    /// start ledger.
     /// </summary>
-    public static async Task SkipIdleDrainAsync(ActorSystem system, NodeCrontabs? crontabs, bool isRestart, TimeProvider clock)
+    public static async Task SkipIdleDrainAsync(
+        ActorSystem system,
+        NodeCrontabs? crontabs,
+        bool isRestart,
+        TimeProvider clock
+    )
     {
         var executor = SelectExecutor(system);
         Task drained = executor.Ask<WorkStopped>(isRestart ? StopWork.ForRestart : StopWork.Instance);
@@ -24,23 +32,35 @@ public static class ExecutorShutdown
         await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // Exclude per-node lines, which belong to another actor system.
         var lines = (crontabs?.Attempts ?? []).Select(line => line.Id).ToHashSet();
-        if (!asked.IsCompletedSuccessfully || (await asked).Items.Any(one => one.State == AttemptState.Running && !lines.Contains(one.Id))) return;
+        if (
+            !asked.IsCompletedSuccessfully
+            || (await asked).Items.Any(one => one.State == AttemptState.Running && !lines.Contains(one.Id))
+        )
+            return;
         _ = CoordinatedShutdown.Get(system).Run(GetShutdownReason(isRestart), CoordinatedShutdown.PhaseServiceUnbind);
     }
 
-    /// <summary>Shuts the system down, and terminates running attempts after <paramref name="timeout"/> if the drain timeout has not done so by then.</summary>
+    /// <summary>
+    /// Shuts the system down, and terminates running attempts after <paramref name="timeout"/> if the drain timeout has
+    /// not done so by then.
+    /// </summary>
     public static async Task RunAsync(ActorSystem system, bool isRestart, TimeSpan timeout, TimeProvider clock)
     {
         Task ended = CoordinatedShutdown.Get(system).Run(GetShutdownReason(isRestart));
-        foreach (var (wait, order) in new (TimeSpan, object)[] { (timeout, EndAll.Instance), (KillAfter, KillAll.Instance) })
+        foreach (
+            var (wait, order) in new (TimeSpan, object)[] { (timeout, EndAll.Instance), (KillAfter, KillAll.Instance) }
+        )
         {
             await ended.WaitAsync(wait, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (ended.IsCompleted) return;
+            if (ended.IsCompleted)
+                return;
             SelectExecutor(system).Tell(order);
         }
     }
 
-    private static CoordinatedShutdown.Reason GetShutdownReason(bool isRestart) => isRestart ? Restarting.Instance : CoordinatedShutdown.ClrExitReason.Instance;
+    private static CoordinatedShutdown.Reason GetShutdownReason(bool isRestart) =>
+        isRestart ? Restarting.Instance : CoordinatedShutdown.ClrExitReason.Instance;
 
-    private static ActorSelection SelectExecutor(ActorSystem system) => system.ActorSelection($"/user/{ClusterPeers.ExecutorName}");
+    private static ActorSelection SelectExecutor(ActorSystem system) =>
+        system.ActorSelection($"/user/{ClusterPeers.ExecutorName}");
 }

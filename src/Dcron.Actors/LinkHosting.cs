@@ -17,40 +17,82 @@ namespace Dcron.Actors;
 /// <param name="OnReady">Called whenever a scheduler connects.</param>
 /// <param name="ApplyTrust">Applies trust updates in a cluster with certificates.</param>
 public sealed record LinkedExecutor(
-    ClusterContact Contact, ExecutionTraces? Traces, ImmutableSortedDictionary<string, string> Tags, IPEndPoint Port, Action OnReady,
-    Action<ClusterTrust> ApplyTrust, NodeCrontabs? Crontabs = null);
+    ClusterContact Contact,
+    ExecutionTraces? Traces,
+    ImmutableSortedDictionary<string, string> Tags,
+    IPEndPoint Port,
+    Action OnReady,
+    Action<ClusterTrust> ApplyTrust,
+    NodeCrontabs? Crontabs = null
+);
 
 /// <summary>Starts the actors of a linked executor, in a system without remoting, gossip or a store.</summary>
 public static class LinkHosting
 {
-    /// <summary>More than one, because a scheduler node that is starting or stopping also closes the connection once.</summary>
+    /// <summary>
+    /// More than one, because a scheduler node that is starting or stopping also closes the connection once.
+    /// </summary>
     private const int MaxHangUps = 3;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan ProgressReportInterval = TimeSpan.FromSeconds(10);
 
-    public static AkkaConfigurationBuilder WithLink(this AkkaConfigurationBuilder builder, DcronSettings settings, LinkedExecutor node, TimeProvider clock) =>
-        builder.AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
+    public static AkkaConfigurationBuilder WithLink(
+        this AkkaConfigurationBuilder builder,
+        DcronSettings settings,
+        LinkedExecutor node,
+        TimeProvider clock
+    ) =>
+        builder
+            .AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
             .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
-            .WithActors((system, registry) =>
-            {
-                var self = NewProcess(settings, node.Tags);
-var peers = new LinkedPeers();
-var shutdown = CoordinatedShutdown.Get(system);
-                var port = new LivenessPort(node.Port, self.Process, clock);
-                system.RegisterOnTermination(port.Dispose);
-                var executor = DcronHosting.StartExecutor(system, settings, self.Process, peers, node.Traces, clock, node.Crontabs);
-                var served = new Uplink(executor, peers, node.OnReady, reason => _ = shutdown.Run(reason), node.ApplyTrust);
-                var uplink = system.ActorOf(Props.Create<UplinkActor>(node.Contact, new LinkCall(self, 0, port.Number), served, clock), "uplink");
-                Draining.RegisterStopTimeReport(system, executor, stoppedBy => uplink.Ask<Done>(new LinkShutdown(stoppedBy)));
-                // Certificate reports reach the scheduler through the uplink.
-                registry.Register<SchedulerProxy>(uplink);
-            });
+            .WithActors(
+                (system, registry) =>
+                {
+                    var self = NewProcess(settings, node.Tags);
+                    var peers = new LinkedPeers();
+                    var shutdown = CoordinatedShutdown.Get(system);
+                    var port = new LivenessPort(node.Port, self.Process, clock);
+                    system.RegisterOnTermination(port.Dispose);
+                    var executor = DcronHosting.StartExecutor(
+                        system,
+                        settings,
+                        self.Process,
+                        peers,
+                        node.Traces,
+                        clock,
+                        node.Crontabs
+                    );
+                    var served = new Uplink(
+                        executor,
+                        peers,
+                        node.OnReady,
+                        reason => _ = shutdown.Run(reason),
+                        node.ApplyTrust
+                    );
+                    var uplink = system.ActorOf(
+                        Props.Create<UplinkActor>(node.Contact, new LinkCall(self, 0, port.Number), served, clock),
+                        "uplink"
+                    );
+                    Draining.RegisterStopTimeReport(system, executor, stoppedBy =>
+                        uplink.Ask<Done>(new LinkShutdown(stoppedBy))
+                    );
+                    // Certificate reports reach the scheduler through the uplink.
+                    registry.Register<SchedulerProxy>(uplink);
+                }
+            );
 
-    /// <summary>Asks the seed nodes whether their cluster accepts links, and retries until one gives a definite answer.</summary>
+    /// <summary>
+    /// Asks the seed nodes whether their cluster accepts links, and retries until one gives a definite answer.
+    /// </summary>
     /// <param name="reportWaiting">Called periodically with the reason for the wait.</param>
     /// <returns>The reason that links are not accepted, as a clause, or null if they are.</returns>
-    public static async Task<string?> WhyNoLinkAsync(ClusterContact contact, Action<string> reportWaiting, TimeProvider clock, CancellationToken stop)
+    public static async Task<string?> WhyNoLinkAsync(
+        ClusterContact contact,
+        Action<string> reportWaiting,
+        TimeProvider clock,
+        CancellationToken stop
+    )
     {
         for (var (hangUps, reportedAt) = (0, clock.GetTimestamp()); ; await Task.Delay(RetryInterval, clock, stop))
         {
@@ -58,15 +100,25 @@ var shutdown = CoordinatedShutdown.Get(system);
             await foreach (var asked in Task.WhenEach(contact.FindSeeds().Select(AskAsync).ToList()))
             {
                 answers.Add(await asked);
-                if (answers[^1] is not Dial.Answered { View.Offer: not LinkOffer.Later and var offer }) continue;
-                return offer == LinkOffer.Open ? null : "a scheduler or api node does not support links (it may run an earlier release)";
+                if (answers[^1] is not Dial.Answered { View.Offer: not LinkOffer.Later and var offer })
+                    continue;
+                return offer == LinkOffer.Open
+                    ? null
+                    : "a scheduler or api node does not support links (it may run an earlier release)";
             }
 
             hangUps = answers.Exists(a => a is Dial.Failed { HungUp: true }) ? hangUps + 1 : 0;
-            if (hangUps == MaxHangUps) return "none of its seed nodes accepts links";
-            if (clock.GetElapsedTime(reportedAt) < ProgressReportInterval) continue;
+            if (hangUps == MaxHangUps)
+                return "none of its seed nodes accepts links";
+            if (clock.GetElapsedTime(reportedAt) < ProgressReportInterval)
+                continue;
             reportedAt = clock.GetTimestamp();
-            reportWaiting(string.Join("; ", answers.Select(a => $"{a.Address}: {(a as Dial.Failed)?.Why ?? "it has not joined a cluster yet"}")));
+            reportWaiting(
+                string.Join(
+                    "; ",
+                    answers.Select(a => $"{a.Address}: {(a as Dial.Failed)?.Why ?? "it has not joined a cluster yet"}")
+                )
+            );
         }
 
         async Task<Dial> AskAsync(string seed)
@@ -77,7 +129,13 @@ var shutdown = CoordinatedShutdown.Get(system);
         }
     }
 
-    internal static LinkedNode NewProcess(DcronSettings settings, ImmutableSortedDictionary<string, string> tags) => new(
-        new Incarnation(Random.Shared.NextInt64(LinkedNode.MinProcessId, long.MaxValue)), settings.NodeName, Address: "", tags,
-        typeof(LinkHosting).Assembly.GetName().Version!.ToString(fieldCount: 3), settings.Lease);
+    internal static LinkedNode NewProcess(DcronSettings settings, ImmutableSortedDictionary<string, string> tags) =>
+        new(
+            new Incarnation(Random.Shared.NextInt64(LinkedNode.MinProcessId, long.MaxValue)),
+            settings.NodeName,
+            Address: "",
+            tags,
+            typeof(LinkHosting).Assembly.GetName().Version!.ToString(fieldCount: 3),
+            settings.Lease
+        );
 }

@@ -20,30 +20,44 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors;
 
-/// <summary>The scheduler and its features. Add the features before <see cref="WithScheduler"/>: each term starts them in that order.</summary>
+/// <summary>
+/// The scheduler and its features. Add the features before <see cref="WithScheduler"/>: each term starts them in that
+/// order.
+/// </summary>
 public static class SchedulerHosting
 {
     internal const string ManagerName = "scheduler";
     internal const string ProxyName = "scheduler-proxy";
 
-    public static AkkaConfigurationBuilder WithCalendars(this AkkaConfigurationBuilder builder) => builder.WithFeature(CalendarActor.Feature);
+    public static AkkaConfigurationBuilder WithCalendars(this AkkaConfigurationBuilder builder) =>
+        builder.WithFeature(CalendarActor.Feature);
 
-    public static AkkaConfigurationBuilder WithPauses(this AkkaConfigurationBuilder builder) => builder.WithFeature(PauseActor.Feature);
+    public static AkkaConfigurationBuilder WithPauses(this AkkaConfigurationBuilder builder) =>
+        builder.WithFeature(PauseActor.Feature);
 
-    public static AkkaConfigurationBuilder WithChanges(this AkkaConfigurationBuilder builder) => builder.WithFeature(ChangeActor.Feature);
+    public static AkkaConfigurationBuilder WithChanges(this AkkaConfigurationBuilder builder) =>
+        builder.WithFeature(ChangeActor.Feature);
 
-    public static AkkaConfigurationBuilder WithRetention(this AkkaConfigurationBuilder builder) => builder.WithFeature(RetentionReview.Feature);
+    public static AkkaConfigurationBuilder WithRetention(this AkkaConfigurationBuilder builder) =>
+        builder.WithFeature(RetentionReview.Feature);
 
-    public static AkkaConfigurationBuilder WithTokens(this AkkaConfigurationBuilder builder) => builder.WithFeature(TokenActor.Feature);
+    public static AkkaConfigurationBuilder WithTokens(this AkkaConfigurationBuilder builder) =>
+        builder.WithFeature(TokenActor.Feature);
 
-    public static AkkaConfigurationBuilder WithExecutorRegistry(this AkkaConfigurationBuilder builder, DcronSettings settings) =>
-        settings.AcceptsLinks ? builder.WithFeature(ExecutorRegistryActor.Feature) : builder;
+    public static AkkaConfigurationBuilder WithExecutorRegistry(
+        this AkkaConfigurationBuilder builder,
+        DcronSettings settings
+    ) => settings.AcceptsLinks ? builder.WithFeature(ExecutorRegistryActor.Feature) : builder;
 
     /// <param name="trust">Null if the cluster has no certificates.</param>
     public static AkkaConfigurationBuilder WithTrust(this AkkaConfigurationBuilder builder, NodeTrust? trust) =>
         trust is null ? builder : builder.WithFeature(TrustActor.Feature(trust));
 
-    public static AkkaConfigurationBuilder WithAlerts(this AkkaConfigurationBuilder builder, Alerting alerting, ChannelCopy channels) =>
+    public static AkkaConfigurationBuilder WithAlerts(
+        this AkkaConfigurationBuilder builder,
+        Alerting alerting,
+        ChannelCopy channels
+    ) =>
         builder.WithFeature(ChannelActor.Feature).WithFeature(ChannelGate.Wrap(AlertActor.Feature(alerting), channels));
 
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
@@ -51,30 +65,55 @@ public static class SchedulerHosting
 
     /// <summary>For nodes with role scheduler.</summary>
     public static AkkaConfigurationBuilder WithScheduler(
-        this AkkaConfigurationBuilder builder, DcronSettings settings, FormatGate formats, ExecutionTraces? traces, TimeProvider clock) =>
-        builder.WithActors((system, registry) =>
-        {
-            var options = new PartitionOptions(formats, traces);
-var features = FeaturesOf(system).ToArray();
-            // The singleton manager does not replace a stopped singleton, so without a supervisor a failed journal write would end all scheduling.
-            var scheduler = Props.Create(() => new SchedulerActor(settings, options, features, clock)).Supervised();
-            var singleton = ClusterSingletonManagerSettings.Create(system).WithRole(NodeRoles.Scheduler);
-            registry.Register<SchedulerActor>(system.ActorOf(ClusterSingletonManager.Props(scheduler, PoisonPill.Instance, singleton), ManagerName));
-        });
+        this AkkaConfigurationBuilder builder,
+        DcronSettings settings,
+        FormatGate formats,
+        ExecutionTraces? traces,
+        TimeProvider clock
+    ) =>
+        builder.WithActors(
+            (system, registry) =>
+            {
+                var options = new PartitionOptions(formats, traces);
+                var features = FeaturesOf(system).ToArray();
+                // The singleton manager does not replace a stopped singleton, so without a supervisor a failed journal
+                // write would end all scheduling.
+                var scheduler = Props.Create(() => new SchedulerActor(settings, options, features, clock)).Supervised();
+                var singleton = ClusterSingletonManagerSettings.Create(system).WithRole(NodeRoles.Scheduler);
+                registry.Register<SchedulerActor>(
+                    system.ActorOf(
+                        ClusterSingletonManager.Props(scheduler, PoisonPill.Instance, singleton),
+                        ManagerName
+                    )
+                );
+            }
+        );
 
     /// <summary>For every member.</summary>
-    public static AkkaConfigurationBuilder WithSchedulerProxy(this AkkaConfigurationBuilder builder) => builder.WithActors((system, registry) =>
-    {
-        var proxy = ClusterSingletonProxy.Props($"/user/{ManagerName}", ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler));
-        registry.Register<SchedulerProxy>(system.ActorOf(proxy, ProxyName));
-    });
+    public static AkkaConfigurationBuilder WithSchedulerProxy(this AkkaConfigurationBuilder builder) =>
+        builder.WithActors(
+            (system, registry) =>
+            {
+                var proxy = ClusterSingletonProxy.Props(
+                    $"/user/{ManagerName}",
+                    ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler)
+                );
+                registry.Register<SchedulerProxy>(system.ActorOf(proxy, ProxyName));
+            }
+        );
 
-    private static AkkaConfigurationBuilder WithFeature(this AkkaConfigurationBuilder builder, SchedulerFeature feature) =>
-        builder.WithActors((system, registry) =>
-        {
-            if (registry.TryGet<SchedulerActor>(out _)) throw new InvalidOperationException($"Add the feature '{feature.Name}' before WithScheduler.");
-            FeaturesOf(system).Add(feature);
-        });
+    private static AkkaConfigurationBuilder WithFeature(
+        this AkkaConfigurationBuilder builder,
+        SchedulerFeature feature
+    ) =>
+        builder.WithActors(
+            (system, registry) =>
+            {
+                if (registry.TryGet<SchedulerActor>(out _))
+                    throw new InvalidOperationException($"Add the feature '{feature.Name}' before WithScheduler.");
+                FeaturesOf(system).Add(feature);
+            }
+        );
 
     private static FeatureList FeaturesOf(ActorSystem system) => system.WithExtension<FeatureList, FeatureListId>();
 

@@ -6,11 +6,19 @@ using Dcron.Core.Findings;
 
 namespace Dcron.Api;
 
-/// <summary>The HTTP API of a node that runs without its store or cluster. It serves the health routes, and an error with the cause for everything else.</summary>
+/// <summary>
+/// The HTTP API of a node that runs without its store or cluster. It serves the health routes, and an error with the
+/// cause for everything else.
+/// </summary>
 public static class StandaloneApi
 {
     /// <param name="tokens">Null if authentication is disabled.</param>
-    public static void UseStandaloneApi(this IApplicationBuilder app, ApiSettings settings, StandaloneStatus status, OfflineTokens? tokens)
+    public static void UseStandaloneApi(
+        this IApplicationBuilder app,
+        ApiSettings settings,
+        StandaloneStatus status,
+        OfflineTokens? tokens
+    )
     {
         app.Use(new BrowserGuard(settings).InvokeAsync);
         app.Run(http =>
@@ -23,9 +31,15 @@ public static class StandaloneApi
             IResult answer = (isRead ? http.Request.Path.Value : null) switch
             {
                 "/health/live" => JsonReply.Create(new HealthReport([]).ToReadiness(hasDetails: false)),
-                "/health/ready" => JsonReply.Create(report.ToReadiness(hasDetails), StatusCodes.Status503ServiceUnavailable),
+                "/health/ready" => JsonReply.Create(
+                    report.ToReadiness(hasDetails),
+                    StatusCodes.Status503ServiceUnavailable
+                ),
                 "/api/findings" => JsonReply.Create(report.ToResponse()),
-                _ => new ApiProblem(ProblemKind.SchedulerUnavailable, $"{report.Problems[0].Cause.TrimEnd('.')}. {report.Problems[0].Remedy}"),
+                _ => new ApiProblem(
+                    ProblemKind.SchedulerUnavailable,
+                    $"{report.Problems[0].Cause.TrimEnd('.')}. {report.Problems[0].Remedy}"
+                ),
             };
             return answer.ExecuteAsync(http);
         });

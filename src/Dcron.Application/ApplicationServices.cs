@@ -17,42 +17,47 @@ namespace Dcron.Application;
 
 public static class ApplicationServices
 {
-    /// <summary>Registers the use cases. A scope is one request or one open UI page, and its services act for its <see cref="CallerContext"/>.</summary>
-    public static IServiceCollection AddDcronApplication(this IServiceCollection services) => services
-        .AddSingleton<Sessions>()
-        .AddSingleton<CallerViews>()
-        .AddSingleton<ChannelList>()
-        .AddSingleton<HealthReader>()
-        .AddSingleton<ChangeLog>()
-        .AddSingleton<RunningChanges>()
-        .AddScoped<CallerContext>()
-        .AddScoped<GuardedClient>()
-        .AddScoped<IDcronClient>(scope => scope.GetRequiredService<GuardedClient>())
-        .AddScoped<IJobProjection, GuardedProjection>()
-        .AddScoped(scope => ResolveShared(scope, view => view.Timeline))
-        .AddScoped(scope => ResolveShared(scope, view => view.Warner))
-        .AddScoped<ExecutionList>()
-        .AddScoped<JobService>()
-        .AddScoped<BackfillService>()
-        .AddScoped<ChangeRecorder>()
-        .AddSingleton<RerunQueue>()
-        .AddScoped<RerunService>()
-        .AddScoped<MarkService>()
-        .AddScoped<ChangeService>()
-        .AddScoped<UndoService>()
-        .AddScoped<NodeService>()
-        .AddScoped<NodeAdmission>()
-        .AddScoped<TokenService>()
-        .AddScoped<AlertService>()
-        .AddScoped<ChannelService>()
-        .AddScoped<SilenceService>()
-        .AddScoped<BackupService>()
-        .AddScoped<AuditReader>()
-        .AddScoped<DkronJobs>()
-        .AddScoped<DkronImporter>();
+    /// <summary>
+    /// Registers the use cases. A scope is one request or one open UI page, and its services act for its
+    /// <see cref="CallerContext"/>.
+    /// </summary>
+    public static IServiceCollection AddDcronApplication(this IServiceCollection services) =>
+        services
+            .AddSingleton<Sessions>()
+            .AddSingleton<CallerViews>()
+            .AddSingleton<ChannelList>()
+            .AddSingleton<HealthReader>()
+            .AddSingleton<ChangeLog>()
+            .AddSingleton<RunningChanges>()
+            .AddScoped<CallerContext>()
+            .AddScoped<GuardedClient>()
+            .AddScoped<IDcronClient>(scope => scope.GetRequiredService<GuardedClient>())
+            .AddScoped<IJobProjection, GuardedProjection>()
+            .AddScoped(scope => ResolveShared(scope, view => view.Timeline))
+            .AddScoped(scope => ResolveShared(scope, view => view.Warner))
+            .AddScoped<ExecutionList>()
+            .AddScoped<JobService>()
+            .AddScoped<BackfillService>()
+            .AddScoped<ChangeRecorder>()
+            .AddSingleton<RerunQueue>()
+            .AddScoped<RerunService>()
+            .AddScoped<MarkService>()
+            .AddScoped<ChangeService>()
+            .AddScoped<UndoService>()
+            .AddScoped<NodeService>()
+            .AddScoped<NodeAdmission>()
+            .AddScoped<TokenService>()
+            .AddScoped<AlertService>()
+            .AddScoped<ChannelService>()
+            .AddScoped<SilenceService>()
+            .AddScoped<BackupService>()
+            .AddScoped<AuditReader>()
+            .AddScoped<DkronJobs>()
+            .AddScoped<DkronImporter>();
 
     // These services cache calendars and nodes, so they are shared across requests.
-    private static T ResolveShared<T>(IServiceProvider services, Func<CallerView, T> part) => services.GetRequiredService<CallerContext>().Caller is { } caller
-        ? part(services.GetRequiredService<CallerViews>().GetView(caller))
-        : ActivatorUtilities.CreateInstance<T>(services);
+    private static T ResolveShared<T>(IServiceProvider services, Func<CallerView, T> part) =>
+        services.GetRequiredService<CallerContext>().Caller is { } caller
+            ? part(services.GetRequiredService<CallerViews>().GetView(caller))
+            : ActivatorUtilities.CreateInstance<T>(services);
 }

@@ -51,10 +51,16 @@ internal static class CommandLine
             }
 
             // 'dcron help job' means 'dcron job --help'.
-            if (args is ["help", ..]) args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-')), "--help"];
+            if (args is ["help", ..])
+                args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-')), "--help"];
             var parsed = Build(terminal).Parse(args, ParserSettings);
             UsageErrors.Check(parsed);
-            var how = new InvocationConfiguration { EnableDefaultExceptionHandler = false, Output = terminal.Out, Error = terminal.Error };
+            var how = new InvocationConfiguration
+            {
+                EnableDefaultExceptionHandler = false,
+                Output = terminal.Out,
+                Error = terminal.Error,
+            };
             return await parsed.InvokeAsync(how);
         }
         catch (Failure failure)
@@ -71,7 +77,12 @@ internal static class CommandLine
         }
         catch (Exception e)
         {
-            return ReportError(terminal, $"internal error ({e.GetType().Name}): {OneLine(e.Message)}", [], ExitCode.InternalError);
+            return ReportError(
+                terminal,
+                $"internal error ({e.GetType().Name}): {OneLine(e.Message)}",
+                [],
+                ExitCode.InternalError
+            );
         }
     }
 
@@ -122,14 +133,17 @@ internal static class CommandLine
         Aliases.AddTo(root);
         foreach (var option in root.Options)
         {
-            if (option is not HelpOption { Action: HelpAction help }) continue;
+            if (option is not HelpOption { Action: HelpAction help })
+                continue;
             option.Action = new Help(help);
             // Keep only -h, so that the other aliases do not clutter tab completion.
             option.Aliases.Clear();
             option.Aliases.Add("-h");
         }
 
-        new ManPage("dcron", 1, "command-line client for Dcron, the distributed cron", command => (command as Verb)?.Example).AddTo(root);
+        new ManPage("dcron", 1, "command-line client for Dcron, the distributed cron", command =>
+            (command as Verb)?.Example
+        ).AddTo(root);
         return root;
     }
 
@@ -137,10 +151,12 @@ internal static class CommandLine
     {
         terminal.Flush();
         terminal.Error.WriteLine("dcron: " + message);
-        foreach (var detail in details) terminal.Error.WriteLine("  " + detail);
+        foreach (var detail in details)
+            terminal.Error.WriteLine("  " + detail);
         terminal.Error.Flush();
         return exitCode;
     }
 
-    private static string OneLine(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+    private static string OneLine(string text) =>
+        string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 }

@@ -7,7 +7,8 @@ internal static class Program
 {
     private static async Task<int> Main(string[] args)
     {
-        if (ProxyRules.ReadNoProxy(Environment.GetEnvironmentVariable) is { } direct) HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
+        if (ProxyRules.ReadNoProxy(Environment.GetEnvironmentVariable) is { } direct)
+            HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
         using var terminal = Terminal.ForCurrentProcess();
         return await CommandLine.RunAsync(args, terminal);
     }

@@ -5,7 +5,10 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Connectors;
 
-/// <summary>Settings shared by all connectors. Each attempt opens its own connection, so that no job can use another's credentials.</summary>
+/// <summary>
+/// Settings shared by all connectors. Each attempt opens its own connection, so that no job can use another's
+/// credentials.
+/// </summary>
 internal static class Connections
 {
     public const string ClientName = "dcron";
@@ -16,11 +19,18 @@ internal static class Connections
     /// <summary>The server certificate validator for a job, or null to use the system's trust store.</summary>
     public static RemoteCertificateValidationCallback? CreateCertificateValidator(ConnectorWork work)
     {
-        if (work.Flag("tls.skipVerify")) return (_, certificate, _, _) => certificate is not null;
-        if (LoadAuthorities(work) is not { } authorities) return null;
+        if (work.Flag("tls.skipVerify"))
+            return (_, certificate, _, _) => certificate is not null;
+        if (LoadAuthorities(work) is not { } authorities)
+            return null;
         return (_, certificate, chain, errors) =>
         {
-            if (certificate is not X509Certificate2 shown || chain is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return false;
+            if (
+                certificate is not X509Certificate2 shown
+                || chain is null
+                || errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+            )
+                return false;
             chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
             chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
             return chain.Build(shown);
@@ -30,12 +40,15 @@ internal static class Connections
     /// <summary>The certificates in <c>tls.caFile</c>, or null if the job does not set it.</summary>
     public static X509Certificate2Collection? LoadAuthorities(ConnectorWork work)
     {
-        if (work.Text("tls.caFile") is not { } file) return null;
+        if (work.Text("tls.caFile") is not { } file)
+            return null;
         try
         {
             var authorities = new X509Certificate2Collection();
             authorities.ImportFromPem(work.FileContent("tls.caFile"));
-            return authorities.Count > 0 ? authorities : throw new ConnectorException($"not sent: work.tls.caFile '{file}' holds no certificate in PEM");
+            return authorities.Count > 0
+                ? authorities
+                : throw new ConnectorException($"not sent: work.tls.caFile '{file}' holds no certificate in PEM");
         }
         catch (CryptographicException fault)
         {

@@ -9,7 +9,9 @@ using Grpc.Net.Client;
 
 namespace Dcron.Connectors;
 
-/// <summary>Discovers a gRPC method by server reflection, calls it with the job's JSON, and writes each response as a JSON line.</summary>
+/// <summary>
+/// Discovers a gRPC method by server reflection, calls it with the job's JSON, and writes each response as a JSON line.
+/// </summary>
 public sealed class GrpcConnector : IConnector
 {
     public string Kind => ConnectorKind.Grpc;
@@ -17,40 +19,73 @@ public sealed class GrpcConnector : IConnector
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
     {
         var url = work.Servers()[0];
-var body = work.Text("body") ?? "";
-        if (ConnectorRules.WrongJson(body) is { } wrong) throw new ConnectorException($"not sent: work.body {wrong}");
+        var body = work.Text("body") ?? "";
+        if (ConnectorRules.WrongJson(body) is { } wrong)
+            throw new ConnectorException($"not sent: work.body {wrong}");
         var requests = ConnectorRules.Requests(body);
 
         // A redirect would bypass dcron.executor.allow.urls.
-        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, ConnectTimeout = Connections.ConnectTimeout };
+        using var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseProxy = false,
+            ConnectTimeout = Connections.ConnectTimeout,
+        };
         handler.SslOptions.RemoteCertificateValidationCallback = Connections.CreateCertificateValidator(work);
-        using var channel = GrpcChannel.ForAddress(url.GetLeftPart(UriPartial.Authority), new GrpcChannelOptions { HttpHandler = handler });
-        var calls = new RawCalls(channel.CreateCallInvoker(), new CallOptions(CreateMetadata(work), cancellationToken: stop));
-        var (method, types) = await new ServerSchema(calls).FindAsync(url.Segments[1].TrimEnd('/'), url.Segments[2], requests.SelectMany(WellKnown.FindAnyTypeNames));
+        using var channel = GrpcChannel.ForAddress(
+            url.GetLeftPart(UriPartial.Authority),
+            new GrpcChannelOptions { HttpHandler = handler }
+        );
+        var calls = new RawCalls(
+            channel.CreateCallInvoker(),
+            new CallOptions(CreateMetadata(work), cancellationToken: stop)
+        );
+        var (method, types) = await new ServerSchema(calls).FindAsync(
+            url.Segments[1].TrimEnd('/'),
+            url.Segments[2],
+            requests.SelectMany(WellKnown.FindAnyTypeNames)
+        );
 
         var answers = new ProtobufToJson(types);
         var status = await calls.CallAsync(
-            method.Service.FullName, method.Name, Encode(requests, method, types), answer => writeLine(answers.Format(method.OutputType, answer)));
+            method.Service.FullName,
+            method.Name,
+            Encode(requests, method, types),
+            answer => writeLine(answers.Format(method.OutputType, answer))
+        );
         var code = (int)status.StatusCode;
-var expected = int.Parse(work.Text("expectedStatus")!);
+        var expected = int.Parse(work.Text("expectedStatus")!);
         var detail = string.IsNullOrEmpty(status.Detail) ? "" : $": {status.Detail}";
-        return code == expected ? code : throw new ConnectorException($"status {code} ({status.StatusCode}), expected {expected}{detail}", code);
+        return code == expected
+            ? code
+            : throw new ConnectorException($"status {code} ({status.StatusCode}), expected {expected}{detail}", code);
     }
 
-    private static List<byte[]> Encode(List<JsonElement> requests, MethodDescriptor method, TypeRegistry types) => requests.Count switch
-    {
-        0 when !method.IsClientStreaming => [[]],
-        > 1 when !method.IsClientStreaming => throw new ConnectorException($"not sent: work.body has {requests.Count} requests, and {method.Name} takes one"),
-        _ => [.. requests.Select(request => new JsonToProtobuf(types).Encode(method.InputType, request, "work.body"))],
-    };
+    private static List<byte[]> Encode(List<JsonElement> requests, MethodDescriptor method, TypeRegistry types) =>
+        requests.Count switch
+        {
+            0 when !method.IsClientStreaming =>
+            [
+                [],
+            ],
+            > 1 when !method.IsClientStreaming => throw new ConnectorException(
+                $"not sent: work.body has {requests.Count} requests, and {method.Name} takes one"
+            ),
+            _ =>
+            [
+                .. requests.Select(request => new JsonToProtobuf(types).Encode(method.InputType, request, "work.body")),
+            ],
+        };
 
     private static Metadata CreateMetadata(ConnectorWork work)
     {
         var metadata = new Metadata();
         foreach (var (name, value) in work.Headers())
         {
-            if (!name.EndsWith(Metadata.BinaryHeaderSuffix, StringComparison.OrdinalIgnoreCase)) metadata.Add(name, value);
-            else metadata.Add(name, JsonToProtobuf.FromBase64(value) ?? Encoding.UTF8.GetBytes(value));
+            if (!name.EndsWith(Metadata.BinaryHeaderSuffix, StringComparison.OrdinalIgnoreCase))
+                metadata.Add(name, value);
+            else
+                metadata.Add(name, JsonToProtobuf.FromBase64(value) ?? Encoding.UTF8.GetBytes(value));
         }
 
         return metadata;

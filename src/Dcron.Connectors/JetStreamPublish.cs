@@ -6,43 +6,73 @@ using NATS.Client.Core;
 
 namespace Dcron.Connectors;
 
-/// <summary>What JetStream adds to publishing: a message ID for deduplication, and the stream's acknowledgement.</summary>
+/// <summary>
+/// What JetStream adds to publishing: a message ID for deduplication, and the stream's acknowledgement.
+/// </summary>
 internal static class JetStreamPublish
 {
     public const string IdHeader = "Nats-Msg-Id";
 
-    /// <summary>A deduplication ID that is the same for every attempt of an execution. Null if the job sets its own.</summary>
+    /// <summary>
+    /// A deduplication ID that is the same for every attempt of an execution. Null if the job sets its own.
+    /// </summary>
     public static string? CreateMessageId(ConnectorWork work)
     {
-        if (Header(IdHeader) is not null) return null;
-        // Two clusters can have the same execution ID and share a stream. The hash keeps their different messages from counting as duplicates.
+        if (Header(IdHeader) is not null)
+            return null;
+        // Two clusters can have the same execution ID and share a stream. The hash keeps their different messages from
+        // counting as duplicates.
         var hash = SHA256.HashData([.. Encoding.UTF8.GetBytes(work.Text("subject") + " "), .. work.Body()]);
         return $"{Header("X-Dcron-Execution-Id")}:{Convert.ToHexStringLower(hash, 0, 8)}";
 
-        string? Header(string name) => work.Headers().FirstOrDefault(header => header.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Value;
+        string? Header(string name) =>
+            work.Headers().FirstOrDefault(header => header.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Value;
     }
 
     /// <returns>A line for the output.</returns>
     /// <exception cref="ConnectorException">No stream acknowledged the message.</exception>
-    public static async Task<string> WaitForAcknowledgementAsync(INatsSub<byte[]> replies, string subject, int bytes, CancellationToken stop)
+    public static async Task<string> WaitForAcknowledgementAsync(
+        INatsSub<byte[]> replies,
+        string subject,
+        int bytes,
+        CancellationToken stop
+    )
     {
         NatsMsg<byte[]> reply;
         try
         {
-            reply = await replies.Msgs.ReadAsync(stop).AsTask().WaitAsync(Connections.ConnectTimeout, TimeProvider.System, stop);
+            reply = await replies
+                .Msgs.ReadAsync(stop)
+                .AsTask()
+                .WaitAsync(Connections.ConnectTimeout, TimeProvider.System, stop);
         }
         catch (TimeoutException)
         {
-            throw NatsConnector.NotConfirmed(subject, $"no stream acknowledged the message within {Connections.ConnectTimeout.TotalSeconds} s");
+            throw NatsConnector.NotConfirmed(
+                subject,
+                $"no stream acknowledged the message within {Connections.ConnectTimeout.TotalSeconds} s"
+            );
         }
 
-        if (reply.HasNoResponders) throw NatsConnector.NotConfirmed(subject, "no stream listens on this subject; create one, or check that it is available");
+        if (reply.HasNoResponders)
+            throw NatsConnector.NotConfirmed(
+                subject,
+                "no stream listens on this subject; create one, or check that it is available"
+            );
         return Parse(reply.Data) switch
         {
-            { Error: { } error } => throw NatsConnector.NotConfirmed(subject, $"JetStream rejected the message: {error.Description}"),
-            { Stream: { } stream, Seq: > 0, Duplicate: true } ack => $"The stream '{stream}' already has this message: sequence {ack.Seq}.",
-            { Stream: { } stream, Seq: > 0 } ack => $"The stream '{stream}' has stored {bytes} bytes for the subject '{subject}': sequence {ack.Seq}.",
-            _ => throw NatsConnector.NotConfirmed(subject, "the reply is not a JetStream acknowledgement; check whether another subscriber answers"),
+            { Error: { } error } => throw NatsConnector.NotConfirmed(
+                subject,
+                $"JetStream rejected the message: {error.Description}"
+            ),
+            { Stream: { } stream, Seq: > 0, Duplicate: true } ack =>
+                $"The stream '{stream}' already has this message: sequence {ack.Seq}.",
+            { Stream: { } stream, Seq: > 0 } ack =>
+                $"The stream '{stream}' has stored {bytes} bytes for the subject '{subject}': sequence {ack.Seq}.",
+            _ => throw NatsConnector.NotConfirmed(
+                subject,
+                "the reply is not a JetStream acknowledgement; check whether another subscriber answers"
+            ),
         };
     }
 

@@ -12,38 +12,62 @@ public sealed class KafkaConnector : IConnector
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
     {
         var key = work.Text("key") is { } text ? Encoding.UTF8.GetBytes(text) : null;
-        var message = new Message<byte[]?, byte[]> { Key = key, Value = work.Body(), Headers = [] };
-        foreach (var (name, value) in work.Headers()) message.Headers.Add(name, Encoding.UTF8.GetBytes(value));
+        var message = new Message<byte[]?, byte[]>
+        {
+            Key = key,
+            Value = work.Body(),
+            Headers = [],
+        };
+        foreach (var (name, value) in work.Headers())
+            message.Headers.Add(name, Encoding.UTF8.GetBytes(value));
 
         // Continue asynchronously, because Dispose waits for the library's callback thread.
-        var delivered = new TaskCompletionSource<TopicPartitionOffset>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var delivered = new TaskCompletionSource<TopicPartitionOffset>(
+            TaskCreationOptions.RunContinuationsAsynchronously
+        );
         string? lastError = null;
         using var producer = new ProducerBuilder<byte[]?, byte[]>(CreateConfig(work))
             .SetLogHandler((_, _) => { })
-            .SetErrorHandler((_, error) =>
-            {
-                // One broker's error is not fatal, because another may accept the record. Authentication would fail on all of them.
-                if (error.IsFatal || error.Code == ErrorCode.Local_Authentication) Fail(error.Reason);
-                else if (error.Code != ErrorCode.Local_AllBrokersDown) writeLine(lastError = error.Reason);
-            })
+            .SetErrorHandler(
+                (_, error) =>
+                {
+                    // One broker's error is not fatal, because another may accept the record. Authentication would fail
+                    // on all of them.
+                    if (error.IsFatal || error.Code == ErrorCode.Local_Authentication)
+                        Fail(error.Reason);
+                    else if (error.Code != ErrorCode.Local_AllBrokersDown)
+                        writeLine(lastError = error.Reason);
+                }
+            )
             .Build();
         producer.Produce(work.Text("topic"), message, report =>
         {
-            if (!report.Error.IsError) delivered.TrySetResult(report.TopicPartitionOffset);
-            else Fail(report.Error.IsLocalError && lastError is not null ? $"{report.Error.Reason}; {lastError}" : report.Error.Reason);
+            if (!report.Error.IsError)
+                delivered.TrySetResult(report.TopicPartitionOffset);
+            else
+                Fail(
+                    report.Error.IsLocalError && lastError is not null
+                        ? $"{report.Error.Reason}; {lastError}"
+                        : report.Error.Reason
+                );
         });
 
         var position = await delivered.Task.WaitAsync(stop);
-        writeLine($"The broker has confirmed {message.Value.Length} bytes: topic {position.Topic}, partition {position.Partition.Value}, offset {position.Offset}.");
+        writeLine(
+            $"The broker has confirmed {message.Value.Length} bytes: topic {position.Topic}, partition {position.Partition.Value}, offset {position.Offset}."
+        );
         return null;
 
-        void Fail(string why) => delivered.TrySetException(new ConnectorException($"not confirmed for the topic '{work.Text("topic")}': {why}"));
+        void Fail(string why) =>
+            delivered.TrySetException(
+                new ConnectorException($"not confirmed for the topic '{work.Text("topic")}': {why}")
+            );
     }
 
     private static ProducerConfig CreateConfig(ConnectorWork work)
     {
         var servers = work.Servers();
-var user = work.Text("user");
+        var user = work.Text("user");
         var config = new ProducerConfig
         {
             BootstrapServers = string.Join(',', servers.Select(server => $"{server.Host}:{server.Port}")),
@@ -56,12 +80,18 @@ var user = work.Text("user");
             EnableMetricsPush = false,
         };
         config.Set("partitioner", $"{work.Text("partitioner")}_random");
-        config.Set("security.protocol", (user is null ? "" : "sasl_") + (ServerUrls.HasTls(servers[0]) ? "ssl" : "plaintext"));
-        if (Connections.LoadAuthorities(work) is { } authorities) config.SslCaPem = authorities.ExportCertificatePems();
-        if (work.Flag("tls.skipVerify")) config.EnableSslCertificateVerification = false;
-        if (user is null) return config;
+        config.Set(
+            "security.protocol",
+            (user is null ? "" : "sasl_") + (ServerUrls.HasTls(servers[0]) ? "ssl" : "plaintext")
+        );
+        if (Connections.LoadAuthorities(work) is { } authorities)
+            config.SslCaPem = authorities.ExportCertificatePems();
+        if (work.Flag("tls.skipVerify"))
+            config.EnableSslCertificateVerification = false;
+        if (user is null)
+            return config;
         config.SaslUsername = user;
-config.SaslPassword = work.Text("password");
+        config.SaslPassword = work.Text("password");
         config.Set("sasl.mechanism", work.Text("mechanism")!.ToUpperInvariant());
         return config;
     }

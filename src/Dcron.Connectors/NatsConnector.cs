@@ -4,7 +4,11 @@ using NATS.Client.Core;
 
 namespace Dcron.Connectors;
 
-/// <summary>Publishes one message. Core NATS has no acknowledgements, but responds in order: a PONG on the same connection, with no preceding error, shows that the server accepted the message. With <c>jetstream</c>, it also waits for the stream's acknowledgement.</summary>
+/// <summary>
+/// Publishes one message. Core NATS has no acknowledgements, but responds in order: a PONG on the same connection, with
+/// no preceding error, shows that the server accepted the message. With <c>jetstream</c>, it also waits for the
+/// stream's acknowledgement.
+/// </summary>
 public sealed class NatsConnector : IConnector
 {
     public string Kind => ConnectorKind.Nats;
@@ -12,14 +16,16 @@ public sealed class NatsConnector : IConnector
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
     {
         var subject = work.Text("subject")!;
-var body = work.Body();
-var errors = new ErrorCapturingLogger();
+        var body = work.Body();
+        var errors = new ErrorCapturingLogger();
         var connection = new NatsConnection(NatsOptions.Create(work) with { LoggerFactory = errors });
         var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        // Prevent reconnects: the library could use a server that the job does not list, and a PONG on a new connection proves nothing.
+        // Prevent reconnects: the library could use a server that the job does not list, and a PONG on a new connection
+        // proves nothing.
         connection.OnConnectingAsync = server =>
         {
-            if (connection.ConnectionState != NatsConnectionState.Reconnecting) return new(server);
+            if (connection.ConnectionState != NatsConnectionState.Reconnecting)
+                return new(server);
             lost.TrySetResult();
             throw new InvalidOperationException("An attempt has one connection.");
         };
@@ -36,19 +42,23 @@ var errors = new ErrorCapturingLogger();
         }
         catch (NatsException fault) when (connecting.IsFaulted)
         {
-            throw new ConnectorException($"not sent: {work.Text("url")}: {(fault.InnerException ?? errors.LastException ?? fault).GetBaseException().Message}");
+            throw new ConnectorException(
+                $"not sent: {work.Text("url")}: {(fault.InnerException ?? errors.LastException ?? fault).GetBaseException().Message}"
+            );
         }
         finally
         {
             // Connecting cannot be cancelled. It publishes nothing, so it is left to time out in the background.
             var closing = CloseAsync(connection, connecting);
-            if (connecting.IsCompleted) await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (connecting.IsCompleted)
+                await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         async Task<string> PublishAsync()
         {
             var headers = connection.ServerInfo!.HeadersSupported ? new NatsHeaders() : null;
-            foreach (var (name, value) in work.Headers()) headers?[name] = value;
+            foreach (var (name, value) in work.Headers())
+                headers?[name] = value;
             if (!work.Flag("jetstream"))
             {
                 await connection.PublishAsync(subject, body, headers, cancellationToken: stop);
@@ -56,7 +66,8 @@ var errors = new ErrorCapturingLogger();
                 return $"The server accepted {body.Length} bytes for the subject '{subject}'.";
             }
 
-            if (JetStreamPublish.CreateMessageId(work) is { } id) headers?[JetStreamPublish.IdHeader] = id;
+            if (JetStreamPublish.CreateMessageId(work) is { } id)
+                headers?[JetStreamPublish.IdHeader] = id;
             var inbox = connection.NewInbox();
             var replies = await connection.SubscribeCoreAsync<byte[]>(inbox, cancellationToken: stop);
             // Check the subscribe permission first. Without it, the message would be stored but never acknowledged.
@@ -69,11 +80,13 @@ var errors = new ErrorCapturingLogger();
         async Task FlushAsync()
         {
             await connection.PingAsync(stop);
-            if (errors.ServerError is { } error) throw NotConfirmed(subject, error);
+            if (errors.ServerError is { } error)
+                throw NotConfirmed(subject, error);
         }
     }
 
-    internal static ConnectorException NotConfirmed(string subject, string reason) => new($"not confirmed for the subject '{subject}': {reason}");
+    internal static ConnectorException NotConfirmed(string subject, string reason) =>
+        new($"not confirmed for the subject '{subject}': {reason}");
 
     private static async Task CloseAsync(NatsConnection connection, Task connecting)
     {
@@ -81,17 +94,27 @@ var errors = new ErrorCapturingLogger();
         await connection.DisposeAsync();
     }
 
-    // Captures server errors from the library's log, which the reader writes in order. Its error event could arrive after the PONG.
+    // Captures server errors from the library's log, which the reader writes in order. Its error event could arrive
+    // after the PONG.
     private sealed class ErrorCapturingLogger : ILoggerFactory, ILogger
     {
         public string? ServerError { get; private set; }
 
         public Exception? LastException { get; private set; }
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        )
         {
             LastException = exception ?? LastException;
-            if (eventId == NatsLogEvents.Protocol && state is IReadOnlyList<KeyValuePair<string, object?>> and [{ Key: "Error", Value: string error }, ..])
+            if (
+                eventId == NatsLogEvents.Protocol
+                && state is IReadOnlyList<KeyValuePair<string, object?>> and [{ Key: "Error", Value: string error }, ..]
+            )
                 ServerError ??= error;
         }
 
@@ -104,8 +127,6 @@ var errors = new ErrorCapturingLogger();
 
         public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
-        public void Dispose()
-        {
-        }
+        public void Dispose() { }
     }
 }

@@ -7,20 +7,26 @@ namespace Dcron.Connectors;
 /// <summary>The connection options of a NATS job: servers, TLS and authentication.</summary>
 internal static class NatsOptions
 {
-    private static readonly string[] CredentialsSections = ["-----BEGIN NATS USER JWT-----", "-----BEGIN USER NKEY SEED-----"];
+    private static readonly string[] CredentialsSections =
+    [
+        "-----BEGIN NATS USER JWT-----",
+        "-----BEGIN USER NKEY SEED-----",
+    ];
 
     /// <exception cref="ConnectorException">The CA file, the credentials or the seed are not usable.</exception>
     public static NatsOpts Create(ConnectorWork work)
     {
         var trust = Connections.CreateCertificateValidator(work);
-        var tls = trust is null ? NatsTlsOpts.Default : new NatsTlsOpts
-        {
-            ConfigureClientAuthentication = options =>
+        var tls = trust is null
+            ? NatsTlsOpts.Default
+            : new NatsTlsOpts
             {
-                options.RemoteCertificateValidationCallback = trust;
-                return default;
-            },
-        };
+                ConfigureClientAuthentication = options =>
+                {
+                    options.RemoteCertificateValidationCallback = trust;
+                    return default;
+                },
+            };
         return new NatsOpts
         {
             Url = string.Join(',', work.Servers().Select(server => server.AbsoluteUri)),
@@ -32,7 +38,7 @@ internal static class NatsOptions
                 ConfigureClientWebSocketOptions = (_, options, _) =>
                 {
                     options.RemoteCertificateValidationCallback = trust;
-options.Proxy = null;
+                    options.Proxy = null;
                     return default;
                 },
             },
@@ -44,12 +50,20 @@ options.Proxy = null;
 
     private static NatsAuthOpts CreateAuthOptions(ConnectorWork work)
     {
-        if (work.Text("nkeySeed")?.Trim() is { } seed) return new NatsAuthOpts { Seed = seed, NKey = GetPublicKey(seed) };
+        if (work.Text("nkeySeed")?.Trim() is { } seed)
+            return new NatsAuthOpts { Seed = seed, NKey = GetPublicKey(seed) };
         if (work.Text("credentials") is not { } credentials)
-            return new NatsAuthOpts { Username = work.Text("user"), Password = work.Text("password"), Token = work.Text("token") };
+            return new NatsAuthOpts
+            {
+                Username = work.Text("user"),
+                Password = work.Text("password"),
+                Token = work.Text("token"),
+            };
         return CredentialsSections.All(section => credentials.Contains(section, StringComparison.Ordinal))
             ? new NatsAuthOpts { Creds = credentials }
-            : throw new ConnectorException("not sent: work.credentials must be the content of a .creds file, with the user's JWT and NKey seed");
+            : throw new ConnectorException(
+                "not sent: work.credentials must be the content of a .creds file, with the user's JWT and NKey seed"
+            );
     }
 
     private static string GetPublicKey(string seed)
@@ -61,7 +75,9 @@ options.Proxy = null;
         }
         catch (Exception fault) when (fault is NKeysException or ArgumentException or IndexOutOfRangeException)
         {
-            throw new ConnectorException("not sent: work.nkeySeed must be the seed of a user NKey, which begins with SU");
+            throw new ConnectorException(
+                "not sent: work.nkeySeed must be the seed of a user NKey, which begins with SU"
+            );
         }
     }
 }

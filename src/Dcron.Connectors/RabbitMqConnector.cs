@@ -14,11 +14,12 @@ public sealed class RabbitMqConnector : IConnector
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
     {
         var exchange = work.Text("exchange") ?? "";
-var key = work.Text("routingKey")!;
-var body = work.Body();
-        var route = exchange.Length == 0 ? $"the queue '{key}'" : $"the routing key '{key}' of the exchange '{exchange}'";
+        var key = work.Text("routingKey")!;
+        var body = work.Body();
+        var route =
+            exchange.Length == 0 ? $"the queue '{key}'" : $"the routing key '{key}' of the exchange '{exchange}'";
         var factory = CreateFactory(work);
-var sockets = new List<ITcpClient>();
+        var sockets = new List<ITcpClient>();
         // Track the sockets to close them here, because the library does not disconnect from an unresponsive broker.
         factory.SocketFactory = family =>
         {
@@ -34,19 +35,30 @@ var sockets = new List<ITcpClient>();
                 writeLine($"The broker is blocking publishers: {blocked.Reason}");
                 return Task.CompletedTask;
             };
-            var confirmed = new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true);
+            var confirmed = new CreateChannelOptions(
+                publisherConfirmationsEnabled: true,
+                publisherConfirmationTrackingEnabled: true
+            );
             var channel = await connection.CreateChannelAsync(confirmed, stop);
             if (work.Flag("declareQueue") && !await QueueExistsAsync(connection, key, stop))
-                await channel.QueueDeclareAsync(key, work.Flag("durable"), work.Flag("exclusive"), work.Flag("autoDelete"), cancellationToken: stop);
+                await channel.QueueDeclareAsync(
+                    key,
+                    work.Flag("durable"),
+                    work.Flag("exclusive"),
+                    work.Flag("autoDelete"),
+                    cancellationToken: stop
+                );
             await channel.BasicPublishAsync(exchange, key, work.Flag("mandatory"), CreateProperties(work), body, stop);
             writeLine($"The broker has confirmed {body.Length} bytes for {route}.");
             return null;
         }
         catch (PublishException fault)
         {
-            throw new ConnectorException(fault.IsReturn
-                ? $"the message for {route} reached no queue; declare or bind one"
-                : $"the broker has refused the message for {route}; the queue may be full");
+            throw new ConnectorException(
+                fault.IsReturn
+                    ? $"the message for {route} reached no queue; declare or bind one"
+                    : $"the broker has refused the message for {route}; the queue may be full"
+            );
         }
         catch (OperationInterruptedException fault) when (fault.ShutdownReason is { } reason)
         {
@@ -56,7 +68,9 @@ var sockets = new List<ITcpClient>();
         {
             // Ignore close errors, or a confirmed message would count as failed and be sent again.
             if (connection is not null)
-                await CloseAsync(connection).WaitAsync(CloseTimeout, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await CloseAsync(connection)
+                    .WaitAsync(CloseTimeout, TimeProvider.System, stop)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             sockets.ForEach(socket => socket.Dispose());
         }
     }
@@ -79,16 +93,18 @@ var sockets = new List<ITcpClient>();
 
     private static async Task CloseAsync(IConnection connection)
     {
-        await using (connection) await connection.AbortAsync();
+        await using (connection)
+            await connection.AbortAsync();
     }
 
-    private static BasicProperties CreateProperties(ConnectorWork work) => new()
-    {
-        ContentType = work.Text("contentType"),
-        MessageId = work.Text("messageId"),
-        Persistent = work.Flag("persistent"),
-        Headers = work.Headers().ToDictionary(header => header.Name, header => (object?)header.Value),
-    };
+    private static BasicProperties CreateProperties(ConnectorWork work) =>
+        new()
+        {
+            ContentType = work.Text("contentType"),
+            MessageId = work.Text("messageId"),
+            Persistent = work.Flag("persistent"),
+            Headers = work.Headers().ToDictionary(header => header.Name, header => (object?)header.Value),
+        };
 
     private static ConnectionFactory CreateFactory(ConnectorWork work)
     {
@@ -97,10 +113,16 @@ var sockets = new List<ITcpClient>();
         {
             HostName = server.IdnHost,
             Port = server.Port,
-            VirtualHost = server.AbsolutePath.Length > 1 ? Uri.UnescapeDataString(server.AbsolutePath[1..]) : ConnectionFactory.DefaultVHost,
+            VirtualHost =
+                server.AbsolutePath.Length > 1
+                    ? Uri.UnescapeDataString(server.AbsolutePath[1..])
+                    : ConnectionFactory.DefaultVHost,
             UserName = work.Text("user") ?? ConnectionFactory.DefaultUser,
             Password = work.Text("password") ?? ConnectionFactory.DefaultPass,
-            Ssl = new SslOption(server.IdnHost, enabled: ServerUrls.HasTls(server)) { CertificateValidationCallback = Connections.CreateCertificateValidator(work) },
+            Ssl = new SslOption(server.IdnHost, enabled: ServerUrls.HasTls(server))
+            {
+                CertificateValidationCallback = Connections.CreateCertificateValidator(work),
+            },
             AutomaticRecoveryEnabled = false,
             RequestedConnectionTimeout = Connections.ConnectTimeout,
             HandshakeContinuationTimeout = Connections.ConnectTimeout,

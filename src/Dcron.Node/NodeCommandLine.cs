@@ -7,39 +7,65 @@ using Dcron.Node.Setup;
 namespace Dcron.Node;
 
 /// <summary>The parsed command line of dcrond.</summary>
-/// <param name="ExitCode">Set if the process should exit because a subcommand ran, or because help, the version or an error was printed.</param>
+/// <param name="ExitCode">Set if the process should exit because a subcommand ran, or because help, the version or an
+/// error was printed.</param>
 internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool PrintConfig, NodeExitCode? ExitCode)
 {
     /// <param name="console">Output for help, errors and subcommands.</param>
-    public static async Task<NodeCommandLine> RunAsync(string[] args, IDictionary environment, InvocationConfiguration console, TimeProvider clock)
+    public static async Task<NodeCommandLine> RunAsync(
+        string[] args,
+        IDictionary environment,
+        InvocationConfiguration console,
+        TimeProvider clock
+    )
     {
         var syntax = new NodeSyntax(environment, clock);
         var root = syntax.Root;
-var options = syntax.Options;
-var optional = syntax.OptionalConfig;
+        var options = syntax.Options;
+        var optional = syntax.OptionalConfig;
         var result = root.Parse(args);
         List<string> errors = [.. result.Errors.Select(error => error.Message)];
         var verb = root.Subcommands.FirstOrDefault(command => result.GetResult(command) is not null) ?? root;
-        if (verb != root && args[0] != verb.Name) errors.Add($"'{verb.Name}' must come before its options.");
-        if (errors.Count == 0 && result.GetValue(syntax.Crontab) is "") errors.Add("--crontab needs the path of a file.");
+        if (verb != root && args[0] != verb.Name)
+            errors.Add($"'{verb.Name}' must come before its options.");
+        if (errors.Count == 0 && result.GetValue(syntax.Crontab) is "")
+            errors.Add("--crontab needs the path of a file.");
         if (errors.Count > 0)
         {
-            foreach (var error in errors) await console.Error.WriteLineAsync($"dcrond: {error}");
-            await console.Error.WriteLineAsync(verb == root ? "Run 'dcrond --help' for usage." : $"Run 'dcrond {verb.Name} --help' for usage.");
+            foreach (var error in errors)
+                await console.Error.WriteLineAsync($"dcrond: {error}");
+            await console.Error.WriteLineAsync(
+                verb == root ? "Run 'dcrond --help' for usage." : $"Run 'dcrond {verb.Name} --help' for usage."
+            );
             return new NodeCommandLine([], [], false, NodeExitCode.Usage);
         }
 
-        if (result.Action != root.Action) return new NodeCommandLine([], [], false, (NodeExitCode)await result.InvokeAsync(console));
+        if (result.Action != root.Action)
+            return new NodeCommandLine([], [], false, (NodeExitCode)await result.InvokeAsync(console));
         string[] first = result.GetValue(optional) is { } file && Exists(file) ? [file] : [];
-        if (result.GetValue(optional) is { } missing && first is [] && WhyConfigFileIsRequired(missing, options.GetSettings(result), environment) is { } unset)
+        if (
+            result.GetValue(optional) is { } missing
+            && first is []
+            && WhyConfigFileIsRequired(missing, options.GetSettings(result), environment) is { } unset
+        )
         {
             await console.Error.WriteLineAsync($"dcrond: {unset}");
             return new NodeCommandLine([], [], false, NodeExitCode.Configuration);
         }
 
         var crontab = NodeOptions.AsSetting(CrontabKeys.FileKey, result.GetValue(syntax.Crontab));
-        string[] settings = [.. options.GetSettings(result), .. crontab, .. syntax.Webhooks.SelectMany(hook => hook.ToSettings(result))];
-        return new NodeCommandLine([.. first, .. options.GetConfigFiles(result)], settings, result.GetValue(syntax.PrintConfig), null);
+        string[] settings =
+        [
+            .. options.GetSettings(result),
+            .. crontab,
+            .. syntax.Webhooks.SelectMany(hook => hook.ToSettings(result)),
+        ];
+        return new NodeCommandLine(
+            [.. first, .. options.GetConfigFiles(result)],
+            settings,
+            result.GetValue(syntax.PrintConfig),
+            null
+        );
     }
 
     // A service must not start empty and unauthenticated just because init was run in another directory.
@@ -48,8 +74,10 @@ var optional = syntax.OptionalConfig;
         try
         {
             var dataDir = ConfigLayers.DataDirOf(NodeConfig.ReadOverlays(settings, environment));
-            return NodeFile.ExistsIn(dataDir) ? null : $"{file} does not exist, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
-                + $"with --data-dir {NodeDraft.QuoteIfNeeded(dataDir)}. If you ran it without that option, move the contents of its ./data directory there.";
+            return NodeFile.ExistsIn(dataDir)
+                ? null
+                : $"{file} does not exist, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
+                    + $"with --data-dir {NodeDraft.QuoteIfNeeded(dataDir)}. If you ran it without that option, move the contents of its ./data directory there.";
         }
         catch (ConfigException)
         {

@@ -21,10 +21,19 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
 
-/// <summary>Runs a node until shutdown or a fatal error. It builds a new host whenever the node rejoins its cluster.</summary>
+/// <summary>
+/// Runs a node until shutdown or a fatal error. It builds a new host whenever the node rejoins its cluster.
+/// </summary>
 /// <param name="isRestart">Whether a new process follows the stop.</param>
 /// <param name="started">Called when the ports and the store are open.</param>
-internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring, Func<bool> isRestart, Action? started, CancellationToken stop)
+internal sealed class NodeLifecycle(
+    Reloader reloader,
+    ILogger log,
+    LogRing ring,
+    Func<bool> isRestart,
+    Action? started,
+    CancellationToken stop
+)
 {
     private const int MaxRetrySeconds = 60;
 
@@ -46,13 +55,21 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         {
             DataFolderFormat.Check(config.DataDir);
             CreateDataDir(config.DataDir);
-            foreach (var exposure in Exposure.FindProblems(config, Environment.IsPrivilegedProcess)) log.Warning("Security: {Warning:l}", exposure);
-            outages = new(() => new OutageState(config.Application, new SerilogLoggerFactory(log).CreateLogger<OutageState>()));
+            foreach (var exposure in Exposure.FindProblems(config, Environment.IsPrivilegedProcess))
+                log.Warning("Security: {Warning:l}", exposure);
+            outages = new(() =>
+                new OutageState(config.Application, new SerilogLoggerFactory(log).CreateLogger<OutageState>())
+            );
             await using var local = await CrontabHost.StartAsync(config, reloader, log);
-            if (!config.IsFallback) reloader.SaveLastValidSettings(config);
+            if (!config.IsFallback)
+                reloader.SaveLastValidSettings(config);
             if (config.NamedAfter is { } host && host.ResolveName(config.DataDir) != host.HostName)
-                log.Information("The host is now named {Host:l}. This node keeps its name, unless you set dcron.node.name", host.HostName);
-            if (local is null) return await RunInClusterAsync(config, null);
+                log.Information(
+                    "The host is now named {Host:l}. This node keeps its name, unless you set dcron.node.name",
+                    host.HostName
+                );
+            if (local is null)
+                return await RunInClusterAsync(config, null);
             await RunWithCrontabsAsync(config, local);
             return ReportStopped(log);
         }
@@ -63,8 +80,10 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         catch (Exception e)
         {
             var start = Explain(e);
-            if (start is null) log.Fatal(e, "dcrond is exiting: {Reason}", e.Message);
-            else log.Fatal("dcrond cannot start: {Reason}", start.Message);
+            if (start is null)
+                log.Fatal(e, "dcrond is exiting: {Reason}", e.Message);
+            else
+                log.Fatal("dcrond cannot start: {Reason}", start.Message);
             return start?.Code ?? NodeExitCode.Internal;
         }
         finally
@@ -86,7 +105,8 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         }
     }
 
-    private static StartException? Explain(Exception e) => e as StartException ?? PortCheck.Explain(e) ?? StoreCheck.FindStoreError(e);
+    private static StartException? Explain(Exception e) =>
+        e as StartException ?? PortCheck.Explain(e) ?? StoreCheck.FindStoreError(e);
 
     private async Task RunWithCrontabsAsync(NodeConfig config, CrontabHost local)
     {
@@ -100,7 +120,10 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         }
         finally
         {
-            await local.DrainAsync(isRestart(), config.DrainTimeout - TimeProvider.System.GetElapsedTime(stopBegan.Value));
+            await local.DrainAsync(
+                isRestart(),
+                config.DrainTimeout - TimeProvider.System.GetElapsedTime(stopBegan.Value)
+            );
         }
     }
 
@@ -110,12 +133,17 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         for (var failures = 1; ; failures++)
         {
             var began = TimeProvider.System.GetTimestamp();
-var reloaded = reloader.NextReload;
-            var failure = new StartException(NodeExitCode.Downed, "It was removed from its cluster, or could not reach it. Its log has the cause.");
+            var reloaded = reloader.NextReload;
+            var failure = new StartException(
+                NodeExitCode.Downed,
+                "It was removed from its cluster, or could not reach it. Its log has the cause."
+            );
             try
             {
-                if (config.IsFallback) config = await RecoverAsync(config, reporting);
-                if (await RunInClusterAsync(config, crontabs) == NodeExitCode.Ok) return;
+                if (config.IsFallback)
+                    config = await RecoverAsync(config, reporting);
+                if (await RunInClusterAsync(config, crontabs) == NodeExitCode.Ok)
+                    return;
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
@@ -125,11 +153,18 @@ var reloaded = reloader.NextReload;
             }
 
             // A revocation is intended, and its alert would never be resolved.
-            if (TrustAgent.GetRevocationMessage(config) is null) await reporting.ReportAsync(config, failure.Code, failure.Message);
-            if (TimeProvider.System.GetElapsedTime(began) > HealthyAfter) failures = 1;
+            if (TrustAgent.GetRevocationMessage(config) is null)
+                await reporting.ReportAsync(config, failure.Code, failure.Message);
+            if (TimeProvider.System.GetElapsedTime(began) > HealthyAfter)
+                failures = 1;
             var seconds = Math.Min(failures, MaxRetrySeconds);
-            log.Warning("Plain crontab lines keep running, and their history follows later. Trying to join again in {Seconds} s", seconds);
-            await reloaded.WaitAsync(TimeSpan.FromSeconds(seconds), TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            log.Warning(
+                "Plain crontab lines keep running, and their history follows later. Trying to join again in {Seconds} s",
+                seconds
+            );
+            await reloaded
+                .WaitAsync(TimeSpan.FromSeconds(seconds), TimeProvider.System, stop)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             stop.ThrowIfCancellationRequested();
         }
     }
@@ -156,21 +191,26 @@ var reloaded = reloader.NextReload;
     // The probe port stays open between join attempts. Otherwise a failed liveness probe would kill the crontab lines.
     private async Task OpenProbesAsync(NodeConfig config)
     {
-        if (config.Hocon.GetInt(NodePorts.ProbePortKey) > 0) probes ??= await ProbePort.OpenAsync(config);
+        if (config.Hocon.GetInt(NodePorts.ProbePortKey) > 0)
+            probes ??= await ProbePort.OpenAsync(config);
     }
 
     private async Task CloseProbesAsync()
     {
-        if (probes is not null) await probes.DisposeAsync();
+        if (probes is not null)
+            await probes.DisposeAsync();
         probes = null;
     }
 
     // Reports a step that has no timeout, and therefore never fails, once it takes unusually long.
     private async Task ReportIfSlowAsync(Task step, NodeConfig config, NodeExitCode code, string cause)
     {
-        if (standalone is null) return;
-        await step.WaitAsync(SlowStepThreshold, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!step.IsCompleted) await standalone.ReportAsync(config, code, cause);
+        if (standalone is null)
+            return;
+        await step.WaitAsync(SlowStepThreshold, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!step.IsCompleted)
+            await standalone.ReportAsync(config, code, cause);
     }
 
     private async Task<NodeExitCode> RunInClusterAsync(NodeConfig config, NodeCrontabs? crontabs)
@@ -178,29 +218,52 @@ var reloaded = reloader.NextReload;
         await OpenProbesAsync(config);
         using var certificate = config.Trust is { } trust ? new CertificateMeter(trust, TimeProvider.System) : null;
         NodePorts.Check(config, standalone is { HoldsHttpPort: true });
-        if (TrustAgent.GetRevocationMessage(config) is not null) TerminateCommands(config);
+        if (TrustAgent.GetRevocationMessage(config) is not null)
+            TerminateCommands(config);
         var renewal = TrustAgent.PrepareAsync(config, log, stop);
-        await ReportIfSlowAsync(renewal, config, NodeExitCode.Configuration, "It is waiting for a new certificate. Check that it can reach a scheduler node.");
+        await ReportIfSlowAsync(
+            renewal,
+            config,
+            NodeExitCode.Configuration,
+            "It is waiting for a new certificate. Check that it can reach a scheduler node."
+        );
         await renewal;
         SqliteFolder.CheckStart(config.Storage);
         SqliteFolder.MarkIfJournalLost(config.Storage);
-        await using var etcd = await ManagedEtcd.StartAsync(config.Storage, Revocations.From(config.Storage), log, TimeProvider.System);
+        await using var etcd = await ManagedEtcd.StartAsync(
+            config.Storage,
+            Revocations.From(config.Storage),
+            log,
+            TimeProvider.System
+        );
         config = config.WithStorage(PostgreSqlStart.WithNamedSessions(config.Storage));
         await using var abandoned = new AbandonedTransactions(config.Storage, log);
         var check = () => StoreCheck.RunAsync(config.Storage, CancellationToken.None);
         var checking = etcd?.RunWhenAvailableAsync(check, stop) ?? check();
-        if (etcd is not null) await ReportIfSlowAsync(checking, config, NodeExitCode.Store, "It is waiting for the managed etcd. Run 'dcrond store status'.");
-        foreach (var warning in await checking) log.Warning("{Warning}", warning);
+        if (etcd is not null)
+            await ReportIfSlowAsync(
+                checking,
+                config,
+                NodeExitCode.Store,
+                "It is waiting for the managed etcd. Run 'dcrond store status'."
+            );
+        foreach (var warning in await checking)
+            log.Warning("{Warning}", warning);
         config = config.WithStorage(await PostgreSqlStart.SkipExistingTableCreationAsync(config.Storage, stop));
         using var sqlite = SqliteFolder.HoldJournalOpen(config.Storage);
         await using var pods = config.DiscoversSeeds ? KubernetesPods.Open(config.Hocon) : null;
-        if (pods is not null) config = config with { SeedFinder = new SeedFinder(config.Seeds, config.Trust, pods.ListAsync, log, TimeProvider.System) };
+        if (pods is not null)
+            config = config with
+            {
+                SeedFinder = new SeedFinder(config.Seeds, config.Trust, pods.ListAsync, log, TimeProvider.System),
+            };
         started?.Invoke();
         while (true)
         {
             var (reason, cause, refusal) = await RunHostAsync(config, crontabs);
             var revoked = TrustAgent.GetRevocationMessage(config) ?? refusal;
-            if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.QueryTimeout);
+            if (reason is CoordinatedShutdown.ClusterDowningReason)
+                revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.QueryTimeout);
             if (revoked is not null)
             {
                 config.TrustFiles?.SaveRevocation();
@@ -209,34 +272,48 @@ var reloaded = reloader.NextReload;
                 return NodeExitCode.Configuration;
             }
 
-            if (reason is not Rejoining || stop.IsCancellationRequested) return ReportExit(reason, cause, config, log);
+            if (reason is not Rejoining || stop.IsCancellationRequested)
+                return ReportExit(reason, cause, config, log);
             log.Information("Rejoining the cluster");
         }
     }
 
-    private static string DescribeExit(NodeConfig config) => config.Crontabs.WatchesAny ? "This node has left its cluster" : "dcrond is exiting";
+    private static string DescribeExit(NodeConfig config) =>
+        config.Crontabs.WatchesAny ? "This node has left its cluster" : "dcrond is exiting";
 
     // A revoked node never returns to adopt its running commands.
     private void TerminateCommands(NodeConfig config)
     {
         try
         {
-            if (config.ActorSettings.ShimFolder is { } folder) Shims.TerminateAll(folder);
+            if (config.ActorSettings.ShimFolder is { } folder)
+                Shims.TerminateAll(folder);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
         {
-            log.Warning("Cannot reach this node's shims: {Reason:l}. To end their commands, send SIGTERM to {Shim:l}.", e.Message, ShimProgram.ProcessName);
+            log.Warning(
+                "Cannot reach this node's shims: {Reason:l}. To end their commands, send SIGTERM to {Shim:l}.",
+                e.Message,
+                ShimProgram.ProcessName
+            );
         }
     }
 
     // Runs one host until it stops, and returns why its actor system shut down.
-    private async Task<(CoordinatedShutdown.Reason? Reason, string? Cause, string? Revocation)> RunHostAsync(NodeConfig config, NodeCrontabs? crontabs)
+    private async Task<(CoordinatedShutdown.Reason? Reason, string? Cause, string? Revocation)> RunHostAsync(
+        NodeConfig config,
+        NodeCrontabs? crontabs
+    )
     {
-        if (config.SeedFinder is { } finder) await finder.WaitAsync(stop);
+        if (config.SeedFinder is { } finder)
+            await finder.WaitAsync(stop);
         var isLinked = await LinkedHost.ShouldLinkAsync(config, log, stop);
-        if (standalone is not null) await standalone.DisposeAsync();
-        using var host = reloader.Build(
-            config, current => isLinked ? LinkedHost.Build(current, log, crontabs) : NodeHost.Build(current, log, ring, crontabs, outages));
+        if (standalone is not null)
+            await standalone.DisposeAsync();
+        using var host = reloader.Build(config, current =>
+            isLinked ? LinkedHost.Build(current, log, crontabs) : NodeHost.Build(current, log, ring, crontabs, outages)
+        );
         Services = host.Services;
         probes?.TrackHost(host);
         try
@@ -255,16 +332,31 @@ var reloaded = reloader.NextReload;
         var cause = ShutdownCause.For(system);
         var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         var readiness = host.Services.GetRequiredService<Readiness>();
-        var revocation = RevocationNotice.WatchJoinAsync(config, system, () => readiness.IsReady, lifetime.ApplicationStopping);
+        var revocation = RevocationNotice.WatchJoinAsync(
+            config,
+            system,
+            () => readiness.IsReady,
+            lifetime.ApplicationStopping
+        );
         using var stopping = stop.Register(lifetime.StopApplication);
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lifetime.ApplicationStopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        if (shutdown.ShutdownReason is null && config.HasRole(NodeRoles.Scheduler) && config.HasRole(NodeRoles.Executor) && await IsStoreFailingAsync(host))
+        if (
+            shutdown.ShutdownReason is null
+            && config.HasRole(NodeRoles.Scheduler)
+            && config.HasRole(NodeRoles.Executor)
+            && await IsStoreFailingAsync(host)
+        )
             await ExecutorShutdown.SkipIdleDrainAsync(system, crontabs, isRestart(), TimeProvider.System);
-        if (isRestart()) _ = shutdown.Run(Restarting.Instance);
-        // On a downed node, open requests would wait for an unreachable scheduler while the cluster waits for the node's restart.
+        if (isRestart())
+            _ = shutdown.Run(Restarting.Instance);
+        // On a downed node, open requests would wait for an unreachable scheduler while the cluster waits for the
+        // node's restart.
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
-        using var stopTimeout = new CancellationTokenSource(isDowned ? DownedRequestTimeout : Timeout.InfiniteTimeSpan, TimeProvider.System);
+        using var stopTimeout = new CancellationTokenSource(
+            isDowned ? DownedRequestTimeout : Timeout.InfiniteTimeSpan,
+            TimeProvider.System
+        );
         await host.StopAsync(stopTimeout.Token);
         return (shutdown.ShutdownReason, cause.Reason, await revocation);
     }
@@ -277,16 +369,30 @@ var reloaded = reloader.NextReload;
         return looking.IsCompletedSuccessfully && (await looking).Store is not null;
     }
 
-    internal static NodeExitCode ReportExit(CoordinatedShutdown.Reason? reason, string? cause, NodeConfig config, ILogger log)
+    internal static NodeExitCode ReportExit(
+        CoordinatedShutdown.Reason? reason,
+        string? cause,
+        NodeConfig config,
+        ILogger log
+    )
     {
         switch (reason)
         {
             case CoordinatedShutdown.ClusterDowningReason:
-                cause ??= "this node was removed from the cluster (it was unreachable, or on the minority side of a network partition)";
-                log.Error("{End:l}: {Cause:l}. {Advice:l}", DescribeExit(config), cause, RevocationNotice.GetRejoinAdvice(config));
+                cause ??=
+                    "this node was removed from the cluster (it was unreachable, or on the minority side of a network partition)";
+                log.Error(
+                    "{End:l}: {Cause:l}. {Advice:l}",
+                    DescribeExit(config),
+                    cause,
+                    RevocationNotice.GetRejoinAdvice(config)
+                );
                 return NodeExitCode.Downed;
             case CoordinatedShutdown.ClusterJoinUnsuccessfulReason:
-                log.Error("{End:l}: no seed node responded in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).", DescribeExit(config));
+                log.Error(
+                    "{End:l}: no seed node responded in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).",
+                    DescribeExit(config)
+                );
                 return NodeExitCode.Downed;
             default:
                 // The stop is logged later, after the crontab lines have stopped.

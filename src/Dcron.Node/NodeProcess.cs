@@ -13,30 +13,57 @@ namespace Dcron.Node;
 /// <summary>Sets up what a node needs once per process, such as its log and signals, and runs it.</summary>
 internal static class NodeProcess
 {
-    /// <summary>Starting a process blocks a thread. With the default of one thread per core, launches in the same second queue up. The slowest of 100 launches is then 50 ms late (100 ms during a failover), compared with 10 ms at this minimum.</summary>
+    /// <summary>
+    /// Starting a process blocks a thread. With the default of one thread per core, launches in the same second queue
+    /// up. The slowest of 100 launches is then 50 ms late (100 ms during a failover), compared with 10 ms at this
+    /// minimum.
+    /// </summary>
     private const int MinWorkerThreads = 16;
 
     /// <param name="load">Reads the configuration again.</param>
     /// <param name="start">Reads it as the next process would.</param>
     public static async Task<NodeExitCode> RunAsync(
-        NodeConfig config, Func<NodeConfig> load, Func<NodeConfig> start, ReloadSignals? hangUps, Supervision? service)
+        NodeConfig config,
+        Func<NodeConfig> load,
+        Func<NodeConfig> start,
+        ReloadSignals? hangUps,
+        Supervision? service
+    )
     {
         ThreadPool.GetMinThreads(out var threads, out var forInput);
         ThreadPool.SetMinThreads(Math.Max(threads, MinWorkerThreads), forInput);
         var ring = new LogRing();
-var levels = new LogLevels(config);
+        var levels = new LogLevels(config);
         await using var export = config.Telemetry is { } telemetry ? new OtlpExport(config, telemetry) : null;
         await using var log = NodeLog.Create(config, ring, ofService: service is not null, export?.LogSink, levels);
         export?.Start(log);
         log.Information(
             "Starting dcrond {Version:l}: node {Name:l}, roles {Roles:l}, data in {DataDir:l}",
-            Release.Version, config.Name, string.Join(", ", config.Roles), Path.GetFullPath(config.DataDir));
-        foreach (var warning in config.Warnings) log.Warning("{Warning}", warning);
+            Release.Version,
+            config.Name,
+            string.Join(", ", config.Roles),
+            Path.GetFullPath(config.DataDir)
+        );
+        foreach (var warning in config.Warnings)
+            log.Warning("{Warning}", warning);
         var reloader = new Reloader(config, load, levels, log);
-        // systemd cannot cancel a restart. It would wait for its stop timeout, and then kill the node together with its jobs.
-        using var signals = new StopSignals(log, () => new SystemdNotifier().IsEnabled || reloader.AllowsRestart(start), service?.Stop ?? default);
+        // systemd cannot cancel a restart. It would wait for its stop timeout, and then kill the node together with its
+        // jobs.
+        using var signals = new StopSignals(
+            log,
+            () => new SystemdNotifier().IsEnabled || reloader.AllowsRestart(start),
+            service?.Stop ?? default
+        );
         hangUps?.Attach(reloader.Reload, log);
-        if (!OperatingSystem.IsWindows()) config = config with { ShimProgram = ShimProgram.CommandLine };
-        return await new NodeLifecycle(reloader, log, ring, () => signals.IsRestart, service?.Started, signals.Stopping).RunAsync(config);
+        if (!OperatingSystem.IsWindows())
+            config = config with { ShimProgram = ShimProgram.CommandLine };
+        return await new NodeLifecycle(
+            reloader,
+            log,
+            ring,
+            () => signals.IsRestart,
+            service?.Started,
+            signals.Stopping
+        ).RunAsync(config);
     }
 }

@@ -34,11 +34,21 @@ internal sealed class NodeSyntax
         var setup = new SetupCommands(Options, environment, clock);
         Root = new RootCommand(Description)
         {
-            Options.Config, OptionalConfig, Options.Set, Options.DataDir, Crontab, PrintConfig, setup.Init(), setup.Join(), setup.AdminToken(),
+            Options.Config,
+            OptionalConfig,
+            Options.Set,
+            Options.DataDir,
+            Crontab,
+            PrintConfig,
+            setup.Init(),
+            setup.Join(),
+            setup.AdminToken(),
             CertifyVerb.Create(clock),
-            new StoreCommands(Options, environment, clock).Create(), new ServiceCommands(Options, clock).Create(),
+            new StoreCommands(Options, environment, clock).Create(),
+            new ServiceCommands(Options, clock).Create(),
         };
-        foreach (var flag in Webhooks.SelectMany(hook => hook.Options)) Root.Add(flag);
+        foreach (var flag in Webhooks.SelectMany(hook => hook.Options))
+            Root.Add(flag);
         // Without its own action, the root command would require a subcommand.
         Root.SetAction(_ => { });
         new ManPage("dcrond", 8, "a node of Dcron, the distributed cron", _ => null).AddTo(Root);
@@ -49,9 +59,14 @@ internal sealed class NodeSyntax
     public NodeOptions Options { get; } = new();
 
     public Option<string?> Crontab { get; } =
-        new("--crontab") { Description = "Watch and run one user crontab, and log its jobs' output (dcron.crontabs.file)", HelpName = "FILE" };
+        new("--crontab")
+        {
+            Description = "Watch and run one user crontab, and log its jobs' output (dcron.crontabs.file)",
+            HelpName = "FILE",
+        };
 
-    public Option<bool> PrintConfig { get; } = new("--print-config") { Description = "Print the effective configuration and exit" };
+    public Option<bool> PrintConfig { get; } =
+        new("--print-config") { Description = "Print the effective configuration and exit" };
 
     public Option<string?> OptionalConfig { get; } =
         new("--config-if-exists") { Description = "Like --config, but optional after init or join", HelpName = "FILE" };

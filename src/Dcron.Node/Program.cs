@@ -13,22 +13,31 @@ using Microsoft.Extensions.Hosting.WindowsServices;
 using Serilog.Events;
 
 // The crontab command, a shim and a PAM wrapper load neither the settings nor Akka.
-if (OperatingSystem.IsLinux() && CrontabProgram.IsInvokedAsCrontab()) return await CrontabProgram.RunAsync(args);
-if (OperatingSystem.IsLinux() && args is [PamProgram.Verb]) return PamProgram.Run();
-if (!OperatingSystem.IsWindows()) return args is [ShimProgram.Verb] ? ShimProgram.Run() : await RunAsync(args, null);
+if (OperatingSystem.IsLinux() && CrontabProgram.IsInvokedAsCrontab())
+    return await CrontabProgram.RunAsync(args);
+if (OperatingSystem.IsLinux() && args is [PamProgram.Verb])
+    return PamProgram.Run();
+if (!OperatingSystem.IsWindows())
+    return args is [ShimProgram.Verb] ? ShimProgram.Run() : await RunAsync(args, null);
+
 // JSON is UTF-8, whatever the code page of the console.
-if (Console.IsOutputRedirected) Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });
+if (Console.IsOutputRedirected)
+    Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });
+
 // The second condition covers a manually installed service.
 var isService = args is [NodeService.FolderOption, ..] || WindowsServiceHelpers.IsWindowsService();
 return isService ? new NodeService(args, RunAsync).RunToEnd() : await RunAsync(args, null);
 
 static async Task<int> RunAsync(string[] args, Supervision? service)
 {
-    // Register first, because SIGHUP would kill a node that is still reading its configuration. Subcommands such as init keep the default action.
+    // Register first, because SIGHUP would kill a node that is still reading its configuration. Subcommands such as
+    // init keep the default action.
     using var hangUps = args is [] or [['-', ..], ..] ? new ReloadSignals() : null;
-    if (ProxyRules.ReadNoProxy(Environment.GetEnvironmentVariable) is { } direct) HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
+    if (ProxyRules.ReadNoProxy(Environment.GetEnvironmentVariable) is { } direct)
+        HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
     var call = await NodeCommandLine.RunAsync(args, Environment.GetEnvironmentVariables(), new(), TimeProvider.System);
-    if (call.ExitCode is { } ended) return (int)ended;
+    if (call.ExitCode is { } ended)
+        return (int)ended;
 
     var load = () => NodeConfig.Load(call.Files, call.Settings, Environment.GetEnvironmentVariables());
     var start = () => NodeConfig.LoadOrFallBack(call.Files, call.Settings, Environment.GetEnvironmentVariables());
@@ -39,19 +48,27 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
     }
     catch (ConfigException e)
     {
-        var priority = JournalLines.IsConnected(JournalLines.StandardError) ? JournalLines.Prefix(LogEventLevel.Fatal) : "";
+        var priority = JournalLines.IsConnected(JournalLines.StandardError)
+            ? JournalLines.Prefix(LogEventLevel.Fatal)
+            : "";
         Console.Error.WriteLine($"{priority}dcrond: invalid configuration:");
-        foreach (var problem in e.Problems) Console.Error.WriteLine($"{priority}  {problem}");
+        foreach (var problem in e.Problems)
+            Console.Error.WriteLine($"{priority}  {problem}");
         return (int)NodeExitCode.Configuration;
     }
 
     if (call.PrintConfig)
     {
         Console.Write(config.MaskedHocon);
-        foreach (var warning in config.Warnings) Console.Error.WriteLine($"dcrond: {warning}");
+        foreach (var warning in config.Warnings)
+            Console.Error.WriteLine($"dcrond: {warning}");
         return (int)NodeExitCode.Ok;
     }
 
-    if (FirstProcess.IsCurrentProcess) return await FirstProcess.RunNodeAsync(args, adopts: DcronSettings.From(config.Hocon).Orphans == OrphanPolicy.Adopt);
+    if (FirstProcess.IsCurrentProcess)
+        return await FirstProcess.RunNodeAsync(
+            args,
+            adopts: DcronSettings.From(config.Hocon).Orphans == OrphanPolicy.Adopt
+        );
     return (int)await NodeProcess.RunAsync(config, load, start, hangUps, service);
 }

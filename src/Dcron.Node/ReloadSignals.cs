@@ -4,7 +4,10 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
 
-/// <summary>Catches SIGHUP and SIGUSR1, whose default action ends the process. An early SIGHUP is deferred until the node can reload.</summary>
+/// <summary>
+/// Catches SIGHUP and SIGUSR1, whose default action ends the process. An early SIGHUP is deferred until the node can
+/// reload.
+/// </summary>
 internal sealed class ReloadSignals : IDisposable
 {
     private const PosixSignal LinuxSigUsr1 = (PosixSignal)10;
@@ -17,8 +20,10 @@ internal sealed class ReloadSignals : IDisposable
     public ReloadSignals()
     {
         // On Windows, SIGHUP means that the console was closed. On macOS, the runtime uses SIGUSR1 itself.
-        if (OperatingSystem.IsWindows()) return;
-        if (OperatingSystem.IsLinux()) registrations.Add(PosixSignalRegistration.Create(LinuxSigUsr1, OnUserSignal));
+        if (OperatingSystem.IsWindows())
+            return;
+        if (OperatingSystem.IsLinux())
+            registrations.Add(PosixSignalRegistration.Create(LinuxSigUsr1, OnUserSignal));
         IgnoredSignals.Reset(IgnoredSignals.SigHup);
         registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnHangUp));
     }
@@ -28,7 +33,8 @@ internal sealed class ReloadSignals : IDisposable
         lock (gate)
         {
             node = (reload, log);
-            if (isPending) reload();
+            if (isPending)
+                reload();
         }
     }
 
@@ -47,6 +53,7 @@ internal sealed class ReloadSignals : IDisposable
     private void OnUserSignal(PosixSignalContext signal)
     {
         signal.Cancel = true;
-        lock (gate) node?.Log.Information("Ignoring SIGUSR1. Send SIGHUP to reload the configuration");
+        lock (gate)
+            node?.Log.Information("Ignoring SIGUSR1. Send SIGHUP to reload the configuration");
     }
 }

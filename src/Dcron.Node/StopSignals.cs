@@ -4,7 +4,9 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
 
-/// <summary>Handles stop signals for the lifetime of the process, including the moment when a rejoining node has no host.</summary>
+/// <summary>
+/// Handles stop signals for the lifetime of the process, including the moment when a rejoining node has no host.
+/// </summary>
 internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource stopSource;
@@ -17,10 +19,19 @@ internal sealed class StopSignals : IDisposable
     public StopSignals(ILogger log, Func<bool> mayRestart, CancellationToken service)
     {
         this.log = log;
-this.mayRestart = mayRestart;
-stopSource = CancellationTokenSource.CreateLinkedTokenSource(service);
-        registrations = [PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStopSignal), PosixSignalRegistration.Create(PosixSignal.SIGINT, OnInterrupt)];
-        if (!OperatingSystem.IsWindows()) registrations = [.. registrations, PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, OnRestartSignal)];
+        this.mayRestart = mayRestart;
+        stopSource = CancellationTokenSource.CreateLinkedTokenSource(service);
+        registrations =
+        [
+            PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStopSignal),
+            PosixSignalRegistration.Create(PosixSignal.SIGINT, OnInterrupt),
+        ];
+        if (!OperatingSystem.IsWindows())
+            registrations =
+            [
+                .. registrations,
+                PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, OnRestartSignal),
+            ];
     }
 
     /// <summary>Canceled when the process must stop.</summary>
@@ -31,7 +42,8 @@ stopSource = CancellationTokenSource.CreateLinkedTokenSource(service);
 
     public void Dispose()
     {
-        foreach (var registration in registrations) registration.Dispose();
+        foreach (var registration in registrations)
+            registration.Dispose();
         stopSource.Dispose();
     }
 
@@ -44,7 +56,8 @@ stopSource = CancellationTokenSource.CreateLinkedTokenSource(service);
     private void OnRestartSignal(PosixSignalContext signal)
     {
         signal.Cancel = true;
-        if (stopSource.IsCancellationRequested || !mayRestart()) return;
+        if (stopSource.IsCancellationRequested || !mayRestart())
+            return;
         IsRestart = !stopSource.IsCancellationRequested;
         stopSource.Cancel();
     }
@@ -52,7 +65,8 @@ stopSource = CancellationTokenSource.CreateLinkedTokenSource(service);
     private void OnInterrupt(PosixSignalContext signal)
     {
         OnStopSignal(signal);
-        if (Interlocked.Increment(ref interrupts) < 2) return;
+        if (Interlocked.Increment(ref interrupts) < 2)
+            return;
         log.Warning("dcrond is exiting immediately: received a second interrupt");
         Environment.Exit((int)NodeExitCode.Interrupted);
     }

@@ -10,6 +10,12 @@ public sealed class ForeignRunner : IWorkRunner
     public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         var work = (ForeignWork)run.Attempt.Work;
-        return new(RunEnd.Failed(work.Reason.Length > 0 ? work.Reason : $"executor '{work.Executor}' is not present: Dcron runs shell and http"));
+        return new(
+            RunEnd.Failed(
+                work.Reason.Length > 0
+                    ? work.Reason
+                    : $"executor '{work.Executor}' is not present: Dcron runs shell and http"
+            )
+        );
     }
 }

@@ -6,7 +6,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners;
 
-/// <summary>Runs an unrecorded no-op shell command while the node joins, if its policy allows. A process's first launch spends about 100 ms loading and compiling code, which would delay the first job after each restart.</summary>
+/// <summary>
+/// Runs an unrecorded no-op shell command while the node joins, if its policy allows. A process's first launch spends
+/// about 100 ms loading and compiling code, which would delay the first job after each restart.
+/// </summary>
 public static class LaunchWarmUp
 {
     public static async Task<RunEnd> RunAsync(RunnerSet runners, string node, int outputLimit, TimeProvider clock)
@@ -15,7 +18,18 @@ public static class LaunchWarmUp
         var id = new AttemptId(new ExecutionId(JobId.Of("warm-up"), now, ""), node, 1);
         var work = new ShellWork { Command = "exit 0" };
         var ledger = new ExecutorLedger();
-        ledger.Arm(new ArmedAttempt(id, now, Trigger.Manual, 1, work, null, JobDefinition.DefaultKillGrace, new HistoryPolicy(0, null)));
+        ledger.Arm(
+            new ArmedAttempt(
+                id,
+                now,
+                Trigger.Manual,
+                1,
+                work,
+                null,
+                JobDefinition.DefaultKillGrace,
+                new HistoryPolicy(0, null)
+            )
+        );
         var attempt = ledger.StartNextDue(now)!.Value.Attempt;
         var run = new Run(attempt, node, new OutputBuffer(outputLimit), clock, pid => ProcessIdentity.Find(pid));
         return await runners.RunAsync(run, CancellationToken.None);

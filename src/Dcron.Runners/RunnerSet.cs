@@ -15,21 +15,31 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Runners;
 
-/// <summary>A node's runners. It checks the node's policy, resolves secrets and dispatches each attempt by its work kind.</summary>
+/// <summary>
+/// A node's runners. It checks the node's policy, resolves secrets and dispatches each attempt by its work kind.
+/// </summary>
 public sealed class RunnerSet
 {
     private readonly FrozenDictionary<string, IWorkRunner> byKind;
 
     /// <exception cref="ArgumentException">Two runners claim one kind.</exception>
-    public RunnerSet(params IReadOnlyCollection<IWorkRunner> runners) => byKind = runners.ToFrozenDictionary(r => r.Kind);
+    public RunnerSet(params IReadOnlyCollection<IWorkRunner> runners) =>
+        byKind = runners.ToFrozenDictionary(r => r.Kind);
 
     /// <summary>Creates the runners for all work kinds that need no connector.</summary>
     public static RunnerSet All() => All(NodeRules.Default);
 
-    public static RunnerSet All(NodeRules rules, params IEnumerable<IConnector> connectors) => All(rules, connectors, shims: null);
+    public static RunnerSet All(NodeRules rules, params IEnumerable<IConnector> connectors) =>
+        All(rules, connectors, shims: null);
 
     public static RunnerSet All(NodeRules rules, IEnumerable<IConnector> connectors, Shims? shims) =>
-        new([new NoopRunner(), new ShellRunner(shims), new HttpRunner(), new ForeignRunner(), .. connectors.Select(c => new ConnectorRunner(c))])
+        new([
+            new NoopRunner(),
+            new ShellRunner(shims),
+            new HttpRunner(),
+            new ForeignRunner(),
+            .. connectors.Select(c => new ConnectorRunner(c)),
+        ])
         {
             Rules = rules,
             Shims = shims,
@@ -42,10 +52,16 @@ public sealed class RunnerSet
     /// <summary>Null if commands run as direct children of this process.</summary>
     public Shims? Shims { get; private init; }
 
-    /// <summary>Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for another thread.</summary>
+    /// <summary>
+    /// Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for
+    /// another thread.
+    /// </summary>
     internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> SetUp { get; init; } = SetUpStep.RunAsync;
 
-    /// <summary>Given the descriptors that a fully loaded executor needs, returns the open file usage, or null if the limit is not at risk.</summary>
+    /// <summary>
+    /// Given the descriptors that a fully loaded executor needs, returns the open file usage, or null if the limit is
+    /// not at risk.
+    /// </summary>
     public Func<long, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.Measure;
 
     public IEnumerable<string> Kinds => byKind.Keys.Order(StringComparer.Ordinal);
@@ -54,17 +70,22 @@ public sealed class RunnerSet
     public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         var kind = run.Attempt.Work.Kind;
-        if (!byKind.TryGetValue(kind, out var runner)) return new(RunEnd.Failed(WhyNoRunner(run, kind)));
+        if (!byKind.TryGetValue(kind, out var runner))
+            return new(RunEnd.Failed(WhyNoRunner(run, kind)));
 
         try
         {
             var rules = Rules;
             rules.Allow.CheckJob(run.Attempt);
             // A no-op runs on the actor's thread and needs no further checks.
-            if (run.Attempt.Work is NoopWork) return Guard(runner.RunAsync(run, stop), run);
+            if (run.Attempt.Work is NoopWork)
+                return Guard(runner.RunAsync(run, stop), run);
 
             var ruled = run with { Rules = rules };
-            return GuardAsync(NeedsSetUp(run.Attempt) ? SetUpAndRunAsync(runner, ruled, stop) : RunPlainAsync(runner, ruled, stop), run);
+            return GuardAsync(
+                NeedsSetUp(run.Attempt) ? SetUpAndRunAsync(runner, ruled, stop) : RunPlainAsync(runner, ruled, stop),
+                run
+            );
         }
         catch (Exception fault)
         {
@@ -73,13 +94,19 @@ public sealed class RunnerSet
     }
 
     // Missing connectors are reported as a policy refusal, so that a retry goes to another node.
-    private string WhyNoRunner(Run run, string kind) => run.Attempt.Work is ConnectorWork
-        ? NotAllowed.FormatReason(run.Node, $"{kind} work needs the connectors; {ConnectorTag.Remedy}")
-        : $"Node {run.Node} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it.";
+    private string WhyNoRunner(Run run, string kind) =>
+        run.Attempt.Work is ConnectorWork
+            ? NotAllowed.FormatReason(run.Node, $"{kind} work needs the connectors; {ConnectorTag.Remedy}")
+            : $"Node {run.Node} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it.";
 
     // Set-up runs on another thread because reading files may block. Most HTTP requests reference no files and skip it.
     private static bool NeedsSetUp(ArmedAttempt attempt) =>
-        attempt is not { CopyOutput.IsEmpty: true, Request: null, Work: HttpWork { Tls: { CaFile: null, CertificateFile: null, KeyFile: null } } http }
+        attempt
+            is not {
+                CopyOutput.IsEmpty: true,
+                Request: null,
+                Work: HttpWork { Tls: { CaFile: null, CertificateFile: null, KeyFile: null } } http
+            }
         || SecretReferences.MayContainReference(http);
 
     private static ValueTask<RunEnd> RunPlainAsync(IWorkRunner runner, Run run, CancellationToken stop)
@@ -94,20 +121,31 @@ public sealed class RunnerSet
         var secrets = new Dictionary<string, string>();
         IReadOnlyList<OutputFile> files = [];
         var work = await SetUp(run, CheckAndResolve, stop);
-        var resolved = run with { Attempt = run.Attempt with { Work = work }, UnresolvedWork = run.Attempt.Work, OutputFiles = files };
-        foreach (var (name, value) in SecretInputs(run.Attempt)) secrets[name] = value;
+        var resolved = run with
+        {
+            Attempt = run.Attempt with { Work = work },
+            UnresolvedWork = run.Attempt.Work,
+            OutputFiles = files,
+        };
+        foreach (var (name, value) in SecretInputs(run.Attempt))
+            secrets[name] = value;
         var forms = SecretForms.Generate(secrets.Values.Concat(LiteralSecrets(work)));
-        if (runner is ShellRunner shell) forms = [.. forms, .. shell.InheritedSecrets(run)];
-        if (secrets.Count == 0 && forms.Length == 0) return await runner.RunAsync(resolved, stop);
+        if (runner is ShellRunner shell)
+            forms = [.. forms, .. shell.InheritedSecrets(run)];
+        if (secrets.Count == 0 && forms.Length == 0)
+            return await runner.RunAsync(resolved, stop);
         return await RunMaskedAsync(runner, resolved, Masking.Create(forms, secrets), stop);
 
         WorkSpec CheckAndResolve()
         {
             run.Rules.Allow.CheckWork(run.Attempt);
-            if (!run.Attempt.CopyOutput.IsEmpty) files = OutputFile.AllForAttempt(run.Attempt, run.Rules.Allow);
-            if (run.Cron is { MayUseSecrets: false }) return run.Attempt.Work;
-            return SecretReferences.Resolve(
-                run.Attempt.Work, name => secrets.GetValueOrDefault(name) ?? (secrets[name] = run.Rules.Secrets.Read(name, run.Attempt, run.Node)));
+            if (!run.Attempt.CopyOutput.IsEmpty)
+                files = OutputFile.AllForAttempt(run.Attempt, run.Rules.Allow);
+            if (run.Cron is { MayUseSecrets: false })
+                return run.Attempt.Work;
+            return SecretReferences.Resolve(run.Attempt.Work, name =>
+                secrets.GetValueOrDefault(name) ?? (secrets[name] = run.Rules.Secrets.Read(name, run.Attempt, run.Node))
+            );
         }
     }
 
@@ -118,28 +156,39 @@ public sealed class RunnerSet
         where value.Length > 0
         select ($"input:{JobInput.ToInputName(variable)}", value);
 
-    // Literal passwords in the job or the run's inputs. Viewers must not see them, but a shell or a server may echo them.
-    private static IEnumerable<string> LiteralSecrets(WorkSpec work) => work switch
-    {
-        ShellWork shell => SecretForms.GetSensitiveValues(shell.Environment),
-        ConnectorWork connector => new[] { "password", "token", "credentials", "nkeySeed" }.Select(connector.Text).OfType<string>(),
-        _ => [],
-    };
+    // Literal passwords in the job or the run's inputs. Viewers must not see them, but a shell or a server may echo
+    // them.
+    private static IEnumerable<string> LiteralSecrets(WorkSpec work) =>
+        work switch
+        {
+            ShellWork shell => SecretForms.GetSensitiveValues(shell.Environment),
+            ConnectorWork connector => new[] { "password", "token", "credentials", "nkeySeed" }
+                .Select(connector.Text)
+                .OfType<string>(),
+            _ => [],
+        };
 
-    private static async ValueTask<RunEnd> RunMaskedAsync(IWorkRunner runner, Run run, Masking masking, CancellationToken stop)
+    private static async ValueTask<RunEnd> RunMaskedAsync(
+        IWorkRunner runner,
+        Run run,
+        Masking masking,
+        CancellationToken stop
+    )
     {
         run.Output.BeginMasking(new SecretMask(masking.Forms));
         var end = await GuardAsync(StartAsync(), run);
         run.Output.EndMasking();
         // For shell work the supervisor appends the notice, because this process may exit before the command does.
-        if (runner is not ShellRunner) run.Output.Append(masking.Notice);
+        if (runner is not ShellRunner)
+            run.Output.Append(masking.Notice);
         return end with { Reason = SecretMask.Hide(masking.Forms, end.Reason) };
 
         // Async, so that a synchronous exception from the runner is masked too.
         async ValueTask<RunEnd> StartAsync() => await runner.RunAsync(run with { Masking = masking }, stop);
     }
 
-    private static ValueTask<RunEnd> Guard(ValueTask<RunEnd> running, Run run) => running.IsCompletedSuccessfully ? running : GuardAsync(running, run);
+    private static ValueTask<RunEnd> Guard(ValueTask<RunEnd> running, Run run) =>
+        running.IsCompletedSuccessfully ? running : GuardAsync(running, run);
 
     private static async ValueTask<RunEnd> GuardAsync(ValueTask<RunEnd> running, Run run)
     {
@@ -153,10 +202,13 @@ public sealed class RunnerSet
         }
     }
 
-    private static RunEnd ToFailure(Run run, Exception fault) => RunEnd.Failed(fault switch
-    {
-        NotAllowedException => NotAllowed.FormatReason(run.Node, fault.Message),
-        CannotStartException => $"not started: {fault.Message}",
-        _ => $"The runner of '{run.Attempt.Work.Kind}' failed with {fault.GetType().Name}: {fault.Message}",
-    });
+    private static RunEnd ToFailure(Run run, Exception fault) =>
+        RunEnd.Failed(
+            fault switch
+            {
+                NotAllowedException => NotAllowed.FormatReason(run.Node, fault.Message),
+                CannotStartException => $"not started: {fault.Message}",
+                _ => $"The runner of '{run.Attempt.Work.Kind}' failed with {fault.GetType().Name}: {fault.Message}",
+            }
+        );
 }

@@ -1,6 +1,9 @@
 namespace Dcron.Storage;
 
-/// <summary>Guards against running on a newer release's data directory. A release that writes incompatible data first raises the number in the <c>format</c> file. A directory without that file has format 1.</summary>
+/// <summary>
+/// Guards against running on a newer release's data directory. A release that writes incompatible data first raises the
+/// number in the <c>format</c> file. A directory without that file has format 1.
+/// </summary>
 public static class DataFolderFormat
 {
     private const int SupportedFormat = 1;
@@ -11,11 +14,17 @@ public static class DataFolderFormat
         var path = Path.Combine(dataDir, "format");
         try
         {
-            if (!File.Exists(path) || !int.TryParse(File.ReadLines(path).FirstOrDefault(), out var found) || found <= SupportedFormat) return;
+            if (
+                !File.Exists(path)
+                || !int.TryParse(File.ReadLines(path).FirstOrDefault(), out var found)
+                || found <= SupportedFormat
+            )
+                return;
             throw new StartException(
                 NodeExitCode.Store,
                 $"The data directory {dataDir} has format {found}, written by a newer dcrond. This release supports format {SupportedFormat} and has changed nothing. "
-                + "Run the newer release, or use a different dcron.data-dir.");
+                    + "Run the newer release, or use a different dcron.data-dir."
+            );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -16,14 +16,17 @@ using Npgsql;
 
 namespace Dcron.Storage;
 
-/// <summary>Opens the stores before the node starts, so that a failure gives one clear error instead of journal retries.</summary>
+/// <summary>
+/// Opens the stores before the node starts, so that a failure gives one clear error instead of journal retries.
+/// </summary>
 public static class StoreCheck
 {
     /// <returns>Warnings that do not prevent the start.</returns>
     /// <exception cref="StartException">The data directory or a database is unusable.</exception>
     public static async Task<IReadOnlyCollection<string>> RunAsync(StorageOptions config, CancellationToken cancel)
     {
-        if (!config.IsScheduler) return [];
+        if (!config.IsScheduler)
+            return [];
         var warnings = await CheckAccessAsync(config, cancel);
         await CheckNoIncompleteCopyAsync(config, cancel);
         await CheckClusterNameAsync(config, cancel);
@@ -31,22 +34,32 @@ public static class StoreCheck
     }
 
     /// <summary>The part of <see cref="RunAsync"/> that writes nothing to a server.</summary>
-    public static async Task<IReadOnlyCollection<string>> CheckAccessAsync(StorageOptions config, CancellationToken cancel)
+    public static async Task<IReadOnlyCollection<string>> CheckAccessAsync(
+        StorageOptions config,
+        CancellationToken cancel
+    )
     {
         var warnings = new HashSet<string>(StringComparer.Ordinal);
-        if (config.Journal is { IsSqlite: true } || config.History is { IsSqlite: true }) CreateFolder(config.DataDir);
+        if (config.Journal is { IsSqlite: true } || config.History is { IsSqlite: true })
+            CreateFolder(config.DataDir);
         // Skip a managed etcd: startup has already waited for it, and it can be repaired only while the node runs.
-        if (config.Etcd is { Managed: null } etcd) await CheckEtcdAsync(etcd, cancel);
-        if (config.Journal is { } journal && await CheckDatabaseAsync(journal, "journal", cancel) is { } ofJournal) warnings.Add(ofJournal);
-        if (config.History is { } history && await CheckDatabaseAsync(history, "history", cancel) is { } ofHistory) warnings.Add(ofHistory);
+        if (config.Etcd is { Managed: null } etcd)
+            await CheckEtcdAsync(etcd, cancel);
+        if (config.Journal is { } journal && await CheckDatabaseAsync(journal, "journal", cancel) is { } ofJournal)
+            warnings.Add(ofJournal);
+        if (config.History is { } history && await CheckDatabaseAsync(history, "history", cancel) is { } ofHistory)
+            warnings.Add(ofHistory);
         return warnings;
     }
 
-    /// <summary>Converts a startup failure caused by the data directory into a store error. Null for other causes.</summary>
+    /// <summary>
+    /// Converts a startup failure caused by the data directory into a store error. Null for other causes.
+    /// </summary>
     public static StartException? FindStoreError(Exception fault)
     {
         for (var cause = fault; cause is not null; cause = cause.InnerException)
-            if (cause is StartLedgerException) return new StartException(NodeExitCode.Store, cause.Message, fault);
+            if (cause is StartLedgerException)
+                return new StartException(NodeExitCode.Store, cause.Message, fault);
         return null;
     }
 
@@ -57,8 +70,10 @@ public static class StoreCheck
             foreach (var target in CopyTarget.ForStorage(config, withHistory: true))
             {
                 if (await target.ReadMarkAsync(cancel) is { } source)
-                    throw new StartException(NodeExitCode.Store,
-                        $"{target.Location} contains an incomplete copy of {source}. Run 'dcron store copy' on that node again.");
+                    throw new StartException(
+                        NodeExitCode.Store,
+                        $"{target.Location} contains an incomplete copy of {source}. Run 'dcron store copy' on that node again."
+                    );
             }
         }
         catch (Exception e) when (e is StoreUnavailableException or EtcdException)
@@ -70,16 +85,27 @@ public static class StoreCheck
     private static async Task CheckClusterNameAsync(StorageOptions config, CancellationToken cancel)
     {
         await using var store = MemberStore.Create(config);
-        if (store is null) return;
+        if (store is null)
+            return;
         try
         {
             var own = config.Hocon.GetString("dcron.cluster.name");
-            if ((await store.HeartbeatAndReadAsync(own: null, cancel)).List is { Members.IsEmpty: false } found && found.Name != own)
-                throw new StartException(NodeExitCode.Store, $"{store.Description}: {MemberList.DescribeClusterMismatch(found.Name, own)}.");
+            if (
+                (await store.HeartbeatAndReadAsync(own: null, cancel)).List is { Members.IsEmpty: false } found
+                && found.Name != own
+            )
+                throw new StartException(
+                    NodeExitCode.Store,
+                    $"{store.Description}: {MemberList.DescribeClusterMismatch(found.Name, own)}."
+                );
         }
         catch (Exception e) when (e is DbException or EtcdException or TimeoutException)
         {
-            throw new StartException(NodeExitCode.Store, $"Cannot read the membership table ({store.Description}): {e.Message}", e);
+            throw new StartException(
+                NodeExitCode.Store,
+                $"Cannot read the membership table ({store.Description}): {e.Message}",
+                e
+            );
         }
     }
 
@@ -109,16 +135,24 @@ public static class StoreCheck
         await WaitForEtcdAsync(etcd.Settings, cancel);
         var health = await EtcdHealth.CheckAsync(etcd.Settings, cancel);
         if (health.Condition == EtcdCondition.Unhealthy)
-            throw new StartException(NodeExitCode.Store, $"The {(etcd.HasJournal ? "journal" : "history")} in etcd cannot be used. {health.Description}");
+            throw new StartException(
+                NodeExitCode.Store,
+                $"The {(etcd.HasJournal ? "journal" : "history")} in etcd cannot be used. {health.Description}"
+            );
     }
 
-    // Members that start with this node must elect a leader first. A request waits for that until its deadline, but a health check does not.
+    // Members that start with this node must elect a leader first. A request waits for that until its deadline, but a
+    // health check does not.
     private static async Task WaitForEtcdAsync(EtcdSettings settings, CancellationToken cancel)
     {
         using var connection = new EtcdConnection(settings, TimeProvider.System);
         try
         {
-            await connection.RangeAsync("Start", new RangeRequest { Key = ByteString.CopyFromUtf8(settings.KeyPrefix), KeysOnly = true }, cancel);
+            await connection.RangeAsync(
+                "Start",
+                new RangeRequest { Key = ByteString.CopyFromUtf8(settings.KeyPrefix), KeysOnly = true },
+                cancel
+            );
         }
         catch (EtcdException)
         {
@@ -134,8 +168,11 @@ public static class StoreCheck
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartException(NodeExitCode.Store,
-                $"Cannot create the data directory {folder}: {e.Message.TrimEnd('.')}. Set dcron.data-dir to a directory that this user can write to.", e);
+            throw new StartException(
+                NodeExitCode.Store,
+                $"Cannot create the data directory {folder}: {e.Message.TrimEnd('.')}. Set dcron.data-dir to a directory that this user can write to.",
+                e
+            );
         }
     }
 
@@ -143,68 +180,99 @@ public static class StoreCheck
     {
         try
         {
-            if (store.IsSqlite) SqliteFiles.Prepare(GetSqlitePath(store));
+            if (store.IsSqlite)
+                SqliteFiles.Prepare(GetSqlitePath(store));
             // Without pooling, so that the next attempt sees a file that was replaced or made writable.
             await using DbConnection connection = store.IsSqlite
-                ? new SqliteConnection(new SqliteConnectionStringBuilder(store.ConnectionString) { Pooling = false }.ToString())
+                ? new SqliteConnection(
+                    new SqliteConnectionStringBuilder(store.ConnectionString) { Pooling = false }.ToString()
+                )
                 : new NpgsqlConnection(store.ConnectionString);
             await connection.OpenAsync(cancel);
-            if (!store.IsSqlite) return await CheckEncodingAsync(connection, cancel);
+            if (!store.IsSqlite)
+                return await CheckEncodingAsync(connection, cancel);
             await PrepareSqliteAsync(connection, cancel);
             return null;
         }
         catch (SqliteException e) when (SqliteHistory.IsCorruption(e))
         {
             // PrepareHistoryAsync reports a corrupt history.
-            if (what == "history") return null;
-            throw new StartException(NodeExitCode.Store,
+            if (what == "history")
+                return null;
+            throw new StartException(
+                NodeExitCode.Store,
                 $"The journal cannot be opened: {GetSqlitePath(store)} is corrupt. Stop the node, and move that file away with its -wal and -shm files. "
-                + "Then copy in a backup of it and run 'dcrond store mark-restored', or start without jobs and tokens and run 'dcron backup restore'.", e);
+                    + "Then copy in a backup of it and run 'dcrond store mark-restored', or start without jobs and tokens and run 'dcron backup restore'.",
+                e
+            );
         }
-        catch (SqliteException e) when (e.SqliteErrorCode is SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_CANTOPEN)
+        catch (SqliteException e)
+            when (e.SqliteErrorCode is SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_CANTOPEN)
         {
-            throw new StartException(NodeExitCode.Store,
+            throw new StartException(
+                NodeExitCode.Store,
                 $"The {what} cannot be opened: {GetSqlitePath(store)} is not writable. Check that its file system is mounted read-write, "
-                + $"and that user '{Environment.UserName}' owns the file and its directory. {e.Message}", e);
+                    + $"and that user '{Environment.UserName}' owns the file and its directory. {e.Message}",
+                e
+            );
         }
         // SQLite reports an I/O error when the disk has no space for the WAL index.
-        catch (SqliteException e) when (e.SqliteExtendedErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_IOERR_SHMSIZE)
+        catch (SqliteException e)
+            when (e.SqliteExtendedErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_IOERR_SHMSIZE)
         {
-            throw new StartException(NodeExitCode.Store,
-                $"The {what} cannot be opened: the disk of {GetSqlitePath(store)} is full. Free up space and start the node again.", e);
+            throw new StartException(
+                NodeExitCode.Store,
+                $"The {what} cannot be opened: the disk of {GetSqlitePath(store)} is full. Free up space and start the node again.",
+                e
+            );
         }
         catch (Exception e) when (e is DbException or ArgumentException or IOException or TimeoutException)
         {
-            throw new StartException(NodeExitCode.Store,
-                $"The {what} cannot be opened ({store.Provider}, {Redaction.HideInConnectionString(store.ConnectionString)}): {e.Message}", e);
+            throw new StartException(
+                NodeExitCode.Store,
+                $"The {what} cannot be opened ({store.Provider}, {Redaction.HideInConnectionString(store.ConnectionString)}): {e.Message}",
+                e
+            );
         }
     }
 
-    private static string GetSqlitePath(SqlStore store) => new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
+    private static string GetSqlitePath(SqlStore store) =>
+        new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
 
-    // WAL mode persists in the file, but synchronous is set per connection. Its default, FULL, loses no commit in a power failure. A SQLite build with a weaker default is rejected.
+    // WAL mode persists in the file, but synchronous is set per connection. Its default, FULL, loses no commit in a
+    // power failure. A SQLite build with a weaker default is rejected.
     private static async Task PrepareSqliteAsync(DbConnection connection, CancellationToken cancel)
     {
         var mode = await QueryScalarAsync(connection, "PRAGMA journal_mode=WAL", cancel);
-        if (mode != "wal") throw new IOException($"write-ahead logging could not be enabled (journal_mode is {mode})");
+        if (mode != "wal")
+            throw new IOException($"write-ahead logging could not be enabled (journal_mode is {mode})");
         var synchronous = await QueryScalarAsync(connection, "PRAGMA synchronous", cancel);
-        if (synchronous is not ("2" or "3")) throw new IOException($"it opens with synchronous={synchronous}; expected 2 (FULL)");
+        if (synchronous is not ("2" or "3"))
+            throw new IOException($"it opens with synchronous={synchronous}; expected 2 (FULL)");
         // Take and release the write lock to detect a read-only file or directory.
         await QueryScalarAsync(connection, "BEGIN IMMEDIATE", cancel);
         await QueryScalarAsync(connection, "ROLLBACK", cancel);
     }
 
-    // Only UTF8 and SQL_ASCII, which stores any bytes, can hold all job output. A new store with another encoding is rejected. An existing one continues with a warning, and loses the output that it cannot encode.
+    // Only UTF8 and SQL_ASCII, which stores any bytes, can hold all job output. A new store with another encoding is
+    // rejected. An existing one continues with a warning, and loses the output that it cannot encode.
     private static async Task<string?> CheckEncodingAsync(DbConnection connection, CancellationToken cancel)
     {
         var encoding = await QueryScalarAsync(connection, "SHOW server_encoding", cancel);
-        if (encoding is "UTF8" or "SQL_ASCII") return null;
+        if (encoding is "UTF8" or "SQL_ASCII")
+            return null;
         var name = connection.Database;
         var problem =
             $"database {name} uses the encoding {encoding}, which cannot store all job output. "
             + $"Create a UTF-8 database with 'createdb -E UTF8 -T template0 {name}_utf8'";
-        var isEmpty = await QueryScalarAsync(connection, "SELECT count(*) FROM pg_tables WHERE schemaname = ANY (current_schemas(false))", cancel) == "0";
-        if (isEmpty) throw new IOException($"{problem} and specify it in dcron.postgresql.connection-string.");
+        var isEmpty =
+            await QueryScalarAsync(
+                connection,
+                "SELECT count(*) FROM pg_tables WHERE schemaname = ANY (current_schemas(false))",
+                cancel
+            ) == "0";
+        if (isEmpty)
+            throw new IOException($"{problem} and specify it in dcron.postgresql.connection-string.");
         return $"PostgreSQL: {problem}, stop all nodes, copy the data with 'pg_dump {name} | psql {name}_utf8', and specify the new database in "
             + "dcron.postgresql.connection-string.";
     }

@@ -12,7 +12,10 @@ using Serilog.Core;
 
 namespace Dcron.Storage;
 
-/// <summary>Migrates a stopped node from SQLite to its configured store. The marker file next to the SQLite files is the commit point: before it is written the node can start only on SQLite, and afterwards only on the new store.</summary>
+/// <summary>
+/// Migrates a stopped node from SQLite to its configured store. The marker file next to the SQLite files is the commit
+/// point: before it is written the node can start only on SQLite, and afterwards only on the new store.
+/// </summary>
 public sealed class StoreCopy(StorageOptions config, TextWriter output)
 {
     private static readonly TimeSpan EtcdStartupTimeout = TimeSpan.FromMinutes(1);
@@ -29,10 +32,13 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         {
             await using var journal = folder.OpenExclusive();
             var withHistory = HistoryCopy.IsNeeded(config);
-            if (withHistory) await HistoryCopy.PrepareAsync(config, cancel);
+            if (withHistory)
+                await HistoryCopy.PrepareAsync(config, cancel);
             await using var etcd = await StartEtcdAsync();
-            if (etcd is not null) await WaitForEtcdAsync(etcd, cancel);
-            foreach (var warning in await StoreCheck.CheckAccessAsync(config, cancel)) output.WriteLine(warning);
+            if (etcd is not null)
+                await WaitForEtcdAsync(etcd, cancel);
+            foreach (var warning in await StoreCheck.CheckAccessAsync(config, cancel))
+                output.WriteLine(warning);
 
             var targets = CopyTarget.ForStorage(config, withHistory);
             if (folder.MovedTo is null)
@@ -43,17 +49,32 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
             }
             else if (folder.MovedTo != targets[0].Location || await targets[0].IsEmptyAsync(cancel))
             {
-                throw StoreError($"This node was already migrated to {folder.MovedTo}. To copy its old SQLite data again, delete {folder.MovedMarker}.");
+                throw StoreError(
+                    $"This node was already migrated to {folder.MovedTo}. To copy its old SQLite data again, delete {folder.MovedMarker}."
+                );
             }
 
-            foreach (var target in targets.Reverse()) await target.UnmarkAsync(CancellationToken.None);
+            foreach (var target in targets.Reverse())
+                await target.UnmarkAsync(CancellationToken.None);
             output.WriteLine($"{config.Name} was migrated to {folder.MovedTo}.");
-            output.WriteLine($"Start dcrond with these settings. The original data remains in {config.DataDir} but is no longer used.");
+            output.WriteLine(
+                $"Start dcrond with these settings. The original data remains in {config.DataDir} but is no longer used."
+            );
         }
-        catch (Exception e) when (e is StoreUnavailableException or EtcdException or DbException or TimeoutException or RecordRefusedException)
+        catch (Exception e)
+            when (e
+                    is StoreUnavailableException
+                        or EtcdException
+                        or DbException
+                        or TimeoutException
+                        or RecordRefusedException
+            )
         {
             throw new StartException(
-                NodeExitCode.Store, $"{e.Message}\nThe copy is incomplete, and the SQLite data is intact. Fix the error and run the copy again.", e);
+                NodeExitCode.Store,
+                $"{e.Message}\nThe copy is incomplete, and the SQLite data is intact. Fix the error and run the copy again.",
+                e
+            );
         }
     }
 
@@ -63,18 +84,22 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
     {
         if (!config.IsScheduler || config.Journal is { IsSqlite: true })
         {
-            throw new StartException(NodeExitCode.Configuration, $"""
+            throw new StartException(
+                NodeExitCode.Configuration,
+                $"""
                 These settings do not specify a target store. Give the node the scheduler role and one of the following, then run the copy again:
                   managed etcd    {ManagedEtcdKeys.RunKey} = on
                   external etcd   include "etcd.conf", and akka.persistence.etcd.endpoints
                   PostgreSQL      include "postgresql.conf", and dcron.postgresql.connection-string
-                """);
+                """
+            );
         }
 
         if (!File.Exists(folder.Journal))
             throw new StartException(
                 NodeExitCode.Configuration,
-                    $"{folder.Journal} does not exist or is not readable by this user. Specify the node's data directory with --data-dir.");
+                $"{folder.Journal} does not exist or is not readable by this user. Specify the node's data directory with --data-dir."
+            );
     }
 
     private async Task<ManagedEtcd?> StartEtcdAsync()
@@ -99,7 +124,9 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw StoreError($"Nothing was copied. {config.Etcd!.Managed!.Known.Report?.Text} See the etcd log in {config.Etcd.Managed.Folder.Log}.");
+            throw StoreError(
+                $"Nothing was copied. {config.Etcd!.Managed!.Known.Report?.Text} See the etcd log in {config.Etcd.Managed.Folder.Log}."
+            );
         }
     }
 
@@ -109,8 +136,11 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         {
             var mark = await target.ReadMarkAsync(cancel);
             if (mark is null && !await target.IsEmptyAsync(cancel))
-                throw StoreError($"{target.Location} is not empty, and stores cannot be merged. {target.HowToEmpty}, and run the copy before any node starts on it.");
-            if (mark == Source) output.WriteLine($"An earlier copy to {target.Location} was incomplete; starting over.");
+                throw StoreError(
+                    $"{target.Location} is not empty, and stores cannot be merged. {target.HowToEmpty}, and run the copy before any node starts on it."
+                );
+            if (mark == Source)
+                output.WriteLine($"An earlier copy to {target.Location} was incomplete; starting over.");
         }
 
         foreach (var target in targets)
@@ -128,13 +158,16 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         await using var journal = new JournalCopy(source, config);
         await using var history = withHistory ? new HistoryCopy(config) : null;
         await using var audit = File.Exists(Path.Combine(config.DataDir, "audit.db")) ? new AuditCopy(config) : null;
-        var parts = new ICopyPart?[] { journal, history, audit }.OfType<ICopyPart>().ToList();
+        var parts = new ICopyPart?[] { journal, history, audit }
+            .OfType<ICopyPart>()
+            .ToList();
         foreach (var part in parts)
         {
             output.WriteLine($"Copying the {part.Name}");
             await part.WriteAsync(cancel);
         }
 
-        foreach (var part in parts) output.WriteLine($"Verified the {part.Name}: {await part.CheckAsync(cancel)}");
+        foreach (var part in parts)
+            output.WriteLine($"Verified the {part.Name}: {await part.CheckAsync(cancel)}");
     }
 }

@@ -17,12 +17,16 @@ namespace Dcron.Ui;
 /// <summary>Registers and maps the web UI. It depends on the same services as the API.</summary>
 public static class DcronUi
 {
-    /// <param name="keys">The directory of the data protection keys, which keep open pages valid across a node restart. It is created with owner-only access.</param>
+    /// <param name="keys">The directory of the data protection keys, which keep open pages valid across a node restart.
+    /// It is created with owner-only access.</param>
     public static IServiceCollection AddDcronUi(this IServiceCollection services, string keys)
     {
         services.AddDataProtection().SetApplicationName("dcron").PersistKeysToFileSystem(PrivateFolder(keys));
         // A pasted crontab or script arrives as a single SignalR message.
-        services.AddRazorComponents().AddInteractiveServerComponents().AddHubOptions(hub => hub.MaximumReceiveMessageSize = 2 << 20);
+        services
+            .AddRazorComponents()
+            .AddInteractiveServerComponents()
+            .AddHubOptions(hub => hub.MaximumReceiveMessageSize = 2 << 20);
         services.AddMudServices(mud =>
         {
             mud.SnackbarConfiguration.PositionClass = Defaults.Classes.Position.BottomRight;
@@ -43,16 +47,22 @@ public static class DcronUi
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Timelines);
     }
 
-    /// <summary>Prefixes all links with the public URL's path, whether or not the proxy strips it. Call before any middleware that writes a response.</summary>
+    /// <summary>
+    /// Prefixes all links with the public URL's path, whether or not the proxy strips it. Call before any middleware
+    /// that writes a response.
+    /// </summary>
     public static WebApplication UsePublicUrl(this WebApplication app, Uri? url)
     {
-        if (url?.AbsolutePath.TrimEnd('/') is not { Length: > 0 } path) return app;
+        if (url?.AbsolutePath.TrimEnd('/') is not { Length: > 0 } path)
+            return app;
         app.UsePathBase(path);
-        app.Use((http, next) =>
-        {
-            http.Request.PathBase = path;
-            return next(http);
-        });
+        app.Use(
+            (http, next) =>
+            {
+                http.Request.PathBase = path;
+                return next(http);
+            }
+        );
         // Otherwise routing would run first, on the path that still has the prefix.
         app.UseRouting();
         return app;
@@ -62,18 +72,26 @@ public static class DcronUi
     {
         app.Use(CircuitCaller.AttachCallerAsync);
         app.UseAntiforgery();
-        app.Use((http, next) =>
-        {
-            // Static assets have content hashes in their names, so browsers may cache them.
-            if (http.GetEndpoint()?.Metadata.GetMetadata<StaticAssetDescriptor>() is not null) http.Response.Headers.CacheControl = default;
-            return next(http);
-        });
+        app.Use(
+            (http, next) =>
+            {
+                // Static assets have content hashes in their names, so browsers may cache them.
+                if (http.GetEndpoint()?.Metadata.GetMetadata<StaticAssetDescriptor>() is not null)
+                    http.Response.Headers.CacheControl = default;
+                return next(http);
+            }
+        );
         app.MapStaticAssets().WithoutAuthentication().ExcludeFromDescription();
         // The Routes component checks any further rights that a page requires.
-        app.MapRazorComponents<App>().AddInteractiveServerRenderMode().Needs(Right.See).ExcludeFromDescription().Add(endpoint =>
-        {
-            if (endpoint.Metadata.OfType<ComponentTypeMetadata>().Any()) endpoint.Metadata.Add(new RedirectsToSignIn());
-        });
+        app.MapRazorComponents<App>()
+            .AddInteractiveServerRenderMode()
+            .Needs(Right.See)
+            .ExcludeFromDescription()
+            .Add(endpoint =>
+            {
+                if (endpoint.Metadata.OfType<ComponentTypeMetadata>().Any())
+                    endpoint.Metadata.Add(new RedirectsToSignIn());
+            });
         SignInRoutes.Map(app);
         return app;
     }

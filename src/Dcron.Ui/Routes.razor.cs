@@ -8,7 +8,10 @@ using RouteData = Microsoft.AspNetCore.Components.RouteData;
 
 namespace Dcron.Ui;
 
-/// <summary>Routes to a page if the caller has the required right and a valid session. Navigation within a circuit makes no HTTP request, so this is the only place that can authorize it.</summary>
+/// <summary>
+/// Routes to a page if the caller has the required right and a valid session. Navigation within a circuit makes no HTTP
+/// request, so this is the only place that can authorize it.
+/// </summary>
 public sealed partial class Routes : IDisposable
 {
     private CancellationTokenRegistration sessionEndRegistration;
@@ -26,32 +29,49 @@ public sealed partial class Routes : IDisposable
     [Parameter, EditorRequired]
     public Viewer Viewer { get; set; } = Viewer.Unknown;
 
-    private Viewer ViewerWithCallerName => CallerContext.Caller is { Kind: not CallerKind.Anonymous, Name: var name } ? Viewer with { Name = name } : Viewer;
+    private Viewer ViewerWithCallerName =>
+        CallerContext.Caller is { Kind: not CallerKind.Anonymous, Name: var name }
+            ? Viewer with
+            {
+                Name = name,
+            }
+            : Viewer;
 
     // Not in OnAfterRender, which waits for an acknowledgement that the browser might never send.
     protected override void OnInitialized()
     {
-        if (!RendererInfo.IsInteractive) return;
+        if (!RendererInfo.IsInteractive)
+            return;
         Circuit.CallerChanged = () => _ = InvokeAsync(EndSessionAsync);
-        sessionEndRegistration = CallerContext.CredentialsExpired.Register(() => _ = Task.Run(() => InvokeAsync(EndSessionAsync), CancellationToken.None));
+        sessionEndRegistration = CallerContext.CredentialsExpired.Register(() =>
+            _ = Task.Run(() => InvokeAsync(EndSessionAsync), CancellationToken.None)
+        );
     }
 
     private RouteData AuthorizeRoute(RouteData route)
     {
         var page = route.PageType;
-        var right = page.GetCustomAttribute<NeedsAttribute>()?.Right ?? throw new InvalidOperationException($"{page.Name} names no right.");
+        var right = page.GetCustomAttribute<NeedsAttribute>()?.Right
+            ?? throw new InvalidOperationException($"{page.Name} names no right.");
         try
         {
-            CallerContext.Demand(right, new Change("request", $"page/{page.Name[..^"Page".Length].ToLowerInvariant()}"));
+            CallerContext.Demand(
+                right,
+                new Change("request", $"page/{page.Name[..^"Page".Length].ToLowerInvariant()}")
+            );
             return route;
         }
         catch (RefusalException e)
         {
-            return new RouteData(typeof(Access.NotAllowed), new Dictionary<string, object?> { [nameof(Access.NotAllowed.Why)] = e.Message });
+            return new RouteData(
+                typeof(Access.NotAllowed),
+                new Dictionary<string, object?> { [nameof(Access.NotAllowed.Why)] = e.Message }
+            );
         }
     }
 
-    // Notifies the browser first, so that it can save drafts. All components and their subscriptions end regardless of its response.
+    // Notifies the browser first, so that it can save drafts. All components and their subscriptions end regardless of
+    // its response.
     private async Task EndSessionAsync()
     {
         var told = NotifyBrowserAsync();

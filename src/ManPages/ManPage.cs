@@ -4,9 +4,12 @@ using System.Text;
 
 namespace Dcron.ManPages;
 
-/// <summary>Implements the <c>[man]</c> directive, which prints a man page generated from the same commands as the help.</summary>
+/// <summary>
+/// Implements the <c>[man]</c> directive, which prints a man page generated from the same commands as the help.
+/// </summary>
 /// <param name="exampleOf">Returns a command's example, or null if it has none.</param>
-internal sealed class ManPage(string program, int section, string summary, Func<Command, string?> exampleOf) : SynchronousCommandLineAction
+internal sealed class ManPage(string program, int section, string summary, Func<Command, string?> exampleOf)
+    : SynchronousCommandLineAction
 {
     public override bool ClearsParseErrors => true;
 
@@ -15,9 +18,12 @@ internal sealed class ManPage(string program, int section, string summary, Func<
     public override int Invoke(ParseResult parseResult)
     {
         var root = parseResult.RootCommandResult.Command;
-var page = parseResult.InvocationConfiguration.Output;
-        page.WriteLine($"""
-            .TH {program.ToUpperInvariant()} {section} "" "Dcron {typeof(ManPage).Assembly.GetName().Version!.ToString(fieldCount: 3)}"
+        var page = parseResult.InvocationConfiguration.Output;
+        page.WriteLine(
+            $"""
+            .TH {program.ToUpperInvariant()} {section} "" "Dcron {typeof(ManPage).Assembly.GetName().Version!.ToString(
+                fieldCount: 3
+            )}"
             .nh
             .ad l
             .SH NAME
@@ -28,7 +34,8 @@ var page = parseResult.InvocationConfiguration.Output;
             .SH DESCRIPTION
             {EscapeRoff(root.Description)}
             .SH OPTIONS
-            """);
+            """
+        );
         WriteParameters(page, root);
         page.WriteLine(".SH COMMANDS");
         WriteCommands(page, root, program);
@@ -43,20 +50,27 @@ var page = parseResult.InvocationConfiguration.Output;
             string[] call = [path, command.Name, .. command.Arguments.Select(Usage)];
             page.WriteLine($".SS {EscapeRoff(string.Join(' ', call))}\n{EscapeRoff(command.Description)}");
             WriteParameters(page, command);
-            if (exampleOf(command) is { } example) page.WriteLine($".TP\nExample:\n{EscapeRoff(example)}");
+            if (exampleOf(command) is { } example)
+                page.WriteLine($".TP\nExample:\n{EscapeRoff(example)}");
             WriteCommands(page, command, $"{path} {command.Name}");
         }
     }
 
     private static void WriteParameters(TextWriter page, Command command)
     {
-        foreach (var argument in command.Arguments) page.WriteLine($".TP\n.I {EscapeRoff(argument.Name)}\n{EscapeRoff(argument.Description)}");
+        foreach (var argument in command.Arguments)
+            page.WriteLine($".TP\n.I {EscapeRoff(argument.Name)}\n{EscapeRoff(argument.Description)}");
         foreach (var option in command.Options.Where(option => !option.Hidden))
         {
             var names = string.Join(", ", option.Aliases.Where(alias => alias.StartsWith('-')).Append(option.Name));
             var isSwitch = option.Arity.MaximumNumberOfValues == 0 || option is Option<bool> or Option<bool?>;
-            var value = isSwitch ? "" : $" \\fI{EscapeRoff(option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant())}\\fR";
-            var otherwise = !isSwitch && option.HasDefaultValue && $"{option.GetDefaultValue()}" is { Length: > 0 } text ? $" Default: {text}" : "";
+            var value = isSwitch
+                ? ""
+                : $" \\fI{EscapeRoff(option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant())}\\fR";
+            var otherwise =
+                !isSwitch && option.HasDefaultValue && $"{option.GetDefaultValue()}" is { Length: > 0 } text
+                    ? $" Default: {text}"
+                    : "";
             page.WriteLine($".TP\n\\fB{EscapeRoff(names)}\\fR{value}\n{EscapeRoff(option.Description + otherwise)}");
         }
     }
@@ -68,6 +82,12 @@ var page = parseResult.InvocationConfiguration.Output;
     }
 
     // Escapes text for roff, so that copied commands work in a shell and no line is parsed as a roff request.
-    private static string EscapeRoff(string? text) => new StringBuilder("\n" + text?.ReplaceLineEndings("\n"))
-        .Replace(@"\", @"\e").Replace("-", @"\-").Replace("'", @"\(aq").Replace("\"", @"\(dq").Replace("\n.", "\n\\&.").ToString()[1..];
+    private static string EscapeRoff(string? text) =>
+        new StringBuilder("\n" + text?.ReplaceLineEndings("\n"))
+            .Replace(@"\", @"\e")
+            .Replace("-", @"\-")
+            .Replace("'", @"\(aq")
+            .Replace("\"", @"\(dq")
+            .Replace("\n.", "\n\\&.")
+            .ToString()[1..];
 }

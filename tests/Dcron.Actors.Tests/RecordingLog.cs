@@ -15,5 +15,6 @@ internal sealed class RecordingLog() : LoggingAdapterBase(DefaultLogMessageForma
 
     public override bool IsErrorEnabled => true;
 
-    protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => Lines.Add((logLevel, message.ToString() ?? ""));
+    protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
+        Lines.Add((logLevel, message.ToString() ?? ""));
 }

@@ -16,7 +16,10 @@ public sealed class AlertsApiSpec : ApiSpec
         var first = (await Host.GetAsync("/api/alerts?limit=1")).Json;
         var second = (await Host.GetAsync($"/api/alerts?limit=1&cursor={first.GetProperty("next")}")).Json;
 
-        Assert.Equal(["db-job", "web-job"], new[] { first, second }.Select(page => page.GetProperty("items")[0].GetProperty("job").GetString()));
+        Assert.Equal(
+            ["db-job", "web-job"],
+            new[] { first, second }.Select(page => page.GetProperty("items")[0].GetProperty("job").GetString())
+        );
         Assert.Null(second.GetProperty("next").GetString());
     }
 
@@ -30,7 +33,10 @@ public sealed class AlertsApiSpec : ApiSpec
     [InlineData("test --job nothing", 1, "nothing")]
     public async Task The_CLI_shows_alerts_and_tests_channels(string call, int exitCode, string expectedText)
     {
-        var run = await CliRun.RunAsync(["alert", .. call.Split(' ')], endpointVariable: Host.Http.BaseAddress!.ToString());
+        var run = await CliRun.RunAsync(
+            ["alert", .. call.Split(' ')],
+            endpointVariable: Host.Http.BaseAddress!.ToString()
+        );
 
         Assert.Contains(expectedText, run.Out + run.Error);
         Assert.Equal(exitCode, run.ExitCode);
@@ -39,34 +45,62 @@ public sealed class AlertsApiSpec : ApiSpec
     [Fact]
     public async Task Hides_other_teams_jobs_from_a_caller_with_a_label_scope()
     {
-        using var access = new CallerContext(new AccessSettings(Required: true), Host.Client.Tokens.Copy, Host.Client.Tokens.Clock);
+        using var access = new CallerContext(
+            new AccessSettings(Required: true),
+            Host.Client.Tokens.Copy,
+            Host.Client.Tokens.Clock
+        );
         access.SetCaller(new Caller(CallerKind.Person, "web", Role.Viewer, [new("team", "web")]), "127.0.0.1", "ui");
 
-        var shown = await new AlertService(access, new FakeAlerts(), TimeProvider.System).ShowAsync(null, null, 10, default);
+        var shown = await new AlertService(access, new FakeAlerts(), TimeProvider.System).ShowAsync(
+            null,
+            null,
+            10,
+            default
+        );
 
-        Assert.Equal(("web-job", 1, ""), (Assert.Single(shown.Alerts).Subject, shown.OpenCount, Assert.Single(shown.Deliveries).Title));
+        Assert.Equal(
+            ("web-job", 1, ""),
+            (Assert.Single(shown.Alerts).Subject, shown.OpenCount, Assert.Single(shown.Deliveries).Title)
+        );
         Assert.DoesNotContain("db-", JsonSerializer.Serialize(shown));
     }
 
     [Fact]
     public async Task A_caller_with_a_label_scope_silences_and_acknowledges_only_their_own_jobs()
     {
-        using var access = new CallerContext(new AccessSettings(Required: true), Host.Client.Tokens.Copy, Host.Client.Tokens.Clock);
+        using var access = new CallerContext(
+            new AccessSettings(Required: true),
+            Host.Client.Tokens.Copy,
+            Host.Client.Tokens.Clock
+        );
         access.SetCaller(new Caller(CallerKind.Person, "web", Role.Operator, [new("team", "web")]), "127.0.0.1", "ui");
         var alerts = new FakeAlerts();
         foreach (var team in new[] { "web", "db" })
-            await Host.SendAsync(HttpMethod.Put, $"/api/jobs/{team}-job", $$"""{"labels": {"team": "{{team}}"}, {{Backup[1..]}}""");
-        var service = new SilenceService(access, alerts, new GuardedClient(Client, Client.Projection, Client.Projection, access));
+            await Host.SendAsync(
+                HttpMethod.Put,
+                $"/api/jobs/{team}-job",
+                $$"""{"labels": {"team": "{{team}}"}, {{Backup[1..]}}"""
+            );
+        var service = new SilenceService(
+            access,
+            alerts,
+            new GuardedClient(Client, Client.Projection, Client.Projection, access)
+        );
         var everything = new Silence("", default, access.Now.AddHours(1), "", "") { Jobs = ["*"] };
 
         await service.AddAsync(everything, default);
-        await Assert.ThrowsAsync<RefusalException>(() => service.AddAsync(everything with { Labels = [new("team", "db")] }, default));
+        await Assert.ThrowsAsync<RefusalException>(() =>
+            service.AddAsync(everything with { Labels = [new("team", "db")] }, default)
+        );
         await Assert.ThrowsAsync<RefusalException>(() => service.RemoveAsync("3f9a1c7e52d0", default));
         Assert.Empty(await service.AcknowledgeAsync("db-job", isNode: false, new OperatorNote("", ""), default));
         Assert.Single(await service.AcknowledgeAsync("web-job", isNode: false, new OperatorNote("", ""), default));
 
         var open = (await alerts.AskAsync(new ShowAlerts([], "", "", 0), default)).Open;
         Assert.Equal(
-            [("db-job", false, false), ("web-job", true, true)], open.Select(a => (a.Subject, a.SilencedUntil is not null, a.Acknowledged is not null)));
+            [("db-job", false, false), ("web-job", true, true)],
+            open.Select(a => (a.Subject, a.SilencedUntil is not null, a.Acknowledged is not null))
+        );
     }
 }

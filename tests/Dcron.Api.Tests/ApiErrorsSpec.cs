@@ -87,7 +87,8 @@ public sealed class ApiErrorsSpec : ApiSpec
         {
             using var socket = new TcpClient();
             await socket.ConnectAsync("127.0.0.1", Host.Http.BaseAddress!.Port);
-            var half = "PUT /api/jobs/backup HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 1000\r\n\r\n{\"schedule\"";
+            var half =
+                "PUT /api/jobs/backup HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 1000\r\n\r\n{\"schedule\"";
             await socket.GetStream().WriteAsync(Encoding.ASCII.GetBytes(half));
         }
 
@@ -104,7 +105,12 @@ public sealed class ApiErrorsSpec : ApiSpec
         using var socket = new TcpClient();
         await socket.ConnectAsync("127.0.0.1", Host.Http.BaseAddress!.Port);
         var stream = socket.GetStream();
-        await stream.WriteAsync(Encoding.ASCII.GetBytes("PUT /api/jobs/backup HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nConnection: close\r\n" + rest));
+        await stream.WriteAsync(
+            Encoding.ASCII.GetBytes(
+                "PUT /api/jobs/backup HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nConnection: close\r\n"
+                    + rest
+            )
+        );
 
         using var reader = new StreamReader(stream);
         Assert.StartsWith("HTTP/1.1 400", await reader.ReadLineAsync());

@@ -17,7 +17,10 @@ public sealed class ApiServerSpec
             addresses.Add(host.Http.BaseAddress);
 
             Assert.Equal(404, (await host.GetAsync("/api/jobs/backup")).Status);
-            Assert.Equal(201, (await host.PutJobAsync("backup", """{"schedule": "0 3 * * *", "work": {"kind": "noop"}}""")).Status);
+            Assert.Equal(
+                201,
+                (await host.PutJobAsync("backup", """{"schedule": "0 3 * * *", "work": {"kind": "noop"}}""")).Status
+            );
             Assert.Single(host.Client.Commands.OfType<JobCommand.Put>());
         }
 

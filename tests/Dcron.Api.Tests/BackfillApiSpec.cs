@@ -18,7 +18,14 @@ public sealed class BackfillApiSpec : ApiSpec
         var answer = await Host.SendAsync(HttpMethod.Post, Path, RangeBody);
 
         Assert.Equal(202, answer.Status);
-        Assert.Equal(("running", 2, 5), (answer.Json.GetProperty("state").GetString(), answer.Json.GetProperty("left").GetInt32(), answer.Json.GetProperty("executed").GetInt32()));
+        Assert.Equal(
+            ("running", 2, 5),
+            (
+                answer.Json.GetProperty("state").GetString(),
+                answer.Json.GetProperty("left").GetInt32(),
+                answer.Json.GetProperty("executed").GetInt32()
+            )
+        );
         var command = Assert.IsType<JobCommand.Backfill>(Client.Commands.Last());
         Assert.Equal((3, 4L, 2), (command.MaxParallel, command.Revision, command.Due.Length));
         Assert.Matches("^b[0-9a-f]{8}$", command.Id);
@@ -31,7 +38,10 @@ public sealed class BackfillApiSpec : ApiSpec
 
         var answer = await Host.SendAsync(HttpMethod.Post, Path, RangeBody.Replace("}", ",\"dryRun\":true}"));
 
-        Assert.Equal("""{"dryRun":true,"due":["2026-11-24T07:00:00Z"],"executed":5,"unknown":6,"pending":7}""", answer.Json.GetRawText());
+        Assert.Equal(
+            """{"dryRun":true,"due":["2026-11-24T07:00:00Z"],"executed":5,"unknown":6,"pending":7}""",
+            answer.Json.GetRawText()
+        );
         Assert.DoesNotContain(Client.Commands, c => c is JobCommand.Backfill);
     }
 
@@ -54,7 +64,10 @@ public sealed class BackfillApiSpec : ApiSpec
 
         Assert.Equal("running", (await Host.GetAsync(Path)).Json.GetProperty("state").GetString());
         var json = (await Host.SendAsync(HttpMethod.Delete, Path)).Json;
-        Assert.Equal(("cancelled", 2), (json.GetProperty("state").GetString(), json.GetProperty("cancelled").GetInt32()));
+        Assert.Equal(
+            ("cancelled", 2),
+            (json.GetProperty("state").GetString(), json.GetProperty("cancelled").GetInt32())
+        );
     }
 
     [Fact]
@@ -73,7 +86,10 @@ public sealed class BackfillApiSpec : ApiSpec
     {
         await ArrangePlanAsync(0);
 
-        Assert.Contains("5 already ran", (await Host.SendAsync(HttpMethod.Post, Path, RangeBody)).AssertProblem(409, "refused"));
+        Assert.Contains(
+            "5 already ran",
+            (await Host.SendAsync(HttpMethod.Post, Path, RangeBody)).AssertProblem(409, "refused")
+        );
     }
 
     [Theory]
@@ -83,7 +99,10 @@ public sealed class BackfillApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", $$$"""{"schedule":"{{{schedule}}}","work":{"kind":"noop"}}""");
 
-        Assert.Contains("no due times of its own", (await Host.SendAsync(HttpMethod.Post, Path, RangeBody)).AssertProblem(409, "refused"));
+        Assert.Contains(
+            "no due times of its own",
+            (await Host.SendAsync(HttpMethod.Post, Path, RangeBody)).AssertProblem(409, "refused")
+        );
     }
 
     [Theory]
@@ -91,12 +110,18 @@ public sealed class BackfillApiSpec : ApiSpec
     [InlineData("""{"from":"yesterday","to":"2026-11-24T00:00:00Z"}""", "from: must be an RFC 3339 time")]
     [InlineData("""{"from":"2026-11-24T00:00:00Z","to":"2026-11-20T00:00:00Z"}""", "must not be after")]
     [InlineData("""{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":0}""", "from 1 to 100")]
-    [InlineData("""{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","dryrun":true}""", "did you mean 'dryRun'?")]
+    [InlineData(
+        """{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","dryrun":true}""",
+        "did you mean 'dryRun'?"
+    )]
     public async Task Names_the_invalid_field_of_a_request(string body, string problem)
     {
         await ArrangePlanAsync(1);
 
-        Assert.Contains(problem, (await Host.SendAsync(HttpMethod.Post, Path, body)).AssertProblem(400, "invalid-document"));
+        Assert.Contains(
+            problem,
+            (await Host.SendAsync(HttpMethod.Post, Path, body)).AssertProblem(400, "invalid-document")
+        );
     }
 
     [Fact]
@@ -110,7 +135,19 @@ public sealed class BackfillApiSpec : ApiSpec
     private async Task ArrangePlanAsync(int missing)
     {
         await Host.PutJobAsync("backup", Backup);
-        Client.SetJob((await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))! with { Revision = 4, Cursor = FakeClient.Now.AddHours(1) });
-        Client.Plan = new BackfillPlan(4, [.. Enumerable.Range(0, missing).Select(i => FakeClient.Now.AddSeconds(i))], 5, 6, 7);
+        Client.SetJob(
+            (await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))! with
+            {
+                Revision = 4,
+                Cursor = FakeClient.Now.AddHours(1),
+            }
+        );
+        Client.Plan = new BackfillPlan(
+            4,
+            [.. Enumerable.Range(0, missing).Select(i => FakeClient.Now.AddSeconds(i))],
+            5,
+            6,
+            7
+        );
     }
 }

@@ -27,7 +27,10 @@ public sealed class BadTokensSpec : IAsyncLifetime
     {
         host = await ApiHost.StartWithClientAsync(new FakeClient { Access = new AccessSettings(Required: true) });
         var request = new TokenRequest("ci", Role.Viewer, [], TimeSpan.FromHours(1));
-        await Tokens.SendAsync(new TokenCommand.Create(Caller.Anonymous, validToken.Id, validToken.Hash, request), default);
+        await Tokens.SendAsync(
+            new TokenCommand.Create(Caller.Anonymous, validToken.Id, validToken.Hash, request),
+            default
+        );
     }
 
     public ValueTask DisposeAsync() => host.DisposeAsync();
@@ -47,8 +50,10 @@ public sealed class BadTokensSpec : IAsyncLifetime
     [InlineData("revoked", 401, "'ci' was revoked at 2026-11-24T07:00:00Z")]
     public async Task Explains_why_a_token_is_rejected(string how, int status, string said)
     {
-        if (how == "expired") Tokens.Clock.Advance(TimeSpan.FromDays(1));
-        if (how == "revoked") await Tokens.SendAsync(new TokenCommand.Revoke(Caller.Anonymous, "ci"), default);
+        if (how == "expired")
+            Tokens.Clock.Advance(TimeSpan.FromDays(1));
+        if (how == "revoked")
+            await Tokens.SendAsync(new TokenCommand.Revoke(Caller.Anonymous, "ci"), default);
         var text = how switch
         {
             "empty" => "",
@@ -68,9 +73,13 @@ public sealed class BadTokensSpec : IAsyncLifetime
             foreach (var header in new[] { Bearer(text), Basic(text), ("X-Dkron-Token", text) })
             {
                 var answer = await GetAsync(path, header);
-                Assert.Equal((status, status == 401 ? "Bearer realm=\"dcron\"" : ""), (answer.Status, answer.Headers.WwwAuthenticate.ToString()));
+                Assert.Equal(
+                    (status, status == 401 ? "Bearer realm=\"dcron\"" : ""),
+                    (answer.Status, answer.Headers.WwwAuthenticate.ToString())
+                );
                 // DkronWordingSpec pins the texts of /v1.
-                if (status == 200 || path == "/api/jobs") Assert.Contains(said, answer.Text);
+                if (status == 200 || path == "/api/jobs")
+                    Assert.Contains(said, answer.Text);
                 Assert.DoesNotContain(validToken.Secret, answer.Text);
             }
         }
@@ -84,7 +93,10 @@ public sealed class BadTokensSpec : IAsyncLifetime
     public async Task Ignores_an_Authorization_header_that_holds_no_Dcron_token(string authorization)
     {
         Assert.Equal(401, (await GetAsync("/v1/jobs", ("Authorization", authorization))).Status);
-        Assert.Equal(200, (await GetAsync("/v1/jobs", ("Authorization", authorization), ("X-Dkron-Token", validToken.Text))).Status);
+        Assert.Equal(
+            200,
+            (await GetAsync("/v1/jobs", ("Authorization", authorization), ("X-Dkron-Token", validToken.Text))).Status
+        );
     }
 
     [Theory]
@@ -92,13 +104,15 @@ public sealed class BadTokensSpec : IAsyncLifetime
     [InlineData("/api/jobs/")]
     [InlineData("/%61pi/jobs")]
     [InlineData("/v1/JOBS")]
-    public async Task Requires_authentication_for_any_spelling_of_a_path(string path) => Assert.Equal(401, (int)(await host.Http.GetAsync(path)).StatusCode);
+    public async Task Requires_authentication_for_any_spelling_of_a_path(string path) =>
+        Assert.Equal(401, (int)(await host.Http.GetAsync(path)).StatusCode);
 
     [Fact]
     public async Task Rate_limits_failed_attempts_without_locking_out_valid_tokens()
     {
         var guess = Bearer(Token.New("api", null).Text);
-        for (var i = 0; i < 10; i++) (await GetAsync("/api/jobs", guess)).AssertProblem(401, "unauthenticated");
+        for (var i = 0; i < 10; i++)
+            (await GetAsync("/api/jobs", guess)).AssertProblem(401, "unauthenticated");
 
         var refused = await GetAsync("/api/jobs", guess, ("X-Forwarded-For", "192.0.2.7"));
 
@@ -147,20 +161,29 @@ public sealed class BadTokensSpec : IAsyncLifetime
     public async Task Rejects_a_route_that_declares_no_permission()
     {
         await using var scope = host.Services.CreateAsyncScope();
-        var http = new DefaultHttpContext { RequestServices = scope.ServiceProvider, Request = { Headers = { Authorization = $"Bearer {validToken.Text}" } } };
+        var http = new DefaultHttpContext
+        {
+            RequestServices = scope.ServiceProvider,
+            Request = { Headers = { Authorization = $"Bearer {validToken.Text}" } },
+        };
         http.SetEndpoint(new RouteEndpoint(_ => Task.CompletedTask, RoutePatternFactory.Parse("/new"), 0, null, null));
 
-        var refused = await Assert.ThrowsAsync<RefusalException>(() => RouteGuard.AuthorizeAsync(http, _ => Task.CompletedTask));
+        var refused = await Assert.ThrowsAsync<RefusalException>(() =>
+            RouteGuard.AuthorizeAsync(http, _ => Task.CompletedTask)
+        );
 
         Assert.Contains("declares no permission", refused.Message);
     }
 
     private static (string, string) Bearer(string token) => ("Authorization", $"Bearer {token}");
 
-    private static (string, string) Basic(string token) => ("Authorization", "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes($"ada:{token}")));
+    private static (string, string) Basic(string token) =>
+        ("Authorization", "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes($"ada:{token}")));
 
-    private Task<BufferedResponse> GetAsync(string path, params (string Name, string Value)[] headers) => host.SendAsync(HttpMethod.Get, path, content: null, request =>
-    {
-        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
-    });
+    private Task<BufferedResponse> GetAsync(string path, params (string Name, string Value)[] headers) =>
+        host.SendAsync(HttpMethod.Get, path, content: null, request =>
+        {
+            foreach (var (name, value) in headers)
+                request.Headers.TryAddWithoutValidation(name, value);
+        });
 }

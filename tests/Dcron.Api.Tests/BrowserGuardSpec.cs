@@ -51,7 +51,9 @@ public sealed class BrowserGuardSpec : ApiSpec
     [Fact]
     public async Task Executes_no_command_from_a_cross_origin_request()
     {
-        var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", content: null, request => request.Headers.Add("Origin", "http://attacker.example"));
+        var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", content: null, request =>
+            request.Headers.Add("Origin", "http://attacker.example")
+        );
 
         answer.AssertProblem(403, "cross-origin");
         Assert.Empty(Client.Commands);
@@ -62,16 +64,22 @@ public sealed class BrowserGuardSpec : ApiSpec
     {
         await using var open = await ApiHost.StartAsync(Settings with { AllowInsecure = true });
 
-        var named = await open.SendAsync(HttpMethod.Get, "/api/nodes", content: null, request => request.Headers.Host = "any.example");
-        var foreign = await open.SendAsync(HttpMethod.Get, "/api/nodes", content: null, request => request.Headers.Add("Origin", "http://attacker.example"));
+        var named = await open.SendAsync(HttpMethod.Get, "/api/nodes", content: null, request =>
+            request.Headers.Host = "any.example"
+        );
+        var foreign = await open.SendAsync(HttpMethod.Get, "/api/nodes", content: null, request =>
+            request.Headers.Add("Origin", "http://attacker.example")
+        );
 
         Assert.Equal(200, named.Status);
         foreign.AssertProblem(403, "cross-origin");
     }
 
-    private Task<BufferedResponse> GetAsync(string host, string? origin = null) => Host.SendAsync(HttpMethod.Get, "/api/nodes", content: null, request =>
-    {
-        request.Headers.Host = host;
-        if (origin is not null) request.Headers.TryAddWithoutValidation("Origin", origin);
-    });
+    private Task<BufferedResponse> GetAsync(string host, string? origin = null) =>
+        Host.SendAsync(HttpMethod.Get, "/api/nodes", content: null, request =>
+        {
+            request.Headers.Host = host;
+            if (origin is not null)
+                request.Headers.TryAddWithoutValidation("Origin", origin);
+        });
 }

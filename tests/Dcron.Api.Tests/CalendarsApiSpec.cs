@@ -8,22 +8,31 @@ namespace Dcron.Api.Tests;
 
 public sealed class CalendarsApiSpec : ApiSpec
 {
-    private const string Holidays = """{"dates": ["2026-12-25", "01-01"], "weekly": ["sun"], "windows": [{"start": "0 22 * * FRI", "duration": "8h"}]}""";
-    private const string ExpectedJsonPrefix = """{"name":"holidays","dates":["01-01","2026-12-25"],"weekly":["sun"],"windows":[{"start":"0 22 * * FRI","duration":"8h"}]""";
+    private const string Holidays =
+        """{"dates": ["2026-12-25", "01-01"], "weekly": ["sun"], "windows": [{"start": "0 22 * * FRI", "duration": "8h"}]}""";
+    private const string ExpectedJsonPrefix =
+        """{"name":"holidays","dates":["01-01","2026-12-25"],"weekly":["sun"],"windows":[{"start":"0 22 * * FRI","duration":"8h"}]""";
 
     [Fact]
     public async Task Creates_shows_lists_and_deletes_a_calendar()
     {
         var put = await PutAsync("holidays", Holidays);
-        Assert.Equal((201, ExpectedJsonPrefix + ",\"change\":\"created\"}", "/api/calendars/holidays"), (put.Status, put.Text, put.Headers.Location!.ToString()));
+        Assert.Equal(
+            (201, ExpectedJsonPrefix + ",\"change\":\"created\"}", "/api/calendars/holidays"),
+            (put.Status, put.Text, put.Headers.Location!.ToString())
+        );
         Assert.Equal("none", (await PutAsync("holidays", Holidays)).Json.GetProperty("change").GetString());
 
         Assert.Equal(ExpectedJsonPrefix + "}", (await Host.GetAsync("/api/calendars/holidays")).Text);
         Assert.Equal(
             """{"items":[{"name":"holidays","description":"","timezone":null,"dates":1,"yearly":1,"weekly":["sun"],"windows":1,"blackout":false}],"next":null}""",
-            (await Host.GetAsync("/api/calendars")).Text);
+            (await Host.GetAsync("/api/calendars")).Text
+        );
 
-        Assert.Equal("""{"deleted":"holidays","unreached":[]}""", (await Host.SendAsync(HttpMethod.Delete, "/api/calendars/holidays")).Text);
+        Assert.Equal(
+            """{"deleted":"holidays","unreached":[]}""",
+            (await Host.SendAsync(HttpMethod.Delete, "/api/calendars/holidays")).Text
+        );
         (await Host.GetAsync("/api/calendars/holidays")).AssertProblem(404, "calendar-not-found");
         (await Host.SendAsync(HttpMethod.Delete, "/api/calendars/holidays")).AssertProblem(404, "calendar-not-found");
     }
@@ -40,9 +49,14 @@ public sealed class CalendarsApiSpec : ApiSpec
     public async Task Returns_the_reason_why_a_calendar_cannot_be_deleted()
     {
         await PutAsync("holidays", Holidays);
-        Client.CalendarReply = new CalendarReply.Refused("calendar 'holidays' is named by 1 job: a; take it out of it first");
+        Client.CalendarReply = new CalendarReply.Refused(
+            "calendar 'holidays' is named by 1 job: a; take it out of it first"
+        );
 
-        Assert.Contains("named by 1 job: a", (await Host.SendAsync(HttpMethod.Delete, "/api/calendars/holidays")).AssertProblem(409, "calendar-refused"));
+        Assert.Contains(
+            "named by 1 job: a",
+            (await Host.SendAsync(HttpMethod.Delete, "/api/calendars/holidays")).AssertProblem(409, "calendar-refused")
+        );
     }
 
     [Theory]
@@ -52,14 +66,18 @@ public sealed class CalendarsApiSpec : ApiSpec
     [InlineData("""{"windows": [{"start": "x", "duration": "8h"}]}""", "windows[0].start")]
     [InlineData("""{"name": "other"}""", "name")]
     [InlineData("""{"change": "none"}""", "change")]
-    public async Task Rejects_an_invalid_document_and_names_the_field(string body, string field) => (await PutAsync("holidays", body)).AssertField(field);
+    public async Task Rejects_an_invalid_document_and_names_the_field(string body, string field) =>
+        (await PutAsync("holidays", body)).AssertField(field);
 
     [Fact]
     public async Task Rejects_a_document_with_too_many_dates()
     {
         var dates = string.Join(',', Enumerable.Repeat("\"2026-01-01\"", 70_000));
 
-        Assert.Contains("more than 5000 items", (await PutAsync("holidays", "{\"dates\": [" + dates + "]}")).AssertField("dates"));
+        Assert.Contains(
+            "more than 5000 items",
+            (await PutAsync("holidays", "{\"dates\": [" + dates + "]}")).AssertField("dates")
+        );
     }
 
     [Fact]
@@ -75,12 +93,18 @@ public sealed class CalendarsApiSpec : ApiSpec
     {
         await PutAsync("holidays", Holidays);
 
-        var preview = await Host.GetAsync("/api/calendars/holidays/preview?from=2026-12-24T12:00:00Z&to=2026-12-27T12:00:00Z");
+        var preview = await Host.GetAsync(
+            "/api/calendars/holidays/preview?from=2026-12-24T12:00:00Z&to=2026-12-27T12:00:00Z"
+        );
 
         Assert.Equal(
             """{"timezone":"UTC","days":[{"day":"2026-12-25","reason":"2026-12-25"},{"day":"2026-12-27","reason":"Sunday"}],"windows":[{"start":"2026-12-25T22:00:00Z","end":"2026-12-26T06:00:00Z"}]}""",
-            preview.Text);
-        (await Host.GetAsync("/api/calendars/holidays/preview?to=2126-12-27T12:00:00Z")).AssertField("to", "invalid-query");
+            preview.Text
+        );
+        (await Host.GetAsync("/api/calendars/holidays/preview?to=2126-12-27T12:00:00Z")).AssertField(
+            "to",
+            "invalid-query"
+        );
         (await Host.GetAsync("/api/calendars/holidays/preview?timezone=Mars")).AssertField("timezone", "invalid-query");
         (await Host.GetAsync("/api/calendars/unknown/preview")).AssertProblem(404, "calendar-not-found");
     }
@@ -109,8 +133,14 @@ public sealed class CalendarsApiSpec : ApiSpec
         var answer = await ImportAsync("holidays", file, "?years=2");
 
         Assert.Equal(200, answer.Status);
-        Assert.Equal(["01-01", "2026-12-25", "2026-12-26", "2027-12-25", "2027-12-26"], answer.Json.GetProperty("dates").EnumerateArray().Select(d => d.GetString()));
-        Assert.Equal("""{"dates":4,"from":"2026-01-01","before":"2028-11-24","timedLeftOut":1,"cancelledLeftOut":0}""", answer.Json.GetProperty("imported").GetRawText());
+        Assert.Equal(
+            ["01-01", "2026-12-25", "2026-12-26", "2027-12-25", "2027-12-26"],
+            answer.Json.GetProperty("dates").EnumerateArray().Select(d => d.GetString())
+        );
+        Assert.Equal(
+            """{"dates":4,"from":"2026-01-01","before":"2028-11-24","timedLeftOut":1,"cancelledLeftOut":0}""",
+            answer.Json.GetProperty("imported").GetRawText()
+        );
         Assert.Equal("sun", answer.Json.GetProperty("weekly")[0].GetString());
     }
 
@@ -120,7 +150,10 @@ public sealed class CalendarsApiSpec : ApiSpec
         await PutAsync("holidays", Holidays);
         var sent = Client.CalendarCommands.Count;
 
-        var problem = await ImportAsync("holidays", "BEGIN:VCALENDAR\nBEGIN:VEVENT\nUID:1\nDTSTART;VALUE=DATE:20201225\nEND:VEVENT\nEND:VCALENDAR\n");
+        var problem = await ImportAsync(
+            "holidays",
+            "BEGIN:VCALENDAR\nBEGIN:VEVENT\nUID:1\nDTSTART;VALUE=DATE:20201225\nEND:VEVENT\nEND:VCALENDAR\n"
+        );
 
         Assert.Contains("has no all-day events on or after 2026-01-01", problem.AssertField("body"));
         Assert.Equal(sent, Client.CalendarCommands.Count);
@@ -131,9 +164,18 @@ public sealed class CalendarsApiSpec : ApiSpec
     {
         Assert.Contains("BEGIN:VCALENDAR is missing", (await ImportAsync("a", "hello")).AssertField("body"));
         (await ImportAsync("a", "hello", "?years=11")).AssertField("years", "invalid-query");
-        (await Host.SendAsync(HttpMethod.Post, "/api/calendars/a:import", "{}")).AssertProblem(415, "unsupported-media-type");
+        (await Host.SendAsync(HttpMethod.Post, "/api/calendars/a:import", "{}")).AssertProblem(
+            415,
+            "unsupported-media-type"
+        );
         (await ImportAsync("a", new string('x', 1_100_000))).AssertProblem(413, "body-too-large");
-        (await Host.SendAsync(HttpMethod.Post, "/api/calendars/a:import", ApiHost.Json([0xC3, 0x28], "text/calendar"))).AssertProblem(400, "invalid-document");
+        (
+            await Host.SendAsync(
+                HttpMethod.Post,
+                "/api/calendars/a:import",
+                ApiHost.Json([0xC3, 0x28], "text/calendar")
+            )
+        ).AssertProblem(400, "invalid-document");
         (await ImportAsync("A", "hello")).AssertProblem(400, "invalid-name");
         Assert.Empty(Client.CalendarCommands);
     }
@@ -142,24 +184,47 @@ public sealed class CalendarsApiSpec : ApiSpec
     public async Task Shows_the_next_due_times_with_jitter_and_marks_excluded_ones()
     {
         var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Weekly = [DayOfWeek.Wednesday] };
-        await Host.PutJobAsync("a", """{"schedule": "@daily", "work": {"kind": "noop"}, "calendars": ["c"], "jitter": "5m"}""");
+        await Host.PutJobAsync(
+            "a",
+            """{"schedule": "@daily", "work": {"kind": "noop"}, "calendars": ["c"], "jitter": "5m"}"""
+        );
         var view = (await Client.FindJobAsync(JobId.Of("a"), default))!;
-        Client.SetJob(view with { Definition = view.Definition.BindCalendars(CalendarCatalogue.Create(1, [calendar])) });
+        Client.SetJob(
+            view with
+            {
+                Definition = view.Definition.BindCalendars(CalendarCatalogue.Create(1, [calendar])),
+            }
+        );
 
         var items = (await Host.GetAsync("/api/jobs/a/next?count=2")).Json.GetProperty("items");
 
-        Assert.Equal(("2026-11-25T00:00:00Z", "calendar 'c': Wednesday"), (items[0].GetProperty("due").GetString(), items[0].GetProperty("excluded").GetString()));
+        Assert.Equal(
+            ("2026-11-25T00:00:00Z", "calendar 'c': Wednesday"),
+            (items[0].GetProperty("due").GetString(), items[0].GetProperty("excluded").GetString())
+        );
         Assert.Null(items[1].GetProperty("excluded").GetString());
-        Assert.InRange(items[1].GetProperty("startAt").GetDateTimeOffset(), DateTimeOffset.Parse("2026-11-26T00:00:00Z"), DateTimeOffset.Parse("2026-11-26T00:04:59Z"));
+        Assert.InRange(
+            items[1].GetProperty("startAt").GetDateTimeOffset(),
+            DateTimeOffset.Parse("2026-11-26T00:00:00Z"),
+            DateTimeOffset.Parse("2026-11-26T00:04:59Z")
+        );
         (await Host.GetAsync("/api/jobs/b/next")).AssertProblem(404, "job-not-found");
 
         Client.SetJob(view with { CooldownUntil = DateTimeOffset.Parse("2026-11-25T12:00:00Z") });
         items = (await Host.GetAsync("/api/jobs/a/next?count=2")).Json.GetProperty("items");
-        Assert.Equal(["cooldown until 2026-11-25T12:00:00Z", null], items.EnumerateArray().Select(item => item.GetProperty("excluded").GetString()));
+        Assert.Equal(
+            ["cooldown until 2026-11-25T12:00:00Z", null],
+            items.EnumerateArray().Select(item => item.GetProperty("excluded").GetString())
+        );
     }
 
-    private Task<BufferedResponse> PutAsync(string name, string json) => Host.SendAsync(HttpMethod.Put, "/api/calendars/" + name, json);
+    private Task<BufferedResponse> PutAsync(string name, string json) =>
+        Host.SendAsync(HttpMethod.Put, "/api/calendars/" + name, json);
 
     private Task<BufferedResponse> ImportAsync(string name, string file, string query = "") =>
-        Host.SendAsync(HttpMethod.Post, $"/api/calendars/{name}:import{query}", ApiHost.Json(Encoding.UTF8.GetBytes(file), "text/calendar; charset=utf-8"));
+        Host.SendAsync(
+            HttpMethod.Post,
+            $"/api/calendars/{name}:import{query}",
+            ApiHost.Json(Encoding.UTF8.GetBytes(file), "text/calendar; charset=utf-8")
+        );
 }

@@ -16,16 +16,21 @@ public sealed class ClientLimitSpec : ApiSpec
         Client.Attempts["a"] = new NodeAttempts([], 1, 0, 0);
         var drainRequest = Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain?wait=10m");
         // Once the drain is set, its request stays open and waits for the node.
-        while (Client.Nodes[0].Drain is null) await Task.Yield();
+        while (Client.Nodes[0].Drain is null)
+            await Task.Yield();
 
         var refused = await Host.GetAsync("/api/nodes");
 
-        Assert.Contains("limit of 1 concurrent requests (dcron.http.requests-per-client)", refused.AssertProblem(429, "too-many-requests"));
+        Assert.Contains(
+            "limit of 1 concurrent requests (dcron.http.requests-per-client)",
+            refused.AssertProblem(429, "too-many-requests")
+        );
         Assert.Equal("1", refused.Headers.RetryAfter!.ToString());
         Assert.Equal(
             "1 requests from this address are being worked on, the most that are (dcron.http.requests-per-client). "
-            + "Wait for their answers before you send more.",
-            (await Host.GetAsync("/v1/jobs")).AssertProblem(429, "too-many-requests"));
+                + "Wait for their answers before you send more.",
+            (await Host.GetAsync("/v1/jobs")).AssertProblem(429, "too-many-requests")
+        );
         Client.Attempts["a"] = new NodeAttempts([], 0, 0, 0);
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
         while (!drainRequest.IsCompleted)

@@ -8,11 +8,13 @@ public sealed class CursorSpec
     [Fact]
     public void Round_trips_the_position()
     {
-        Gen.String[Gen.Char.AlphaNumeric, 0, 200].Seeded().Sample(place =>
-        {
-            Assert.True(Cursor.TryRead("jobs", Cursor.Write("jobs", place), out var read));
-            Assert.Equal(place, read);
-        });
+        Gen.String[Gen.Char.AlphaNumeric, 0, 200]
+            .Seeded()
+            .Sample(place =>
+            {
+                Assert.True(Cursor.TryRead("jobs", Cursor.Write("jobs", place), out var read));
+                Assert.Equal(place, read);
+            });
     }
 
     [Fact]

@@ -12,12 +12,28 @@ public sealed class DeletedJobsApiSpec : ApiSpec
         await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/pause", """{"reason":"it deletes too much"}""");
         await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup");
 
-        var listed = Assert.Single((await Host.GetAsync("/api/jobs:deleted")).Json.GetProperty("items").EnumerateArray());
+        var listed = Assert.Single(
+            (await Host.GetAsync("/api/jobs:deleted")).Json.GetProperty("items").EnumerateArray()
+        );
         var restored = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/restore");
         var again = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/restore");
 
-        Assert.Equal(("backup", "2026-12-01T07:00:00Z", "0 3 * * *"), (listed.GetProperty("name").GetString(), listed.GetProperty("keptUntil").GetString(), listed.GetProperty("definition").GetProperty("schedule").GetString()));
-        Assert.Equal((201, "created", "it deletes too much"), (restored.Status, restored.Json.GetProperty("change").GetString(), restored.Json.GetProperty("paused").GetProperty("reason").GetString()));
+        Assert.Equal(
+            ("backup", "2026-12-01T07:00:00Z", "0 3 * * *"),
+            (
+                listed.GetProperty("name").GetString(),
+                listed.GetProperty("keptUntil").GetString(),
+                listed.GetProperty("definition").GetProperty("schedule").GetString()
+            )
+        );
+        Assert.Equal(
+            (201, "created", "it deletes too much"),
+            (
+                restored.Status,
+                restored.Json.GetProperty("change").GetString(),
+                restored.Json.GetProperty("paused").GetProperty("reason").GetString()
+            )
+        );
         Assert.Equal((200, "none"), (again.Status, again.Json.GetProperty("change").GetString()));
         Assert.Equal(0, (await Host.GetAsync("/api/jobs:deleted")).Json.GetProperty("items").GetArrayLength());
     }
@@ -31,7 +47,10 @@ public sealed class DeletedJobsApiSpec : ApiSpec
 
         (await Host.SendAsync(HttpMethod.Post, "/api/jobs/nothing/restore")).AssertProblem(404, "job-not-found");
         (await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/restore")).AssertProblem(409, "refused");
-        Assert.Equal("0 4 * * *", (await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition.Schedule.Text);
+        Assert.Equal(
+            "0 4 * * *",
+            (await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition.Schedule.Text
+        );
     }
 
     [Fact]
@@ -44,9 +63,16 @@ public sealed class DeletedJobsApiSpec : ApiSpec
         }
 
         var first = (await Host.GetAsync("/api/jobs:deleted?limit=2")).Json;
-        var second = (await Host.GetAsync("/api/jobs:deleted?limit=2&cursor=" + first.GetProperty("next").GetString())).Json;
+        var second = (
+            await Host.GetAsync("/api/jobs:deleted?limit=2&cursor=" + first.GetProperty("next").GetString())
+        ).Json;
 
-        Assert.Equal(["a", "b", "c"], new[] { first, second }.SelectMany(page => page.GetProperty("items").EnumerateArray()).Select(job => job.GetProperty("name").GetString()));
+        Assert.Equal(
+            ["a", "b", "c"],
+            new[] { first, second }
+                .SelectMany(page => page.GetProperty("items").EnumerateArray())
+                .Select(job => job.GetProperty("name").GetString())
+        );
         Assert.Equal(JsonValueKind.Null, second.GetProperty("next").ValueKind);
     }
 }

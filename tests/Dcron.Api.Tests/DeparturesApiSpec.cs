@@ -17,13 +17,19 @@ public sealed class DeparturesApiSpec : ApiSpec
         Assert.Equal((202, """{"nodes":["c"]}"""), (answer.Status, answer.Text));
         Assert.Equal(["c leaves: too old (ada)"], Client.Departures);
         Client.UnresponsiveNodes.Add("c");
-        Assert.Contains("/api/cluster/down", (await PostAsync("leave", """{"node": "c"}""")).AssertProblem(409, "cluster-refused"));
+        Assert.Contains(
+            "/api/cluster/down",
+            (await PostAsync("leave", """{"node": "c"}""")).AssertProblem(409, "cluster-refused")
+        );
     }
 
     [Fact]
     public async Task Refuses_to_remove_the_last_scheduler_or_the_quorum_unless_forced()
     {
-        Assert.EndsWith("add ?force=true.", (await PostAsync("leave", """{"node": "a"}""")).AssertProblem(409, "cluster-refused"));
+        Assert.EndsWith(
+            "add ?force=true.",
+            (await PostAsync("leave", """{"node": "a"}""")).AssertProblem(409, "cluster-refused")
+        );
         (await PostAsync("down", """{"node": "a"}""")).AssertProblem(409, "cluster-refused");
         (await PostAsync("down-unreachable")).AssertProblem(409, "cluster-refused");
         (await PostAsync("handover")).AssertProblem(409, "cluster-refused");
@@ -51,9 +57,17 @@ public sealed class DeparturesApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
         var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
-        var attempt = new AttemptView(new AttemptId(id, "gone", 1), AttemptState.Running, id.Due, id.Due, null) { AwaitedUntil = id.Due.AddMinutes(1) };
+        var attempt = new AttemptView(new AttemptId(id, "gone", 1), AttemptState.Running, id.Due, id.Due, null)
+        {
+            AwaitedUntil = id.Due.AddMinutes(1),
+        };
         (await PostAsync("down", """{"node": "gone"}""")).AssertProblem(404, "node-not-found");
-        Client.SetJob((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])] });
+        Client.SetJob(
+            (await Client.FindJobAsync(id.Job, CancellationToken.None))! with
+            {
+                Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])],
+            }
+        );
 
         Assert.Contains("\"awaitedUntil\":\"2026-11-24T07:01:00Z\"", (await Host.GetAsync("/api/jobs/backup")).Text);
         Assert.Equal("""{"nodes":["gone"]}""", (await PostAsync("down", """{"node": "gone"}""")).Text);
@@ -65,15 +79,27 @@ public sealed class DeparturesApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
         var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
-        var attempt = new AttemptView(new AttemptId(id, "n2", 1), AttemptState.Running, id.Due, id.Due, null) { AwaitedUntil = id.Due.AddMinutes(1) };
+        var attempt = new AttemptView(new AttemptId(id, "n2", 1), AttemptState.Running, id.Due, id.Due, null)
+        {
+            AwaitedUntil = id.Due.AddMinutes(1),
+        };
         var open = Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
         Client.SetJob((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [open] });
         const string away = "it is away, and its attempts are awaited until 2026-11-24T07:01:00Z";
 
-        Assert.Contains("""awaited":[{"node":"n2","until":"2026-11-24T07:01:00Z","attempts":1}]""", (await Host.GetAsync("/api/cluster")).Text);
+        Assert.Contains(
+            """awaited":[{"node":"n2","until":"2026-11-24T07:01:00Z","attempts":1}]""",
+            (await Host.GetAsync("/api/cluster")).Text
+        );
         Assert.Contains(away, (await Host.GetAsync("/api/nodes/n2")).AssertProblem(404, "node-not-found"));
-        Assert.Contains(away, (await Host.SendAsync(HttpMethod.Post, "/api/nodes/n2/drain")).AssertProblem(404, "node-not-found"));
-        Assert.Contains("""awaited":["n2"]""", (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{id}/kill")).Text);
+        Assert.Contains(
+            away,
+            (await Host.SendAsync(HttpMethod.Post, "/api/nodes/n2/drain")).AssertProblem(404, "node-not-found")
+        );
+        Assert.Contains(
+            """awaited":["n2"]""",
+            (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{id}/kill")).Text
+        );
     }
 
     [Theory]
@@ -101,13 +127,26 @@ public sealed class DeparturesApiSpec : ApiSpec
     [InlineData("leave", "node")]
     [InlineData("down", "node")]
     [InlineData("handover", "node", """{"node": "b"}""")]
-    public async Task Names_the_missing_or_unsupported_field(string verb, string field, string body = "{}") => (await PostAsync(verb, body)).AssertField(field);
+    public async Task Names_the_missing_or_unsupported_field(string verb, string field, string body = "{}") =>
+        (await PostAsync(verb, body)).AssertField(field);
 
     [Fact]
-    public async Task Returns_404_for_an_unknown_node() => (await PostAsync("leave", """{"node": "z"}""")).AssertProblem(404, "node-not-found");
+    public async Task Returns_404_for_an_unknown_node() =>
+        (await PostAsync("leave", """{"node": "z"}""")).AssertProblem(404, "node-not-found");
 
-    private Task<BufferedResponse> PostAsync(string verb, string? body = null) => Host.SendAsync(HttpMethod.Post, "/api/cluster/" + verb, body);
+    private Task<BufferedResponse> PostAsync(string verb, string? body = null) =>
+        Host.SendAsync(HttpMethod.Post, "/api/cluster/" + verb, body);
 
     private static NodeView Node(string name, string status) =>
-        new(name, $"{name}:4053", [NodeRoles.Scheduler], ImmutableSortedDictionary<string, string>.Empty, status, null, null, null, null);
+        new(
+            name,
+            $"{name}:4053",
+            [NodeRoles.Scheduler],
+            ImmutableSortedDictionary<string, string>.Empty,
+            status,
+            null,
+            null,
+            null,
+            null
+        );
 }

@@ -30,7 +30,8 @@ public sealed class EventsApiSpec : ApiSpec
             new Update.NodeUp(FakeClient.Now, "n1", "10.0.0.1:4053"),
             new Update.NodeGone(FakeClient.Now, "n1", "10.0.0.1:4053"),
             new Update.TermBegan(FakeClient.Now, 4, "n2"),
-            new Update.SchedulerSilent(FakeClient.Now, 4, "n2", "the scheduler", 12));
+            new Update.SchedulerSilent(FakeClient.Now, 4, "n2", "the scheduler", 12)
+        );
 
         string[] expected =
         [
@@ -58,7 +59,8 @@ public sealed class EventsApiSpec : ApiSpec
         Publish(
             new Update.AttemptStarted(FakeClient.Now, Attempt),
             new Update.TermBegan(FakeClient.Now, 4, "n2"),
-            new Update.JobChanged(FakeClient.Now, JobId.Of("other"), 1, JobChange.Created));
+            new Update.JobChanged(FakeClient.Now, JobId.Of("other"), 1, JobChange.Created)
+        );
 
         Assert.Equal("term-began", (await types.ReadEventAsync()).Event);
         Assert.Equal("job-changed", (await job.ReadEventAsync()).Event);
@@ -69,7 +71,10 @@ public sealed class EventsApiSpec : ApiSpec
     {
         Publish(CreateTermBegan(1), CreateTermBegan(2), CreateTermBegan(3));
         using var watch = await WatchAsync("/api/events", $"{Ring.Generation}-1");
-        Assert.Equal([$"{Ring.Generation}-2", $"{Ring.Generation}-3"], [(await watch.ReadEventAsync()).Id, (await watch.ReadEventAsync()).Id]);
+        Assert.Equal(
+            [$"{Ring.Generation}-2", $"{Ring.Generation}-3"],
+            [(await watch.ReadEventAsync()).Id, (await watch.ReadEventAsync()).Id]
+        );
     }
 
     [Theory]
@@ -89,9 +94,13 @@ public sealed class EventsApiSpec : ApiSpec
     [Fact]
     public async Task Sends_a_missed_event_when_the_ring_buffer_has_overflowed()
     {
-        for (var i = 0; i <= UpdateRing.DefaultCapacity + 1; i++) Publish(CreateTermBegan(i));
+        for (var i = 0; i <= UpdateRing.DefaultCapacity + 1; i++)
+            Publish(CreateTermBegan(i));
         using var watch = await WatchAsync("/api/events", $"{Ring.Generation}-1");
-        Assert.Equal(("missed", $"{Ring.Generation}-2"), ((await watch.ReadEventAsync()) is var told ? (told.Event, told.Id) : default));
+        Assert.Equal(
+            ("missed", $"{Ring.Generation}-2"),
+            ((await watch.ReadEventAsync()) is var told ? (told.Event, told.Id) : default)
+        );
         Assert.Equal($"{Ring.Generation}-3", (await watch.ReadEventAsync()).Id);
     }
 
@@ -125,7 +134,11 @@ public sealed class EventsApiSpec : ApiSpec
     {
         var answer = await Host.GetAsync("/api/events?" + query);
         answer.AssertProblem(400, "invalid-query");
-        Assert.Contains(remedy, answer.Text.Replace("\\u0027", "'", StringComparison.Ordinal), StringComparison.Ordinal);
+        Assert.Contains(
+            remedy,
+            answer.Text.Replace("\\u0027", "'", StringComparison.Ordinal),
+            StringComparison.Ordinal
+        );
     }
 
     private static Update CreateTermBegan(long term) => new Update.TermBegan(FakeClient.Now, term, "n1");
@@ -135,10 +148,15 @@ public sealed class EventsApiSpec : ApiSpec
     private async Task<EventStreamReader> WatchAsync(string path, string? last = null)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, path);
-        if (last is not null) request.Headers.TryAddWithoutValidation("Last-Event-ID", last);
+        if (last is not null)
+            request.Headers.TryAddWithoutValidation("Last-Event-ID", last);
         var response = await Host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        var watcher = new EventStreamReader(response, new StreamReader(await response.Content.ReadAsStreamAsync()), (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>());
+        var watcher = new EventStreamReader(
+            response,
+            new StreamReader(await response.Content.ReadAsStreamAsync()),
+            (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>()
+        );
         Assert.Equal("retry: 1000", await watcher.ReadLineAsync());
         Assert.Equal(": events of dcron", await watcher.ReadLineAsync());
         Assert.Equal("", await watcher.ReadLineAsync());
@@ -146,7 +164,8 @@ public sealed class EventsApiSpec : ApiSpec
     }
 
     /// <summary>Reads the event stream line by line, and advances the node's fake clock while it waits.</summary>
-    private sealed class EventStreamReader(HttpResponseMessage response, StreamReader lines, FakeTimeProvider clock) : IDisposable
+    private sealed class EventStreamReader(HttpResponseMessage response, StreamReader lines, FakeTimeProvider clock)
+        : IDisposable
     {
         public string? ContentType => response.Content.Headers.ContentType?.MediaType;
 
@@ -155,19 +174,19 @@ public sealed class EventsApiSpec : ApiSpec
         public async Task<(string Event, string Id, string Data)> ReadEventAsync()
         {
             string line;
-            while ((line = await ReadLineAsync()).Length == 0 || line[0] == ':')
-            {
-            }
+            while ((line = await ReadLineAsync()).Length == 0 || line[0] == ':') { }
 
-            return (StripPrefix("event: ", line), StripPrefix("id: ", await ReadLineAsync()), StripPrefix("data: ", await ReadLineAsync()));
+            return (
+                StripPrefix("event: ", line),
+                StripPrefix("id: ", await ReadLineAsync()),
+                StripPrefix("data: ", await ReadLineAsync())
+            );
         }
 
         public async Task<string> ReadCommentAsync()
         {
             string line;
-            while (!(line = await ReadLineAsync()).StartsWith(':'))
-            {
-            }
+            while (!(line = await ReadLineAsync()).StartsWith(':')) { }
 
             return line;
         }
@@ -192,6 +211,8 @@ public sealed class EventsApiSpec : ApiSpec
         }
 
         private static string StripPrefix(string prefix, string line) =>
-            line.StartsWith(prefix, StringComparison.Ordinal) ? line[prefix.Length..] : throw new FormatException($"'{line}' does not begin with '{prefix}'.");
+            line.StartsWith(prefix, StringComparison.Ordinal)
+                ? line[prefix.Length..]
+                : throw new FormatException($"'{line}' does not begin with '{prefix}'.");
     }
 }

@@ -21,7 +21,8 @@ public sealed class ExecutionsApiSpec : ApiSpec
             {"id":"backup.20261124T070000Z","job":"backup","due":"2026-11-24T07:00:00Z","trigger":"schedule","revision":3,"outcome":"Failed","reason":"Exit code 3",
             "attempts":[{"node":"a","number":1,"state":"ended","startAt":"2026-11-24T07:00:00Z","startedAt":"2026-11-24T07:00:00.002Z","finishedAt":"2026-11-24T07:00:01Z","outcome":"Failed","exitCode":3,"reason":"Exit code 3","output":"no <space> left & \"gone\"\n","outputCut":17}]}
             """.ReplaceLineEndings(""),
-            answer.Text);
+            answer.Text
+        );
     }
 
     [Fact]
@@ -58,22 +59,29 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [Fact]
     public async Task Lists_executions_newest_first_page_by_page_and_without_output()
     {
-        for (var i = 0; i < 5; i++) StoreExecution(FakeClient.Now.AddMinutes(i), Outcome.Succeeded);
+        for (var i = 0; i < 5; i++)
+            StoreExecution(FakeClient.Now.AddMinutes(i), Outcome.Succeeded);
 
         var first = await Host.GetAsync("/api/jobs/backup/executions?limit=3");
-        var second = await Host.GetAsync("/api/jobs/backup/executions?limit=3&cursor=" + first.Json.GetProperty("next").GetString());
+        var second = await Host.GetAsync(
+            "/api/jobs/backup/executions?limit=3&cursor=" + first.Json.GetProperty("next").GetString()
+        );
 
         Assert.Equal("backup.20261124T070400Z", first.Json.GetProperty("items")[0].GetProperty("id").GetString());
         Assert.Equal(3, first.Json.GetProperty("items").GetArrayLength());
         Assert.False(first.Json.GetProperty("items")[0].GetProperty("attempts")[0].TryGetProperty("output", out _));
-        Assert.Equal(["backup.20261124T070100Z", "backup.20261124T070000Z"], second.Json.GetProperty("items").EnumerateArray().Select(e => e.GetProperty("id").GetString()!));
+        Assert.Equal(
+            ["backup.20261124T070100Z", "backup.20261124T070000Z"],
+            second.Json.GetProperty("items").EnumerateArray().Select(e => e.GetProperty("id").GetString()!)
+        );
         Assert.Null(second.Json.GetProperty("next").GetString());
     }
 
     [Fact]
     public async Task Refuses_the_cursor_of_another_list()
     {
-        for (var i = 0; i < 3; i++) StoreExecution(FakeClient.Now.AddMinutes(i), Outcome.Succeeded);
+        for (var i = 0; i < 3; i++)
+            StoreExecution(FakeClient.Now.AddMinutes(i), Outcome.Succeeded);
         var cursor = (await Host.GetAsync("/api/jobs/backup/executions?limit=1")).Json.GetProperty("next").GetString();
 
         (await Host.GetAsync("/api/jobs/other/executions?cursor=" + cursor)).AssertField("cursor", "invalid-query");
@@ -106,14 +114,17 @@ public sealed class ExecutionsApiSpec : ApiSpec
             new AccountingEntry(FakeClient.Now.AddMinutes(1), "Skipped", "The job was paused", null, null),
         ];
 
-        var answer = await Host.GetAsync($"/api/jobs/backup/accounting?from=2026-11-24T08:00:00{plus}01:00&to=2026-11-24T07:01:00Z");
+        var answer = await Host.GetAsync(
+            $"/api/jobs/backup/accounting?from=2026-11-24T08:00:00{plus}01:00&to=2026-11-24T07:01:00Z"
+        );
 
         Assert.Equal(
             """
             {"items":[{"due":"2026-11-24T07:00:00Z","suffix":"","outcome":"Succeeded","reason":"","node":"a","executionId":"backup.20261124T070000Z","startedAt":"2026-11-24T07:00:00.003Z","late":"3ms","decidedAt":"2026-11-24T06:59:45Z","candidates":{"count":1,"nodes":["a"],"otherCount":1,"others":[{"node":"b","reason":"it has no role executor"}]}},
             {"due":"2026-11-24T07:01:00Z","suffix":"","outcome":"Skipped","reason":"The job was paused","node":null,"executionId":null,"startedAt":null,"late":null,"decidedAt":null,"candidates":null}],"next":null}
             """.ReplaceLineEndings(""),
-            answer.Text);
+            answer.Text
+        );
         Assert.Equal((FakeClient.Now.AddTicks(-1), FakeClient.Now.AddMinutes(1)), Client.LastAccountingRange);
     }
 
@@ -144,7 +155,10 @@ public sealed class ExecutionsApiSpec : ApiSpec
         await Host.PutJobAsync("backup", Backup);
         Client.MaxAccountingRange = TimeSpan.FromHours(1);
 
-        Assert.Contains("shorter", (await Host.GetAsync("/api/jobs/backup/accounting")).AssertField("from", "invalid-query"));
+        Assert.Contains(
+            "shorter",
+            (await Host.GetAsync("/api/jobs/backup/accounting")).AssertField("from", "invalid-query")
+        );
     }
 
     [Fact]
@@ -179,7 +193,13 @@ public sealed class ExecutionsApiSpec : ApiSpec
     private void StoreExecution(DateTimeOffset due, Outcome? outcome)
     {
         var id = ExecutionId.Scheduled(Job, due);
-        var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, due, due.AddMilliseconds(2), null);
+        var attempt = new AttemptView(
+            new AttemptId(id, "a", 1),
+            AttemptState.Running,
+            due,
+            due.AddMilliseconds(2),
+            null
+        );
         if (outcome is { } end)
         {
             attempt = attempt with
@@ -191,6 +211,10 @@ public sealed class ExecutionsApiSpec : ApiSpec
             };
         }
 
-        Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 3, [attempt]) { Outcome = outcome, Reason = attempt.Reason };
+        Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 3, [attempt])
+        {
+            Outcome = outcome,
+            Reason = attempt.Reason,
+        };
     }
 }

@@ -20,33 +20,117 @@ public sealed class FindingsApiSpec : ApiSpec
     private static readonly Dictionary<string, (Action<FakeClient> Arrange, int ExitCode, string Row)> Cases = new()
     {
         ["nothing"] = (_ => { }, 0, "work +ok +Due work is starting.*\ntargets +ok .*\nparents +ok "),
-        ["unreachable"] = (WithSecondNode(b => b with { Status = "unreachable" }), 0, @"(?s)cluster +warning .*nodes +warning +b cannot be reached\. Restart"),
-        ["no executor"] = (client => client.Nodes = [CreateNode("a") with { Roles = ["api"] }], 1, "nodes +fail +no node has the executor role"),
-        ["clock skew"] = (WithSecondNode(b => b with { ClockOffset = TimeSpan.FromMilliseconds(900) }), 0, @"clocks +warning +b is off by 900ms\. Synchronize"),
-        ["clock unknown"] = (WithSecondNode(b => b with { ClockOffset = null }), 0, @"clocks +warning +not measured on b\. "),
+        ["unreachable"] = (
+            WithSecondNode(b => b with { Status = "unreachable" }),
+            0,
+            @"(?s)cluster +warning .*nodes +warning +b cannot be reached\. Restart"
+        ),
+        ["no executor"] = (
+            client => client.Nodes = [CreateNode("a") with { Roles = ["api"] }],
+            1,
+            "nodes +fail +no node has the executor role"
+        ),
+        ["clock skew"] = (
+            WithSecondNode(b => b with { ClockOffset = TimeSpan.FromMilliseconds(900) }),
+            0,
+            @"clocks +warning +b is off by 900ms\. Synchronize"
+        ),
+        ["clock unknown"] = (
+            WithSecondNode(b => b with { ClockOffset = null }),
+            0,
+            @"clocks +warning +not measured on b\. "
+        ),
         ["single clock"] = (client => client.Nodes = [CreateNode("a") with { ClockOffset = null }], 0, "clocks +ok "),
-        ["a setting named clock"] = (WithSecondNode(b => b with { Disagreement = "its channel around-the-clock differs" }), 0, "(?s)settings +warning .*clocks +ok "),
-        ["versions"] = (WithSecondNode(b => b with { Version = "0.1.0" }), 0, @"versions +warning +0\.1\.0 on b; .* on a\."),
-        ["adoption"] = (WithSecondNode(b => b with { CouldAdopt = true }), 0, @"adoption +warning +running commands on b lose .* dcron\.executor\.orphans = adopt"),
-        ["environment"] = (WithSecondNode(b => b with { InheritsAllVariables = true }), 0, @"environment +warning +jobs on b inherit .*inherit-environment"),
-        ["shim"] = (WithSecondNode(b => b with { Problems = NodeProblems.Create("It hangs.", null) }), 0, "shim +warning +the shim .* a problem on b.*On b: It hangs"),
-        ["reload"] = (WithSecondNode(b => b with { Problems = NodeProblems.None.Add("reload", "a typo") }), 0, "reload +warning +.* not in effect on b.*On b: a typo"),
-        ["downed"] = (WithDownedNode(ListChange.CrashedReason, hoursAgo: 23), 0, "nodes +warning +downed after a failure and still missing: c. Run"),
+        ["a setting named clock"] = (
+            WithSecondNode(b => b with { Disagreement = "its channel around-the-clock differs" }),
+            0,
+            "(?s)settings +warning .*clocks +ok "
+        ),
+        ["versions"] = (
+            WithSecondNode(b => b with { Version = "0.1.0" }),
+            0,
+            @"versions +warning +0\.1\.0 on b; .* on a\."
+        ),
+        ["adoption"] = (
+            WithSecondNode(b => b with { CouldAdopt = true }),
+            0,
+            @"adoption +warning +running commands on b lose .* dcron\.executor\.orphans = adopt"
+        ),
+        ["environment"] = (
+            WithSecondNode(b => b with { InheritsAllVariables = true }),
+            0,
+            @"environment +warning +jobs on b inherit .*inherit-environment"
+        ),
+        ["shim"] = (
+            WithSecondNode(b => b with { Problems = NodeProblems.Create("It hangs.", null) }),
+            0,
+            "shim +warning +the shim .* a problem on b.*On b: It hangs"
+        ),
+        ["reload"] = (
+            WithSecondNode(b => b with { Problems = NodeProblems.None.Add("reload", "a typo") }),
+            0,
+            "reload +warning +.* not in effect on b.*On b: a typo"
+        ),
+        ["downed"] = (
+            WithDownedNode(ListChange.CrashedReason, hoursAgo: 23),
+            0,
+            "nodes +warning +downed after a failure and still missing: c. Run"
+        ),
         ["downed long ago"] = (WithDownedNode(ListChange.LostContactReason, hoursAgo: 25), 0, "nodes +ok "),
         ["downed by an operator"] = (WithDownedNode("ada downed it", hoursAgo: 1), 0, "nodes +ok "),
-        ["history"] = (client => client.Histories = [], 0, @"history +warning +No history writer is responding\. Jobs still run"),
-        ["stall"] = (ArrangeStall, 1, @"^Cause +Node a is stalled \(slots-full\): 2 of 2 in use. Jobs: x\nNext step +Kill(?!(?s:.*)work +ok)"),
+        ["history"] = (
+            client => client.Histories = [],
+            0,
+            @"history +warning +No history writer is responding\. Jobs still run"
+        ),
+        ["stall"] = (
+            ArrangeStall,
+            1,
+            @"^Cause +Node a is stalled \(slots-full\): 2 of 2 in use. Jobs: x\nNext step +Kill(?!(?s:.*)work +ok)"
+        ),
         ["no stall detection"] = (client => client.Stalls = null, 0, "work +warning +stalls are not detected"),
         ["restore"] = (PausedBy("backup restore"), 1, "^Cause +Jobs may be missing, and all are paused: unfinished"),
         ["all paused"] = (PausedBy("ada"), 0, "pause +warning +All jobs are paused since .* by ada: unfinished"),
-        ["no scheduler"] = (client => client.Fault = new SchedulerUnavailableException("Silence."), 1, "^Cause +Silence.\nNext step +Start a node with"),
-        ["no quorum"] = (ArrangeQuorumLoss, 1, "^Cause +The store has no quorum: it needs 2 of a, b, c. Start dcrond on these nodes"),
-        ["tags"] = (WithJobs(CreateJob("j") with { Target = GpuTarget }), 0, "targets +warning +j: none of 2 executors has gpu=a100. Start or undrain"),
-        ["upstream"] = (WithJobs(CreateDependentJob("j", AfterJoin.All, "gone")), 0, "parents +warning +j: upstream job not found: gone. Create"),
-        ["one upstream of any"] = (WithJobs(CreateJob("a"), CreateDependentJob("j", AfterJoin.Any, "a", "gone")), 0, "parents +warning +j: upstream job not found: gone. Create"),
-        ["schedule"] = (WithJobs(CreateJob("j", "0 3 1 * MON")), 0, "schedules +warning +j: schedule: .* restricts both day fields"),
-        ["many jobs"] = (WithJobs([.. Enumerable.Range(10, 17).Select(i => CreateJob($"j{i}") with { Target = GpuTarget })]), 0, "also no-node: j20, .* and 2 more"),
-        ["awaited"] = (ArrangeAwaitedAttempt, 0, "awaited +warning +c is away, and 1 attempt is awaited until 2026-11-24T07:01:00Z.*down c' only if the machine is dead"),
+        ["no scheduler"] = (
+            client => client.Fault = new SchedulerUnavailableException("Silence."),
+            1,
+            "^Cause +Silence.\nNext step +Start a node with"
+        ),
+        ["no quorum"] = (
+            ArrangeQuorumLoss,
+            1,
+            "^Cause +The store has no quorum: it needs 2 of a, b, c. Start dcrond on these nodes"
+        ),
+        ["tags"] = (
+            WithJobs(CreateJob("j") with { Target = GpuTarget }),
+            0,
+            "targets +warning +j: none of 2 executors has gpu=a100. Start or undrain"
+        ),
+        ["upstream"] = (
+            WithJobs(CreateDependentJob("j", AfterJoin.All, "gone")),
+            0,
+            "parents +warning +j: upstream job not found: gone. Create"
+        ),
+        ["one upstream of any"] = (
+            WithJobs(CreateJob("a"), CreateDependentJob("j", AfterJoin.Any, "a", "gone")),
+            0,
+            "parents +warning +j: upstream job not found: gone. Create"
+        ),
+        ["schedule"] = (
+            WithJobs(CreateJob("j", "0 3 1 * MON")),
+            0,
+            "schedules +warning +j: schedule: .* restricts both day fields"
+        ),
+        ["many jobs"] = (
+            WithJobs([.. Enumerable.Range(10, 17).Select(i => CreateJob($"j{i}") with { Target = GpuTarget })]),
+            0,
+            "also no-node: j20, .* and 2 more"
+        ),
+        ["awaited"] = (
+            ArrangeAwaitedAttempt,
+            0,
+            "awaited +warning +c is away, and 1 attempt is awaited until 2026-11-24T07:01:00Z.*down c' only if the machine is dead"
+        ),
     };
 
     public static TheoryData<string> CaseNames => [.. Cases.Keys];
@@ -57,19 +141,22 @@ public sealed class FindingsApiSpec : ApiSpec
     public async Task Doctor_shows_the_finding_and_status_agrees(string name)
     {
         Client.Nodes = [CreateNode("a"), CreateNode("b")];
-Client.Stalls = [];
+        Client.Stalls = [];
         Cases[name].Arrange(Client);
 
         var doctor = await RunCliAsync("doctor");
-var status = await RunCliAsync("status");
+        var status = await RunCliAsync("status");
 
         Assert.Matches(Cases[name].Row, doctor.Out);
         Assert.Equal((Cases[name].ExitCode, Cases[name].ExitCode), (doctor.ExitCode, status.ExitCode));
         var report = (await Host.GetAsync("/api/findings")).Json;
         Assert.Matches($"^status +{report.GetProperty("status")}\n", status.Out);
-        Assert.All(report.GetProperty("findings").EnumerateArray(), finding => Assert.Equal(
-            finding.GetProperty("severity").GetString() is "warning" or "critical",
-            status.Out.Contains($"{finding.GetProperty("cause")}".TrimEnd('.'), StringComparison.Ordinal)));
+        Assert.All(report.GetProperty("findings").EnumerateArray(), finding =>
+            Assert.Equal(
+                finding.GetProperty("severity").GetString() is "warning" or "critical",
+                status.Out.Contains($"{finding.GetProperty("cause")}".TrimEnd('.'), StringComparison.Ordinal)
+            )
+        );
     }
 
     [Fact]
@@ -95,30 +182,62 @@ var status = await RunCliAsync("status");
         ArrangeStall(Client);
         Assert.Equal(("stalled", "stalled"), (await BadgeAsync(""), await BadgeAsync("?label=team=a")));
 
-        async Task<string> BadgeAsync(string query) => (await Host.GetAsync("/api/badge" + query)).Text.Split("</title>")[0].Split(": ")[^1];
+        async Task<string> BadgeAsync(string query) =>
+            (await Host.GetAsync("/api/badge" + query)).Text.Split("</title>")[0].Split(": ")[^1];
     }
 
     private static NodeView CreateNode(string name) =>
-        new(name, "", ["executor", "scheduler"], Target.AnyOneNode.Tags, "up", 0, 0, 0, TimeSpan.Zero) { Version = Release.Version };
+        new(name, "", ["executor", "scheduler"], Target.AnyOneNode.Tags, "up", 0, 0, 0, TimeSpan.Zero)
+        {
+            Version = Release.Version,
+        };
 
     private static JobDefinition CreateJob(string name, string schedule = "@daily") =>
-        new() { Name = JobId.Of(name), Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)), Work = new NoopWork() };
+        new()
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Work = new NoopWork(),
+        };
 
     private static JobDefinition CreateDependentJob(string name, AfterJoin join, params string[] parents) =>
-        CreateJob(name) with { Schedule = new AfterSchedule([.. parents.Select(parent => JobId.Of(parent))], default, join) };
+        CreateJob(name) with
+        {
+            Schedule = new AfterSchedule([.. parents.Select(parent => JobId.Of(parent))], default, join),
+        };
 
     private static JobView CreateView(JobDefinition job) => new(job, 1, Now, Now, null, Now, [], [], []);
 
-    private static Action<FakeClient> WithJobs(params JobDefinition[] jobs) => client => Array.ForEach(jobs, job => client.SetJob(CreateView(job)));
+    private static Action<FakeClient> WithJobs(params JobDefinition[] jobs) =>
+        client => Array.ForEach(jobs, job => client.SetJob(CreateView(job)));
 
-    private static Action<FakeClient> WithSecondNode(Func<NodeView, NodeView> change) => client => client.Nodes = [CreateNode("a"), change(CreateNode("b"))];
+    private static Action<FakeClient> WithSecondNode(Func<NodeView, NodeView> change) =>
+        client => client.Nodes = [CreateNode("a"), change(CreateNode("b"))];
 
-    private static Action<FakeClient> PausedBy(string by) => client => client.Pauses.Add(new PauseRule(null, "unfinished", by, Now, null));
+    private static Action<FakeClient> PausedBy(string by) =>
+        client => client.Pauses.Add(new PauseRule(null, "unfinished", by, Now, null));
 
-    private static Action<FakeClient> WithDownedNode(string why, int hoursAgo) => client => client.MembershipTable = new MemberList(
-        "id", "dcron", 1, [], [new ListChange("1", ListChangeKind.TakenOut, "a", why, Now.AddHours(-hoursAgo), [new(new Incarnation(3), "c", "")])]);
+    private static Action<FakeClient> WithDownedNode(string why, int hoursAgo) =>
+        client =>
+            client.MembershipTable = new MemberList(
+                "id",
+                "dcron",
+                1,
+                [],
+                [
+                    new ListChange(
+                        "1",
+                        ListChangeKind.TakenOut,
+                        "a",
+                        why,
+                        Now.AddHours(-hoursAgo),
+                        [new(new Incarnation(3), "c", "")]
+                    ),
+                ]
+            );
 
-    private static void ArrangeStall(FakeClient client) => client.Stalls = [new Stall("a", StallCauses.SlotsFull, Now, "2 of 2 in use", [JobId.Of("x")])];
+    private static void ArrangeStall(FakeClient client) =>
+        client.Stalls = [new Stall("a", StallCauses.SlotsFull, Now, "2 of 2 in use", [JobId.Of("x")])];
 
     private static void ArrangeQuorumLoss(FakeClient client)
     {
@@ -129,9 +248,18 @@ var status = await RunCliAsync("status");
     private static void ArrangeAwaitedAttempt(FakeClient client)
     {
         var id = ExecutionId.Scheduled(JobId.Of("j"), Now);
-        var attempt = new AttemptView(new AttemptId(id, "c", 1), AttemptState.Running, Now, Now, null) { AwaitedUntil = Now.AddMinutes(1) };
-        client.SetJob(CreateView(CreateJob("j")) with { Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])] });
+        var attempt = new AttemptView(new AttemptId(id, "c", 1), AttemptState.Running, Now, Now, null)
+        {
+            AwaitedUntil = Now.AddMinutes(1),
+        };
+        client.SetJob(
+            CreateView(CreateJob("j")) with
+            {
+                Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])],
+            }
+        );
     }
 
-    private Task<CliRun> RunCliAsync(string command) => CliRun.RunAsync([command], endpointVariable: Host.Http.BaseAddress!.ToString());
+    private Task<CliRun> RunCliAsync(string command) =>
+        CliRun.RunAsync([command], endpointVariable: Host.Http.BaseAddress!.ToString());
 }

@@ -7,7 +7,8 @@ namespace Dcron.Api.Tests;
 
 public sealed class FollowsApiSpec : ApiSpec
 {
-    private const string DependentJobJson = """{"after":{"jobs":["backup","other"],"on":"done"},"work":{"kind":"noop"}}""";
+    private const string DependentJobJson =
+        """{"after":{"jobs":["backup","other"],"on":"done"},"work":{"kind":"noop"}}""";
 
     [Fact]
     public async Task Warns_of_upstream_jobs_that_do_not_exist_yet()
@@ -19,7 +20,10 @@ public sealed class FollowsApiSpec : ApiSpec
 
         Assert.Equal(201, put.Status);
         foreach (var answer in new[] { put, shown })
-            Assert.Equal(["after: job 'other' does not exist yet"], answer.Json.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!));
+            Assert.Equal(
+                ["after: job 'other' does not exist yet"],
+                answer.Json.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!)
+            );
         Assert.Equal("""{"jobs":["backup","other"],"on":"done"}""", shown.Json.GetProperty("after").GetRawText());
         Assert.Equal("report", (await Host.GetAsync("/api/jobs/backup")).Json.GetProperty("followers")[0].GetString());
     }
@@ -32,10 +36,14 @@ public sealed class FollowsApiSpec : ApiSpec
 
         var deleted = await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup");
 
-        Assert.Equal(["after: 'report' depends on the deleted job 'backup'; change its `after`, or recreate 'backup'"], GetWarnings(deleted.Json));
+        Assert.Equal(
+            ["after: 'report' depends on the deleted job 'backup'; change its `after`, or recreate 'backup'"],
+            GetWarnings(deleted.Json)
+        );
         Assert.Equal(
             ["after: job 'backup' does not exist yet", "after: job 'other' does not exist yet"],
-            GetWarnings((await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0]));
+            GetWarnings((await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0])
+        );
     }
 
     [Fact]
@@ -48,21 +56,39 @@ public sealed class FollowsApiSpec : ApiSpec
         var preview = await Host.SendAsync(HttpMethod.Post, "/api/preview", gpu);
         var listed = (await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0];
 
-        foreach (var answer in new[] { put.Json, shown.Json, preview.Json, listed }) Assert.Equal(["target: none of 1 executors has gpu=a100"], GetWarnings(answer));
+        foreach (var answer in new[] { put.Json, shown.Json, preview.Json, listed })
+            Assert.Equal(["target: none of 1 executors has gpu=a100"], GetWarnings(answer));
     }
 
-    private static IEnumerable<string> GetWarnings(JsonElement answer) => answer.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!);
+    private static IEnumerable<string> GetWarnings(JsonElement answer) =>
+        answer.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!);
 
     [Fact]
     public async Task Shows_the_upstream_jobs_that_a_job_is_waiting_for()
     {
         await Host.PutJobAsync("report", DependentJobJson);
         var view = (await Client.FindJobAsync(JobId.Of("report"), CancellationToken.None))!;
-        Client.SetJob(view with { Waiting = [new WaitingJoin(FakeClient.Now, "m1", [new ParentEnd(JobId.Of("backup"), Outcome.Failed)], [JobId.Of("other")])] });
+        Client.SetJob(
+            view with
+            {
+                Waiting =
+                [
+                    new WaitingJoin(
+                        FakeClient.Now,
+                        "m1",
+                        [new ParentEnd(JobId.Of("backup"), Outcome.Failed)],
+                        [JobId.Of("other")]
+                    ),
+                ],
+            }
+        );
 
         var waiting = (await Host.GetAsync("/api/jobs/report")).Json.GetProperty("waiting")[0];
 
-        Assert.Equal("""{"due":"2026-11-24T07:00:00Z","suffix":"m1","ended":{"backup":"Failed"},"missing":["other"]}""", waiting.GetRawText());
+        Assert.Equal(
+            """{"due":"2026-11-24T07:00:00Z","suffix":"m1","ended":{"backup":"Failed"},"missing":["other"]}""",
+            waiting.GetRawText()
+        );
     }
 
     [Fact]
@@ -70,6 +96,9 @@ public sealed class FollowsApiSpec : ApiSpec
     {
         Client.Reply = new JobReply.Refused("after: 'a' would run after itself: a -> b -> a");
 
-        Assert.Contains("a -> b -> a", (await Host.PutJobAsync("report", DependentJobJson)).AssertProblem(409, "refused"));
+        Assert.Contains(
+            "a -> b -> a",
+            (await Host.PutJobAsync("report", DependentJobJson)).AssertProblem(409, "refused")
+        );
     }
 }

@@ -18,42 +18,84 @@ public sealed class HealthApiSpec : ApiSpec
         Assert.Equal(200, answer.Status);
         Assert.Equal(
             """{"status":"ok","checks":{"cluster":{"status":"ok","detail":"1 of 2 nodes are up"},"scheduler":{"status":"ok","detail":"a is the active scheduler, term 7"},"journal":{"status":"ok","detail":"All 8 partitions can write"},"history":{"status":"ok","detail":"Results are being recorded"},"settings":{"status":"ok","detail":"Cluster-wide settings match on all nodes"}}}""",
-            answer.Text);
+            answer.Text
+        );
     }
 
     [Fact]
     public async Task Warns_of_mismatched_settings_and_stays_ready()
     {
-        Client.Nodes = [Client.Nodes[0] with { Disagreement = "its dcron.limits.cluster is 10, but 20 on b" }, Client.Nodes[1]];
+        Client.Nodes =
+        [
+            Client.Nodes[0] with
+            {
+                Disagreement = "its dcron.limits.cluster is 10, but 20 on b",
+            },
+            Client.Nodes[1],
+        ];
 
         var ready = await Host.GetAsync("/health/ready");
 
         Assert.Equal(200, ready.Status);
         var settings = ready.Json.GetProperty("checks").GetProperty("settings");
-        Assert.Equal(("warning", "node a: its dcron.limits.cluster is 10, but 20 on b"), (settings.GetProperty("status").GetString(), settings.GetProperty("detail").GetString()));
-        Assert.Equal("its dcron.limits.cluster is 10, but 20 on b", (await Host.GetAsync("/api/nodes")).Json.GetProperty("items")[0].GetProperty("warning").GetString());
+        Assert.Equal(
+            ("warning", "node a: its dcron.limits.cluster is 10, but 20 on b"),
+            (settings.GetProperty("status").GetString(), settings.GetProperty("detail").GetString())
+        );
+        Assert.Equal(
+            "its dcron.limits.cluster is 10, but 20 on b",
+            (await Host.GetAsync("/api/nodes")).Json.GetProperty("items")[0].GetProperty("warning").GetString()
+        );
     }
 
     [Fact]
     public async Task Warns_of_history_problems_and_stays_ready()
     {
-        Client.Histories = [new HistoryHealth(null, null, 0, 0), new HistoryHealth("The disk is full.", FakeClient.Now, 3, 40)];
-        Assert.Equal(("ok", "warning", "History writes have been failing since 2026-11-24 07:00:00Z. The disk is full."), await HistoryAsync());
+        Client.Histories =
+        [
+            new HistoryHealth(null, null, 0, 0),
+            new HistoryHealth("The disk is full.", FakeClient.Now, 3, 40),
+        ];
+        Assert.Equal(
+            ("ok", "warning", "History writes have been failing since 2026-11-24 07:00:00Z. The disk is full."),
+            await HistoryAsync()
+        );
 
-        Client.Histories = [new HistoryHealth(null, null, 0, 0) { Refused = 2, LatestRefusal = "backup/1 is not in the history." }];
-        Assert.Equal(("ok", "warning", "The store rejected 2 records. Latest error: backup/1 is not in the history."), await HistoryAsync());
+        Client.Histories =
+        [
+            new HistoryHealth(null, null, 0, 0) { Refused = 2, LatestRefusal = "backup/1 is not in the history." },
+        ];
+        Assert.Equal(
+            ("ok", "warning", "The store rejected 2 records. Latest error: backup/1 is not in the history."),
+            await HistoryAsync()
+        );
 
-        Client.Histories = [new HistoryHealth(null, null, 0, 0), new HistoryHealth(null, null, 0, 0) { Eviction = "The history reached its limit" }];
+        Client.Histories =
+        [
+            new HistoryHealth(null, null, 0, 0),
+            new HistoryHealth(null, null, 0, 0) { Eviction = "The history reached its limit" },
+        ];
         Assert.Equal(("ok", "warning", "The history reached its limit"), await HistoryAsync());
 
-        Client.Histories = [.. Client.Histories, new HistoryHealth(null, null, 0, 0) { CleanupFailure = "Cleanup fails.", LowSpace = "Little is free" }];
-        Assert.Equal(("ok", "warning", "Cleanup fails. Little is free. The history reached its limit"), await HistoryAsync());
+        Client.Histories =
+        [
+            .. Client.Histories,
+            new HistoryHealth(null, null, 0, 0) { CleanupFailure = "Cleanup fails.", LowSpace = "Little is free" },
+        ];
+        Assert.Equal(
+            ("ok", "warning", "Cleanup fails. Little is free. The history reached its limit"),
+            await HistoryAsync()
+        );
 
         async Task<(string?, string?, string?)> HistoryAsync()
         {
             var ready = (await Host.GetAsync("/health/ready")).Json;
             var history = ready.GetProperty("checks").GetProperty("history");
-            return (ready.GetProperty("status").GetString(), history.GetProperty("status").GetString(), history.GetProperty("detail").GetString());
+            return (
+                ready.GetProperty("status").GetString(),
+                history.GetProperty("status").GetString(),
+                history.GetProperty("detail").GetString()
+            );
         }
     }
 
@@ -66,7 +108,10 @@ public sealed class HealthApiSpec : ApiSpec
 
         Assert.Equal(200, ready.Status);
         var store = ready.Json.GetProperty("checks").GetProperty("store");
-        Assert.Equal(("warning", "This etcd is not compacted."), (store.GetProperty("status").GetString(), store.GetProperty("detail").GetString()));
+        Assert.Equal(
+            ("warning", "This etcd is not compacted."),
+            (store.GetProperty("status").GetString(), store.GetProperty("detail").GetString())
+        );
     }
 
     [Fact]
@@ -77,7 +122,10 @@ public sealed class HealthApiSpec : ApiSpec
         var ready = await Host.GetAsync("/health/ready");
         var status = await CliRun.RunAsync(["status"], endpointVariable: Host.Http.BaseAddress!.ToString());
 
-        Assert.Equal((200, "warning"), (ready.Status, ready.Json.GetProperty("checks").GetProperty("format").GetProperty("status").GetString()));
+        Assert.Equal(
+            (200, "warning"),
+            (ready.Status, ready.Json.GetProperty("checks").GetProperty("format").GetProperty("status").GetString())
+        );
         Assert.Matches("warning +format: The store is unreachable.*Check the store", status.Out);
     }
 
@@ -90,10 +138,13 @@ public sealed class HealthApiSpec : ApiSpec
 
         Assert.Equal((200, 200), (ready.Status, (await Host.GetAsync("/health/live")).Status));
         Assert.Equal(
-            """{"status":"warning","detail":"Stalled: a (slots-full)","critical":true}""", ready.Json.GetProperty("checks").GetProperty("work").GetRawText());
+            """{"status":"warning","detail":"Stalled: a (slots-full)","critical":true}""",
+            ready.Json.GetProperty("checks").GetProperty("work").GetRawText()
+        );
         Assert.StartsWith(
             """[{"node":"a","cause":"slots-full","since":"2026-11-24T07:00:00Z","detail":"2 of 2 in use","jobs":["hung"],"remedy":"Kill""",
-            (await Host.GetAsync("/api/cluster")).Json.GetProperty("stalls").GetRawText());
+            (await Host.GetAsync("/api/cluster")).Json.GetProperty("stalls").GetRawText()
+        );
     }
 
     [Fact]
@@ -107,7 +158,10 @@ public sealed class HealthApiSpec : ApiSpec
         Assert.Equal((200, """{"status":"ok","checks":{}}"""), (live.Status, live.Text));
         Assert.Equal((503, "failed"), (ready.Status, ready.Json.GetProperty("status").GetString()));
         Assert.Equal("application/json", ready.ContentType);
-        Assert.Equal("No scheduler answered.", ready.Json.GetProperty("checks").GetProperty("scheduler").GetProperty("detail").GetString());
+        Assert.Equal(
+            "No scheduler answered.",
+            ready.Json.GetProperty("checks").GetProperty("scheduler").GetProperty("detail").GetString()
+        );
         Assert.Equal("ok", ready.Json.GetProperty("checks").GetProperty("cluster").GetProperty("status").GetString());
     }
 
@@ -132,7 +186,10 @@ public sealed class HealthApiSpec : ApiSpec
         var ready = await Host.GetAsync("/health/ready");
 
         Assert.Equal(503, ready.Status);
-        Assert.Equal("failed", ready.Json.GetProperty("checks").GetProperty("cluster").GetProperty("status").GetString());
+        Assert.Equal(
+            "failed",
+            ready.Json.GetProperty("checks").GetProperty("cluster").GetProperty("status").GetString()
+        );
     }
 
     [Fact]
@@ -145,8 +202,10 @@ public sealed class HealthApiSpec : ApiSpec
 
     private sealed class UnreachableStore : IFormatMark
     {
-        public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => throw new StoreUnavailableException("Connection refused.");
+        public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) =>
+            throw new StoreUnavailableException("Connection refused.");
 
-        public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => throw new StoreUnavailableException("Connection refused.");
+        public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) =>
+            throw new StoreUnavailableException("Connection refused.");
     }
 }

@@ -16,26 +16,35 @@ public sealed class HistoryApiSpec : ApiSpec
     {
         await CreateRunningJobAsync("backup", 3);
         await CreateRunningJobAsync("report", 1);
-        for (var i = 0; i < 4; i++) StoreExecution("backup", Now.AddHours(-i), Outcome.Succeeded);
+        for (var i = 0; i < 4; i++)
+            StoreExecution("backup", Now.AddHours(-i), Outcome.Succeeded);
         StoreExecution("report", Now.AddMinutes(1), Outcome.Failed); // Its retry is still unfinished.
 
         var seen = new List<string>();
         string? cursor = null;
         do
         {
-            var page = (await Host.GetAsync("/api/executions?limit=3" + (cursor is null ? "" : "&cursor=" + cursor))).Json;
+            var page = (
+                await Host.GetAsync("/api/executions?limit=3" + (cursor is null ? "" : "&cursor=" + cursor))
+            ).Json;
             Assert.InRange(page.GetProperty("items").GetArrayLength(), 1, 3);
             seen.AddRange(GetExecutionIds(page));
             cursor = page.GetProperty("next").GetString();
-        }
-        while (cursor is not null);
+        } while (cursor is not null);
 
         Assert.Equal(
             [
-                "backup.20261124T070300Z", "backup.20261124T070200Z", "backup.20261124T070100Z", "report.20261124T070100Z",
-                "backup.20261124T070000Z", "backup.20261124T060000Z", "backup.20261124T050000Z", "backup.20261124T040000Z",
+                "backup.20261124T070300Z",
+                "backup.20261124T070200Z",
+                "backup.20261124T070100Z",
+                "report.20261124T070100Z",
+                "backup.20261124T070000Z",
+                "backup.20261124T060000Z",
+                "backup.20261124T050000Z",
+                "backup.20261124T040000Z",
             ],
-            seen);
+            seen
+        );
     }
 
     [Fact]
@@ -45,22 +54,47 @@ public sealed class HistoryApiSpec : ApiSpec
         await CreateRunningJobAsync("report", 1);
         StoreExecution("backup", Now, Outcome.Succeeded);
 
-        Assert.Equal(["backup.20261124T070100Z", "report.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=open")).Json));
-        Assert.Equal(["report.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=open&job=report&node=a&trigger=schedule&from=2026-11-24T07:01:00Z&to=2026-11-24T07:01:00Z")).Json));
+        Assert.Equal(
+            ["backup.20261124T070100Z", "report.20261124T070100Z"],
+            GetExecutionIds((await Host.GetAsync("/api/executions?state=open")).Json)
+        );
+        Assert.Equal(
+            ["report.20261124T070100Z"],
+            GetExecutionIds(
+                (
+                    await Host.GetAsync(
+                        "/api/executions?state=open&job=report&node=a&trigger=schedule&from=2026-11-24T07:01:00Z&to=2026-11-24T07:01:00Z"
+                    )
+                ).Json
+            )
+        );
         Assert.Empty(GetExecutionIds((await Host.GetAsync("/api/executions?state=open&node=b")).Json));
-        Assert.Empty(GetExecutionIds((await Host.GetAsync("/api/executions?state=open&from=2026-11-24T07:02:00Z")).Json));
-        Assert.Equal(["backup.20261124T070000Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=ended")).Json));
+        Assert.Empty(
+            GetExecutionIds((await Host.GetAsync("/api/executions?state=open&from=2026-11-24T07:02:00Z")).Json)
+        );
+        Assert.Equal(
+            ["backup.20261124T070000Z"],
+            GetExecutionIds((await Host.GetAsync("/api/executions?state=ended")).Json)
+        );
     }
 
     [Fact]
     public async Task Lists_running_executions_of_a_deleted_job()
     {
         await CreateRunningJobAsync("backup", 1);
-        Client.Projection.OrphanedExecutions = (await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Open;
+        Client.Projection.OrphanedExecutions = (
+            await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None)
+        )!.Open;
         Client.RemoveJob(JobId.Of("backup"));
 
-        Assert.Equal(["backup.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=open")).Json));
-        Assert.Equal(["backup.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?job=backup")).Json));
+        Assert.Equal(
+            ["backup.20261124T070100Z"],
+            GetExecutionIds((await Host.GetAsync("/api/executions?state=open")).Json)
+        );
+        Assert.Equal(
+            ["backup.20261124T070100Z"],
+            GetExecutionIds((await Host.GetAsync("/api/executions?job=backup")).Json)
+        );
         Assert.Empty(GetExecutionIds((await Host.GetAsync("/api/executions?job=report")).Json));
     }
 
@@ -70,7 +104,10 @@ public sealed class HistoryApiSpec : ApiSpec
         await CreateRunningJobAsync("backup", 1);
         Client.Projection.IsLagging = true;
 
-        Assert.Equal(["backup.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=open")).Json));
+        Assert.Equal(
+            ["backup.20261124T070100Z"],
+            GetExecutionIds((await Host.GetAsync("/api/executions?state=open")).Json)
+        );
     }
 
     [Theory]
@@ -87,13 +124,26 @@ public sealed class HistoryApiSpec : ApiSpec
     [Fact]
     public async Task Passes_every_filter_to_the_history_query()
     {
-        await Host.GetAsync("/api/executions?job=backup&node=a&outcome=failed&outcome=Lost&trigger=catch-up&from=2026-11-24T06:00:00Z&to=2026-11-24T07:00:00Z");
+        await Host.GetAsync(
+            "/api/executions?job=backup&node=a&outcome=failed&outcome=Lost&trigger=catch-up&from=2026-11-24T06:00:00Z&to=2026-11-24T07:00:00Z"
+        );
 
         var asked = Client.LastQuery!;
         Assert.Equal([Outcome.Failed, Outcome.Lost], asked.Outcomes);
         Assert.Equal(
-            new ExecutionQuery { Job = JobId.Of("backup"), Node = "a", Trigger = Trigger.CatchUp, From = Now.AddHours(-1), To = Now },
-            asked with { Outcomes = new ExecutionQuery().Outcomes });
+            new ExecutionQuery
+            {
+                Job = JobId.Of("backup"),
+                Node = "a",
+                Trigger = Trigger.CatchUp,
+                From = Now.AddHours(-1),
+                To = Now,
+            },
+            asked with
+            {
+                Outcomes = new ExecutionQuery().Outcomes,
+            }
+        );
     }
 
     [Theory]
@@ -133,14 +183,18 @@ public sealed class HistoryApiSpec : ApiSpec
             {"from":"2026-11-24T07:00:00Z","outcomes":{},"late":null,"planned":5},
             {"from":"2026-11-24T08:00:00Z","outcomes":{},"late":null,"planned":6}],"next":null}
             """.ReplaceLineEndings(""),
-            answer.Text);
+            answer.Text
+        );
     }
 
     [Fact]
     public async Task The_timeline_applies_calendars_and_the_job_filter_to_planned_runs()
     {
         await Host.SendAsync(HttpMethod.Put, "/api/calendars/holidays", """{"dates": ["2026-11-24"]}""");
-        await Host.PutJobAsync("excluded", """{"schedule": "@hourly", "work": {"kind": "shell", "command": "true"}, "calendars": ["holidays"]}""");
+        await Host.PutJobAsync(
+            "excluded",
+            """{"schedule": "@hourly", "work": {"kind": "shell", "command": "true"}, "calendars": ["holidays"]}"""
+        );
         await PutAsync("hourly", "@hourly");
 
         Assert.Equal([1, 1], await PlannedAsync(""));
@@ -148,8 +202,10 @@ public sealed class HistoryApiSpec : ApiSpec
         Assert.Equal([0, 0], await PlannedAsync("&job=nobody"));
 
         async Task<IEnumerable<int>> PlannedAsync(string more) =>
-            (await Host.GetAsync("/api/timeline?step=1h&from=2026-11-24T08:00:00Z&to=2026-11-24T10:00:00Z" + more)).Json
-                .GetProperty("items").EnumerateArray().Select(s => s.GetProperty("planned").GetInt32());
+            (await Host.GetAsync("/api/timeline?step=1h&from=2026-11-24T08:00:00Z&to=2026-11-24T10:00:00Z" + more))
+                .Json.GetProperty("items")
+                .EnumerateArray()
+                .Select(s => s.GetProperty("planned").GetInt32());
     }
 
     [Fact]
@@ -178,11 +234,15 @@ public sealed class HistoryApiSpec : ApiSpec
     {
         Client.Fault = new SchedulerUnavailableException("The history did not answer");
 
-        Assert.Contains("history", (await Host.GetAsync("/api/executions?state=ended")).AssertProblem(503, "scheduler-unavailable"));
+        Assert.Contains(
+            "history",
+            (await Host.GetAsync("/api/executions?state=ended")).AssertProblem(503, "scheduler-unavailable")
+        );
         Assert.Contains("history", (await Host.GetAsync("/api/timeline")).AssertProblem(503, "scheduler-unavailable"));
     }
 
-    private static IEnumerable<string> GetExecutionIds(JsonElement page) => page.GetProperty("items").EnumerateArray().Select(e => e.GetProperty("id").GetString()!);
+    private static IEnumerable<string> GetExecutionIds(JsonElement page) =>
+        page.GetProperty("items").EnumerateArray().Select(e => e.GetProperty("id").GetString()!);
 
     private Task PutAsync(string job, string schedule) =>
         Host.PutJobAsync(job, Backup.Replace("0 3 * * *", schedule, StringComparison.Ordinal));
@@ -192,15 +252,37 @@ public sealed class HistoryApiSpec : ApiSpec
     {
         await PutAsync(job, "@manually");
         var name = JobId.Of(job);
-        var open = Enumerable.Range(1, count).Select(i => ExecutionId.Scheduled(name, Now.AddMinutes(i)))
-            .Select(id => new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, id.Due, id.Due, null)]));
+        var open = Enumerable
+            .Range(1, count)
+            .Select(i => ExecutionId.Scheduled(name, Now.AddMinutes(i)))
+            .Select(id => new ExecutionView(
+                id,
+                Trigger.Schedule,
+                1,
+                [new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, id.Due, id.Due, null)]
+            ));
         Client.SetJob((await Client.FindJobAsync(name, CancellationToken.None))! with { Open = [.. open] });
     }
 
     private void StoreExecution(string job, DateTimeOffset due, Outcome outcome)
     {
         var id = ExecutionId.Scheduled(JobId.Of(job), due);
-        Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 3,
-            [new AttemptView(new AttemptId(id, "a", 1), AttemptState.Ended, due, due, new AttemptResult(outcome, 0, "", due, due.AddSeconds(1)))]) { Outcome = outcome };
+        Client.Executions[id] = new ExecutionView(
+            id,
+            Trigger.Schedule,
+            3,
+            [
+                new AttemptView(
+                    new AttemptId(id, "a", 1),
+                    AttemptState.Ended,
+                    due,
+                    due,
+                    new AttemptResult(outcome, 0, "", due, due.AddSeconds(1))
+                ),
+            ]
+        )
+        {
+            Outcome = outcome,
+        };
     }
 }

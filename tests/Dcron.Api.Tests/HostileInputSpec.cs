@@ -21,20 +21,24 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("1e999999")]
     [InlineData("{\"a\u0000\": 1}")]
     [InlineData("{\"description\": \"\u0000\"}")]
-    public async Task Rejects_a_body_that_is_not_a_JSON_object(string body) => await AssertRejectedAsync(Encoding.UTF8.GetBytes(body), "invalid-json");
+    public async Task Rejects_a_body_that_is_not_a_JSON_object(string body) =>
+        await AssertRejectedAsync(Encoding.UTF8.GetBytes(body), "invalid-json");
 
     [Fact]
-    public async Task Rejects_invalid_UTF8() => await AssertRejectedAsync([.. "{\"description\": \""u8, 0xC3, 0x28, .. "\"}"u8], "invalid-json");
+    public async Task Rejects_invalid_UTF8() =>
+        await AssertRejectedAsync([.. "{\"description\": \""u8, 0xC3, 0x28, .. "\"}"u8], "invalid-json");
 
     [Fact]
-    public async Task Refuses_text_in_UTF16() => await AssertRejectedAsync(Encoding.Unicode.GetBytes(Backup), "invalid-json");
+    public async Task Refuses_text_in_UTF16() =>
+        await AssertRejectedAsync(Encoding.Unicode.GetBytes(Backup), "invalid-json");
 
     [Theory]
     [InlineData("[", "]")]
     [InlineData("{\"a\":", "}")]
     public async Task Refuses_deep_nesting(string open, string close)
     {
-        var deep = string.Concat(Enumerable.Repeat(open, 10_000)) + "1" + string.Concat(Enumerable.Repeat(close, 10_000));
+        var deep =
+            string.Concat(Enumerable.Repeat(open, 10_000)) + "1" + string.Concat(Enumerable.Repeat(close, 10_000));
 
         await AssertRejectedAsync(Encoding.UTF8.GetBytes("{\"labels\":" + deep + "}"), "invalid-json");
     }
@@ -56,7 +60,10 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "\udc00": 1}""", "body")]
     [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "retry": {"attempts": 1e400}}""", "retry.attempts")]
     [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "retry": {"backoff": 1e400}}""", "retry.backoff")]
-    [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "retry": {"attempts": 99999999999999999999999999}}""", "retry.attempts")]
+    [InlineData(
+        """{"schedule": "@daily", "work": {"kind": "noop"}, "retry": {"attempts": 99999999999999999999999999}}""",
+        "retry.attempts"
+    )]
     [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "timeout": 90}""", "timeout")]
     [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "timeout": "-1s"}""", "timeout")]
     [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "timeout": "99999999999999999999w"}""", "timeout")]
@@ -74,9 +81,13 @@ public sealed class HostileInputSpec : ApiSpec
     [Fact]
     public async Task Lists_every_problem_at_once()
     {
-        var answer = await Host.PutJobAsync("backup", """{"schedule": "61 * * * *", "work": {"kind": "dance"}, "timeout": 5}""");
+        var answer = await Host.PutJobAsync(
+            "backup",
+            """{"schedule": "61 * * * *", "work": {"kind": "dance"}, "timeout": 5}"""
+        );
 
-        foreach (var field in new[] { "schedule", "work.kind", "timeout" }) answer.AssertField(field);
+        foreach (var field in new[] { "schedule", "work.kind", "timeout" })
+            answer.AssertField(field);
         Assert.Contains("and 2 more", answer.AssertProblem(400, "invalid-document"));
     }
 
@@ -108,7 +119,11 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("application/yaml")]
     public async Task Refuses_a_body_that_is_not_declared_as_JSON(string contentType)
     {
-        var answer = await Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json(Encoding.UTF8.GetBytes(Backup), contentType));
+        var answer = await Host.SendAsync(
+            HttpMethod.Put,
+            "/api/jobs/backup",
+            ApiHost.Json(Encoding.UTF8.GetBytes(Backup), contentType)
+        );
 
         Assert.Contains("Content-Type: application/json", answer.AssertProblem(415, "unsupported-media-type"));
         Assert.Empty(Client.Commands);
@@ -117,7 +132,11 @@ public sealed class HostileInputSpec : ApiSpec
     [Fact]
     public async Task Rejects_a_body_that_is_compressed_or_has_no_content_type()
     {
-        var undeclared = await Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", new ByteArrayContent(Encoding.UTF8.GetBytes(Backup)));
+        var undeclared = await Host.SendAsync(
+            HttpMethod.Put,
+            "/api/jobs/backup",
+            new ByteArrayContent(Encoding.UTF8.GetBytes(Backup))
+        );
         var packed = ApiHost.Json(Encoding.UTF8.GetBytes(Backup));
         packed.Headers.ContentEncoding.Add("gzip");
 
@@ -130,11 +149,29 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("Application/JSON; charset=UTF-8")]
     [InlineData("application/vnd.dcron.job+json")]
     public async Task Accepts_every_variant_of_the_JSON_content_type(string contentType) =>
-        Assert.Equal(201, (await Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json(Encoding.UTF8.GetBytes(Backup), contentType))).Status);
+        Assert.Equal(
+            201,
+            (
+                await Host.SendAsync(
+                    HttpMethod.Put,
+                    "/api/jobs/backup",
+                    ApiHost.Json(Encoding.UTF8.GetBytes(Backup), contentType)
+                )
+            ).Status
+        );
 
     [Fact]
     public async Task Accepts_a_byte_order_mark() =>
-        Assert.Equal(201, (await Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json([0xEF, 0xBB, 0xBF, .. Encoding.UTF8.GetBytes(Backup)]))).Status);
+        Assert.Equal(
+            201,
+            (
+                await Host.SendAsync(
+                    HttpMethod.Put,
+                    "/api/jobs/backup",
+                    ApiHost.Json([0xEF, 0xBB, 0xBF, .. Encoding.UTF8.GetBytes(Backup)])
+                )
+            ).Status
+        );
 
     [Theory]
     [InlineData("Backup")]
@@ -148,9 +185,25 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("*")]
     public async Task Rejects_an_invalid_job_name_on_every_route(string name)
     {
-        foreach (var (method, rest) in new[] { ("PUT", ""), ("GET", ""), ("DELETE", ""), ("POST", "/run"), ("POST", "/pause"), ("POST", "/resume"), ("GET", "/executions"), ("GET", "/accounting") })
+        foreach (
+            var (method, rest) in new[]
+            {
+                ("PUT", ""),
+                ("GET", ""),
+                ("DELETE", ""),
+                ("POST", "/run"),
+                ("POST", "/pause"),
+                ("POST", "/resume"),
+                ("GET", "/executions"),
+                ("GET", "/accounting"),
+            }
+        )
         {
-            var answer = await Host.SendAsync(HttpMethod.Parse(method), $"/api/jobs/{name}{rest}", method == "PUT" ? Backup : null);
+            var answer = await Host.SendAsync(
+                HttpMethod.Parse(method),
+                $"/api/jobs/{name}{rest}",
+                method == "PUT" ? Backup : null
+            );
             Assert.Contains(JobId.Rule, answer.AssertField("name", "invalid-name"));
         }
 
@@ -161,7 +214,10 @@ public sealed class HostileInputSpec : ApiSpec
     public async Task Refuses_a_name_that_is_too_long()
     {
         Assert.Equal(201, (await Host.PutJobAsync(new string('a', 128), Backup)).Status);
-        Assert.Contains("this name has 129", (await Host.PutJobAsync(new string('a', 129), Backup)).AssertField("name", "invalid-name"));
+        Assert.Contains(
+            "this name has 129",
+            (await Host.PutJobAsync(new string('a', 129), Backup)).AssertField("name", "invalid-name")
+        );
     }
 
     [Theory]
@@ -207,7 +263,11 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("GET", "/api/executions/backup.20261124T070000Z")]
     public async Task Rejects_query_parameters_on_routes_that_accept_none(string method, string path)
     {
-        var answer = await Host.SendAsync(HttpMethod.Parse(method), path + "?force=true", method == "PUT" ? Backup : null);
+        var answer = await Host.SendAsync(
+            HttpMethod.Parse(method),
+            path + "?force=true",
+            method == "PUT" ? Backup : null
+        );
 
         answer.AssertField("force", "invalid-query");
         Assert.Empty(Client.Commands);
@@ -234,7 +294,10 @@ public sealed class HostileInputSpec : ApiSpec
     }
 
     private Task<BufferedResponse> PutBytesAsync(byte[] body, bool chunked) =>
-        Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json(body), request => request.Headers.TransferEncodingChunked = chunked);
+        Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json(body), request =>
+            request.Headers.TransferEncodingChunked = chunked
+        );
 
-    private static byte[] CreatePaddedBody(int size) => Encoding.UTF8.GetBytes(Backup + new string(' ', size - Backup.Length));
+    private static byte[] CreatePaddedBody(int size) =>
+        Encoding.UTF8.GetBytes(Backup + new string(' ', size - Backup.Length));
 }

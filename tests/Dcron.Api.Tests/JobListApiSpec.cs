@@ -41,9 +41,11 @@ public sealed class JobListApiSpec : ApiSpec
         var expected = (await ListJobNamesAsync("?limit=100" + query)).Split(' ');
 
         var names = new List<string>();
-        for (string? cursor = ""; cursor is not null;)
+        for (string? cursor = ""; cursor is not null; )
         {
-            var page = (await Host.GetAsync("/api/jobs?limit=1" + query + (cursor.Length > 0 ? "&cursor=" + cursor : ""))).Json;
+            var page = (
+                await Host.GetAsync("/api/jobs?limit=1" + query + (cursor.Length > 0 ? "&cursor=" + cursor : ""))
+            ).Json;
             Assert.Equal(expected.Length - names.Count, page.GetProperty("total").GetInt32());
             names.Add(page.GetProperty("items")[0].GetProperty("name").GetString()!);
             // Delete each job after reading it, so the cursor points to a job that is gone.
@@ -86,7 +88,10 @@ public sealed class JobListApiSpec : ApiSpec
         foreach (var path in new[] { "/api/jobs", "/api/jobs/alpha", "/api/jobs:export" })
         {
             var answer = await Host.GetAsync(path);
-            Assert.Equal((200, "42"), (answer.Status, Assert.Single(answer.Headers.GetValues("X-Dcron-Stale-Seconds"))));
+            Assert.Equal(
+                (200, "42"),
+                (answer.Status, Assert.Single(answer.Headers.GetValues("X-Dcron-Stale-Seconds")))
+            );
             Assert.Contains("alpha", answer.Text);
         }
 
@@ -119,26 +124,66 @@ public sealed class JobListApiSpec : ApiSpec
 
     private async Task CreateSampleJobsAsync()
     {
-        var alpha = await PutAsync("alpha", """{"schedule": "0 4 * * *", "work": {"kind": "shell", "command": "pg_dump x"}, "description": "Nightly", "labels": {"team": "pay"}}""");
-        var bravo = await PutAsync("bravo", """{"schedule": "0 5 * * *", "work": {"kind": "noop"}, "labels": {"team": "pay"}}""");
-        var charlie = await PutAsync("charlie", """{"schedule": "0 6 * * *", "work": {"kind": "http", "url": "http://x/dump"}}""");
+        var alpha = await PutAsync(
+            "alpha",
+            """{"schedule": "0 4 * * *", "work": {"kind": "shell", "command": "pg_dump x"}, "description": "Nightly", "labels": {"team": "pay"}}"""
+        );
+        var bravo = await PutAsync(
+            "bravo",
+            """{"schedule": "0 5 * * *", "work": {"kind": "noop"}, "labels": {"team": "pay"}}"""
+        );
+        var charlie = await PutAsync(
+            "charlie",
+            """{"schedule": "0 6 * * *", "work": {"kind": "http", "url": "http://x/dump"}}"""
+        );
         await PutAsync("delta", """{"schedule": "0 3 * * *", "work": {"kind": "noop"}}""");
 
         Client.SetJob(WithLastOutcome(alpha, Outcome.Succeeded, 3));
         var execution = ExecutionId.Scheduled(bravo.Definition.Name, FakeClient.Now);
-        Client.SetJob(WithLastOutcome(bravo, Outcome.Failed, 2) with
-        {
-            Open =
-            [
-                new ExecutionView(execution, Trigger.Schedule, 1,
-                    [new AttemptView(new AttemptId(execution, "n1", 1), AttemptState.Running, FakeClient.Now, FakeClient.Now, null)]),
-            ],
-        });
-        Client.SetJob(WithLastOutcome(charlie, Outcome.Failed, 1) with { Pause = new Pause(FakeClient.Now, ""), Next = [] });
+        Client.SetJob(
+            WithLastOutcome(bravo, Outcome.Failed, 2) with
+            {
+                Open =
+                [
+                    new ExecutionView(
+                        execution,
+                        Trigger.Schedule,
+                        1,
+                        [
+                            new AttemptView(
+                                new AttemptId(execution, "n1", 1),
+                                AttemptState.Running,
+                                FakeClient.Now,
+                                FakeClient.Now,
+                                null
+                            ),
+                        ]
+                    ),
+                ],
+            }
+        );
+        Client.SetJob(
+            WithLastOutcome(charlie, Outcome.Failed, 1) with
+            {
+                Pause = new Pause(FakeClient.Now, ""),
+                Next = [],
+            }
+        );
     }
 
     private static JobView WithLastOutcome(JobView job, Outcome outcome, int minutesAgo) =>
-        job with { Last = [new LastOutcome(ExecutionId.Scheduled(job.Definition.Name, FakeClient.Now), outcome, "", FakeClient.Now.AddMinutes(-minutesAgo))] };
+        job with
+        {
+            Last =
+            [
+                new LastOutcome(
+                    ExecutionId.Scheduled(job.Definition.Name, FakeClient.Now),
+                    outcome,
+                    "",
+                    FakeClient.Now.AddMinutes(-minutesAgo)
+                ),
+            ],
+        };
 
     private async Task<JobView> PutAsync(string name, string json)
     {
@@ -150,6 +195,9 @@ public sealed class JobListApiSpec : ApiSpec
     {
         var answer = await Host.GetAsync("/api/jobs" + query);
         Assert.Equal(200, answer.Status);
-        return string.Join(' ', answer.Json.GetProperty("items").EnumerateArray().Select(j => j.GetProperty("name").GetString()));
+        return string.Join(
+            ' ',
+            answer.Json.GetProperty("items").EnumerateArray().Select(j => j.GetProperty("name").GetString())
+        );
     }
 }

@@ -55,15 +55,31 @@ public sealed class JobsApiSpec : ApiSpec
     public async Task Shows_the_definition_and_state_of_a_job()
     {
         var execution = ExecutionId.Scheduled(Job, FakeClient.Now);
-        var attempt = new AttemptView(new AttemptId(execution, "a", 1), AttemptState.Running, FakeClient.Now, FakeClient.Now.AddMilliseconds(1), Result: null);
+        var attempt = new AttemptView(
+            new AttemptId(execution, "a", 1),
+            AttemptState.Running,
+            FakeClient.Now,
+            FakeClient.Now.AddMilliseconds(1),
+            Result: null
+        );
         await Host.PutJobAsync("backup", Backup);
         var view = (await Client.FindJobAsync(Job, CancellationToken.None))!;
-        Client.SetJob(view with
-        {
-            Open = [new ExecutionView(execution, Trigger.CatchUp, 1, [attempt])],
-            Last = [new LastOutcome(ExecutionId.Scheduled(Job, FakeClient.Now.AddDays(-1)), Outcome.Failed, "Exit code 3", FakeClient.Now.AddDays(-1).AddSeconds(2))],
-            Recent = RecentOutcomes.FromOutcomes([Outcome.Failed, Outcome.Succeeded]),
-        });
+        Client.SetJob(
+            view with
+            {
+                Open = [new ExecutionView(execution, Trigger.CatchUp, 1, [attempt])],
+                Last =
+                [
+                    new LastOutcome(
+                        ExecutionId.Scheduled(Job, FakeClient.Now.AddDays(-1)),
+                        Outcome.Failed,
+                        "Exit code 3",
+                        FakeClient.Now.AddDays(-1).AddSeconds(2)
+                    ),
+                ],
+                Recent = RecentOutcomes.FromOutcomes([Outcome.Failed, Outcome.Succeeded]),
+            }
+        );
 
         var answer = await Host.GetAsync("/api/jobs/backup");
 
@@ -74,7 +90,8 @@ public sealed class JobsApiSpec : ApiSpec
             "open":[{"id":"backup.20261124T070000Z","due":"2026-11-24T07:00:00Z","trigger":"catch-up","attempts":[{"node":"a","number":1,"state":"running","startAt":"2026-11-24T07:00:00Z","startedAt":"2026-11-24T07:00:00.001Z","finishedAt":null,"outcome":null,"exitCode":null,"reason":""}]}],
             "last":[{"executionId":"backup.20261123T070000Z","outcome":"Failed","reason":"Exit code 3","at":"2026-11-23T07:00:02Z"}],"recent":["Failed","Succeeded"]}
             """.ReplaceLineEndings(""),
-            answer.Text);
+            answer.Text
+        );
     }
 
     [Fact]
@@ -92,14 +109,21 @@ public sealed class JobsApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", Backup);
 
-        var paused = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/pause", """{"reason": "disk is replaced"}""");
+        var paused = await Host.SendAsync(
+            HttpMethod.Post,
+            "/api/jobs/backup/pause",
+            """{"reason": "disk is replaced"}"""
+        );
         var resumed = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/resume");
 
         Assert.Equal((200, "paused"), (paused.Status, paused.Json.GetProperty("state").GetString()));
         Assert.Equal("disk is replaced", paused.Json.GetProperty("paused").GetProperty("reason").GetString());
         Assert.Equal("2026-11-24T07:00:00Z", paused.Json.GetProperty("paused").GetProperty("at").GetString());
         Assert.Equal((200, "active"), (resumed.Status, resumed.Json.GetProperty("state").GetString()));
-        Assert.Equal(("updated", "updated"), (paused.Json.GetProperty("change").GetString(), resumed.Json.GetProperty("change").GetString()));
+        Assert.Equal(
+            ("updated", "updated"),
+            (paused.Json.GetProperty("change").GetString(), resumed.Json.GetProperty("change").GetString())
+        );
         Assert.Equal(System.Text.Json.JsonValueKind.Null, resumed.Json.GetProperty("paused").ValueKind);
     }
 
@@ -191,7 +215,8 @@ public sealed class JobsApiSpec : ApiSpec
     [Fact]
     public async Task Lists_jobs_page_by_page_in_order_of_name()
     {
-        foreach (var name in new[] { "c", "a", "e", "b", "d" }) await Host.PutJobAsync(name, Backup);
+        foreach (var name in new[] { "c", "a", "e", "b", "d" })
+            await Host.PutJobAsync(name, Backup);
 
         var names = new List<string>();
         var pages = 0;
@@ -199,7 +224,9 @@ public sealed class JobsApiSpec : ApiSpec
         {
             var page = await Host.GetAsync("/api/jobs?limit=2" + (cursor.Length > 0 ? "&cursor=" + cursor : ""));
             Assert.Equal(200, page.Status);
-            names.AddRange(page.Json.GetProperty("items").EnumerateArray().Select(j => j.GetProperty("name").GetString()!));
+            names.AddRange(
+                page.Json.GetProperty("items").EnumerateArray().Select(j => j.GetProperty("name").GetString()!)
+            );
             cursor = page.Json.GetProperty("next").GetString();
         }
 
@@ -212,7 +239,22 @@ public sealed class JobsApiSpec : ApiSpec
     {
         var definition = (await CreateAsync()).Definition;
         foreach (var i in Enumerable.Range(0, 1100))
-            Client.SetJob(new JobView(definition with { Name = JobId.Of($"job-{i:0000}") }, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
+            Client.SetJob(
+                new JobView(
+                    definition with
+                    {
+                        Name = JobId.Of($"job-{i:0000}"),
+                    },
+                    1,
+                    FakeClient.Now,
+                    FakeClient.Now,
+                    null,
+                    FakeClient.Now,
+                    [],
+                    [],
+                    []
+                )
+            );
 
         Assert.Equal(100, (await Host.GetAsync("/api/jobs")).Json.GetProperty("items").GetArrayLength());
         Assert.Equal(1000, (await Host.GetAsync("/api/jobs?limit=1000")).Json.GetProperty("items").GetArrayLength());
@@ -233,7 +275,10 @@ public sealed class JobsApiSpec : ApiSpec
 
         Assert.Equal(201, created.Status);
         Assert.Equal("/api/jobs/%C3%BCber-gr%C3%B6%C3%9Fe", created.Headers.Location!.OriginalString);
-        Assert.Equal("über-größe", (await Host.GetAsync(created.Headers.Location.OriginalString)).Json.GetProperty("name").GetString());
+        Assert.Equal(
+            "über-größe",
+            (await Host.GetAsync(created.Headers.Location.OriginalString)).Json.GetProperty("name").GetString()
+        );
     }
 
     private async Task<JobView> CreateAsync()

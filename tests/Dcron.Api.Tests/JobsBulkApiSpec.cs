@@ -18,11 +18,19 @@ public sealed class JobsBulkApiSpec : ApiSpec
         await Host.PutJobAsync("same", JobJson("same"));
         await Host.PutJobAsync("other", JobJson("other", "@daily"));
 
-        var answer = await ApplyAsync($"{JobJson("new")}\n{JobJson("same")}\n\n{JobJson("other")}\n{{\"name\":\"bad\",\"schedule\":\"61 * * * *\"}}\n[1]\n{JobJson("new")}\n");
+        var answer = await ApplyAsync(
+            $"{JobJson("new")}\n{JobJson("same")}\n\n{JobJson("other")}\n{{\"name\":\"bad\",\"schedule\":\"61 * * * *\"}}\n[1]\n{JobJson("new")}\n"
+        );
 
         Assert.Equal(200, answer.Status);
-        Assert.Equal(["1 new created", "2 same unchanged", "3 other changed", "4 bad refused", "5  refused", "6 new refused"], GetResults(answer));
-        Assert.Equal("""{"created":1,"changed":1,"unchanged":1,"deleted":0,"refused":3}""", answer.Json.GetProperty("summary").GetRawText());
+        Assert.Equal(
+            ["1 new created", "2 same unchanged", "3 other changed", "4 bad refused", "5  refused", "6 new refused"],
+            GetResults(answer)
+        );
+        Assert.Equal(
+            """{"created":1,"changed":1,"unchanged":1,"deleted":0,"refused":3}""",
+            answer.Json.GetProperty("summary").GetRawText()
+        );
         Assert.Equal(["is an array, but a job document must be an object"], GetProblems(answer, 4));
         Assert.Equal(["name: duplicates the name of item 1"], GetProblems(answer, 5));
         Assert.Equal(2, GetProblems(answer, 3).Count); // An invalid schedule, and missing work.
@@ -48,7 +56,10 @@ public sealed class JobsBulkApiSpec : ApiSpec
         await Host.PutJobAsync("old", OwnedJobJson("old", "a"));
         var before = Client.Commands.Count;
 
-        var answer = await ApplyAsync($"{JobJson("new")}\n{JobJson("other")}\n", query: "?dryRun=true&owner=a&prune=true");
+        var answer = await ApplyAsync(
+            $"{JobJson("new")}\n{JobJson("other")}\n",
+            query: "?dryRun=true&owner=a&prune=true"
+        );
 
         Assert.Equal(["1 new created", "2 other changed", " old deleted"], GetResults(answer));
         Assert.True(answer.Json.GetProperty("dryRun").GetBoolean());
@@ -66,7 +77,10 @@ public sealed class JobsBulkApiSpec : ApiSpec
 
         Assert.Equal(["1 new created", " mine deleted"], GetResults(answer));
         Assert.Equal("a", (await Client.FindJobAsync(JobId.Of("new"), default))!.Definition.Labels["owner"]);
-        Assert.Equal(["new", "nobodys", "theirs"], (await ExportAsync("")).Select(j => j.GetProperty("name").GetString()));
+        Assert.Equal(
+            ["new", "nobodys", "theirs"],
+            (await ExportAsync("")).Select(j => j.GetProperty("name").GetString())
+        );
         Assert.Equal(["new"], (await ExportAsync("?owner=a")).Select(j => j.GetProperty("name").GetString()));
     }
 
@@ -78,16 +92,24 @@ public sealed class JobsBulkApiSpec : ApiSpec
         await Host.PutJobAsync("old", OwnedJobJson("old", "a"));
         await Host.PutJobAsync("theirs", """{"after":{"jobs":["old"]},"work":{"kind":"noop"}}""");
         const string report = """{"name":"report","after":{"jobs":["load","gone"]},"work":{"kind":"noop"}}""";
-        const string train = """{"name":"train","schedule":"@daily","work":{"kind":"noop"},"target":{"tags":{"gpu":"a100"}}}""";
+        const string train =
+            """{"name":"train","schedule":"@daily","work":{"kind":"noop"},"target":{"tags":{"gpu":"a100"}}}""";
 
         var answer = await ApplyAsync($"{report}\n{JobJson("load")}\n{train}", query: "?owner=a&prune=true" + dryRun);
 
         Assert.Equal(
             [
-                "after: job 'gone' does not exist yet", "target: none of 1 executors has gpu=a100",
+                "after: job 'gone' does not exist yet",
+                "target: none of 1 executors has gpu=a100",
                 "after: 'theirs' depends on the deleted job 'old'; change its `after`, or recreate 'old'",
             ],
-            answer.Json.GetProperty("items").EnumerateArray().SelectMany(i => i.TryGetProperty("warnings", out var all) ? all.EnumerateArray().Select(w => w.GetString()!) : []));
+            answer
+                .Json.GetProperty("items")
+                .EnumerateArray()
+                .SelectMany(i =>
+                    i.TryGetProperty("warnings", out var all) ? all.EnumerateArray().Select(w => w.GetString()!) : []
+                )
+        );
     }
 
     [Fact]
@@ -96,11 +118,24 @@ public sealed class JobsBulkApiSpec : ApiSpec
         await Host.PutJobAsync("theirs", OwnedJobJson("theirs", "b"));
         await Host.PutJobAsync("nobodys", JobJson("nobodys"));
 
-        var answer = await ApplyAsync($"{JobJson("theirs")}\n{JobJson("nobodys")}\n{OwnedJobJson("x", "b")}", query: "?owner=a");
+        var answer = await ApplyAsync(
+            $"{JobJson("theirs")}\n{JobJson("nobodys")}\n{OwnedJobJson("x", "b")}",
+            query: "?owner=a"
+        );
 
         Assert.Equal(["1 theirs refused", "2 nobodys refused", "3 x refused"], GetResults(answer));
-        Assert.Equal(["name: is already used by a job with owner 'b'; add the label owner=a to that job first, or use another name"], GetProblems(answer, 0));
-        Assert.Equal(["name: is already used by a job with no owner; add the label owner=a to that job first, or use another name"], GetProblems(answer, 1));
+        Assert.Equal(
+            [
+                "name: is already used by a job with owner 'b'; add the label owner=a to that job first, or use another name",
+            ],
+            GetProblems(answer, 0)
+        );
+        Assert.Equal(
+            [
+                "name: is already used by a job with no owner; add the label owner=a to that job first, or use another name",
+            ],
+            GetProblems(answer, 1)
+        );
         Assert.Equal(["labels.owner: is 'b', but the request specifies owner 'a'"], GetProblems(answer, 2));
     }
 
@@ -120,14 +155,18 @@ public sealed class JobsBulkApiSpec : ApiSpec
     {
         var good = string.Join('\n', Enumerable.Range(0, 3000).Select(i => JobJson($"job-{i}")));
 
-        var detail = (await ApplyAsync($"{{}}\n{good}\n{{\"name\": oops\n{JobJson("more")}")).AssertProblem(400, "invalid-json");
+        var detail = (await ApplyAsync($"{{}}\n{good}\n{{\"name\": oops\n{JobJson("more")}")).AssertProblem(
+            400,
+            "invalid-json"
+        );
 
         Assert.Contains("at line 3002, byte 10", detail, StringComparison.Ordinal);
         Assert.EndsWith(
             $"Of the preceding documents, {Client.Commands.Count} were applied and 1 were rejected. "
                 + "Fix the error and apply all documents again; applying is idempotent.",
             detail,
-            StringComparison.Ordinal);
+            StringComparison.Ordinal
+        );
         Assert.InRange(Client.Commands.Count, 1, 3000);
     }
 
@@ -136,7 +175,11 @@ public sealed class JobsBulkApiSpec : ApiSpec
     {
         var answer = await ApplyAsync(string.Concat(Enumerable.Repeat("1\n", 10_000)) + JobJson("new"));
 
-        Assert.Contains("The first is in item 1: is a number", answer.AssertProblem(400, "invalid-document"), StringComparison.Ordinal);
+        Assert.Contains(
+            "The first is in item 1: is a number",
+            answer.AssertProblem(400, "invalid-document"),
+            StringComparison.Ordinal
+        );
         Assert.Empty(Client.Commands);
     }
 
@@ -168,7 +211,8 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [InlineData("?owner=")]
     [InlineData("?dryRun=yes")]
     [InlineData("?dryrun=true")]
-    public async Task Rejects_an_invalid_query(string query) => (await ApplyAsync(JobJson("new"), query: query)).AssertProblem(400, "invalid-query");
+    public async Task Rejects_an_invalid_query(string query) =>
+        (await ApplyAsync(JobJson("new"), query: query)).AssertProblem(400, "invalid-query");
 
     [Fact]
     public async Task Retries_while_no_scheduler_is_available()
@@ -210,8 +254,14 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [Fact]
     public async Task A_plain_export_notes_its_omissions_and_a_full_export_includes_them()
     {
-        Assert.Equal(201, (await Host.SendAsync(HttpMethod.Put, "/api/calendars/holidays", """{"dates":["2026-12-25"]}""")).Status);
-        await Host.PutJobAsync("a", JobJson("a").Replace("\"work\"", "\"calendars\":[\"holidays\"],\"work\"", StringComparison.Ordinal));
+        Assert.Equal(
+            201,
+            (await Host.SendAsync(HttpMethod.Put, "/api/calendars/holidays", """{"dates":["2026-12-25"]}""")).Status
+        );
+        await Host.PutJobAsync(
+            "a",
+            JobJson("a").Replace("\"work\"", "\"calendars\":[\"holidays\"],\"work\"", StringComparison.Ordinal)
+        );
         await Host.PutJobAsync("b", JobJson("b"));
         await Host.SendAsync(HttpMethod.Post, "/api/jobs/b/pause", """{"reason":"it deletes too much","by":"ada"}""");
 
@@ -229,14 +279,24 @@ public sealed class JobsBulkApiSpec : ApiSpec
                 "Jobs refer to 1 calendar that this export omits. Use a full export (--full, full=true) to include calendars.",
                 "This export does not record that these nodes are drained: a.",
             ],
-            plain.Headers.GetValues("X-Dcron-Note"));
+            plain.Headers.GetValues("X-Dcron-Note")
+        );
         Assert.DoesNotContain("paused", plain.Text, StringComparison.Ordinal);
         Assert.False(full.Headers.Contains("X-Dcron-Note"));
         Assert.Equal(["1  created", "2 a created", "3 b created"], GetResults(applied));
         Assert.Equal("holidays", applied.Json.GetProperty("items")[0].GetProperty("calendar").GetString());
-        Assert.Equal(["2026-12-25"], (await Host.GetAsync("/api/calendars/holidays")).Json.GetProperty("dates").EnumerateArray().Select(d => d.GetString()!));
+        Assert.Equal(
+            ["2026-12-25"],
+            (await Host.GetAsync("/api/calendars/holidays"))
+                .Json.GetProperty("dates")
+                .EnumerateArray()
+                .Select(d => d.GetString()!)
+        );
         Assert.Null((await Client.FindJobAsync(JobId.Of("a"), default))!.Pause);
-        Assert.Equal(new Pause(FakeClient.Now, "it deletes too much") { By = "ada" }, (await Client.FindJobAsync(JobId.Of("b"), default))!.Pause);
+        Assert.Equal(
+            new Pause(FakeClient.Now, "it deletes too much") { By = "ada" },
+            (await Client.FindJobAsync(JobId.Of("b"), default))!.Pause
+        );
     }
 
     [Fact]
@@ -252,7 +312,10 @@ public sealed class JobsBulkApiSpec : ApiSpec
 
         Assert.Equal(["1 old unchanged"], GetResults(applied));
         Assert.Equal("undone", undone.Json.GetProperty("state").GetString());
-        Assert.Equal("a " + new string('x', 497) + "…", (await Client.FindJobAsync(JobId.Of("old"), default))!.Pause!.Reason);
+        Assert.Equal(
+            "a " + new string('x', 497) + "…",
+            (await Client.FindJobAsync(JobId.Of("old"), default))!.Pause!.Reason
+        );
     }
 
     [Fact]
@@ -269,7 +332,10 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     // Advances the node's fake clock until the request completes.
-    private static async Task<BufferedResponse> AdvanceClockUntilDoneAsync(Task<BufferedResponse> applying, FakeTimeProvider clock)
+    private static async Task<BufferedResponse> AdvanceClockUntilDoneAsync(
+        Task<BufferedResponse> applying,
+        FakeTimeProvider clock
+    )
     {
         using var timeout = new CancellationTokenSource(Patience);
         while (!applying.IsCompleted)
@@ -282,18 +348,29 @@ public sealed class JobsBulkApiSpec : ApiSpec
         return await applying;
     }
 
-    private static string JobJson(string name, string schedule = "@hourly") => $$$"""{"name":"{{{name}}}","schedule":"{{{schedule}}}","work":{"kind":"shell","command":"true"}}""";
+    private static string JobJson(string name, string schedule = "@hourly") =>
+        $$$"""{"name":"{{{name}}}","schedule":"{{{schedule}}}","work":{"kind":"shell","command":"true"}}""";
 
-    private static string OwnedJobJson(string name, string owner) => JobJson(name).Replace("\"work\"", $"\"labels\":{{\"owner\":\"{owner}\"}},\"work\"", StringComparison.Ordinal);
+    private static string OwnedJobJson(string name, string owner) =>
+        JobJson(name).Replace("\"work\"", $"\"labels\":{{\"owner\":\"{owner}\"}},\"work\"", StringComparison.Ordinal);
 
     private Task<BufferedResponse> ApplyAsync(string body, string type = NdjsonContentType, string query = "") =>
         Host.SendAsync(HttpMethod.Post, "/api/jobs:apply" + query, ApiHost.Json(Encoding.UTF8.GetBytes(body), type));
 
     private async Task<IReadOnlyList<JsonElement>> ExportAsync(string query) =>
-        [.. (await Host.GetAsync("/api/jobs:export" + query)).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))];
+        [
+            .. (await Host.GetAsync("/api/jobs:export" + query))
+                .Text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Select(line => JsonElement.Parse(line)),
+        ];
 
-    private static IEnumerable<string> GetResults(BufferedResponse answer) => answer.Json.GetProperty("items").EnumerateArray().Select(i =>
-        $"{(i.TryGetProperty("item", out var item) ? item.ToString() : "")} {i.GetProperty("job")} {i.GetProperty("result")}");
+    private static IEnumerable<string> GetResults(BufferedResponse answer) =>
+        answer
+            .Json.GetProperty("items")
+            .EnumerateArray()
+            .Select(i =>
+                $"{(i.TryGetProperty("item", out var item) ? item.ToString() : "")} {i.GetProperty("job")} {i.GetProperty("result")}"
+            );
 
     private static List<string?> GetProblems(BufferedResponse answer, int item) =>
         [.. answer.Json.GetProperty("items")[item].GetProperty("problems").EnumerateArray().Select(p => p.GetString())];

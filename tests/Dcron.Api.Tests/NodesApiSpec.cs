@@ -9,23 +9,43 @@ namespace Dcron.Api.Tests;
 public sealed class NodesApiSpec : ApiSpec
 {
     private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now), "a", 1);
-    private static readonly AttemptView Running = new(Attempt, AttemptState.Running, FakeClient.Now, FakeClient.Now, null);
+    private static readonly AttemptView Running = new(
+        Attempt,
+        AttemptState.Running,
+        FakeClient.Now,
+        FakeClient.Now,
+        null
+    );
 
     [Fact]
     public async Task Shows_a_node_with_its_running_and_armed_attempts()
     {
-        Client.Attempts["a"] = NodeAttempts.FromAttempts([Running, new(Attempt with { Number = 2 }, AttemptState.Armed, FakeClient.Now.AddSeconds(5), null, null)], 10);
+        Client.Attempts["a"] = NodeAttempts.FromAttempts(
+            [Running, new(Attempt with { Number = 2 }, AttemptState.Armed, FakeClient.Now.AddSeconds(5), null, null)],
+            10
+        );
 
         var node = (await Host.GetAsync("/api/nodes/a")).Json;
 
-        Assert.Equal((1, 0, 1), (node.GetProperty("running").GetInt32(), node.GetProperty("queued").GetInt32(), node.GetProperty("armed").GetInt32()));
+        Assert.Equal(
+            (1, 0, 1),
+            (
+                node.GetProperty("running").GetInt32(),
+                node.GetProperty("queued").GetInt32(),
+                node.GetProperty("armed").GetInt32()
+            )
+        );
         Assert.Equal(
             """
             [{"executionId":"backup.20261124T070000Z","job":"backup","attempt":1,"state":"running","startAt":"2026-11-24T07:00:00Z","startedAt":"2026-11-24T07:00:00Z"},
             {"executionId":"backup.20261124T070000Z","job":"backup","attempt":2,"state":"armed","startAt":"2026-11-24T07:00:05Z","startedAt":null}]
             """.ReplaceLineEndings(""),
-            node.GetProperty("attempts").GetRawText());
-        Assert.Equal(System.Text.Json.JsonValueKind.Null, (await Host.GetAsync("/api/nodes/b")).Json.GetProperty("attempts").ValueKind);
+            node.GetProperty("attempts").GetRawText()
+        );
+        Assert.Equal(
+            System.Text.Json.JsonValueKind.Null,
+            (await Host.GetAsync("/api/nodes/b")).Json.GetProperty("attempts").ValueKind
+        );
     }
 
     [Fact]
@@ -34,16 +54,37 @@ public sealed class NodesApiSpec : ApiSpec
         Client.Attempts["a"] = NodeAttempts.FromAttempts([Running], 10);
 
         await Host.PutJobAsync("backup", """{"schedule":"@daily","work":{"kind":"noop"}}""");
-        await Host.PutJobAsync("elsewhere", """{"schedule":"@daily","work":{"kind":"noop"},"target":{"tags":{"dc":"moon"}}}""");
+        await Host.PutJobAsync(
+            "elsewhere",
+            """{"schedule":"@daily","work":{"kind":"noop"},"target":{"tags":{"dc":"moon"}}}"""
+        );
 
-        var drained = await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain", """{"reason": "new disk", "by": "ada"}""");
+        var drained = await Host.SendAsync(
+            HttpMethod.Post,
+            "/api/nodes/a/drain",
+            """{"reason": "new disk", "by": "ada"}"""
+        );
 
         Assert.Equal(
             """{"node":"a","change":"created","drained":{"at":"2026-11-24T07:00:00Z","reason":"new disk","by":"ada"},"running":1,"queued":0,"armed":0,"empty":false,"tiedJobs":["backup"]}""",
-            drained.Text);
-        Assert.Equal("new disk", (await Host.GetAsync("/api/nodes")).Json.GetProperty("items")[0].GetProperty("drained").GetProperty("reason").GetString());
-        Assert.Equal("""{"node":"a","change":"deleted"}""", (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/undrain")).Text);
-        Assert.Equal("""{"node":"a","change":"none"}""", (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/undrain")).Text);
+            drained.Text
+        );
+        Assert.Equal(
+            "new disk",
+            (await Host.GetAsync("/api/nodes"))
+                .Json.GetProperty("items")[0]
+                .GetProperty("drained")
+                .GetProperty("reason")
+                .GetString()
+        );
+        Assert.Equal(
+            """{"node":"a","change":"deleted"}""",
+            (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/undrain")).Text
+        );
+        Assert.Equal(
+            """{"node":"a","change":"none"}""",
+            (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/undrain")).Text
+        );
     }
 
     [Fact]
@@ -67,10 +108,16 @@ public sealed class NodesApiSpec : ApiSpec
     [Fact]
     public async Task Rejects_an_unknown_node_and_draining_a_non_executor()
     {
-        Assert.Contains("list nodes with dcron node list", (await Host.GetAsync("/api/nodes/worker-7")).AssertProblem(404, "node-not-found"));
+        Assert.Contains(
+            "list nodes with dcron node list",
+            (await Host.GetAsync("/api/nodes/worker-7")).AssertProblem(404, "node-not-found")
+        );
         (await Host.SendAsync(HttpMethod.Post, "/api/nodes/worker-7/drain")).AssertProblem(404, "node-not-found");
         (await Host.SendAsync(HttpMethod.Post, "/api/nodes/worker-7/undrain")).AssertProblem(404, "node-not-found");
-        Assert.Contains("does not have the executor role", (await Host.SendAsync(HttpMethod.Post, "/api/nodes/b/drain")).AssertProblem(409, "cluster-refused"));
+        Assert.Contains(
+            "does not have the executor role",
+            (await Host.SendAsync(HttpMethod.Post, "/api/nodes/b/drain")).AssertProblem(409, "cluster-refused")
+        );
     }
 
     [Theory]

@@ -56,13 +56,18 @@ public sealed class OutputApiSpec : ApiSpec
         });
 
         Assert.Equal("text/event-stream", answer.ContentType);
-        Assert.Equal("event: output\nid: 108\ndata: {\"offset\":104,\"skipped\":100,\"text\":\"two\\n\"}\n\nevent: end\ndata: {}\n\n", answer.Text);
+        Assert.Equal(
+            "event: output\nid: 108\ndata: {\"offset\":104,\"skipped\":100,\"text\":\"two\\n\"}\n\nevent: end\ndata: {}\n\n",
+            answer.Text
+        );
     }
 
     [Fact]
     public async Task Delivers_output_that_arrives_just_as_the_wait_times_out()
     {
-        var written = Channel.CreateUnbounded<OutputPart>(new UnboundedChannelOptions { AllowSynchronousContinuations = true });
+        var written = Channel.CreateUnbounded<OutputPart>(
+            new UnboundedChannelOptions { AllowSynchronousContinuations = true }
+        );
         var clock = new InstantTimerClock(() =>
         {
             written.Writer.TryWrite(new OutputPart(0, "one\n", 4, 0));
@@ -70,7 +75,12 @@ public sealed class OutputApiSpec : ApiSpec
         });
         var http = new DefaultHttpContext { Response = { Body = new MemoryStream() } };
 
-        await new OutputStream(new AttemptId(Id, "a", 1), written.Reader.ReadAllAsync(), clock, CancellationToken.None).ExecuteAsync(http);
+        await new OutputStream(
+            new AttemptId(Id, "a", 1),
+            written.Reader.ReadAllAsync(),
+            clock,
+            CancellationToken.None
+        ).ExecuteAsync(http);
 
         Assert.Equal("one\n", Encoding.UTF8.GetString(((MemoryStream)http.Response.Body).ToArray()));
     }
@@ -78,7 +88,14 @@ public sealed class OutputApiSpec : ApiSpec
     [Fact]
     public async Task Defaults_to_the_most_recently_started_attempt()
     {
-        StoreExecution(CreateAttempt("a", 1), CreateAttempt("b", 1), CreateAttempt("a", 2) with { StartedAt = FakeClient.Now.AddMinutes(1) });
+        StoreExecution(
+            CreateAttempt("a", 1),
+            CreateAttempt("b", 1),
+            CreateAttempt("a", 2) with
+            {
+                StartedAt = FakeClient.Now.AddMinutes(1),
+            }
+        );
         WriteOutput("a", 1, new OutputPart(0, "first", 5, 0));
         WriteOutput("a", 2, new OutputPart(0, "again", 5, 0));
         WriteOutput("b", 1, new OutputPart(0, "elsewhere", 9, 0));
@@ -111,22 +128,28 @@ public sealed class OutputApiSpec : ApiSpec
     {
         StoreExecution(CreateAttempt("a", 1), CreateAttempt("b", 1));
 
-        Assert.Equal($"Execution '{Id}' has no attempt 2 on node 'b': its attempts are 1 on a, 1 on b.", (await Host.GetAsync(Path + "?node=b&attempt=2")).AssertProblem(404, "attempt-not-found"));
+        Assert.Equal(
+            $"Execution '{Id}' has no attempt 2 on node 'b': its attempts are 1 on a, 1 on b.",
+            (await Host.GetAsync(Path + "?node=b&attempt=2")).AssertProblem(404, "attempt-not-found")
+        );
         StoreExecution();
         Assert.EndsWith("it has no attempts yet.", (await Host.GetAsync(Path)).AssertProblem(404, "attempt-not-found"));
     }
 
     [Fact]
-    public async Task Returns_404_for_an_unknown_execution() => (await Host.GetAsync(Path)).AssertProblem(404, "execution-not-found");
+    public async Task Returns_404_for_an_unknown_execution() =>
+        (await Host.GetAsync(Path)).AssertProblem(404, "execution-not-found");
 
     [Theory]
     [InlineData("follow=yes", "follow")]
     [InlineData("offset=-1", "offset")]
     [InlineData("attempt=0", "attempt")]
     [InlineData("tail=5", "tail")]
-    public async Task Rejects_an_invalid_query(string query, string field) => (await Host.GetAsync($"{Path}?{query}")).AssertField(field, "invalid-query");
+    public async Task Rejects_an_invalid_query(string query, string field) =>
+        (await Host.GetAsync($"{Path}?{query}")).AssertField(field, "invalid-query");
 
-    private void StoreExecution(params AttemptView[] attempts) => Client.Executions[Id] = new ExecutionView(Id, Trigger.Schedule, 1, [.. attempts]);
+    private void StoreExecution(params AttemptView[] attempts) =>
+        Client.Executions[Id] = new ExecutionView(Id, Trigger.Schedule, 1, [.. attempts]);
 
     private static AttemptView CreateAttempt(string node, int number) =>
         new(new AttemptId(Id, node, number), AttemptState.Running, FakeClient.Now, FakeClient.Now, null);
@@ -134,7 +157,8 @@ public sealed class OutputApiSpec : ApiSpec
     private ChannelWriter<OutputPart> WriteOutput(string node, int number, params OutputPart[] parts)
     {
         var output = Client.Outputs[new AttemptId(Id, node, number)] = Channel.CreateUnbounded<OutputPart>();
-        foreach (var part in parts) output.Writer.TryWrite(part);
+        foreach (var part in parts)
+            output.Writer.TryWrite(part);
         return output.Writer;
     }
 

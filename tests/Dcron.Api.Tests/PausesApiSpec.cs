@@ -10,18 +10,37 @@ public sealed class PausesApiSpec : ApiSpec
     [Fact]
     public async Task Pauses_the_jobs_of_a_label_lists_the_pause_and_lifts_it()
     {
-        var set = await Host.SendAsync(HttpMethod.Post, "/api/pauses", """{"label": "pool=db", "reason": "moving", "by": "ada", "until": "2126-11-24T18:00:00.1234Z"}""");
+        var set = await Host.SendAsync(
+            HttpMethod.Post,
+            "/api/pauses",
+            """{"label": "pool=db", "reason": "moving", "by": "ada", "until": "2126-11-24T18:00:00.1234Z"}"""
+        );
         Assert.Equal(201, set.Status);
         Assert.Equal(
             $$"""{"id":"{{PoolId}}","label":"pool=db","at":"2026-11-24T07:00:00Z","reason":"moving","by":"ada","until":"2126-11-24T18:00:00.123Z","change":"created"}""",
-            set.Text);
+            set.Text
+        );
 
         var listed = await Host.GetAsync("/api/pauses");
         Assert.Equal(PoolId, listed.Json.GetProperty("items")[0].GetProperty("id").GetString());
-        Assert.Equal(PoolId, (await Host.GetAsync("/api/cluster")).Json.GetProperty("pauses")[0].GetProperty("id").GetString());
-        Assert.EndsWith("paused: all jobs with label pool=db", (await Host.GetAsync("/health/ready")).Json.GetProperty("checks").GetProperty("scheduler").GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Equal(
+            PoolId,
+            (await Host.GetAsync("/api/cluster")).Json.GetProperty("pauses")[0].GetProperty("id").GetString()
+        );
+        Assert.EndsWith(
+            "paused: all jobs with label pool=db",
+            (await Host.GetAsync("/health/ready"))
+                .Json.GetProperty("checks")
+                .GetProperty("scheduler")
+                .GetProperty("detail")
+                .GetString(),
+            StringComparison.Ordinal
+        );
 
-        Assert.Equal("deleted", (await Host.SendAsync(HttpMethod.Delete, "/api/pauses/" + PoolId)).Json.GetProperty("change").GetString());
+        Assert.Equal(
+            "deleted",
+            (await Host.SendAsync(HttpMethod.Delete, "/api/pauses/" + PoolId)).Json.GetProperty("change").GetString()
+        );
         Assert.Empty(Client.Pauses);
     }
 
@@ -33,7 +52,10 @@ public sealed class PausesApiSpec : ApiSpec
         Assert.Equal((201, "all"), (paused.Status, paused.Json.GetProperty("id").GetString()));
         Assert.Equal("n1", paused.Json.GetProperty("unreached")[0].GetString());
 
-        Assert.Equal("deleted", (await Host.SendAsync(HttpMethod.Post, "/api/cluster/resume")).Json.GetProperty("change").GetString());
+        Assert.Equal(
+            "deleted",
+            (await Host.SendAsync(HttpMethod.Post, "/api/cluster/resume")).Json.GetProperty("change").GetString()
+        );
         Assert.Equal("""{"change":"none"}""", (await Host.SendAsync(HttpMethod.Post, "/api/cluster/resume")).Text);
     }
 
@@ -42,9 +64,16 @@ public sealed class PausesApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", """{"schedule": "0 3 * * *", "work": {"kind": "noop"}}""");
 
-        var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/pause", """{"reason": "disk", "by": "ada", "until": "2126-11-24T18:00:00Z"}""");
+        var answer = await Host.SendAsync(
+            HttpMethod.Post,
+            "/api/jobs/backup/pause",
+            """{"reason": "disk", "by": "ada", "until": "2126-11-24T18:00:00Z"}"""
+        );
 
-        Assert.Equal("""{"at":"2026-11-24T07:00:00Z","reason":"disk","by":"ada","until":"2126-11-24T18:00:00Z","rule":null}""", answer.Json.GetProperty("paused").GetRawText());
+        Assert.Equal(
+            """{"at":"2026-11-24T07:00:00Z","reason":"disk","by":"ada","until":"2126-11-24T18:00:00Z","rule":null}""",
+            answer.Json.GetProperty("paused").GetRawText()
+        );
     }
 
     [Theory]
@@ -65,6 +94,9 @@ public sealed class PausesApiSpec : ApiSpec
     [Fact]
     public async Task Returns_404_for_an_unknown_pause()
     {
-        Assert.Contains("'nothing'", (await Host.SendAsync(HttpMethod.Delete, "/api/pauses/nothing")).AssertProblem(404, "pause-not-found"));
+        Assert.Contains(
+            "'nothing'",
+            (await Host.SendAsync(HttpMethod.Delete, "/api/pauses/nothing")).AssertProblem(404, "pause-not-found")
+        );
     }
 }

@@ -41,11 +41,20 @@ public sealed class PreconditionsApiSpec : ApiSpec
         await Host.PutJobAsync("backup", Backup);
         Client.Reply = new JobReply.Changed(Job, new JobVersion(7, FakeClient.Now));
 
-        var detail = (await SendAsync(HttpMethod.Put, "If-Match", "\"1-1a20c5ab180\"")).AssertProblem(412, "precondition-failed");
-        Assert.Equal("Job 'backup' is now at revision 7, with ETag \"7-1a20c5ab180\". Nothing was changed. Fetch the job again before retrying.", detail);
+        var detail = (await SendAsync(HttpMethod.Put, "If-Match", "\"1-1a20c5ab180\"")).AssertProblem(
+            412,
+            "precondition-failed"
+        );
+        Assert.Equal(
+            "Job 'backup' is now at revision 7, with ETag \"7-1a20c5ab180\". Nothing was changed. Fetch the job again before retrying.",
+            detail
+        );
 
         Client.Reply = new JobReply.Changed(Job, JobVersion.Absent);
-        detail = (await SendAsync(HttpMethod.Delete, "If-Match", "\"1-1a20c5ab180\"")).AssertProblem(412, "precondition-failed");
+        detail = (await SendAsync(HttpMethod.Delete, "If-Match", "\"1-1a20c5ab180\"")).AssertProblem(
+            412,
+            "precondition-failed"
+        );
         Assert.Equal("Job 'backup' does not exist or has been deleted. Nothing was changed.", detail);
     }
 
@@ -67,14 +76,20 @@ public sealed class PreconditionsApiSpec : ApiSpec
     [InlineData("GET", "If-None-Match", "\"7-1a20c5ab180\", W/\"1-1a20c5ab180\"", 304)]
     [InlineData("GET", "If-None-Match", "*", 304)]
     [InlineData("GET", "If-None-Match", "\"7-1a20c5ab180\"", 200)]
-    public async Task Evaluates_preconditions_according_to_the_HTTP_standard(string method, string header, string value, int status)
+    public async Task Evaluates_preconditions_according_to_the_HTTP_standard(
+        string method,
+        string header,
+        string value,
+        int status
+    )
     {
         await Host.PutJobAsync("backup", Backup);
 
         var answer = await SendAsync(new HttpMethod(method), header, value);
 
         Assert.Equal(status, answer.Status);
-        if (status == 304) Assert.Equal(("\"1-1a20c5ab180\"", ""), (answer.Headers.ETag!.Tag, answer.Text));
+        if (status == 304)
+            Assert.Equal(("\"1-1a20c5ab180\"", ""), (answer.Headers.ETag!.Tag, answer.Text));
     }
 
     [Theory]
@@ -112,11 +127,16 @@ public sealed class PreconditionsApiSpec : ApiSpec
     public async Task Evaluates_both_If_Match_and_If_None_Match()
     {
         await Host.PutJobAsync("backup", Backup);
-        var answer = await Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json(System.Text.Encoding.UTF8.GetBytes(Backup)), request =>
-        {
-            request.Headers.TryAddWithoutValidation("If-Match", "\"1-1a20c5ab180\"");
-            request.Headers.TryAddWithoutValidation("If-None-Match", "*");
-        });
+        var answer = await Host.SendAsync(
+            HttpMethod.Put,
+            "/api/jobs/backup",
+            ApiHost.Json(System.Text.Encoding.UTF8.GetBytes(Backup)),
+            request =>
+            {
+                request.Headers.TryAddWithoutValidation("If-Match", "\"1-1a20c5ab180\"");
+                request.Headers.TryAddWithoutValidation("If-None-Match", "*");
+            }
+        );
 
         answer.AssertProblem(412, "precondition-failed");
     }
@@ -131,13 +151,21 @@ public sealed class PreconditionsApiSpec : ApiSpec
         await Host.PutJobAsync("backup", Backup);
 
         var get = await Host.GetAsync(path);
-var head = await Host.SendAsync(HttpMethod.Head, path);
+        var head = await Host.SendAsync(HttpMethod.Head, path);
 
-        Assert.Equal((get.Status, get.ContentType, get.Headers.ETag, ""), (head.Status, head.ContentType, head.Headers.ETag, head.Text));
-        if (path == "/api/jobs/backup") Assert.Equal(get.ContentHeaders.ContentLength, head.ContentHeaders.ContentLength);
+        Assert.Equal(
+            (get.Status, get.ContentType, get.Headers.ETag, ""),
+            (head.Status, head.ContentType, head.Headers.ETag, head.Text)
+        );
+        if (path == "/api/jobs/backup")
+            Assert.Equal(get.ContentHeaders.ContentLength, head.ContentHeaders.ContentLength);
     }
 
-    private Task<BufferedResponse> SendAsync(HttpMethod method, string header, string value) => Host.SendAsync(
-        method, "/api/jobs/backup", method == HttpMethod.Put ? ApiHost.Json(System.Text.Encoding.UTF8.GetBytes(Backup)) : null,
-        request => request.Headers.TryAddWithoutValidation(header, value));
+    private Task<BufferedResponse> SendAsync(HttpMethod method, string header, string value) =>
+        Host.SendAsync(
+            method,
+            "/api/jobs/backup",
+            method == HttpMethod.Put ? ApiHost.Json(System.Text.Encoding.UTF8.GetBytes(Backup)) : null,
+            request => request.Headers.TryAddWithoutValidation(header, value)
+        );
 }

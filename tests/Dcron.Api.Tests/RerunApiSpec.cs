@@ -16,7 +16,10 @@ public sealed class RerunApiSpec : ApiSpec
     [Fact]
     public async Task A_rerun_inherits_inputs_variables_and_arguments()
     {
-        var given = new RunOverrides(RunOverrides.None.Environment.Add("DCRON_INPUT_DRY_RUN", "true").Add("LEVEL", "debug"), ["--only=a"]);
+        var given = new RunOverrides(
+            RunOverrides.None.Environment.Add("DCRON_INPUT_DRY_RUN", "true").Add("LEVEL", "debug"),
+            ["--only=a"]
+        );
 
         Assert.Equal(202, (await RerunAsync(given)).Status);
 
@@ -26,7 +29,9 @@ public sealed class RerunApiSpec : ApiSpec
     [Fact]
     public async Task Rejects_a_rerun_when_an_input_was_recorded_masked()
     {
-        var answer = await RerunAsync(new RunOverrides(RunOverrides.None.Environment.Add("DCRON_INPUT_TOKEN", "***"), []));
+        var answer = await RerunAsync(
+            new RunOverrides(RunOverrides.None.Environment.Add("DCRON_INPUT_TOKEN", "***"), [])
+        );
 
         Assert.Equal(409, answer.Status);
         Assert.Empty(Client.Commands.OfType<JobCommand.Run>());
@@ -35,7 +40,11 @@ public sealed class RerunApiSpec : ApiSpec
     private async Task<BufferedResponse> RerunAsync(RunOverrides given)
     {
         await Host.PutJobAsync("purge", Job);
-        Client.Executions[Failed] = new ExecutionView(Failed, Trigger.Manual, 1, []) { Outcome = Outcome.Failed, Request = new RunRequest(false, given) };
+        Client.Executions[Failed] = new ExecutionView(Failed, Trigger.Manual, 1, [])
+        {
+            Outcome = Outcome.Failed,
+            Request = new RunRequest(false, given),
+        };
         return await Host.SendAsync(HttpMethod.Post, "/api/jobs/purge/run", $$"""{"inPlaceOf":"{{Failed}}"}""");
     }
 }

@@ -12,7 +12,8 @@ public sealed class RevisionsApiSpec : ApiSpec
 
         Assert.Equal(
             """{"items":[{"revision":2,"until":"2026-11-24T07:00:00Z","definition":{"name":"backup","schedule":"@daily","work":{"kind":"noop"}}},{"revision":1,"until":"2026-11-24T07:00:00Z","definition":{"name":"backup","schedule":"@hourly","work":{"kind":"noop"}}}],"next":null}""",
-            answer.Text);
+            answer.Text
+        );
     }
 
     [Fact]

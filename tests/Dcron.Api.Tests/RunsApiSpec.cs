@@ -16,12 +16,19 @@ public sealed class RunsApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", Backup);
 
-        var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", """{"environment":{"LEVEL":"debug","A":null},"arguments":["--full",""],"force":true}""");
+        var answer = await Host.SendAsync(
+            HttpMethod.Post,
+            "/api/jobs/backup/run",
+            """{"environment":{"LEVEL":"debug","A":null},"arguments":["--full",""],"force":true}"""
+        );
 
         Assert.Equal(202, answer.Status);
         var run = Assert.IsType<JobCommand.Run>(Client.Commands.Last());
         Assert.True(run.Force);
-        Assert.Equal(new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full", ""]), run.Overrides);
+        Assert.Equal(
+            new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full", ""]),
+            run.Overrides
+        );
     }
 
     // A rerun resolves to the execution that it replaced, because dependent jobs know only the original ID.
@@ -32,11 +39,22 @@ public sealed class RunsApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", Backup);
         var again = OpenExecutionId with { Suffix = "m1" };
-        Client.Executions[again] = new ExecutionView(again, Trigger.Backfill, 1, []) { Outcome = Outcome.Failed, Request = RunRequest.None with { InPlaceOf = OpenExecutionId.Suffix } };
+        Client.Executions[again] = new ExecutionView(again, Trigger.Backfill, 1, [])
+        {
+            Outcome = Outcome.Failed,
+            Request = RunRequest.None with { InPlaceOf = OpenExecutionId.Suffix },
+        };
 
-        var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", $$"""{"inPlaceOf":"{{replaced}}"}""");
+        var answer = await Host.SendAsync(
+            HttpMethod.Post,
+            "/api/jobs/backup/run",
+            $$"""{"inPlaceOf":"{{replaced}}"}"""
+        );
 
-        Assert.Equal((202, OpenExecutionId), (answer.Status, Assert.IsType<JobCommand.Run>(Client.Commands.Last()).InPlaceOf));
+        Assert.Equal(
+            (202, OpenExecutionId),
+            (answer.Status, Assert.IsType<JobCommand.Run>(Client.Commands.Last()).InPlaceOf)
+        );
     }
 
     [Theory]
@@ -66,7 +84,11 @@ public sealed class RunsApiSpec : ApiSpec
     public async Task The_idempotency_key_determines_the_execution_id()
     {
         await Host.PutJobAsync("backup", Backup);
-        foreach (var key in (string[])["0b6a3c1e-7d1f-4c88-9c0a-000000000001", "\"0b6a3c1e-7d1f-4c88-9c0a-000000000001\"", "x"]) Assert.Equal(202, (await RunWithKeyAsync(key)).Status);
+        foreach (
+            var key in (string[])
+                ["0b6a3c1e-7d1f-4c88-9c0a-000000000001", "\"0b6a3c1e-7d1f-4c88-9c0a-000000000001\"", "x"]
+        )
+            Assert.Equal(202, (await RunWithKeyAsync(key)).Status);
 
         var suffixes = Client.Commands.OfType<JobCommand.Run>().Select(r => r.Suffix).ToList();
         Assert.Equal(suffixes[0], suffixes[1]);
@@ -100,22 +122,36 @@ public sealed class RunsApiSpec : ApiSpec
 
         var answer = await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill", body);
 
-        Assert.Equal((202, """{"executionId":"backup.20261124T070000Z","nodes":["n1"]}"""), (answer.Status, answer.Text));
+        Assert.Equal(
+            (202, """{"executionId":"backup.20261124T070000Z","nodes":["n1"]}"""),
+            (answer.Status, answer.Text)
+        );
         Assert.Equal(new JobCommand.Kill(OpenExecutionId, reason), Client.Commands.Last());
     }
 
     [Fact]
     public async Task Kill_returns_404_for_an_unknown_execution_and_409_for_a_finished_one()
     {
-        (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill")).AssertProblem(404, "execution-not-found");
+        (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill")).AssertProblem(
+            404,
+            "execution-not-found"
+        );
         StoreExecution(Outcome.Succeeded);
 
-        Assert.Contains("ended already, as Succeeded", (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill")).AssertProblem(409, "refused"));
+        Assert.Contains(
+            "ended already, as Succeeded",
+            (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill")).AssertProblem(
+                409,
+                "refused"
+            )
+        );
     }
 
     [Fact]
     public async Task Refuses_a_reason_of_several_lines() =>
-        (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill", """{"reason":"a\nb"}""")).AssertField("reason");
+        (
+            await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill", """{"reason":"a\nb"}""")
+        ).AssertField("reason");
 
     [Fact]
     public async Task Shows_the_overrides_of_an_unfinished_run()
@@ -123,7 +159,10 @@ public sealed class RunsApiSpec : ApiSpec
         StoreExecution(outcome: null);
         Client.Executions[OpenExecutionId] = Client.Executions[OpenExecutionId] with
         {
-            Request = new RunRequest(true, new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("A", "b"), ["c"])),
+            Request = new RunRequest(
+                true,
+                new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("A", "b"), ["c"])
+            ),
         };
 
         var json = (await Host.GetAsync($"/api/executions/{OpenExecutionId}")).Json;
@@ -134,8 +173,21 @@ public sealed class RunsApiSpec : ApiSpec
     }
 
     private Task<BufferedResponse> RunWithKeyAsync(string key) =>
-        Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", new StringContent("{}", Encoding.UTF8, "application/json"), request => request.Headers.TryAddWithoutValidation("Idempotency-Key", key));
+        Host.SendAsync(
+            HttpMethod.Post,
+            "/api/jobs/backup/run",
+            new StringContent("{}", Encoding.UTF8, "application/json"),
+            request => request.Headers.TryAddWithoutValidation("Idempotency-Key", key)
+        );
 
-    private void StoreExecution(Outcome? outcome) => Client.Executions[OpenExecutionId] = new ExecutionView(OpenExecutionId, Trigger.Schedule, 1,
-        [new AttemptView(new AttemptId(OpenExecutionId, "n1", 1), AttemptState.Running, null, null, null)]) { Outcome = outcome };
+    private void StoreExecution(Outcome? outcome) =>
+        Client.Executions[OpenExecutionId] = new ExecutionView(
+            OpenExecutionId,
+            Trigger.Schedule,
+            1,
+            [new AttemptView(new AttemptId(OpenExecutionId, "n1", 1), AttemptState.Running, null, null, null)]
+        )
+        {
+            Outcome = outcome,
+        };
 }

@@ -9,7 +9,8 @@ public sealed class ScheduleApiSpec : ApiSpec
 
         Assert.Equal(
             """{"schedule":"0 3 * * *","timezone":"Europe/Berlin","from":"2026-11-24T07:00:00Z","items":["2026-11-25T02:00:00Z","2026-11-26T02:00:00Z"],"next":null}""",
-            answer.Text);
+            answer.Text
+        );
     }
 
     [Fact]
@@ -36,7 +37,11 @@ public sealed class ScheduleApiSpec : ApiSpec
     {
         var slots = new HashSet<string>();
         foreach (var name in new[] { "a", "b", "c", "d" })
-            slots.Add((await Host.GetAsync($"/api/schedule/preview?schedule=H+H+*+*+*&count=1&name={name}")).Json.GetProperty("items")[0].GetString()!);
+            slots.Add(
+                (await Host.GetAsync($"/api/schedule/preview?schedule=H+H+*+*+*&count=1&name={name}"))
+                    .Json.GetProperty("items")[0]
+                    .GetString()!
+            );
 
         Assert.True(slots.Count > 1);
     }

@@ -7,11 +7,14 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>Undo of changes that were not made through <c>/api/changes</c>. JSON is written with single quotes here.</summary>
+/// <summary>
+/// Undo of changes that were not made through <c>/api/changes</c>. JSON is written with single quotes here.
+/// </summary>
 public sealed class UndoApiSpec : ApiSpec
 {
     private const string NoopJobFields = "'schedule': '@daily', 'work': {'kind': 'noop'}";
-    private const string DkronJobFields = "'schedule': '@hourly', 'executor': 'shell', 'executor_config': {'command': 'x'}";
+    private const string DkronJobFields =
+        "'schedule': '@hourly', 'executor': 'shell', 'executor_config': {'command': 'x'}";
 
     [Theory]
     [InlineData("Create new", "PUT /api/jobs/new", "{" + NoopJobFields + "}")]
@@ -22,10 +25,23 @@ public sealed class UndoApiSpec : ApiSpec
     [InlineData("Pause j", "POST /api/jobs/j/pause", "{'reason': 'x'}")]
     [InlineData("Pause held", "POST /api/jobs/held/pause", "{'reason': 'another'}")]
     [InlineData("Resume held", "POST /api/jobs/held/resume", null)]
-    [InlineData("Change 2 jobs", "POST /api/jobs:apply", "[{'name': 'j', " + NoopJobFields + "}, {'name': 'new', " + NoopJobFields + "}]")]
-    [InlineData("Change 2 jobs", "POST /api/jobs:apply?paused=true", "[{'name': 'j', " + NoopJobFields + "}, {'name': 'new', " + NoopJobFields + "}]")]
     [InlineData(
-        "Change 2 items", "POST /api/jobs:apply", "[{'calendar': {'name': 'd', 'dates': ['2030-01-01']}}, {'name': 'j', 'calendars': ['d'], " + NoopJobFields + "}]")]
+        "Change 2 jobs",
+        "POST /api/jobs:apply",
+        "[{'name': 'j', " + NoopJobFields + "}, {'name': 'new', " + NoopJobFields + "}]"
+    )]
+    [InlineData(
+        "Change 2 jobs",
+        "POST /api/jobs:apply?paused=true",
+        "[{'name': 'j', " + NoopJobFields + "}, {'name': 'new', " + NoopJobFields + "}]"
+    )]
+    [InlineData(
+        "Change 2 items",
+        "POST /api/jobs:apply",
+        "[{'calendar': {'name': 'd', 'dates': ['2030-01-01']}}, {'name': 'j', 'calendars': ['d'], "
+            + NoopJobFields
+            + "}]"
+    )]
     [InlineData("Save calendar c", "PUT /api/calendars/c", "{'dates': ['2031-01-01']}")]
     [InlineData("Delete calendar c", "DELETE /api/calendars/c", null)]
     [InlineData("Pause all jobs with label team=web", "POST /api/pauses", "{'label': 'team=web'}")]
@@ -34,10 +50,15 @@ public sealed class UndoApiSpec : ApiSpec
     [InlineData("Change held", "POST /v1/jobs", "{'name': 'held', " + DkronJobFields + "}")]
     [InlineData("Resume held", "POST /v1/jobs/held/toggle", null)]
     [InlineData("Delete j", "DELETE /v1/jobs/j", null)]
-    public async Task A_request_is_one_change_and_its_undo_restores_everything(string title, string request, string? body)
+    public async Task A_request_is_one_change_and_its_undo_restores_everything(
+        string title,
+        string request,
+        string? body
+    )
     {
         await SendAsync("PUT /api/calendars/c", "{'dates': ['2030-01-01']}");
-        foreach (var name in new[] { "j", "held", "gone" }) await Host.PutJobAsync(name, Backup);
+        foreach (var name in new[] { "j", "held", "gone" })
+            await Host.PutJobAsync(name, Backup);
         await SendAsync("POST /api/jobs/held/pause", "{'reason': 'dangerous'}");
         await SendAsync("DELETE /api/jobs/gone");
         var before = SnapshotState();
@@ -46,7 +67,10 @@ public sealed class UndoApiSpec : ApiSpec
         Assert.NotEqual(before, SnapshotState());
 
         var preview = await SendAsync("POST /api/changes/latest/undo?dryRun=true");
-        Assert.Equal(($"Undo: {title}", "[]"), (preview.GetProperty("title").GetString(), preview.GetProperty("leftOut").GetRawText()));
+        Assert.Equal(
+            ($"Undo: {title}", "[]"),
+            (preview.GetProperty("title").GetString(), preview.GetProperty("leftOut").GetRawText())
+        );
         Assert.Equal("undone", (await SendAsync("POST /api/changes/latest/undo")).GetProperty("state").GetString());
         Assert.Equal(before, SnapshotState());
     }
@@ -56,8 +80,13 @@ public sealed class UndoApiSpec : ApiSpec
     {
         (string, string?)[] requests =
         [
-            ("PUT /api/jobs/j", Backup), ("POST /api/changes", "{'action': 'edit', 'all': true, 'set': {'minute': 5}}"), ("POST /api/jobs/j/pause", "{}"),
-            ("POST /api/jobs/j/resume", null), ("PUT /api/jobs/j", "{" + NoopJobFields + "}"), ("DELETE /api/jobs/j", null), ("PUT /api/jobs/j", Backup),
+            ("PUT /api/jobs/j", Backup),
+            ("POST /api/changes", "{'action': 'edit', 'all': true, 'set': {'minute': 5}}"),
+            ("POST /api/jobs/j/pause", "{}"),
+            ("POST /api/jobs/j/resume", null),
+            ("PUT /api/jobs/j", "{" + NoopJobFields + "}"),
+            ("DELETE /api/jobs/j", null),
+            ("PUT /api/jobs/j", Backup),
         ];
         var states = new Stack<string>();
         foreach (var (request, body) in requests)
@@ -84,13 +113,20 @@ public sealed class UndoApiSpec : ApiSpec
     [Fact]
     public async Task The_preview_names_a_conflict_and_the_undo_keeps_only_later_edits()
     {
-        foreach (var name in new[] { "j", "k" }) await Host.PutJobAsync(name, Backup);
+        foreach (var name in new[] { "j", "k" })
+            await Host.PutJobAsync(name, Backup);
         var id = (await RunCliAsync("change edit --all --set-tag dc=moon --set-timeout 1m --yes -o name")).Out.Trim();
-        await SendAsync("PUT /api/jobs/j", Backup.Insert(1, "'target': {'tags': {'dc': 'moon'}}, 'timeout': '1m', 'description': 'later', "));
+        await SendAsync(
+            "PUT /api/jobs/j",
+            Backup.Insert(1, "'target': {'tags': {'dc': 'moon'}}, 'timeout': '1m', 'description': 'later', ")
+        );
         await SendAsync("PUT /api/jobs/k", Backup.Insert(1, "'target': {'tags': {'dc': 'moon'}}, 'timeout': '2m', "));
         var before = SnapshotState();
 
-        Assert.Contains("Not changed: k: a later edit of timeout is kept; other fields are reverted", (await RunCliAsync($"change undo {id} --dry-run")).Out);
+        Assert.Contains(
+            "Not changed: k: a later edit of timeout is kept; other fields are reverted",
+            (await RunCliAsync($"change undo {id} --dry-run")).Out
+        );
         Assert.Equal("j\nk\n", (await RunCliAsync($"change undo {id} --dry-run -o name")).Out);
         Assert.Equal(before, SnapshotState());
 
@@ -98,13 +134,22 @@ public sealed class UndoApiSpec : ApiSpec
         Assert.Equal((1, "partly undone: Edit tags, timeout of 2 jobs\n"), (undo.ExitCode, undo.Out));
         Assert.Equal(
             [("later", null, 0), ("", TimeSpan.FromMinutes(2), 0)],
-            Client.Projection.Current.Jobs.Select(job => (job.Definition.Description, job.Definition.Timeout, job.Definition.Target.Tags.Count)));
+            Client.Projection.Current.Jobs.Select(job =>
+                (job.Definition.Description, job.Definition.Timeout, job.Definition.Target.Tags.Count)
+            )
+        );
     }
 
     [Fact]
     public async Task One_command_line_is_one_change()
     {
-        await RunCliAsync("job apply -f -", $"[{string.Join(',', Enumerable.Range(0, 40).Select(i => $"{{'name': 'j{i}', {NoopJobFields}}}"))}]".Replace('\'', '"'));
+        await RunCliAsync(
+            "job apply -f -",
+            $"[{string.Join(',', Enumerable.Range(0, 40).Select(i => $"{{'name': 'j{i}', {NoopJobFields}}}"))}]".Replace(
+                '\'',
+                '"'
+            )
+        );
         await RunCliAsync("job delete j1 j2 --yes");
 
         Assert.Equal("undone: Delete 2 jobs\n", (await RunCliAsync("change undo --yes")).Out);
@@ -125,8 +170,9 @@ public sealed class UndoApiSpec : ApiSpec
         await Until.TrueAsync("the gap is recorded", async () =>
         {
             Client.Tokens.Clock.Advance(TimeSpan.FromSeconds(1));
-            return (await RunCliAsync("change undo --dry-run")).Error
-                .Contains($"Your last recorded change is 'Create j'. To undo it, run 'dcron bulk undo {id}'");
+            return (await RunCliAsync("change undo --dry-run")).Error.Contains(
+                $"Your last recorded change is 'Create j'. To undo it, run 'dcron bulk undo {id}'"
+            );
         });
 
         (await SendUncheckedAsync("POST /api/changes/latest/undo")).AssertProblem(409, "refused");
@@ -159,13 +205,22 @@ public sealed class UndoApiSpec : ApiSpec
         }
     }
 
-    private Task<CliRun> RunCliAsync(string line, string input = "") => CliRun.RunAsync(line.Split(' '), input, Host.Http.BaseAddress!.ToString());
+    private Task<CliRun> RunCliAsync(string line, string input = "") =>
+        CliRun.RunAsync(line.Split(' '), input, Host.Http.BaseAddress!.ToString());
 
-    private string SnapshotState() => string.Join('\n', (IEnumerable<object?>)
-    [
-        .. Client.Projection.Current.Jobs.Select(job => $"{JobDocument.ToJson(job.Definition)} {job.Pause}"),
-        .. Client.Calendars.Values.Select(CalendarDocument.ToJson).Order(), Client.Pauses.Count, Client.Nodes[0].Drain,
-    ]);
+    private string SnapshotState() =>
+        string.Join(
+            '\n',
+            (IEnumerable<object?>)
+                [
+                    .. Client.Projection.Current.Jobs.Select(job =>
+                        $"{JobDocument.ToJson(job.Definition)} {job.Pause}"
+                    ),
+                    .. Client.Calendars.Values.Select(CalendarDocument.ToJson).Order(),
+                    Client.Pauses.Count,
+                    Client.Nodes[0].Drain,
+                ]
+        );
 
     private async Task<JsonElement> SendAsync(string request, string? body = null)
     {

@@ -58,9 +58,12 @@ public sealed class UpdateRingSpec
     [InlineData("g-1x", null)]
     [InlineData("g-99999999999999999999", null)]
     [InlineData("", null)]
-    public void Parses_only_valid_event_ids_of_its_own_generation(string text, long? place) => Assert.Equal(place, EventPosition.Read("g", text));
+    public void Parses_only_valid_event_ids_of_its_own_generation(string text, long? place) =>
+        Assert.Equal(place, EventPosition.Read("g", text));
 
-    private void AddTermUpdates(params long[] terms) => ring.Add(new UpdateBatch([.. terms.Select(t => new Update.TermBegan(Noon, t, "n1"))]));
+    private void AddTermUpdates(params long[] terms) =>
+        ring.Add(new UpdateBatch([.. terms.Select(t => new Update.TermBegan(Noon, t, "n1"))]));
 
-    private static IEnumerable<long> GetTerms(IEnumerable<NumberedUpdate> found) => found.Select(f => ((Update.TermBegan)f.Update).Term);
+    private static IEnumerable<long> GetTerms(IEnumerable<NumberedUpdate> found) =>
+        found.Select(f => ((Update.TermBegan)f.Update).Term);
 }

@@ -51,7 +51,11 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     {
         StoreWatchedJob();
 
-        await Host.SendAsync(HttpMethod.Post, "/api/jobs:apply?owner=web&prune=true", """[{"name":"new","schedule":"@daily","work":{"kind":"noop"}}]""");
+        await Host.SendAsync(
+            HttpMethod.Post,
+            "/api/jobs:apply?owner=web&prune=true",
+            """[{"name":"new","schedule":"@daily","work":{"kind":"noop"}}]"""
+        );
 
         Assert.IsType<JobCommand.Put>(Assert.Single(Client.Commands));
     }
@@ -65,7 +69,9 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs:apply?dryRun=true", $"[{document},{copy}]");
 
         Assert.Equal(2, answer.Json.GetProperty("summary").GetProperty("refused").GetInt32());
-        Assert.All(answer.Json.GetProperty("items").EnumerateArray(), item => Assert.Contains(Source, item.GetProperty("problems")[0].GetString()));
+        Assert.All(answer.Json.GetProperty("items").EnumerateArray(), item =>
+            Assert.Contains(Source, item.GetProperty("problems")[0].GetString())
+        );
     }
 
     [Fact]
@@ -73,7 +79,10 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     {
         const string Dependent = """{"after":{"jobs":["php"]},"work":{"kind":"noop"}}""";
         StoreWatchedJob();
-        Assert.Contains($"({Source}); dependent jobs require '# dcron: once'", (await Host.PutJobAsync("next", Dependent)).AssertProblem(409, "refused"));
+        Assert.Contains(
+            $"({Source}); dependent jobs require '# dcron: once'",
+            (await Host.PutJobAsync("next", Dependent)).AssertProblem(409, "refused")
+        );
 
         StoreWatchedJob(once: true);
         Assert.Equal(201, (await Host.PutJobAsync("next", Dependent)).Status);
@@ -86,11 +95,17 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         var copy = (await GetAsync("/v1/jobs/php")).Text.Replace("\"php\"", "\"copy\"", StringComparison.Ordinal);
 
         Assert.Contains($"defined by {Source}", (await PostAsync("/v1/jobs", copy)).Text);
-        Assert.Contains($"defined by {Source}", (await PostAsync("/v1/jobs", """{"name":"php","schedule":"@daily","disabled":true}""")).Text);
+        Assert.Contains(
+            $"defined by {Source}",
+            (await PostAsync("/v1/jobs", """{"name":"php","schedule":"@daily","disabled":true}""")).Text
+        );
         await PostAsync("/v1/jobs/php/toggle");
         await PostAsync("/v1/jobs/php/toggle");
 
-        Assert.Equal([typeof(JobCommand.Pause), typeof(JobCommand.Resume)], Client.Commands.Select(command => command.GetType()));
+        Assert.Equal(
+            [typeof(JobCommand.Pause), typeof(JobCommand.Resume)],
+            Client.Commands.Select(command => command.GetType())
+        );
     }
 
     [Fact]
@@ -98,7 +113,10 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     {
         StoreWatchedJob();
         StoreNativeJob("ordinary");
-        using var form = new MultipartFormDataContent { { new StringContent((await GetAsync("/v1/jobs")).Text), "file", "backup.json" } };
+        using var form = new MultipartFormDataContent
+        {
+            { new StringContent((await GetAsync("/v1/jobs")).Text), "file", "backup.json" },
+        };
         Client.Clear();
 
         Assert.Contains("fail create php", (await Host.SendAsync(HttpMethod.Post, "/v1/restore", form)).Text);
@@ -126,19 +144,33 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         const string Cause = "/etc/cron.d/php: insecure mode";
         var job = StoreWatchedJob();
         Client.Nodes = [Client.Nodes[0]];
-Client.Stalls = [];
+        Client.Stalls = [];
         foreach (var problem in new[] { new JobProblem(MissReason.LineInactive, Cause), null })
         {
             Client.SetJob(job with { Problem = problem });
             var doctor = await RunCliAsync("doctor");
-var status = await RunCliAsync("status");
-            string[] views = [doctor.Out, status.Out, (await RunCliAsync("job list --blocked")).Out, (await RunCliAsync("job why php")).Out];
+            var status = await RunCliAsync("status");
+            string[] views =
+            [
+                doctor.Out,
+                status.Out,
+                (await RunCliAsync("job list --blocked")).Out,
+                (await RunCliAsync("job why php")).Out,
+            ];
 
-            Assert.All(views, view => Assert.Equal(problem is not null, view.Contains(Cause, StringComparison.Ordinal)));
+            Assert.All(views, view =>
+                Assert.Equal(problem is not null, view.Contains(Cause, StringComparison.Ordinal))
+            );
             Assert.Equal(problem is null ? (0, 0) : (1, 1), (doctor.ExitCode, status.ExitCode));
             Assert.Equal(problem is null, doctor.Out.Contains("Due work is starting", StringComparison.Ordinal));
-            Assert.Contains(problem is null ? "Due work is starting" : "Jobs are not running: line-inactive", (await GetAsync("/health/ready")).Text);
-            Assert.Equal(problem is not null, (await GetAsync("/api/badge")).Text.Contains("1 of 1 failing", StringComparison.Ordinal));
+            Assert.Contains(
+                problem is null ? "Due work is starting" : "Jobs are not running: line-inactive",
+                (await GetAsync("/health/ready")).Text
+            );
+            Assert.Equal(
+                problem is not null,
+                (await GetAsync("/api/badge")).Text.Contains("1 of 1 failing", StringComparison.Ordinal)
+            );
         }
     }
 
@@ -146,7 +178,12 @@ var status = await RunCliAsync("status");
     public async Task Reset_clock_is_sent_only_to_the_jobs_that_a_wrong_clock_has_stopped()
     {
         StoreNativeJob("fine");
-        Client.SetJob(StoreWatchedJob() with { Problem = new JobProblem(MissReason.ClockSetBack, "the clock was set back") });
+        Client.SetJob(
+            StoreWatchedJob() with
+            {
+                Problem = new JobProblem(MissReason.ClockSetBack, "the clock was set back"),
+            }
+        );
         Client.Reply = new JobReply.Accepted(JobChange.Updated, 1, []);
 
         Assert.Contains("run 'dcron cluster reset-clock'", (await RunCliAsync("doctor")).Out);
@@ -158,11 +195,32 @@ var status = await RunCliAsync("status");
     public async Task The_blocked_jobs_are_the_enabled_ones_that_cannot_run_or_are_unreported()
     {
         var line = StoreWatchedJob();
-        Client.SetJob(line with { Definition = line.Definition with { Crontab = line.Definition.Crontab! with { Nodes = ["gone"] } } });
+        Client.SetJob(
+            line with
+            {
+                Definition = line.Definition with { Crontab = line.Definition.Crontab! with { Nodes = ["gone"] } },
+            }
+        );
         StoreNativeJob("fine");
-        StoreNativeJob("orphan", job => job with { Schedule = new AfterSchedule([JobId.Of("missing")], AfterOn.Success, AfterJoin.All) });
-        var homeless = StoreNativeJob("homeless", job => job with { Target = job.Target with { Tags = job.Target.Tags.Add("gpu", "none") } });
-        Client.SetJob(homeless with { Definition = homeless.Definition with { Name = JobId.Of("paused") }, Pause = new Pause(line.Cursor, "") });
+        StoreNativeJob("orphan", job =>
+            job with
+            {
+                Schedule = new AfterSchedule([JobId.Of("missing")], AfterOn.Success, AfterJoin.All),
+            }
+        );
+        var homeless = StoreNativeJob("homeless", job =>
+            job with
+            {
+                Target = job.Target with { Tags = job.Target.Tags.Add("gpu", "none") },
+            }
+        );
+        Client.SetJob(
+            homeless with
+            {
+                Definition = homeless.Definition with { Name = JobId.Of("paused") },
+                Pause = new Pause(line.Cursor, ""),
+            }
+        );
 
         Assert.Equal("homeless\norphan\nphp\n", (await RunCliAsync("job list --blocked -o name")).Out);
     }
@@ -170,23 +228,48 @@ var status = await RunCliAsync("status");
     [Fact]
     public async Task Crontab_problems_appear_in_doctor_but_are_hidden_from_label_scoped_callers()
     {
-        Client.Nodes = [.. Client.Nodes.Select(node => node with { Problems = node.Problems.Add("crontabs", $"/etc/cron.d/{node.Name}:7: bad minute") })];
-        using var access = new CallerContext(new AccessSettings(Required: true), Client.Tokens.Copy, Client.Tokens.Clock);
-        access.SetCaller(new Caller(CallerKind.Person, "ada", Role.Editor, [new JobLabel("team", "web")]), "127.0.0.1", "ui");
+        Client.Nodes =
+        [
+            .. Client.Nodes.Select(node =>
+                node with
+                {
+                    Problems = node.Problems.Add("crontabs", $"/etc/cron.d/{node.Name}:7: bad minute"),
+                }
+            ),
+        ];
+        using var access = new CallerContext(
+            new AccessSettings(Required: true),
+            Client.Tokens.Copy,
+            Client.Tokens.Clock
+        );
+        access.SetCaller(
+            new Caller(CallerKind.Person, "ada", Role.Editor, [new JobLabel("team", "web")]),
+            "127.0.0.1",
+            "ui"
+        );
         var limited = new GuardedClient(Client, Client.Projection, Client.Projection, access);
-var cancel = TestContext.Current.CancellationToken;
+        var cancel = TestContext.Current.CancellationToken;
 
-        Assert.Matches("(?s)crontabs +warning +on a: /etc/cron.d/a:7: bad minute.*on b: /etc/cron.d/b:7", (await RunCliAsync("doctor")).Out);
+        Assert.Matches(
+            "(?s)crontabs +warning +on a: /etc/cron.d/a:7: bad minute.*on b: /etc/cron.d/b:7",
+            (await RunCliAsync("doctor")).Out
+        );
         Assert.Contains("/etc/cron.d/a:7", (await RunCliAsync("node show a")).Out);
         Assert.Empty((await limited.ListNodesAsync(cancel))[0].Problems);
         Assert.Empty((await limited.ShowClusterAsync(cancel)).Members[0].Problems);
     }
 
-    private Task<CliRun> RunCliAsync(string command) => CliRun.RunAsync(command.Split(' '), endpointVariable: Host.Http.BaseAddress!.ToString());
+    private Task<CliRun> RunCliAsync(string command) =>
+        CliRun.RunAsync(command.Split(' '), endpointVariable: Host.Http.BaseAddress!.ToString());
 
-    private JobView StoreWatchedJob(bool once = false) => StoreNativeJob("php", job => job with
-    {
-        Labels = job.Labels.Add("owner", "web"),
-        Crontab = new CrontabSource { File = "/etc/cron.d/php", Line = 3, Key = "k", Digest = "d", Nodes = ["a"], IsLocal = !once },
-    });
+    private JobView StoreWatchedJob(bool once = false) =>
+        StoreNativeJob("php", job => job with { Labels = job.Labels.Add("owner", "web"), Crontab = new CrontabSource
+                {
+                    File = "/etc/cron.d/php",
+                    Line = 3,
+                    Key = "k",
+                    Digest = "d",
+                    Nodes = ["a"],
+                    IsLocal = !once,
+                } });
 }

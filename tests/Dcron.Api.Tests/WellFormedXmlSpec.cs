@@ -10,7 +10,9 @@ public sealed class WellFormedXmlSpec : ApiSpec
     [InlineData(0xFFFF)]
     public async Task A_badge_replaces_characters_that_are_invalid_in_XML(int character)
     {
-        var badge = await Host.Http.GetStringAsync("/api/badge?label=" + Uri.EscapeDataString($"team=a{(char)character}"));
+        var badge = await Host.Http.GetStringAsync(
+            "/api/badge?label=" + Uri.EscapeDataString($"team=a{(char)character}")
+        );
 
         Assert.Contains("team=a\uFFFD", XDocument.Parse(badge).Root!.Value);
     }

@@ -10,7 +10,12 @@ public sealed class WhyApiSpec : ApiSpec
     public async Task Returns_the_current_blockers_and_the_outcomes_of_past_due_times()
     {
         await Host.PutJobAsync("backup", Nightly);
-        Client.CreateWhyAnswer = job => new WhyAnswer(job, FakeClient.Now.AddHours(20), ["It is paused."], [new AccountingEntry(FakeClient.Now, "Skipped", "The job was paused", null, null)]);
+        Client.CreateWhyAnswer = job => new WhyAnswer(
+            job,
+            FakeClient.Now.AddHours(20),
+            ["It is paused."],
+            [new AccountingEntry(FakeClient.Now, "Skipped", "The job was paused", null, null)]
+        );
 
         var answer = await Host.GetAsync("/api/jobs/backup/why");
 
@@ -19,7 +24,8 @@ public sealed class WhyApiSpec : ApiSpec
             {"job":"backup","schedule":"0 3 * * *","timezone":"UTC","next":"2026-11-25T03:00:00Z","notNow":["It is paused."],"at":null,"nothingDue":[],
             "items":[{"due":"2026-11-24T07:00:00Z","suffix":"","outcome":"Skipped","reason":"The job was paused","node":null,"executionId":null,"startedAt":null,"late":null,"decidedAt":null,"candidates":null}]}
             """.ReplaceLineEndings(""),
-            answer.Text);
+            answer.Text
+        );
         Assert.Equal(new WhyQuestion(null, null, null), Client.LastWhyQuestion);
     }
 
@@ -27,7 +33,11 @@ public sealed class WhyApiSpec : ApiSpec
     public async Task Explains_why_nothing_was_due_at_a_given_time()
     {
         await Host.PutJobAsync("backup", Nightly);
-        Client.CreateWhyAnswer = job => new WhyAnswer(job, null, [], []) { At = FakeClient.Now, NothingDue = ["It did not exist."] };
+        Client.CreateWhyAnswer = job => new WhyAnswer(job, null, [], [])
+        {
+            At = FakeClient.Now,
+            NothingDue = ["It did not exist."],
+        };
 
         var answer = await Host.GetAsync("/api/jobs/backup/why?at=2026-11-24T08:00:00%2B01:00");
 
@@ -54,7 +64,10 @@ public sealed class WhyApiSpec : ApiSpec
         await Host.PutJobAsync("backup", Nightly);
         Client.MaxAccountingRange = TimeSpan.FromHours(3);
 
-        (await Host.GetAsync("/api/jobs/backup/why?from=2026-11-23T07:00:00Z&to=2026-11-24T07:00:00Z")).AssertField("from", "invalid-query");
+        (await Host.GetAsync("/api/jobs/backup/why?from=2026-11-23T07:00:00Z&to=2026-11-24T07:00:00Z")).AssertField(
+            "from",
+            "invalid-query"
+        );
         (await Host.GetAsync("/api/jobs/other/why")).AssertProblem(404, "job-not-found");
         (await Host.GetAsync("/api/jobs/Other/why")).AssertField("name", "invalid-name");
     }

@@ -21,7 +21,11 @@ internal sealed class EventLog : IDisposable
 
     public IReadOnlyList<string> GetLinesAround(DateTimeOffset at, TimeSpan distance)
     {
-        lock (lines) return [.. lines.Where(l => (l.At - at).Duration() <= distance).Select(l => $"{l.At:HH:mm:ss.fff} {l.Text}")];
+        lock (lines)
+            return
+            [
+                .. lines.Where(l => (l.At - at).Duration() <= distance).Select(l => $"{l.At:HH:mm:ss.fff} {l.Text}"),
+            ];
     }
 
     public void Dispose() => file?.Dispose();

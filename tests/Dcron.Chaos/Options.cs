@@ -53,12 +53,14 @@ internal sealed record Options
 
     public string Dcrond { get; init; } = "artifacts/dcrond/dcrond";
 
-    public string ReproductionCommand => $"./build.sh chaos --minutes {Minutes} --seed {Seed} --store {Store} --jobs {Jobs} --orphans {Orphans}"
+    public string ReproductionCommand =>
+        $"./build.sh chaos --minutes {Minutes} --seed {Seed} --store {Store} --jobs {Jobs} --orphans {Orphans}"
         + (Only is null ? "" : $" --only {string.Join(',', Only.DefaultIfEmpty("none"))}")
         + $"{(SchedulersExecute ? " --together" : "")}{(Storm ? " --storm" : "")}{(Loopback ? " --loopback" : "")}{(WithoutTls ? " --open" : "")}"
         + (Crontabs ? "" : " --no-crontabs");
 
-    /// <exception cref="FormatException">An option is unknown or has an invalid value. The message names the option.</exception>
+    /// <exception cref="FormatException">An option is unknown or has an invalid value. The message names the
+    /// option.</exception>
     public static Options Parse(IReadOnlyList<string> arguments, IReadOnlyList<string> faults)
     {
         var options = new Options();
@@ -77,13 +79,17 @@ internal sealed record Options
                 "--seed" => options with { Seed = (int)ParseNumber(name, Value(), 0, int.MaxValue) },
                 "--jobs" => options with { Jobs = (int)ParseNumber(name, Value(), 1, 5000) },
                 "--store" => options with { Store = ParseChoice(name, Value(), ["etcd", "postgresql"]) },
-                "--only" => options with { Only = [.. Value().Split(',').Where(f => f != "none").Select(f => ParseChoice(name, f, faults))] },
+                "--only" => options with
+                {
+                    Only = [.. Value().Split(',').Where(f => f != "none").Select(f => ParseChoice(name, f, faults))],
+                },
                 "--orphans" => options with { Orphans = ParseChoice(name, Value(), ["adopt", "kill"]) },
                 "--dcrond" => options with { Dcrond = Value() },
                 _ => throw new FormatException($"{name} is no option of chaos."),
             };
 
-            string Value() => ++i < arguments.Count ? arguments[i] : throw new FormatException($"{name} needs a value.");
+            string Value() =>
+                ++i < arguments.Count ? arguments[i] : throw new FormatException($"{name} needs a value.");
         }
 
         return options;
@@ -95,5 +101,7 @@ internal sealed record Options
             : throw new FormatException($"{name} {text}: expected a number from {least} to {most}.");
 
     internal static string ParseChoice(string name, string text, IReadOnlyList<string> allowed) =>
-        allowed.Contains(text) ? text : throw new FormatException($"{name} {text}: expected one of {string.Join(", ", allowed)}.");
+        allowed.Contains(text)
+            ? text
+            : throw new FormatException($"{name} {text}: expected one of {string.Join(", ", allowed)}.");
 }

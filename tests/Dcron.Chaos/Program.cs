@@ -7,7 +7,8 @@ using Dcron.Chaos.Nemesis;
 using var stop = new CancellationTokenSource();
 using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-if (args is ["takeover", .. var rest]) return await FailoverCommand.RunAsync(rest, Log, stop.Token);
+if (args is ["takeover", .. var rest])
+    return await FailoverCommand.RunAsync(rest, Log, stop.Token);
 
 Options options;
 try
@@ -41,12 +42,15 @@ try
         return 1;
     }
 
-    if (!options.KeepLogs) Directory.Delete(run.OutputDirectory, recursive: true);
+    if (!options.KeepLogs)
+        Directory.Delete(run.OutputDirectory, recursive: true);
     return 0;
 }
 catch (ClusterBrokenException e)
 {
-    Console.WriteLine($"violation: {e.Message}\nagain      {options.ReproductionCommand}\nlogs       {run.OutputDirectory}");
+    Console.WriteLine(
+        $"violation: {e.Message}\nagain      {options.ReproductionCommand}\nlogs       {run.OutputDirectory}"
+    );
     return 1;
 }
 catch (OperationCanceledException) when (stop.IsCancellationRequested)

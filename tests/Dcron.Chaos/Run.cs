@@ -9,7 +9,10 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos;
 
-/// <summary>One chaos run, from creating the machines to collecting the evidence. Disposing it removes everything except the logs.</summary>
+/// <summary>
+/// One chaos run, from creating the machines to collecting the evidence. Disposing it removes everything except the
+/// logs.
+/// </summary>
 internal sealed class Run(Options options, Action<string> log) : IAsyncDisposable
 {
     // Counted from when all nodes are back, so it needs no allowance for the return grace.
@@ -34,20 +37,32 @@ internal sealed class Run(Options options, Action<string> log) : IAsyncDisposabl
     /// <exception cref="ChaosException">The run cannot be set up on this machine.</exception>
     public async Task<Evidence> ExecuteAsync(CancellationToken stop)
     {
-        if (Directory.Exists(OutputDirectory)) Directory.Delete(OutputDirectory, recursive: true);
+        if (Directory.Exists(OutputDirectory))
+            Directory.Delete(OutputDirectory, recursive: true);
         var logs = Directory.CreateDirectory(Path.Combine(OutputDirectory, "logs")).FullName;
         FaultLog = new EventLog(Path.Combine(OutputDirectory, "nemesis.log"));
-ClientLog = new EventLog(Path.Combine(OutputDirectory, "client.log"));
+        ClientLog = new EventLog(Path.Combine(OutputDirectory, "client.log"));
 
-        var layout = options.Storm ? Layout.Mixed : Layout.WithDedicatedExecutors(executors: 5) with { SchedulersExecute = options.SchedulersExecute };
+        var layout = options.Storm
+            ? Layout.Mixed
+            : Layout.WithDedicatedExecutors(executors: 5) with
+            {
+                SchedulersExecute = options.SchedulersExecute,
+            };
         layout = layout with { Tls = !options.WithoutTls, Orphans = options.Orphans, Crontabs = WatchedCrontabs };
         var fakeTime = await site.BuildAsync(layout, logs, IsFaultSelected("clock"), FaultLog);
         api = new ApiClient(site.Cluster);
         await site.StartAsync(api.Http, stop);
         var nodes = (await api.GetAsync("api/nodes"))!.Value.GetProperty("items").EnumerateArray();
         var linked = nodes.Where(n => n.TryGetProperty("linked", out _)).Select(n => n.GetProperty("name").GetString());
-        log($"{(options.WithoutTls ? "no TLS" : "TLS")}; orphans = {options.Orphans}; linked executors: {string.Join(' ', linked)}");
-        var arena = new FaultContext(site.Cluster, site.Store, site.Network, api, FaultLog) { IsStorm = options.Storm, RunDirectory = OutputDirectory };
+        log(
+            $"{(options.WithoutTls ? "no TLS" : "TLS")}; orphans = {options.Orphans}; linked executors: {string.Join(' ', linked)}"
+        );
+        var arena = new FaultContext(site.Cluster, site.Store, site.Network, api, FaultLog)
+        {
+            IsStorm = options.Storm,
+            RunDirectory = OutputDirectory,
+        };
         return await RunWorkloadWithFaultsAsync(arena, GetAvailableFaults(site.Network, fakeTime), stop);
     }
 
@@ -68,15 +83,27 @@ ClientLog = new EventLog(Path.Combine(OutputDirectory, "client.log"));
     private IReadOnlyList<Fault> GetAvailableFaults(INetwork network, string? fakeTime)
     {
         var capabilities = new HashSet<string>(network.Faults);
-        if (network.UsesNamespaces) capabilities.Add("real");
-        if (IsAdoptionEnabled) capabilities.Add("adopt");
-        if (fakeTime is not null) capabilities.Add("clock");
-        List<Fault> possible = [.. Faults.All.Where(f => IsFaultSelected(f.Kind) && (f.RequiredCapability is null || capabilities.Contains(f.RequiredCapability)))];
+        if (network.UsesNamespaces)
+            capabilities.Add("real");
+        if (IsAdoptionEnabled)
+            capabilities.Add("adopt");
+        if (fakeTime is not null)
+            capabilities.Add("clock");
+        List<Fault> possible =
+        [
+            .. Faults.All.Where(f =>
+                IsFaultSelected(f.Kind) && (f.RequiredCapability is null || capabilities.Contains(f.RequiredCapability))
+            ),
+        ];
         log($"faults: {string.Join(' ', possible.Select(f => f.Kind).DefaultIfEmpty("none"))}");
         return possible;
     }
 
-    private async Task<Evidence> RunWorkloadWithFaultsAsync(FaultContext arena, IReadOnlyList<Fault> faults, CancellationToken stop)
+    private async Task<Evidence> RunWorkloadWithFaultsAsync(
+        FaultContext arena,
+        IReadOnlyList<Fault> faults,
+        CancellationToken stop
+    )
     {
         var ledger = new Ledger(Path.Combine(OutputDirectory, "ledger"));
         var requests = new Requests(api!, ClientLog);
@@ -92,24 +119,48 @@ ClientLog = new EventLog(Path.Combine(OutputDirectory, "client.log"));
         over.CancelAfter(TimeSpan.FromMinutes(options.Minutes));
         var handouts = new ArmedAttemptWatcher(site.Cluster, api!.Http);
         await Task.WhenAll(
-            new FaultLoop(arena, faults, options.Seed).RunAsync(over.Token), client.RunRandomActionsAsync(over.Token),
+            new FaultLoop(arena, faults, options.Seed).RunAsync(over.Token),
+            client.RunRandomActionsAsync(over.Token),
             new GroupPauser(requests, options.Seed, arena.JobFaultLock).RunAsync(over.Token),
             WatchedCrontabs?.RedeployAsync(options.Seed, over.Token) ?? Task.CompletedTask,
-            ReportProgressAsync(arena, ledger, over.Token), handouts.WatchAsync(over.Token));
+            ReportProgressAsync(arena, ledger, over.Token),
+            handouts.WatchAsync(over.Token)
+        );
         stop.ThrowIfCancellationRequested();
         await SettleAsync(client, ledger, stop);
         var evidence = await CollectEvidenceAsync(mix, began, stop) with
         {
-            Ledger = ledger.Read(), Calls = requests.Calls, Deaths = site.Cluster.Deaths, Shifts = arena.Shifts, Faults = arena.Spans,
-            Lives = site.Cluster.Lives, Terms = ReadTerms(began), ArmedNodes = handouts.ArmedNodes, Probes = arena.Probes,
+            Ledger = ledger.Read(),
+            Calls = requests.Calls,
+            Deaths = site.Cluster.Deaths,
+            Shifts = arena.Shifts,
+            Faults = arena.Spans,
+            Lives = site.Cluster.Lives,
+            Terms = ReadTerms(began),
+            ArmedNodes = handouts.ArmedNodes,
+            Probes = arena.Probes,
             ReturnGrace = IsAdoptionEnabled ? Survival.ReturnGrace : null,
         };
-        var survivors = new EvidenceIndex(evidence).Survival.ProtectedCommands.Select(start => start.Execution).Distinct();
+        var survivors = new EvidenceIndex(evidence)
+            .Survival.ProtectedCommands.Select(start => start.Execution)
+            .Distinct();
         return evidence with { Outputs = await new Collector(api!).GetOutputsAsync(survivors) };
     }
 
     private List<TermBegan> ReadTerms(DateTimeOffset near) =>
-        [.. site.Cluster.SchedulerNodes.SelectMany(n => NodeLog.FindTerms(NodeLog.Parse(n.Name, File.ReadLines(Path.Combine(OutputDirectory, "logs", $"{n.Name}.log")), near))).OrderBy(t => t.At)];
+        [
+            .. site
+                .Cluster.SchedulerNodes.SelectMany(n =>
+                    NodeLog.FindTerms(
+                        NodeLog.Parse(
+                            n.Name,
+                            File.ReadLines(Path.Combine(OutputDirectory, "logs", $"{n.Name}.log")),
+                            near
+                        )
+                    )
+                )
+                .OrderBy(t => t.At),
+        ];
 
     private async Task ReportProgressAsync(FaultContext arena, Ledger ledger, CancellationToken stop)
     {
@@ -120,63 +171,98 @@ ClientLog = new EventLog(Path.Combine(OutputDirectory, "client.log"));
             await Wait.ForAsync(ProgressInterval, stop);
             var now = ledger.CountStarts();
             var scheduler = stop.IsCancellationRequested ? null : await api!.FindActiveSchedulerAsync(stop);
-            log($"{(TimeProvider.System.GetUtcNow() - began).TotalSeconds,4:0} s  {now} launches ({(now - before) / ProgressInterval.TotalSeconds:0.0}/s)  "
-                + $"{(scheduler is { } s ? $"{s.Node} term {s.Term}" : "no scheduler")}  {arena.Spans.Count} faults{(arena.ActiveFaults.Length == 0 ? "" : ", now: " + arena.ActiveFaults)}");
+            log(
+                $"{(TimeProvider.System.GetUtcNow() - began).TotalSeconds, 4:0} s  {now} launches ({(now - before) / ProgressInterval.TotalSeconds:0.0}/s)  "
+                    + $"{(scheduler is { } s ? $"{s.Node} term {s.Term}" : "no scheduler")}  {arena.Spans.Count} faults{(arena.ActiveFaults.Length == 0 ? "" : ", now: " + arena.ActiveFaults)}"
+            );
             before = now;
         }
     }
 
-    // Waits for all nodes, lets the jobs run briefly and then pauses them. Every earlier due time must reach a final outcome.
+    // Waits for all nodes, lets the jobs run briefly and then pauses them. Every earlier due time must reach a final
+    // outcome.
     private async Task SettleAsync(Operator client, Ledger ledger, CancellationToken stop)
     {
         log("faults are over; waiting for all nodes");
-        var whole = await Wait.TryUntilAsync(ChaosEnvironment.StartupTimeout, () => site.Cluster.AreAllNodesUpAsync(api!.Http), stop);
-        if (!whole) throw new ClusterBrokenException($"{ChaosEnvironment.StartupTimeout.TotalMinutes:0} minutes after the last fault the nodes are not a whole cluster.");
+        var whole = await Wait.TryUntilAsync(
+            ChaosEnvironment.StartupTimeout,
+            () => site.Cluster.AreAllNodesUpAsync(api!.Http),
+            stop
+        );
+        if (!whole)
+            throw new ClusterBrokenException(
+                $"{ChaosEnvironment.StartupTimeout.TotalMinutes:0} minutes after the last fault the nodes are not a whole cluster."
+            );
         await client.ResumeAllAsync(stop);
         await Wait.ForAsync(WarmUp, stop);
         end = TimeProvider.System.GetUtcNow();
         await client.PauseAllAsync(stop);
         log($"all jobs are paused after {ledger.CountStarts()} launches; waiting for what runs");
-        if (WatchedCrontabs is { } lines) await SettleCrontabsAsync(lines, stop);
+        if (WatchedCrontabs is { } lines)
+            await SettleCrontabsAsync(lines, stop);
     }
 
     private async Task SettleCrontabsAsync(Crontabs lines, CancellationToken stop)
     {
         var before = lines.ReadRuns().Count;
         var jobs = () => lines.ReadRuns().Skip(before).Select(run => run.Job).Distinct().ToList();
-        if (!await Wait.TryUntilAsync(SettleTimeout, () => Task.FromResult(jobs().Count == Crontabs.Nodes.Length + 1), stop))
-            throw new ClusterBrokenException($"After the last fault, only these crontab lines run: {string.Join(' ', jobs())}");
+        if (
+            !await Wait.TryUntilAsync(
+                SettleTimeout,
+                () => Task.FromResult(jobs().Count == Crontabs.Nodes.Length + 1),
+                stop
+            )
+        )
+            throw new ClusterBrokenException(
+                $"After the last fault, only these crontab lines run: {string.Join(' ', jobs())}"
+            );
         foreach (var job in jobs())
             await Wait.UntilAsync($"{job} is paused", SettleTimeout, async () => await IsPausedAsync(job), stop);
         log($"all crontab lines are paused after {lines.ReadRuns().Count} launches");
 
         async Task<bool> IsPausedAsync(string job) =>
-            await api!.TrySendAsync(HttpMethod.Post, $"api/jobs/{job}/pause", null, stop) is (HttpStatusCode.OK, var body)
+            await api!.TrySendAsync(HttpMethod.Post, $"api/jobs/{job}/pause", null, stop)
+                is (HttpStatusCode.OK, var body)
             && JsonNode.Parse(body)!["unreached"] is null or JsonArray { Count: 0 };
     }
 
-    // A job that queues its overlapping runs may have minutes of backlog, so only a wait without progress counts against the cluster.
-    private static async Task<IReadOnlyList<string>> WaitForOpenExecutionsAsync(Collector collector, CancellationToken stop)
+    // A job that queues its overlapping runs may have minutes of backlog, so only a wait without progress counts
+    // against the cluster.
+    private static async Task<IReadOnlyList<string>> WaitForOpenExecutionsAsync(
+        Collector collector,
+        CancellationToken stop
+    )
     {
         IReadOnlyList<string> open = [];
         var fewest = int.MaxValue;
-        while (fewest > 0 && await Wait.TryUntilAsync(SettleTimeout, HasAdvancedAsync, stop)) fewest = open.Count;
+        while (fewest > 0 && await Wait.TryUntilAsync(SettleTimeout, HasAdvancedAsync, stop))
+            fewest = open.Count;
         return open;
 
         async Task<bool> HasAdvancedAsync()
         {
-            if ((open = (await collector.GetJobsAsync()).Open).Count > 0) return open.Count < fewest;
-            // A dependent job may start a moment after its upstream job has ended, and a record may follow the end by a moment.
+            if ((open = (await collector.GetJobsAsync()).Open).Count > 0)
+                return open.Count < fewest;
+            // A dependent job may start a moment after its upstream job has ended, and a record may follow the end by a
+            // moment.
             await Wait.ForAsync(QuietPeriod, stop);
             return (open = (await collector.GetJobsAsync()).Open).Count < fewest;
         }
     }
 
-    private async Task<Evidence> CollectEvidenceAsync(IReadOnlyList<ChaosJob> mix, DateTimeOffset began, CancellationToken stop)
+    private async Task<Evidence> CollectEvidenceAsync(
+        IReadOnlyList<ChaosJob> mix,
+        DateTimeOffset began,
+        CancellationToken stop
+    )
     {
         var collector = new Collector(api!);
         var open = await WaitForOpenExecutionsAsync(collector, stop);
-        log(open.Count == 0 ? "all attempts have ended; reading the history" : $"{open.Count} executions are open still; reading the history");
+        log(
+            open.Count == 0
+                ? "all attempts have ended; reading the history"
+                : $"{open.Count} executions are open still; reading the history"
+        );
         var (present, _) = await collector.GetJobsAsync();
         List<string> names = [.. mix.Select(j => j.Name)];
         var lineRuns = WatchedCrontabs?.ReadRuns() ?? [];
@@ -184,10 +270,18 @@ ClientLog = new EventLog(Path.Combine(OutputDirectory, "client.log"));
         {
             LineRuns = lineRuns,
             LineHistory = await collector.GetHistoryAsync(lineRuns.Select(run => run.Job).Distinct()),
-            Jobs = mix.ToDictionary(j => j.Name), JobsAtEnd = present, Ledger = [], StillOpen = open, End = end,
+            Jobs = mix.ToDictionary(j => j.Name),
+            JobsAtEnd = present,
+            Ledger = [],
+            StillOpen = open,
+            End = end,
             History = await collector.GetHistoryAsync(names),
             Accounting = await collector.GetAccountingAsync(names.Where(present.Contains), began.AddMinutes(-1), end),
-            StartTimes = await collector.GetStartTimesAsync(mix.Where(j => j.Jitter > TimeSpan.Zero && present.Contains(j.Name)).Select(j => j.Name), began.AddMinutes(-1), end),
+            StartTimes = await collector.GetStartTimesAsync(
+                mix.Where(j => j.Jitter > TimeSpan.Zero && present.Contains(j.Name)).Select(j => j.Name),
+                began.AddMinutes(-1),
+                end
+            ),
         };
     }
 }

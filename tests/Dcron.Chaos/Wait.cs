@@ -9,28 +9,42 @@ internal static class Wait
 
     /// <summary>Polls until the condition is true. A network exception counts as false.</summary>
     /// <exception cref="ChaosException">The condition did not become true in time.</exception>
-    public static async Task UntilAsync(string phase, TimeSpan within, Func<Task<bool>> condition, CancellationToken stop = default)
+    public static async Task UntilAsync(
+        string phase,
+        TimeSpan within,
+        Func<Task<bool>> condition,
+        CancellationToken stop = default
+    )
     {
-        if (!await TryUntilAsync(within, condition, stop)) throw new ChaosException($"After {within.TotalSeconds:0} s not yet: {phase}.");
+        if (!await TryUntilAsync(within, condition, stop))
+            throw new ChaosException($"After {within.TotalSeconds:0} s not yet: {phase}.");
     }
 
     /// <summary>Returns false if the condition did not become true in time.</summary>
-    public static async Task<bool> TryUntilAsync(TimeSpan within, Func<Task<bool>> condition, CancellationToken stop = default)
+    public static async Task<bool> TryUntilAsync(
+        TimeSpan within,
+        Func<Task<bool>> condition,
+        CancellationToken stop = default
+    )
     {
         var since = TimeProvider.System.GetTimestamp();
         while (true)
         {
             try
             {
-                if (await condition()) return true;
+                if (await condition())
+                    return true;
             }
-            catch (Exception e) when (e is HttpRequestException or SocketException or IOException
-                || (e is TaskCanceledException && !stop.IsCancellationRequested))
+            catch (Exception e)
+                when (e is HttpRequestException or SocketException or IOException
+                    || (e is TaskCanceledException && !stop.IsCancellationRequested)
+                )
             {
                 // Treat a network error as a false condition, and poll again.
             }
 
-            if (TimeProvider.System.GetElapsedTime(since) >= within) return false;
+            if (TimeProvider.System.GetElapsedTime(since) >= within)
+                return false;
             await Task.Delay(PollInterval, TimeProvider.System, stop);
         }
     }

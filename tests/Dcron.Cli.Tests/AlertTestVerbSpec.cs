@@ -8,12 +8,20 @@ public sealed class AlertTestVerbSpec
     [InlineData("alert test --job backup", false)]
     public async Task Testing_all_channels_lists_the_untested_owner_only_channels(string call, bool isNamed)
     {
-        await using var server = await FakeServer.StartAsync(request => request[0] == 'P'
-            ? (200, """{"items":[{"channel":"ops","state":"delivered","title":"Test alert","detail":""}]}""")
-            : (200, """{"channels":[{"name":"ops","type":"email"},{"name":"owners","type":"email"},{"name":"morning","type":"letter"}]}"""));
+        await using var server = await FakeServer.StartAsync(request =>
+            request[0] == 'P'
+                ? (200, """{"items":[{"channel":"ops","state":"delivered","title":"Test alert","detail":""}]}""")
+                : (
+                    200,
+                    """{"channels":[{"name":"ops","type":"email"},{"name":"owners","type":"email"},{"name":"morning","type":"letter"}]}"""
+                )
+        );
 
         var run = await server.RunAsync(call.Split(' '));
 
-        Assert.Equal((0, isNamed), (run.ExitCode, run.Error.Contains("Not tested, because they email only job owners: owners. Run")));
+        Assert.Equal(
+            (0, isNamed),
+            (run.ExitCode, run.Error.Contains("Not tested, because they email only job owners: owners. Run"))
+        );
     }
 }

@@ -14,14 +14,25 @@ public sealed class BackfillCommandSpec
         var run = await server.RunAsync(["job", "backfill", "backup", .. Range, "--parallel", "3"]);
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Contains(("POST /api/jobs/backup/backfill", """{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":3,"dryRun":false}"""), server.Requests);
+        Assert.Contains(
+            (
+                "POST /api/jobs/backup/backfill",
+                """{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":3,"dryRun":false}"""
+            ),
+            server.Requests
+        );
         Assert.Contains("running: 1 succeeded, 0 failed, 0 running, 2 left of 3", run.Out);
     }
 
     [Fact]
     public async Task A_dry_run_lists_the_due_times_that_would_run()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, """{"dryRun":true,"due":["2026-11-20T00:00:00Z","2026-11-21T00:00:00Z"],"executed":3,"unknown":0,"pending":1}"""));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (
+                200,
+                """{"dryRun":true,"due":["2026-11-20T00:00:00Z","2026-11-21T00:00:00Z"],"executed":3,"unknown":0,"pending":1}"""
+            )
+        );
 
         var run = await server.RunAsync(["job", "backfill", "backup", .. Range, "--dry-run"]);
 
@@ -32,7 +43,9 @@ public sealed class BackfillCommandSpec
     [Fact]
     public async Task Shows_and_cancels_the_running_backfill()
     {
-        await using var server = await FakeServer.StartAsync(request => (200, BackfillJson(request.StartsWith("DELETE", StringComparison.Ordinal) ? "ending" : "running", 0, 0)));
+        await using var server = await FakeServer.StartAsync(request =>
+            (200, BackfillJson(request.StartsWith("DELETE", StringComparison.Ordinal) ? "ending" : "running", 0, 0))
+        );
 
         Assert.Contains("running: 0 succeeded", (await server.RunAsync("job", "backfill", "backup")).Out);
         Assert.Contains("ending: 0 succeeded", (await server.RunAsync("job", "backfill", "backup", "--cancel")).Out);
@@ -53,7 +66,12 @@ public sealed class BackfillCommandSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, BackfillJson("done", 3, 0, ended: true)));
 
-        var run = await server.RunAsync("", ["job", "backfill", "backup", "--watch"], terminal => terminal with { OutIsTerminal = true });
+        var run = await server.RunAsync("", ["job", "backfill", "backup", "--watch"], terminal =>
+            terminal with
+            {
+                OutIsTerminal = true,
+            }
+        );
 
         Assert.Equal("\r━━━━━━━━━━━━━━━━━━━━ done: 3 succeeded, 0 failed, 0 running, 0 left of 3\u001b[K\n", run.Out);
     }
@@ -71,7 +89,9 @@ public sealed class BackfillCommandSpec
         Assert.Empty(server.Requests);
     }
 
-    private static string BackfillJson(string state, int succeeded, int left, bool ended = false) => string.Create(
-        CultureInfo.InvariantCulture,
-        $$"""{"id":"b1","state":"{{state}}","from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":1,"total":3,"left":{{left}},"running":0,"succeeded":{{succeeded}},"failed":0,"cancelled":0,"startedAt":"2026-11-24T00:00:00Z","endedAt":{{(ended ? "\"2026-11-24T00:01:00Z\"" : "null")}}}""");
+    private static string BackfillJson(string state, int succeeded, int left, bool ended = false) =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $$"""{"id":"b1","state":"{{state}}","from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":1,"total":3,"left":{{left}},"running":0,"succeeded":{{succeeded}},"failed":0,"cancelled":0,"startedAt":"2026-11-24T00:00:00Z","endedAt":{{(ended ? "\"2026-11-24T00:01:00Z\"" : "null")}}}"""
+        );
 }

@@ -16,12 +16,14 @@ public sealed class ChangePreviewSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Name_output_prints_a_node_name_without_a_type_prefix() => Assert.Equal("a\n", (await RunAsync("drain a --dry-run -o name")).Out);
+    public async Task Name_output_prints_a_node_name_without_a_type_prefix() =>
+        Assert.Equal("a\n", (await RunAsync("drain a --dry-run -o name")).Out);
 
     [Fact]
     public async Task Omits_a_job_that_an_undo_would_not_revert()
     {
-        foreach (var name in new[] { "j", "k" }) await Host.PutJobAsync(name, Backup);
+        foreach (var name in new[] { "j", "k" })
+            await Host.PutJobAsync(name, Backup);
         var id = (await RunAsync("edit --all --set-minute 5 --yes -o name")).Out.Trim();
         await Host.PutJobAsync("k", Yearly);
 
@@ -31,14 +33,24 @@ public sealed class ChangePreviewSpec : ApiSpec
     [Fact]
     public async Task Fails_instead_of_printing_no_names_when_the_server_is_older()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, """{"title":"Delete j","steps":1,"impacts":[],"leftOut":[]}"""));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (200, """{"title":"Delete j","steps":1,"impacts":[],"leftOut":[]}""")
+        );
 
         var names = await server.RunAsync("change", "delete", "j", "--dry-run", "-o", "name");
         var table = await server.RunAsync("change", "delete", "j", "--dry-run");
 
-        Assert.Equal(new CliRun(1, "", "dcron: This server does not list the names in a preview. Upgrade it, or omit --output name.\n"), names);
+        Assert.Equal(
+            new CliRun(
+                1,
+                "",
+                "dcron: This server does not list the names in a preview. Upgrade it, or omit --output name.\n"
+            ),
+            names
+        );
         Assert.Equal(new CliRun(0, "Delete j. No scheduled runs in the next 24 hours are affected.\n", ""), table);
     }
 
-    private Task<CliRun> RunAsync(string line) => CliRun.RunAsync(["change", .. line.Split(' ')], endpointVariable: Host.Http.BaseAddress!.ToString());
+    private Task<CliRun> RunAsync(string line) =>
+        CliRun.RunAsync(["change", .. line.Split(' ')], endpointVariable: Host.Http.BaseAddress!.ToString());
 }

@@ -68,7 +68,13 @@ public sealed class CommandLineSpec
 
         var run = await CliRun.RunAsync(["--endpoint", server.Url, .. call.Split(' ')]);
 
-        Assert.Equal((0, warns), (run.ExitCode, run.ErrorLines.Any(line => line.Contains("Filters and --sort are ignored", StringComparison.Ordinal))));
+        Assert.Equal(
+            (0, warns),
+            (
+                run.ExitCode,
+                run.ErrorLines.Any(line => line.Contains("Filters and --sort are ignored", StringComparison.Ordinal))
+            )
+        );
     }
 
     [Fact]
@@ -77,7 +83,10 @@ public sealed class CommandLineSpec
         var run = await CliRun.RunAsync(["job", "list", "--endpoint", $"http://127.0.0.1:1"]);
 
         Assert.Equal(3, run.ExitCode);
-        Assert.Contains("cannot be reached: the connection was refused. Is dcrond running there? Use --endpoint", Assert.Single(run.ErrorLines));
+        Assert.Contains(
+            "cannot be reached: the connection was refused. Is dcrond running there? Use --endpoint",
+            Assert.Single(run.ErrorLines)
+        );
     }
 
     [Fact]
@@ -86,7 +95,14 @@ public sealed class CommandLineSpec
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
 
-        var run = await CliRun.RunAsync(["job", "list", "--timeout", "50ms", "--endpoint", $"http://{silent.LocalEndpoint}"]);
+        var run = await CliRun.RunAsync([
+            "job",
+            "list",
+            "--timeout",
+            "50ms",
+            "--endpoint",
+            $"http://{silent.LocalEndpoint}",
+        ]);
 
         Assert.Equal(3, run.ExitCode);
         Assert.Contains("did not respond within 0.05 s", Assert.Single(run.ErrorLines));
@@ -111,18 +127,31 @@ public sealed class CommandLineSpec
     public async Task Exits_with_1_and_lists_every_field_error_when_a_request_is_rejected()
     {
         await using var server = await FakeServer.StartAsync(_ =>
-            (422, """{"title":"The document is not valid","status":422,"detail":"...","errors":{"schedule":["is missing"],"retry.attempts":["must be at least 1","is odd"]}}"""));
+            (
+                422,
+                """{"title":"The document is not valid","status":422,"detail":"...","errors":{"schedule":["is missing"],"retry.attempts":["must be at least 1","is odd"]}}"""
+            )
+        );
 
         var run = await server.RunAsync("job", "run", "backup");
 
         Assert.Equal(1, run.ExitCode);
         Assert.Equal(
-            ["dcron: The document is not valid (422)", "  schedule: is missing", "  retry.attempts: must be at least 1", "  retry.attempts: is odd"],
-            run.ErrorLines);
+            [
+                "dcron: The document is not valid (422)",
+                "  schedule: is missing",
+                "  retry.attempts: must be at least 1",
+                "  retry.attempts: is odd",
+            ],
+            run.ErrorLines
+        );
     }
 
     [Theory]
-    [InlineData("""{"title":"No such job","detail":"There is no job 'backup'."}""", "dcron: There is no job 'backup' (404)")]
+    [InlineData(
+        """{"title":"No such job","detail":"There is no job 'backup'."}""",
+        "dcron: There is no job 'backup' (404)"
+    )]
     [InlineData("""{"title":"No such job"}""", "dcron: No such job (404)")]
     [InlineData("nginx", "without an error message")]
     public async Task Prints_the_error_message_from_the_server(string body, string line)
@@ -142,7 +171,10 @@ public sealed class CommandLineSpec
 
         var run = await server.RunAsync("job", "list");
 
-        Assert.Equal((1, "dcron: There is no token (401)\n  Set DCRON_TOKEN, or use a context that has a token.\n"), (run.ExitCode, run.Error));
+        Assert.Equal(
+            (1, "dcron: There is no token (401)\n  Set DCRON_TOKEN, or use a context that has a token.\n"),
+            (run.ExitCode, run.Error)
+        );
     }
 
     [Fact]
@@ -150,7 +182,10 @@ public sealed class CommandLineSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[],"next":null}"""));
 
-        var run = await CliRun.RunAsync(["--endpoint", server.Url + "/below", "job", "list", "-o", "json"], endpointVariable: "http://127.0.0.1:1");
+        var run = await CliRun.RunAsync(
+            ["--endpoint", server.Url + "/below", "job", "list", "-o", "json"],
+            endpointVariable: "http://127.0.0.1:1"
+        );
 
         Assert.Equal((0, "[]"), (run.ExitCode, run.Out.TrimEnd()));
         Assert.Equal("GET /below/api/jobs?limit=1000", Assert.Single(server.Requests).Request);

@@ -10,7 +10,9 @@ public sealed class CompletionSpec
     [InlineData("dcron --output y", "yaml")]
     public async Task Suggests_commands_values_and_the_names_of_jobs(string line, string word)
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[{"name":"nightly"},{"name":"tick"}],"next":null}"""));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (200, """{"items":[{"name":"nightly"},{"name":"tick"}],"next":null}""")
+        );
 
         var run = await server.RunAsync($"[suggest:{line.Length}]", line);
 
@@ -31,7 +33,8 @@ public sealed class CompletionSpec
     [InlineData("zsh", "[[ ${funcstack[1]} != _dcron ]] || _dcron")]
     [InlineData("fish", "complete -c dcron")]
     [InlineData("powershell", "Register-ArgumentCompleter -Native -CommandName dcron")]
-    public async Task Prints_a_script_for_each_shell(string shell, string line) => Assert.Contains(line, (await CliRun.RunAsync(["completion", shell])).Out);
+    public async Task Prints_a_script_for_each_shell(string shell, string line) =>
+        Assert.Contains(line, (await CliRun.RunAsync(["completion", shell])).Out);
 
     [Fact]
     public async Task Completes_in_a_real_bash()
@@ -44,7 +47,13 @@ public sealed class CompletionSpec
             _dcron
             echo "${COMPREPLY[*]}"
             """;
-        using var bash = Process.Start(new ProcessStartInfo("bash", ["--norc", "-c", script + test]) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        using var bash = Process.Start(
+            new ProcessStartInfo("bash", ["--norc", "-c", script + test])
+            {
+                RedirectStandardOutput = true,
+                UseShellExecute = false,
+            }
+        )!;
 
         Assert.Equal("show share\n", await bash.StandardOutput.ReadToEndAsync());
         await bash.WaitForExitAsync();

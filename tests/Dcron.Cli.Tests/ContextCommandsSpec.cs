@@ -15,8 +15,14 @@ public sealed class ContextCommandsSpec : IDisposable
     {
         await using var production = await FakeServer.StartAsync(_ => (200, EmptyPage));
         await using var staging = await FakeServer.StartAsync(_ => (200, EmptyPage));
-        Assert.Equal("added production (current context)\n", (await RunAsync("context", "add", "production", production.Url)).Out);
-        Assert.Equal("added staging; switch to it with 'dcron context use staging'\n", (await RunAsync("context", "add", "staging", staging.Url)).Out);
+        Assert.Equal(
+            "added production (current context)\n",
+            (await RunAsync("context", "add", "production", production.Url)).Out
+        );
+        Assert.Equal(
+            "added staging; switch to it with 'dcron context use staging'\n",
+            (await RunAsync("context", "add", "staging", staging.Url)).Out
+        );
 
         await RunAsync("job", "list");
         await RunAsync("job", "list", "--context", "staging");
@@ -26,7 +32,10 @@ public sealed class ContextCommandsSpec : IDisposable
         await RunAsync("job", "list");
 
         Assert.Equal(3, staging.Requests.Count);
-        Assert.Equal($"USED  NAME        ENDPOINT\n-     production  {production.Url}\n*     staging     {staging.Url}\n", (await RunAsync("context", "list")).Out);
+        Assert.Equal(
+            $"USED  NAME        ENDPOINT\n-     production  {production.Url}\n*     staging     {staging.Url}\n",
+            (await RunAsync("context", "list")).Out
+        );
     }
 
     [Fact]
@@ -39,23 +48,41 @@ public sealed class ContextCommandsSpec : IDisposable
         await RunAsync("context", "add", "a", server.Url, "--token-file", token);
         await RunAsync("job", "list");
         Assert.Equal("Bearer s3cret", server.Headers["Authorization"]);
-        Assert.Equal($$"""[{"name":"a","endpoint":"{{server.Url}}","inUse":true,"hasToken":true}]""", (await RunAsync("context", "list", "-o", "json")).Out.TrimEnd());
+        Assert.Equal(
+            $$"""[{"name":"a","endpoint":"{{server.Url}}","inUse":true,"hasToken":true}]""",
+            (await RunAsync("context", "list", "-o", "json")).Out.TrimEnd()
+        );
 
-        await RunAsync("job", "list", "--endpoint", server.Url.Replace("://", "://me:p%40ss@", StringComparison.Ordinal));
+        await RunAsync(
+            "job",
+            "list",
+            "--endpoint",
+            server.Url.Replace("://", "://me:p%40ss@", StringComparison.Ordinal)
+        );
         Assert.Equal("Basic bWU6cEBzcw==", server.Headers["Authorization"]);
-        Assert.DoesNotContain("p%40ss", (await RunAsync("job", "list", "--endpoint", "http://me:p%40ss@127.0.0.1:1")).Error);
+        Assert.DoesNotContain(
+            "p%40ss",
+            (await RunAsync("job", "list", "--endpoint", "http://me:p%40ss@127.0.0.1:1")).Error
+        );
     }
 
     [Fact]
     public async Task Removing_a_context_preserves_fields_from_a_newer_release()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(ContextsFile)!);
-        await System.IO.File.WriteAllTextAsync(ContextsFile, """{"current":"a","contexts":{"a":{"endpoint":"http://a:1"},"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""");
+        await System.IO.File.WriteAllTextAsync(
+            ContextsFile,
+            """{"current":"a","contexts":{"a":{"endpoint":"http://a:1"},"b":{"endpoint":"http://b:1","novel":1}},"novel":true}"""
+        );
 
         Assert.Equal("removed a\n", (await RunAsync("context", "remove", "a")).Out);
 
-        Assert.Equal("""{"contexts":{"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""", string.Concat((await System.IO.File.ReadAllTextAsync(ContextsFile)).Where(c => !char.IsWhiteSpace(c))));
-        if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, System.IO.File.GetUnixFileMode(ContextsFile));
+        Assert.Equal(
+            """{"contexts":{"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""",
+            string.Concat((await System.IO.File.ReadAllTextAsync(ContextsFile)).Where(c => !char.IsWhiteSpace(c)))
+        );
+        if (!OperatingSystem.IsWindows())
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, System.IO.File.GetUnixFileMode(ContextsFile));
     }
 
     [Theory]

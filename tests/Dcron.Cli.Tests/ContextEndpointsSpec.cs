@@ -25,7 +25,10 @@ public sealed class ContextEndpointsSpec : IDisposable
         var run = await RunAsync("job", "run", "a", "--force");
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Equal(("POST /dcron/api/jobs/a/run", """{"force":true}"""), Assert.Single(server.Requests, sent => sent.Body != ""));
+        Assert.Equal(
+            ("POST /dcron/api/jobs/a/run", """{"force":true}"""),
+            Assert.Single(server.Requests, sent => sent.Body != "")
+        );
         Assert.Equal("Bearer s3cret", server.Headers["Authorization"]);
         Assert.Contains($"{unreachableUrl} {server.Url}/dcron", (await RunAsync("context", "list")).Out);
     }
@@ -51,7 +54,10 @@ public sealed class ContextEndpointsSpec : IDisposable
         var run = await RunAsync("job", "list");
 
         Assert.Equal(3, run.ExitCode);
-        Assert.Contains($"{other} cannot be reached: the connection was refused. Also tried: {unreachableUrl}.", run.Error);
+        Assert.Contains(
+            $"{other} cannot be reached: the connection was refused. Also tried: {unreachableUrl}.",
+            run.Error
+        );
     }
 
     [Fact]
@@ -59,10 +65,13 @@ public sealed class ContextEndpointsSpec : IDisposable
     {
         await using var server = await FakeServer.StartAsync(_ => (200, EmptyPage));
         var file = Path.Combine(folder, "dcron", "contexts.json");
-var moved = $"http://127.0.0.1:{FreePorts.Next()}";
+        var moved = $"http://127.0.0.1:{FreePorts.Next()}";
         await AddContextAsync("s3cret", unreachableUrl, server.Url);
         var text = await File.ReadAllTextAsync(file);
-        await File.WriteAllTextAsync(file, text.Replace($"\"endpoint\": \"{unreachableUrl}\"", $"\"endpoint\": \"{moved}\"", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(
+            file,
+            text.Replace($"\"endpoint\": \"{unreachableUrl}\"", $"\"endpoint\": \"{moved}\"", StringComparison.Ordinal)
+        );
 
         Assert.Contains($"{moved} cannot be reached", (await RunAsync("job", "list")).Error);
         Assert.Empty(server.Requests);
@@ -88,12 +97,20 @@ var moved = $"http://127.0.0.1:{FreePorts.Next()}";
     {
         var now = TimeProvider.System.GetUtcNow();
         var ours = CertificateAuthority.Create("Ours", now);
-var foreign = CertificateAuthority.Create("Foreign", now);
-var received = new ConcurrentQueue<string>();
-        using var certificate = Pem.ReadCertificateWithKey((sameCluster ? ours : foreign)
-            .IssuePem(new NodeIdentity("c1", "n2", ["api"]), [], now, CertificateAuthority.Lifetime));
+        var foreign = CertificateAuthority.Create("Foreign", now);
+        var received = new ConcurrentQueue<string>();
+        using var certificate = Pem.ReadCertificateWithKey(
+            (sameCluster ? ours : foreign).IssuePem(
+                new NodeIdentity("c1", "n2", ["api"]),
+                [],
+                now,
+                CertificateAuthority.Lifetime
+            )
+        );
         var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps(certificate)));
+        builder.WebHost.UseKestrel(kestrel =>
+            kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps(certificate))
+        );
         await using var server = builder.Build();
         server.Run(http =>
         {
@@ -102,14 +119,18 @@ var received = new ConcurrentQueue<string>();
         });
         await server.StartAsync();
         var token = Token.New("api", ours.Fingerprint).Text;
-var authorities = Path.Combine(folder, "ca.pem");
+        var authorities = Path.Combine(folder, "ca.pem");
         await AddContextAsync(token, unreachableUrl);
         // The other server's certificate is trusted too, but that server must not receive this token.
         await File.WriteAllTextAsync(authorities, Pem.Export([foreign.Certificate]));
         var variables = CliRun.WithConfigIn(folder, ("DCRON_CA_FILE", authorities));
 
-        var run = await CliRun.RunAsync(
-            ["job", "list", "--endpoint", server.Urls.First()], change: terminal => variables(terminal) with { Clock = TimeProvider.System });
+        var run = await CliRun.RunAsync(["job", "list", "--endpoint", server.Urls.First()], change: terminal =>
+            variables(terminal) with
+            {
+                Clock = TimeProvider.System,
+            }
+        );
 
         Assert.True(run.ExitCode == 0, run.Error);
         Assert.Equal(sameCluster ? "Bearer " + token : "", Assert.Single(received));
@@ -121,14 +142,25 @@ var authorities = Path.Combine(folder, "ca.pem");
     [InlineData("job show")]
     public async Task Help_shows_the_argument_name_instead_of_its_completions(string command)
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[{"name":"existing"}],"next":null}"""));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (200, """{"items":[{"name":"existing"}],"next":null}""")
+        );
         await RunAsync("context", "add", "existing", server.Url);
 
         Assert.DoesNotContain("existing", (await RunAsync([.. command.Split(' '), "--help"])).Out);
     }
 
-    private async Task AddContextAsync(string token, params string[] endpoints) => Assert.Equal(0, (await CliRun.RunAsync(
-        ["context", "add", "c", .. endpoints, "--token-file", "-"], token, change: CliRun.WithConfigIn(folder))).ExitCode);
+    private async Task AddContextAsync(string token, params string[] endpoints) =>
+        Assert.Equal(
+            0,
+            (
+                await CliRun.RunAsync(
+                    ["context", "add", "c", .. endpoints, "--token-file", "-"],
+                    token,
+                    change: CliRun.WithConfigIn(folder)
+                )
+            ).ExitCode
+        );
 
     private Task<CliRun> RunAsync(params string[] args) => CliRun.RunAsync(args, change: CliRun.WithConfigIn(folder));
 }

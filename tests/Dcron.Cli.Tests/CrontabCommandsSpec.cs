@@ -4,7 +4,8 @@ namespace Dcron.Cli.Tests;
 
 public sealed class CrontabCommandsSpec
 {
-    private const string ValidCrontab = "SHELL=/bin/bash\n17 * * * * root run-parts /etc/cron.hourly\n@daily www-data echo hi\n";
+    private const string ValidCrontab =
+        "SHELL=/bin/bash\n17 * * * * root run-parts /etc/cron.hourly\n@daily www-data echo hi\n";
     private const string InvalidCrontab = "17 * * * * root a\n61 * * * * root b\nnonsense\n@daily root c\n";
 
     [Fact]
@@ -13,11 +14,16 @@ public sealed class CrontabCommandsSpec
         await using var server = await StartEmptyServerAsync();
 
         var run = await server.RunAsync(
-            "MAILTO=ops@example.org\n" + ValidCrontab, ["crontab", "import", "--system", "-", "--prefix", "etc-", "--timezone", "Europe/Berlin"]);
+            "MAILTO=ops@example.org\n" + ValidCrontab,
+            ["crontab", "import", "--system", "-", "--prefix", "etc-", "--timezone", "Europe/Berlin"]
+        );
 
         Assert.Equal((0, "2 created, 0 updated, 0 unchanged\n"), (run.ExitCode, run.Out));
         Assert.StartsWith("standard input: line 1: job output will not be mailed", run.ErrorLines[0]);
-        Assert.Equal("If this crontab is still installed, remove the imported lines from it, or cron will run them too.", Assert.Single(run.ErrorLines[1..]));
+        Assert.Equal(
+            "If this crontab is still installed, remove the imported lines from it, or cron will run them too.",
+            Assert.Single(run.ErrorLines[1..])
+        );
         Assert.All(GetWriteRequests(server), request => Assert.StartsWith("PUT /api/jobs/etc-", request.Request));
         var job = JsonElement.Parse(server.Requests.Single(request => request.Body.Contains("run-parts")).Body);
         Assert.Equal("17 * * * *", job.GetProperty("schedule").GetString());
@@ -49,7 +55,9 @@ public sealed class CrontabCommandsSpec
 
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
         Assert.Equal(
-            "dcron: standard input: 2 lines cannot be imported. No jobs were imported. Use --keep-going to import the valid lines.", run.ErrorLines[0]);
+            "dcron: standard input: 2 lines cannot be imported. No jobs were imported. Use --keep-going to import the valid lines.",
+            run.ErrorLines[0]
+        );
         Assert.Contains(run.ErrorLines, line => line.StartsWith("  line 2: ", StringComparison.Ordinal));
         Assert.Contains(run.ErrorLines, line => line.StartsWith("  line 3: ", StringComparison.Ordinal));
         Assert.Empty(server.Requests);
@@ -60,13 +68,19 @@ public sealed class CrontabCommandsSpec
     {
         await using var server = await StartEmptyServerAsync();
 
-        var run = await server.RunAsync(InvalidCrontab, ["crontab", "import", "--system", "-", "--keep-going", "-o", "json"]);
+        var run = await server.RunAsync(
+            InvalidCrontab,
+            ["crontab", "import", "--system", "-", "--keep-going", "-o", "json"]
+        );
 
         Assert.Equal(0, run.ExitCode);
         Assert.Contains("standard input: not imported: line 3: ", run.Error);
         var report = JsonElement.Parse(run.Out);
         Assert.Equal(2, report.GetProperty("created").GetInt32());
-        Assert.Equal([2, 3], report.GetProperty("notes").EnumerateArray().Select(note => note.GetProperty("line").GetInt32()).Distinct());
+        Assert.Equal(
+            [2, 3],
+            report.GetProperty("notes").EnumerateArray().Select(note => note.GetProperty("line").GetInt32()).Distinct()
+        );
     }
 
     [Fact]
@@ -74,7 +88,10 @@ public sealed class CrontabCommandsSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (201, "{}"));
 
-        var run = await server.RunAsync("@daily a\n@daily echo " + new string('x', 70_000) + "\n", ["crontab", "import", "-"]);
+        var run = await server.RunAsync(
+            "@daily a\n@daily echo " + new string('x', 70_000) + "\n",
+            ["crontab", "import", "-"]
+        );
 
         Assert.Equal(2, run.ExitCode);
         Assert.Contains("line 2: work.command: must not be longer than 65536 bytes", run.Error);
@@ -98,8 +115,13 @@ public sealed class CrontabCommandsSpec
 
         var run = await server.RunAsync(ValidCrontab, ["crontab", "import", "-"]);
 
-        Assert.Contains("Read as a system crontab: each command runs as the user specified on its line.", run.ErrorLines);
-        Assert.Contains(server.Requests, request => request.Body.Contains("\"user\":\"www-data\"", StringComparison.Ordinal));
+        Assert.Contains(
+            "Read as a system crontab: each command runs as the user specified on its line.",
+            run.ErrorLines
+        );
+        Assert.Contains(server.Requests, request =>
+            request.Body.Contains("\"user\":\"www-data\"", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -109,7 +131,10 @@ public sealed class CrontabCommandsSpec
         Assert.Equal(2, run.ExitCode);
         Assert.Contains("--system=false if none does", run.Error);
 
-        var withOption = await CliRun.RunAsync(["crontab", "import", "-", "--dry-run", "--system=false"], "0 4 * * * myapp /srv/run.sh\n");
+        var withOption = await CliRun.RunAsync(
+            ["crontab", "import", "-", "--dry-run", "--system=false"],
+            "0 4 * * * myapp /srv/run.sh\n"
+        );
         Assert.Equal(0, withOption.ExitCode);
         Assert.Contains("myapp /srv/run.sh", withOption.Out);
         Assert.Contains("run as the executor node's user, in that user's home directory", withOption.Error);
@@ -120,7 +145,10 @@ public sealed class CrontabCommandsSpec
     [InlineData("--timezone=UTC")]
     public async Task Rejects_six_time_fields_before_a_user_name(string option)
     {
-        var run = await CliRun.RunAsync(["crontab", "import", "-", option], "0 0 3 * * * root /usr/bin/backup\n17 * * * * root date\n");
+        var run = await CliRun.RunAsync(
+            ["crontab", "import", "-", option],
+            "0 0 3 * * * root /usr/bin/backup\n17 * * * * root date\n"
+        );
 
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
         Assert.Contains("line 1: a crontab line has five time fields", run.Error);
@@ -130,7 +158,10 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Truncates_the_error_list_for_a_file_that_is_not_a_crontab()
     {
-        var run = await CliRun.RunAsync(["crontab", "import", "-"], string.Concat(Enumerable.Repeat("Nov 24 07:00:00 host sshd[1]: " + new string('x', 5000) + "\n", 1000)));
+        var run = await CliRun.RunAsync(
+            ["crontab", "import", "-"],
+            string.Concat(Enumerable.Repeat("Nov 24 07:00:00 host sshd[1]: " + new string('x', 5000) + "\n", 1000))
+        );
 
         Assert.Equal(2, run.ExitCode);
         Assert.Contains("1000 lines cannot be imported", run.Error);
@@ -141,18 +172,28 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task A_dry_run_works_without_a_server()
     {
-        var run = await CliRun.RunAsync(["crontab", "import", "--dry-run", "--system", "-"], ValidCrontab, "http://127.0.0.1:1");
+        var run = await CliRun.RunAsync(
+            ["crontab", "import", "--dry-run", "--system", "-"],
+            ValidCrontab,
+            "http://127.0.0.1:1"
+        );
 
         Assert.Equal(0, run.ExitCode);
         var lines = run.Out.Split('\n');
         Assert.Matches("^LINE +NAME +SCHEDULE +ZONE +NEXT DUE +USER +COMMAND$", lines[0]);
-        Assert.Matches(@"^2 +\S+ +17 \* \* \* \* +UTC +2026-11-24T07:17:00Z +root +run-parts /etc/cron\.hourly$", lines[1]);
+        Assert.Matches(
+            @"^2 +\S+ +17 \* \* \* \* +UTC +2026-11-24T07:17:00Z +root +run-parts /etc/cron\.hourly$",
+            lines[1]
+        );
     }
 
     [Fact]
     public async Task Lists_the_lines_whose_jobs_the_server_refuses()
     {
-        await using var server = await StartEmptyServerAsync(409, """{"title":"Refused","detail":"A circle of jobs."}""");
+        await using var server = await StartEmptyServerAsync(
+            409,
+            """{"title":"Refused","detail":"A circle of jobs."}"""
+        );
 
         var run = await server.RunAsync("@daily a\n", ["crontab", "import", "-"]);
 
@@ -163,7 +204,9 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Exits_with_3_when_there_is_no_scheduler()
     {
-        await using var server = await FakeServer.StartAsync(_ => (503, """{"title":"No scheduler","detail":"No scheduler answers."}"""));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (503, """{"title":"No scheduler","detail":"No scheduler answers."}""")
+        );
 
         var run = await server.RunAsync("@daily a\n", ["crontab", "import", "-"]);
 
@@ -185,13 +228,17 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Exports_representable_jobs_and_reports_the_others()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200,
-            """
-            {"items":[{"name":"a","schedule":"0 3 * * *","work":{"kind":"shell","command":"backup","user":"root"},"revision":1,"next":[]},
-                      {"name":"b","schedule":"@daily","work":{"kind":"noop"}},
-                      {"name":"c","schedule":"@daily","work":{"kind":"quantum"}},
-                      {"name":"d","schedule":"@daily","work":{"kind":"shell","command":"late","user":"root"},"paused":{"at":"2026-11-24T07:00:00Z"}}],"next":null}
-            """));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (
+                200,
+                """
+                {"items":[{"name":"a","schedule":"0 3 * * *","work":{"kind":"shell","command":"backup","user":"root"},"revision":1,"next":[]},
+                          {"name":"b","schedule":"@daily","work":{"kind":"noop"}},
+                          {"name":"c","schedule":"@daily","work":{"kind":"quantum"}},
+                          {"name":"d","schedule":"@daily","work":{"kind":"shell","command":"late","user":"root"},"paused":{"at":"2026-11-24T07:00:00Z"}}],"next":null}
+                """
+            )
+        );
 
         var run = await server.RunAsync("crontab", "export", "--system");
 
@@ -220,19 +267,27 @@ public sealed class CrontabCommandsSpec
     public async Task Merges_again_when_the_job_changes_between_reading_and_writing()
     {
         var puts = 0;
-        await using var server = await FakeServer.StartAsync(request => request switch
-        {
-            "GET /api/jobs/a" => (200, JobJson(puts == 0 ? "" : ""","timeout":"5m" """)),
-            "PUT /api/jobs/a" => ++puts == 1 ? (412, "{}") : (200, """{"change":"updated"}"""),
-            _ => RespondToRead(request),
-        });
+        await using var server = await FakeServer.StartAsync(request =>
+            request switch
+            {
+                "GET /api/jobs/a" => (200, JobJson(puts == 0 ? "" : ""","timeout":"5m" """)),
+                "PUT /api/jobs/a" => ++puts == 1 ? (412, "{}") : (200, """{"change":"updated"}"""),
+                _ => RespondToRead(request),
+            }
+        );
         server.ETag = "\"7-a\"";
 
         var run = await server.RunAsync("# dcron: name=a\n@hourly date\n", ["crontab", "import", "-"]);
 
-        Assert.Equal((0, "0 created, 1 updated, 0 unchanged\n", "\"7-a\""), (run.ExitCode, run.Out, server.Headers["If-Match"]));
+        Assert.Equal(
+            (0, "0 created, 1 updated, 0 unchanged\n", "\"7-a\""),
+            (run.ExitCode, run.Out, server.Headers["If-Match"])
+        );
         var stored = JsonElement.Parse(GetWriteRequests(server).Last().Body);
-        Assert.Equal(("@hourly", "5m"), (stored.GetProperty("schedule").GetString(), stored.GetProperty("timeout").GetString()));
+        Assert.Equal(
+            ("@hourly", "5m"),
+            (stored.GetProperty("schedule").GetString(), stored.GetProperty("timeout").GetString())
+        );
     }
 
     [Fact]
@@ -243,7 +298,8 @@ public sealed class CrontabCommandsSpec
         FakeServer? started = null;
         await using var server = started = await FakeServer.StartAsync(request =>
         {
-            if (request == "DELETE /api/jobs/a") condition = started!.Headers["If-Match"];
+            if (request == "DELETE /api/jobs/a")
+                condition = started!.Headers["If-Match"];
             return request switch
             {
                 "GET /api/jobs/a" => (200, condition is null ? tracked : JobJson("")),
@@ -256,14 +312,19 @@ public sealed class CrontabCommandsSpec
 
         var run = await server.RunAsync("", ["crontab", "import", "-", "--source", "app", "--prune", "--yes"]);
 
-        Assert.Equal((0, "0 created, 0 updated, 0 unchanged, 0 deleted\n", "\"7-a\""), (run.ExitCode, run.Out, condition));
+        Assert.Equal(
+            (0, "0 created, 0 updated, 0 unchanged, 0 deleted\n", "\"7-a\""),
+            (run.ExitCode, run.Out, condition)
+        );
         Assert.Single(GetWriteRequests(server));
     }
 
     [Fact]
     public async Task Does_not_overwrite_a_job_with_fields_of_a_newer_release()
     {
-        await using var server = await FakeServer.StartAsync(request => request == "GET /api/jobs/a" ? (200, JobJson(""","quantum":true""")) : RespondToRead(request));
+        await using var server = await FakeServer.StartAsync(request =>
+            request == "GET /api/jobs/a" ? (200, JobJson(""","quantum":true""")) : RespondToRead(request)
+        );
 
         var run = await server.RunAsync("# dcron: name=a\n@hourly date\n", ["crontab", "import", "-"]);
 
@@ -281,19 +342,28 @@ public sealed class CrontabCommandsSpec
     [InlineData("- --tag dc=eu --tag dc=us", "sets 'dc' more than once")]
     public async Task Rejects_invalid_options_and_option_combinations(string arguments, string message)
     {
-        var run = await CliRun.RunAsync(["crontab", "import", .. arguments.Split(' ')], "@daily a\n", "http://127.0.0.1:1");
+        var run = await CliRun.RunAsync(
+            ["crontab", "import", .. arguments.Split(' ')],
+            "@daily a\n",
+            "http://127.0.0.1:1"
+        );
 
         Assert.Equal(2, run.ExitCode);
         Assert.Contains(message, Assert.Single(run.ErrorLines));
     }
 
-    private static string JobJson(string members) => """{"name":"a","schedule":"@daily","work":{"kind":"shell","command":"date"}""" + members + "}";
+    private static string JobJson(string members) =>
+        """{"name":"a","schedule":"@daily","work":{"kind":"shell","command":"date"}""" + members + "}";
 
     private static Task<FakeServer> StartEmptyServerAsync(int status = 201, string body = """{"change":"created"}""") =>
-        FakeServer.StartAsync(request => request.StartsWith("GET ", StringComparison.Ordinal) ? RespondToRead(request) : (status, body));
+        FakeServer.StartAsync(request =>
+            request.StartsWith("GET ", StringComparison.Ordinal) ? RespondToRead(request) : (status, body)
+        );
 
     private static (int, string) RespondToRead(string request) =>
-        request.StartsWith("GET /api/jobs/", StringComparison.Ordinal) ? (404, "{}") : (200, """{"items":[],"labels":{}}""");
+        request.StartsWith("GET /api/jobs/", StringComparison.Ordinal)
+            ? (404, "{}")
+            : (200, """{"items":[],"labels":{}}""");
 
     private static IEnumerable<(string Request, string Body)> GetWriteRequests(FakeServer server) =>
         server.Requests.Where(request => !request.Request.StartsWith("GET ", StringComparison.Ordinal));

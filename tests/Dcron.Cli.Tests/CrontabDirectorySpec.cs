@@ -12,8 +12,17 @@ public sealed class CrontabDirectorySpec : IDisposable
     [Fact]
     public async Task Reads_the_files_that_cron_reads_and_lists_the_skipped_ones()
     {
-        string[] ignored = [WriteFile(".placeholder", ""), WriteFile("php.dpkg-old", "@daily root old\n"), WriteFile("php~", "@daily root older\n")];
-        string[] read = [WriteFile("Backup_2", "A=1\n@daily root backup\n"), WriteFile("php-fpm", "@hourly www-data clean\n")];
+        string[] ignored =
+        [
+            WriteFile(".placeholder", ""),
+            WriteFile("php.dpkg-old", "@daily root old\n"),
+            WriteFile("php~", "@daily root older\n"),
+        ];
+        string[] read =
+        [
+            WriteFile("Backup_2", "A=1\n@daily root backup\n"),
+            WriteFile("php-fpm", "@hourly www-data clean\n"),
+        ];
         WriteFile("empty", "");
         WriteFile("sub/inner", "@daily root inner\n");
 
@@ -23,8 +32,13 @@ public sealed class CrontabDirectorySpec : IDisposable
         var plan = JsonElement.Parse(run.Out);
         Assert.Equal(read, GetFilePaths(plan, "jobs"));
         Assert.Equal(ignored.Append(Path.Combine(folder, "sub")), GetFilePaths(plan, "skipped"));
-        Assert.Contains($"{ignored[1]}: skipped: cron reads only files whose names consist of letters, digits, '_' and '-'", run.ErrorLines);
-        Assert.False(plan.GetProperty("jobs")[1].GetProperty("job").GetProperty("work").TryGetProperty("environment", out _));
+        Assert.Contains(
+            $"{ignored[1]}: skipped: cron reads only files whose names consist of letters, digits, '_' and '-'",
+            run.ErrorLines
+        );
+        Assert.False(
+            plan.GetProperty("jobs")[1].GetProperty("job").GetProperty("work").TryGetProperty("environment", out _)
+        );
     }
 
     [Fact]
@@ -38,7 +52,10 @@ public sealed class CrontabDirectorySpec : IDisposable
         Assert.Equal(alone, await JobsAsync(folder, file));
 
         static async Task<string> JobsAsync(params string[] paths) =>
-            JsonElement.Parse((await ImportAsync([.. paths, "--dry-run", "-o", "json"])).Out).GetProperty("jobs").GetRawText();
+            JsonElement
+                .Parse((await ImportAsync([.. paths, "--dry-run", "-o", "json"])).Out)
+                .GetProperty("jobs")
+                .GetRawText();
     }
 
     [Fact]
@@ -49,14 +66,17 @@ public sealed class CrontabDirectorySpec : IDisposable
         var run = await ImportAsync(Path.GetDirectoryName(file)!, "--dry-run", "-o", "json");
 
         var work = JsonElement.Parse(run.Out).GetProperty("jobs")[0].GetProperty("job").GetProperty("work");
-        Assert.Equal(("mysql", "/usr/local/bin/backup.sh"), (work.GetProperty("user").GetString(), work.GetProperty("command").GetString()));
+        Assert.Equal(
+            ("mysql", "/usr/local/bin/backup.sh"),
+            (work.GetProperty("user").GetString(), work.GetProperty("command").GetString())
+        );
     }
 
     [Fact]
     public async Task Multiple_files_get_a_file_column_and_separate_format_detection()
     {
         var system = WriteFile("a.cron", "@daily root backup\n");
-var user = WriteFile("b.cron", "@daily /bin/date\n");
+        var user = WriteFile("b.cron", "@daily /bin/date\n");
 
         var run = await ImportAsync(system, user, "--dry-run");
 
@@ -68,13 +88,21 @@ var user = WriteFile("b.cron", "@daily /bin/date\n");
     [Fact]
     public async Task One_bad_line_or_unreadable_file_aborts_the_import_without_keep_going()
     {
-        string[] paths = [WriteFile("good", "@daily a\n"), WriteFile("bad", "61 * * * * b\n@daily c\n"), Path.Combine(folder, "missing")];
+        string[] paths =
+        [
+            WriteFile("good", "@daily a\n"),
+            WriteFile("bad", "61 * * * * b\n@daily c\n"),
+            Path.Combine(folder, "missing"),
+        ];
 
         var stopped = await ImportAsync(paths);
         var kept = await ImportAsync([.. paths, "--keep-going", "--dry-run", "-o", "json"]);
 
         Assert.Equal(2, stopped.ExitCode);
-        Assert.StartsWith("dcron: 1 line cannot be imported and 1 file cannot be read. No jobs were imported.", stopped.ErrorLines[0]);
+        Assert.StartsWith(
+            "dcron: 1 line cannot be imported and 1 file cannot be read. No jobs were imported.",
+            stopped.ErrorLines[0]
+        );
         Assert.Equal($"  {paths[2]} does not exist.", stopped.ErrorLines[1]);
         Assert.StartsWith($"  {paths[1]}: line 1: ", stopped.ErrorLines[2]);
         Assert.Equal(0, kept.ExitCode);
@@ -87,7 +115,7 @@ var user = WriteFile("b.cron", "@daily /bin/date\n");
     public async Task Rejects_the_same_job_name_in_two_files(string first, string second, int line)
     {
         var a = WriteFile("a", first);
-var b = WriteFile("b", second);
+        var b = WriteFile("b", second);
 
         var run = await ImportAsync(folder);
 
@@ -120,7 +148,8 @@ var b = WriteFile("b", second);
         Assert.Contains("--prune requires --source NAME", run.Error);
     }
 
-    private static Task<CliRun> ImportAsync(params string[] arguments) => CliRun.RunAsync(["crontab", "import", .. arguments], "", "http://127.0.0.1:1");
+    private static Task<CliRun> ImportAsync(params string[] arguments) =>
+        CliRun.RunAsync(["crontab", "import", .. arguments], "", "http://127.0.0.1:1");
 
     private static IEnumerable<string> GetFilePaths(JsonElement report, string member) =>
         report.GetProperty(member).EnumerateArray().Select(item => item.GetProperty("file").GetString()!);

@@ -3,7 +3,9 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Cli.Tests;
 
-/// <summary>Migrates jobs as Dkron 4.0.9 lists them with <c>dcron migrate dkron</c>, and reads them back through the Dkron API.</summary>
+/// <summary>
+/// Migrates jobs as Dkron 4.0.9 lists them with <c>dcron migrate dkron</c>, and reads them back through the Dkron API.
+/// </summary>
 public sealed partial class DkronFidelitySpec
 {
     private const string DkronJobs = """
@@ -20,7 +22,14 @@ public sealed partial class DkronFidelitySpec
         await using var dcron = await ApiHost.StartAsync();
         await using var dkron = await FakeServer.StartAsync(_ => (200, DkronJobs));
 
-        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", dcron.Http.BaseAddress!.ToString()]);
+        var run = await CliRun.RunAsync([
+            "migrate",
+            "dkron",
+            "--from",
+            dkron.Url,
+            "--endpoint",
+            dcron.Http.BaseAddress!.ToString(),
+        ]);
         var copied = (await dcron.GetAsync("/v1/jobs")).Json;
 
         Assert.Equal((0, "5 of 5 jobs copied\n"), (run.ExitCode, run.Out));
@@ -28,7 +37,10 @@ public sealed partial class DkronFidelitySpec
         {
             // The next due time is recalculated.
             foreach (var field in before.EnumerateObject().Where(field => field.Name != "next"))
-                Assert.Equal($"{field.Name} {ExtraFractionDigits().Replace(field.Value.GetRawText(), "")}", $"{field.Name} {after.GetProperty(field.Name).GetRawText()}");
+                Assert.Equal(
+                    $"{field.Name} {ExtraFractionDigits().Replace(field.Value.GetRawText(), "")}",
+                    $"{field.Name} {after.GetProperty(field.Name).GetRawText()}"
+                );
         }
     }
 
@@ -38,15 +50,34 @@ public sealed partial class DkronFidelitySpec
         await using var dcron = await ApiHost.StartAsync();
         await using var dkron = await FakeServer.StartAsync(_ => (200, DkronJobs));
 
-        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", dcron.Http.BaseAddress!.ToString(), "--dry-run"]);
+        var run = await CliRun.RunAsync([
+            "migrate",
+            "dkron",
+            "--from",
+            dkron.Url,
+            "--endpoint",
+            dcron.Http.BaseAddress!.ToString(),
+            "--dry-run",
+        ]);
 
-        foreach (var (about, jobs) in new[]
-        {
-            ("target: the job has no tags", "(every-minute, report, verify-backup)"), ("retries: the delay", "(backup-db)"),
-            ("schedule: @every is aligned", "(every-minute)"), ("dependent jobs run in parallel", "(report, verify-backup)"),
-            ("schedule: when daylight saving time", "(backup-db)"), ("concurrency: forbid also applies", "(backup-db)"), ("executor 'kafka' is not built into", "(once)"), ("processor slack", "(report)"),
-        })
-            Assert.EndsWith(jobs, Assert.Single(run.ErrorLines, line => line.Contains(about, StringComparison.Ordinal)), StringComparison.Ordinal);
+        foreach (
+            var (about, jobs) in new[]
+            {
+                ("target: the job has no tags", "(every-minute, report, verify-backup)"),
+                ("retries: the delay", "(backup-db)"),
+                ("schedule: @every is aligned", "(every-minute)"),
+                ("dependent jobs run in parallel", "(report, verify-backup)"),
+                ("schedule: when daylight saving time", "(backup-db)"),
+                ("concurrency: forbid also applies", "(backup-db)"),
+                ("executor 'kafka' is not built into", "(once)"),
+                ("processor slack", "(report)"),
+            }
+        )
+            Assert.EndsWith(
+                jobs,
+                Assert.Single(run.ErrorLines, line => line.Contains(about, StringComparison.Ordinal)),
+                StringComparison.Ordinal
+            );
     }
 
     // Dkron timestamps have nine fractional digits, but .NET keeps only seven.

@@ -1,19 +1,26 @@
 namespace Dcron.Cli.Tests;
 
-/// <summary>Covers the checks that <c>dcron doctor</c> adds to the server's findings, which FindingsApiSpec covers.</summary>
+/// <summary>
+/// Covers the checks that <c>dcron doctor</c> adds to the server's findings, which FindingsApiSpec covers.
+/// </summary>
 public sealed class DoctorSpec
 {
-    private const string VersionsFinding = """{"check":"versions","code":"ok","severity":"ok","subject":"cluster","cause":"9.0.0 on all nodes"}""";
+    private const string VersionsFinding =
+        """{"check":"versions","code":"ok","severity":"ok","subject":"cluster","cause":"9.0.0 on all nodes"}""";
 
     [Fact]
     public async Task Shows_an_unknown_finding_and_warns_of_the_version_mismatch()
     {
-        const string Unknown = """{"check":"moon","code":"full","severity":"dire","subject":"job/j","cause":"it howls","remedy":"Wait."}""";
+        const string Unknown =
+            """{"check":"moon","code":"full","severity":"dire","subject":"job/j","cause":"it howls","remedy":"Wait."}""";
 
         var run = await RunAsync((200, $$"""{"version":"9.0.0","findings":[{{VersionsFinding}},{{Unknown}}]}"""));
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Matches(@"versions +warning +the nodes run 9\.0\.0, but this dcron is .*\nmoon +warning +j: it howls\. Wait\.", run.Out);
+        Assert.Matches(
+            @"versions +warning +the nodes run 9\.0\.0, but this dcron is .*\nmoon +warning +j: it howls\. Wait\.",
+            run.Out
+        );
     }
 
     [Theory]
@@ -35,7 +42,10 @@ public sealed class DoctorSpec
         var run = await CliRun.RunAsync(["doctor", "-o", "json", "--endpoint", "http://127.0.0.1:1"]);
 
         Assert.Equal(1, run.ExitCode);
-        Assert.StartsWith("""[{"check":"endpoint","status":"fail","finding":"http://127.0.0.1:1 cannot be reached: the connection was refused.""", run.Out);
+        Assert.StartsWith(
+            """[{"check":"endpoint","status":"fail","finding":"http://127.0.0.1:1 cannot be reached: the connection was refused.""",
+            run.Out
+        );
     }
 
     private static async Task<CliRun> RunAsync((int Status, string Body) findings)
@@ -43,13 +53,15 @@ public sealed class DoctorSpec
         const string Ready = """
             {"status":"ok","checks":{"scheduler":{"status":"ok","detail":"a"},"work":{"status":"warning","detail":"Stalled: a (slots-full)","critical":true}}}
             """;
-        await using var server = await FakeServer.StartAsync(request => request.Split('?')[0] switch
-        {
-            "GET /api/findings" => findings,
-            "GET /api/nodes" => (200, """{"items":[{"name":"a","roles":["scheduler"]}]}"""),
-            "GET /api/cluster" => (200, """{"pauses":[{"id":"all","by":"backup restore","reason":"restoring"}]}"""),
-            _ => (200, Ready),
-        });
+        await using var server = await FakeServer.StartAsync(request =>
+            request.Split('?')[0] switch
+            {
+                "GET /api/findings" => findings,
+                "GET /api/nodes" => (200, """{"items":[{"name":"a","roles":["scheduler"]}]}"""),
+                "GET /api/cluster" => (200, """{"pauses":[{"id":"all","by":"backup restore","reason":"restoring"}]}"""),
+                _ => (200, Ready),
+            }
+        );
         return await server.RunAsync("doctor");
     }
 }

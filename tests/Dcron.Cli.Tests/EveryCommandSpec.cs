@@ -8,17 +8,27 @@ namespace Dcron.Cli.Tests;
 /// <summary>Checks that apply to every CLI command.</summary>
 public sealed class EveryCommandSpec
 {
-    private static readonly RootCommand Root = Dcron.Cli.CommandLine.Build(new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System));
+    private static readonly RootCommand Root = Dcron.Cli.CommandLine.Build(
+        new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System)
+    );
 
-    public static TheoryData<string> Verbs => [.. SelfAndDescendants(Root, "dcron").Where(each => each.Command is Verb).Select(each => each.Path)];
+    public static TheoryData<string> Verbs =>
+        [.. SelfAndDescendants(Root, "dcron").Where(each => each.Command is Verb).Select(each => each.Path)];
 
     [Fact]
     public void Every_command_option_and_argument_has_a_description()
     {
         foreach (var (path, command) in SelfAndDescendants(Root, "dcron"))
         {
-            Assert.True(command.Description is { Length: > 10 } description && description.EndsWith('.'), $"{path} has no description that is a sentence.");
-            foreach (var symbol in command.Options.Cast<Symbol>().Concat(command.Arguments)) Assert.False(string.IsNullOrWhiteSpace(symbol.Description), $"{path}: {symbol.Name} has no description.");
+            Assert.True(
+                command.Description is { Length: > 10 } description && description.EndsWith('.'),
+                $"{path} has no description that is a sentence."
+            );
+            foreach (var symbol in command.Options.Cast<Symbol>().Concat(command.Arguments))
+                Assert.False(
+                    string.IsNullOrWhiteSpace(symbol.Description),
+                    $"{path}: {symbol.Name} has no description."
+                );
         }
     }
 
@@ -31,7 +41,11 @@ public sealed class EveryCommandSpec
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         var example = run.Out.Split("Example:\n")[1].Trim();
         // The example of a legacy alias uses the current command name.
-        Assert.Contains(path.Replace("job why", "why", StringComparison.Ordinal)[5..], example, StringComparison.Ordinal);
+        Assert.Contains(
+            path.Replace("job why", "why", StringComparison.Ordinal)[5..],
+            example,
+            StringComparison.Ordinal
+        );
         var words = ShellWords.Split(example[example.IndexOf("dcron", StringComparison.Ordinal)..], out _);
         Assert.Empty(Root.Parse([.. words[1..]]).Errors);
     }
@@ -45,7 +59,12 @@ public sealed class EveryCommandSpec
         Assert.All(lines, line => Assert.InRange(line.Length, 0, 80));
         var indented = lines.Where(line => line.StartsWith("  ", StringComparison.Ordinal));
         foreach (var words in indented.Select(line => ShellWords.Split(line.Replace("'s ", " "), out _)))
-            Assert.True(words[0] == "dcron" ? Root.Parse([.. words[1..]]).Errors.Count == 0 : Root.Subcommands.Any(one => one.Name == words[0]), words[0]);
+            Assert.True(
+                words[0] == "dcron"
+                    ? Root.Parse([.. words[1..]]).Errors.Count == 0
+                    : Root.Subcommands.Any(one => one.Name == words[0]),
+                words[0]
+            );
     }
 
     [Fact]
@@ -53,7 +72,9 @@ public sealed class EveryCommandSpec
     {
         var listed = (await CliRun.RunAsync(["help", "all"])).Out;
 
-        var commands = SelfAndDescendants(Root, "dcron").Skip(1).Where(one => one.Command.Parents.All(parent => !parent.Hidden));
+        var commands = SelfAndDescendants(Root, "dcron")
+            .Skip(1)
+            .Where(one => one.Command.Parents.All(parent => !parent.Hidden));
         Assert.All(commands, one => Assert.Contains($"  {one.Path} ", listed));
     }
 
@@ -66,14 +87,17 @@ public sealed class EveryCommandSpec
     public void A_legacy_alias_accepts_the_same_options_as_the_current_command(string released, string current)
     {
         var before = Root.Parse(released);
-var now = Root.Parse(current);
+        var now = Root.Parse(current);
 
         Assert.Empty(before.Errors.Concat(now.Errors));
         Assert.Equal(NamesOf(before), NamesOf(now));
 
-        static IEnumerable<string> NamesOf(ParseResult parsed) => parsed.CommandResult.Command.Options.SelectMany(one => one.Aliases.Append(one.Name));
+        static IEnumerable<string> NamesOf(ParseResult parsed) =>
+            parsed.CommandResult.Command.Options.SelectMany(one => one.Aliases.Append(one.Name));
     }
 
     private static IEnumerable<(string Path, Command Command)> SelfAndDescendants(Command command, string path) =>
-        command.Subcommands.SelectMany(each => SelfAndDescendants(each, $"{path} {each.Name}")).Prepend((path, command));
+        command
+            .Subcommands.SelectMany(each => SelfAndDescendants(each, $"{path} {each.Name}"))
+            .Prepend((path, command));
 }

@@ -2,10 +2,10 @@ namespace Dcron.Cli.Tests;
 
 public sealed class ExportImportSpec
 {
-    private const string JobLines = "{\"name\":\"a\",\"schedule\":\"@daily\"}\n{\"name\":\"b\",\"schedule\":\"@hourly\"}\n";
+    private const string JobLines =
+        "{\"name\":\"a\",\"schedule\":\"@daily\"}\n{\"name\":\"b\",\"schedule\":\"@hourly\"}\n";
 
-    private const string ApplyResponse =
-        """
+    private const string ApplyResponse = """
         {"dryRun":false,"summary":{"created":1,"changed":0,"unchanged":1,"deleted":1,"refused":0},
          "items":[{"item":1,"job":"a","result":"created"},{"item":2,"job":"b","result":"unchanged"},{"job":"old","result":"deleted","unreached":["n2"]}],"next":null}
         """;
@@ -16,7 +16,12 @@ public sealed class ExportImportSpec
         var file = Path.GetTempFileName();
         try
         {
-            File.WriteAllBytes(file, System.Text.Encoding.Latin1.GetBytes("""[{"name": "a", "schedule": "@daily", "work": {"kind": "shell", "command": "echo Größe"}}]"""));
+            File.WriteAllBytes(
+                file,
+                System.Text.Encoding.Latin1.GetBytes(
+                    """[{"name": "a", "schedule": "@daily", "work": {"kind": "shell", "command": "echo Größe"}}]"""
+                )
+            );
 
             var run = await CliRun.RunAsync(["import", file]);
 
@@ -66,14 +71,21 @@ public sealed class ExportImportSpec
         var run = await server.RunAsync(JobLines, ["import", "-", "--owner", "x", "--prune", "--dry-run"]);
 
         Assert.Equal("POST /api/jobs:apply?owner=x&prune=true&dryRun=true", Assert.Single(server.Requests).Request);
-        Assert.Equal("created a\ndeleted old\nwould be: 1 created, 0 changed, 1 unchanged, 1 deleted, 0 refused\n", run.Out);
+        Assert.Equal(
+            "created a\ndeleted old\nwould be: 1 created, 0 changed, 1 unchanged, 1 deleted, 0 refused\n",
+            run.Out
+        );
     }
 
     [Fact]
     public async Task Export_notes_omitted_state_on_standard_error()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, JobLines));
-        server.Notes = ["1 job is paused, which this export does not say.", "Taken out of work, which is not in this export: n2."];
+        server.Notes =
+        [
+            "1 job is paused, which this export does not say.",
+            "Taken out of work, which is not in this export: n2.",
+        ];
 
         var run = await server.RunAsync("export");
 
@@ -86,7 +98,9 @@ public sealed class ExportImportSpec
     {
         const string created = "\"result\":\"created\"";
         const string odd = created + ",\"warnings\":[\"no node has the tag dc=mars\"]";
-        await using var server = await FakeServer.StartAsync(_ => (200, ApplyResponse.Replace(created, odd, StringComparison.Ordinal)));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (200, ApplyResponse.Replace(created, odd, StringComparison.Ordinal))
+        );
 
         var run = await server.RunAsync(JobLines, ["import", "-"]);
 
@@ -107,14 +121,25 @@ public sealed class ExportImportSpec
     [Fact]
     public async Task Import_exits_with_1_and_lists_the_problems_of_rejected_jobs()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, """{"summary":{"created":1,"changed":0,"unchanged":0,"deleted":0,"refused":2},"items":[{"item":1,"job":"a","result":"created"},{"item":2,"job":"b","result":"refused","problems":["schedule: is missing","work: is missing"]},{"item":3,"job":null,"result":"refused","problems":["is a number"]}]}"""));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (
+                200,
+                """{"summary":{"created":1,"changed":0,"unchanged":0,"deleted":0,"refused":2},"items":[{"item":1,"job":"a","result":"created"},{"item":2,"job":"b","result":"refused","problems":["schedule: is missing","work: is missing"]},{"item":3,"job":null,"result":"refused","problems":["is a number"]}]}"""
+            )
+        );
 
         var run = await server.RunAsync(JobLines, ["import", "-"]);
 
         Assert.Equal(1, run.ExitCode);
         Assert.Equal(
-            ["dcron: 2 of 3 jobs were refused", "  document 2, job 'b': schedule: is missing", "  document 2, job 'b': work: is missing", "  document 3: is a number"],
-            run.ErrorLines);
+            [
+                "dcron: 2 of 3 jobs were refused",
+                "  document 2, job 'b': schedule: is missing",
+                "  document 2, job 'b': work: is missing",
+                "  document 3: is a number",
+            ],
+            run.ErrorLines
+        );
     }
 
     [Theory]

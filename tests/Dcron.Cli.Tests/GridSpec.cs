@@ -15,13 +15,16 @@ public sealed class GridSpec
             夜間  x
 
             """,
-            Print(26, "tick|one two three four five", "夜間|x"));
+            Print(26, "tick|one two three four five", "夜間|x")
+        );
     }
 
     [Theory]
     [InlineData("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
     [InlineData("夜間夜間夜間夜間夜間夜間夜間夜間")]
-    [InlineData("\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00")]
+    [InlineData(
+        "\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00"
+    )]
     public void Breaks_a_word_that_is_longer_than_a_line(string word)
     {
         var lines = Print(26, "a|" + word).Split('\n')[1..^1];
@@ -67,18 +70,33 @@ public sealed class GridSpec
         grid.Add("a", "up");
         grid.Print(Terminal(output, 80) with { HasColours = true });
 
-        Assert.Equal("\u001b[1mName\u001b[0m  \u001b[1mStatus\u001b[0m\na     \u001b[32mup\u001b[0m\n", output.ToString());
+        Assert.Equal(
+            "\u001b[1mName\u001b[0m  \u001b[1mStatus\u001b[0m\na     \u001b[32mup\u001b[0m\n",
+            output.ToString()
+        );
     }
 
     private static string Print(int width, params string[] rows)
     {
         var output = CliRun.CreateWriter();
         var grid = new Grid("Job", "Reason");
-        foreach (var row in rows) grid.Add(row.Split('|'));
+        foreach (var row in rows)
+            grid.Add(row.Split('|'));
         grid.Print(Terminal(output, width));
         return output.ToString();
     }
 
     private static Terminal Terminal(TextWriter output, int width) =>
-        new(() => Stream.Null, output, TextWriter.Null, OutIsTerminal: true, ErrorIsTerminal: true, _ => null, TimeProvider.System) { Size = () => (width, 24) };
+        new(
+            () => Stream.Null,
+            output,
+            TextWriter.Null,
+            OutIsTerminal: true,
+            ErrorIsTerminal: true,
+            _ => null,
+            TimeProvider.System
+        )
+        {
+            Size = () => (width, 24),
+        };
 }

@@ -38,11 +38,20 @@ public sealed class HabitsSpec
     [InlineData("get nodes", "Did you mean 'dcron node list'?")]
     [InlineData("get backup-db", "Did you mean 'dcron job show'?")]
     [InlineData("job create a --retry 2 -- true", "Unknown option '--retry'. Did you mean '--retries'?")]
-    [InlineData("job create a --overlap forbid -- true", "Invalid value 'forbid' for option '--overlap'. Valid values: allow, skip, queue, replace. Run")]
-    [InlineData("job ls -l a=b -l c=d", "dcron: Option '-l' can be given only once. --label takes one exact NAME=VALUE")]
+    [InlineData(
+        "job create a --overlap forbid -- true",
+        "Invalid value 'forbid' for option '--overlap'. Valid values: allow, skip, queue, replace. Run"
+    )]
+    [InlineData(
+        "job ls -l a=b -l c=d",
+        "dcron: Option '-l' can be given only once. --label takes one exact NAME=VALUE"
+    )]
     [InlineData("job ls --state a --state b", "dcron: Option '--state' can be given only once. Run")]
     [InlineData("job frobnicate", "Available commands: list, show,")]
-    [InlineData("job list --lable a=b", "Unknown option '--lable'. Did you mean '--label'? Run 'dcron job list --help' for usage.")]
+    [InlineData(
+        "job list --lable a=b",
+        "Unknown option '--lable'. Did you mean '--label'? Run 'dcron job list --help' for usage."
+    )]
     public async Task Suggests_a_similar_command_or_option(string call, string error)
     {
         var run = await CliRun.RunAsync(call.Split(' '));
@@ -52,7 +61,8 @@ public sealed class HabitsSpec
     }
 
     [Fact]
-    public async Task Help_is_also_a_command() => Assert.Equal(await CliRun.RunAsync(["job", "rm", "--help"]), await CliRun.RunAsync(["help", "job", "rm"]));
+    public async Task Help_is_also_a_command() =>
+        Assert.Equal(await CliRun.RunAsync(["job", "rm", "--help"]), await CliRun.RunAsync(["help", "job", "rm"]));
 
     [Theory]
     [InlineData("job list -l team=biling -o name", "No jobs match the filters.\n")]
@@ -70,7 +80,9 @@ public sealed class HabitsSpec
     public async Task Version_lists_the_server_versions_and_works_without_a_server()
     {
         var client = typeof(Dcron.Cli.CommandLine).Assembly.GetName().Version!.ToString(3);
-        await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[{"version":"0.2.0"},{"version":"0.1.0"},{"version":"0.2.0"}]}"""));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (200, """{"items":[{"version":"0.2.0"},{"version":"0.1.0"},{"version":"0.2.0"}]}""")
+        );
         await using var down = await FakeServer.StartAsync(_ => (503, "{}"));
 
         Assert.Equal(new CliRun(0, $"client  {client}\n", ""), await server.RunAsync("version", "--client"));

@@ -14,8 +14,10 @@ public sealed class JobCreateSpec : ApiSpec
              "work":{"kind":"shell","arguments":["backup","--timeout","a b"],"environment":{"A":"b=c"}}}
             """;
 
-        var run = await RunAsync("job create a --schedule '0 3 * * *' --timezone Europe/Berlin --retries 2 --retry-delay 30s --timeout-after 10m "
-            + "--overlap skip --description d -l team=x --tag dc=eu --env A=b=c -- backup --timeout 'a b'");
+        var run = await RunAsync(
+            "job create a --schedule '0 3 * * *' --timezone Europe/Berlin --retries 2 --retry-delay 30s --timeout-after 10m "
+                + "--overlap skip --description d -l team=x --tag dc=eu --env A=b=c -- backup --timeout 'a b'"
+        );
 
         Assert.Equal((0, "created a\n"), (run.ExitCode, run.Out));
         Assert.Equal("unchanged a\n", (await RunAsync("job apply -f -", document)).Out);
@@ -27,7 +29,15 @@ public sealed class JobCreateSpec : ApiSpec
         await RunAsync("--timeout 20s job create a --schedule @daily -- true");
 
         Assert.Equal(0, (await RunAsync("job create b --after a -- 'ls | wc -l'")).ExitCode);
-        Assert.Equal("unchanged b\n", (await RunAsync("job apply -f -", "name: b\nafter: {jobs: [a]}\nwork: {kind: shell, command: ls | wc -l}")).Out);
+        Assert.Equal(
+            "unchanged b\n",
+            (
+                await RunAsync(
+                    "job apply -f -",
+                    "name: b\nafter: {jobs: [a]}\nwork: {kind: shell, command: ls | wc -l}"
+                )
+            ).Out
+        );
     }
 
     [Fact]
@@ -107,7 +117,7 @@ public sealed class JobCreateSpec : ApiSpec
         await RunAsync("job create a --schedule @daily -- true");
 
         var live = await RunAsync("job restore a");
-var unknown = await RunAsync("job restore b");
+        var unknown = await RunAsync("job restore b");
 
         Assert.Equal((0, "a is not deleted; nothing to restore\n"), (live.ExitCode, live.Out));
         Assert.Equal(1, unknown.ExitCode);
@@ -138,7 +148,10 @@ var unknown = await RunAsync("job restore b");
     [InlineData("job ls -l pool!=zz", "'pool!=zz' means the label 'pool!' with the value 'zz'.")]
     [InlineData("job pause -l pool=db,team=x", "'pool=db,team=x' means the label 'pool' with the value 'db,team=x'.")]
     [InlineData("change pause -l pool==db --dry-run", "'pool==db' means the label 'pool' with the value '=db'.")]
-    [InlineData("job create b --after a -l dc=eu,us -- true", "'dc=eu,us' means the label 'dc' with the value 'eu,us'. Repeat --label for several labels.")]
+    [InlineData(
+        "job create b --after a -l dc=eu,us -- true",
+        "'dc=eu,us' means the label 'dc' with the value 'eu,us'. Repeat --label for several labels."
+    )]
     [InlineData("job ls -l dc=eu,us", null)]
     [InlineData("job ls -l pool=web", null)]
     public async Task Warns_that_a_label_is_not_a_Kubernetes_selector(string call, string? meaning)
@@ -148,7 +161,12 @@ var unknown = await RunAsync("job restore b");
 
         var run = await RunAsync(call);
 
-        Assert.Equal(meaning, run.ErrorLines.SingleOrDefault(line => line.StartsWith(warning, StringComparison.Ordinal))?[warning.Length..]);
+        Assert.Equal(
+            meaning,
+            run.ErrorLines.SingleOrDefault(line => line.StartsWith(warning, StringComparison.Ordinal))?[
+                warning.Length..
+            ]
+        );
     }
 
     [Theory]
@@ -159,7 +177,10 @@ var unknown = await RunAsync("job restore b");
     {
         await RunAsync("job create sync2 --schedule @manually -- true");
 
-        Assert.Equal(new CliRun(0, "", "No executions match the filters.\n" + note), await RunAsync($"execution ls --job {job} -o name"));
+        Assert.Equal(
+            new CliRun(0, "", "No executions match the filters.\n" + note),
+            await RunAsync($"execution ls --job {job} -o name")
+        );
     }
 
     [Theory]

@@ -83,14 +83,16 @@ public sealed class JobFileSpec
     [InlineData("{\"name\":\n\"a\"", "line 2")]
     [InlineData("""{"name":"a"} x""", "line 1")]
     [InlineData("// comment\n{}", "line 1")]
-    public void Reports_the_position_of_a_json_error(string json, string message) => Assert.Contains(message, ParseError(json, "jobs.json"));
+    public void Reports_the_position_of_a_json_error(string json, string message) =>
+        Assert.Contains(message, ParseError(json, "jobs.json"));
 
     [Theory]
     [InlineData("")]
     [InlineData("# nothing\n")]
     [InlineData("---\n---\n")]
     [InlineData("[]")]
-    public void Refuses_a_file_without_documents(string text) => Assert.Contains("contains no job document", ParseError(text, "standard input"));
+    public void Refuses_a_file_without_documents(string text) =>
+        Assert.Contains("contains no job document", ParseError(text, "standard input"));
 
     [Fact]
     public void Refuses_nesting_that_would_exhaust_the_stack()
@@ -102,31 +104,50 @@ public sealed class JobFileSpec
     [Fact]
     public void A_large_file_without_aliases_does_not_hit_the_alias_expansion_limit()
     {
-        var jobs = string.Concat(Enumerable.Range(0, 40_000).Select(i => $"- {{name: job-{i}, schedule: 0 3 * * *, labels: {{team: billing, site: a, kind: report}}, timezone: Europe/Berlin, work: {{kind: shell, command: echo {i}}}}}\n"));
+        var jobs = string.Concat(
+            Enumerable
+                .Range(0, 40_000)
+                .Select(i =>
+                    $"- {{name: job-{i}, schedule: 0 3 * * *, labels: {{team: billing, site: a, kind: report}}, timezone: Europe/Berlin, work: {{kind: shell, command: echo {i}}}}}\n"
+                )
+        );
 
         Assert.Equal("job-39999", JobFile.Parse(jobs, "jobs.yaml")[^1].Json.GetProperty("name").GetString());
     }
 
     [Theory]
-    [InlineData("base: &b {retry: &r {attempts: 3}}\none: *b\ntwo: *r", """{"base":{"retry":{"attempts":3}},"one":{"retry":{"attempts":3}},"two":{"attempts":3}}""")]
+    [InlineData(
+        "base: &b {retry: &r {attempts: 3}}\none: *b\ntwo: *r",
+        """{"base":{"retry":{"attempts":3}},"one":{"retry":{"attempts":3}},"two":{"attempts":3}}"""
+    )]
     [InlineData("a: &x 1\nb: *x\nc: &x 2\nd: *x", """{"a":1,"b":1,"c":2,"d":2}""")]
-    public void Expands_aliases(string yaml, string json) => Assert.Equal(json, Assert.Single(JobFile.Parse(yaml, "jobs.yaml")).Json.GetRawText());
+    public void Expands_aliases(string yaml, string json) =>
+        Assert.Equal(json, Assert.Single(JobFile.Parse(yaml, "jobs.yaml")).Json.GetRawText());
 
     [Fact]
     public void Rejects_aliases_that_expand_beyond_the_size_limit()
     {
-        var lines = Enumerable.Range(1, 20).Select(i => $"a{i}: &a{i} [{string.Join(',', Enumerable.Repeat($"*a{i - 1}", 9))}]");
+        var lines = Enumerable
+            .Range(1, 20)
+            .Select(i => $"a{i}: &a{i} [{string.Join(',', Enumerable.Repeat($"*a{i - 1}", 9))}]");
 
-        Assert.Contains("alias expansion exceeds the size limit", ParseError("a0: &a0 [x]\n" + string.Join('\n', lines), "jobs.yaml"));
+        Assert.Contains(
+            "alias expansion exceeds the size limit",
+            ParseError("a0: &a0 [x]\n" + string.Join('\n', lines), "jobs.yaml")
+        );
     }
 
     [Fact]
     public void Keys_copied_by_aliases_count_towards_the_size_limit()
     {
-        var lines = Enumerable.Range(1, 4).Select(i => $"a{i}: &a{i} [{string.Join(',', Enumerable.Repeat($"*a{i - 1}", 9))}]");
+        var lines = Enumerable
+            .Range(1, 4)
+            .Select(i => $"a{i}: &a{i} [{string.Join(',', Enumerable.Repeat($"*a{i - 1}", 9))}]");
 
-        Assert.Contains("alias expansion exceeds the size limit",
-            ParseError($"a0: &a0\n  ? {new string('k', 20_000)}\n  : 1\n" + string.Join('\n', lines), "jobs.yaml"));
+        Assert.Contains(
+            "alias expansion exceeds the size limit",
+            ParseError($"a0: &a0\n  ? {new string('k', 20_000)}\n  : 1\n" + string.Join('\n', lines), "jobs.yaml")
+        );
     }
 
     [Fact]
@@ -152,7 +173,14 @@ public sealed class JobFileSpec
     {
         var yaml = $"x: [&version 2.50, &kind number, &shared {{default: 3.0}}]\ninputs: [{input}]";
 
-        Assert.Equal(json, Assert.Single(JobFile.Parse(yaml, "jobs.yaml")).Json.GetProperty("inputs")[0].GetProperty("default").GetRawText());
+        Assert.Equal(
+            json,
+            Assert
+                .Single(JobFile.Parse(yaml, "jobs.yaml"))
+                .Json.GetProperty("inputs")[0]
+                .GetProperty("default")
+                .GetRawText()
+        );
     }
 
     private static string ParseError(string text, string name)

@@ -26,9 +26,16 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
         var run = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint]);
 
         Assert.Equal((0, "2 of 2 jobs copied\n"), (run.ExitCode, run.Out));
-        foreach (var word in new[] { "zone: ", "either day", "no tags", "retries: ", "parent_job: the job starts" }) Assert.Contains(word, run.Error);
+        foreach (var word in new[] { "zone: ", "either day", "no tags", "retries: ", "parent_job: the job starts" })
+            Assert.Contains(word, run.Error);
         Assert.Equal("GET /v1/jobs", Assert.Single(dkron.Requests).Request);
-        Assert.Equal(["child"], (await dcron.GetAsync("/v1/jobs/parent")).Json.GetProperty("dependent_jobs").EnumerateArray().Select(j => j.GetString()!));
+        Assert.Equal(
+            ["child"],
+            (await dcron.GetAsync("/v1/jobs/parent"))
+                .Json.GetProperty("dependent_jobs")
+                .EnumerateArray()
+                .Select(j => j.GetString()!)
+        );
         Assert.Equal(3, (await dcron.GetAsync("/v1/jobs/child")).Json.GetProperty("success_count").GetInt32());
     }
 
@@ -37,7 +44,15 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     {
         await using var dkron = await FakeServer.StartAsync(_ => (200, Jobs));
 
-        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url + "/v1/", "--endpoint", Endpoint, "--dry-run"]);
+        var run = await CliRun.RunAsync([
+            "migrate",
+            "dkron",
+            "--from",
+            dkron.Url + "/v1/",
+            "--endpoint",
+            Endpoint,
+            "--dry-run",
+        ]);
 
         Assert.Equal(0, run.ExitCode);
         Assert.Matches(@"(?m)^parent +0 0 1 13 \* 5 +- +yes$", run.Out);
@@ -51,21 +66,38 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
 
         await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint, "--disabled"]);
 
-        Assert.All((await dcron.GetAsync("/v1/jobs")).Json.EnumerateArray(), job => Assert.True(job.GetProperty("disabled").GetBoolean()));
+        Assert.All((await dcron.GetAsync("/v1/jobs")).Json.EnumerateArray(), job =>
+            Assert.True(job.GetProperty("disabled").GetBoolean())
+        );
     }
 
     [Fact]
     public async Task A_rejected_job_blocks_the_migration_unless_keep_going_is_set()
     {
-        var jobs = Jobs.Replace("0 0 1 13 * 5", "0 0 1 13 * 9", StringComparison.Ordinal).Replace("\"parent_job\":\"parent\"", "\"parent_job\":\"\"", StringComparison.Ordinal).Replace("\"schedule\":\"\"", "\"schedule\":\"@daily\"", StringComparison.Ordinal);
+        var jobs = Jobs.Replace("0 0 1 13 * 5", "0 0 1 13 * 9", StringComparison.Ordinal)
+            .Replace("\"parent_job\":\"parent\"", "\"parent_job\":\"\"", StringComparison.Ordinal)
+            .Replace("\"schedule\":\"\"", "\"schedule\":\"@daily\"", StringComparison.Ordinal);
         await using var dkron = await FakeServer.StartAsync(_ => (200, jobs));
 
         var stopped = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint]);
         Assert.Empty(dcron.Client.Commands);
-        var partly = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint, "--keep-going", "-o", "json"]);
+        var partly = await CliRun.RunAsync([
+            "migrate",
+            "dkron",
+            "--from",
+            dkron.Url,
+            "--endpoint",
+            Endpoint,
+            "--keep-going",
+            "-o",
+            "json",
+        ]);
 
         Assert.Equal((1, 1), (stopped.ExitCode, partly.ExitCode));
-        Assert.Contains("parent: Job validation failed: can't parse job schedule: end of range (9) above maximum (6): 9.", stopped.Error);
+        Assert.Contains(
+            "parent: Job validation failed: can't parse job schedule: end of range (9) above maximum (6): 9.",
+            stopped.Error
+        );
         Assert.Equal(1, JsonElement.Parse(partly.Out).GetProperty("copied").GetInt32());
         Assert.Equal("child", Assert.Single(dcron.Client.Commands.OfType<JobCommand.Put>()).Job.Value);
     }
@@ -73,7 +105,9 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     [Fact]
     public async Task Exits_with_3_when_there_is_no_active_scheduler()
     {
-        await using var both = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Jobs) : (503, "No scheduler answers."));
+        await using var both = await FakeServer.StartAsync(request =>
+            request.StartsWith("GET", StringComparison.Ordinal) ? (200, Jobs) : (503, "No scheduler answers.")
+        );
 
         var run = await CliRun.RunAsync(["migrate", "dkron", "--from", both.Url, "--endpoint", both.Url]);
 
@@ -97,7 +131,14 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     {
         await using var dkron = await FakeServer.StartAsync(_ => (401, "{}"));
 
-        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal), "--endpoint", Endpoint]);
+        var run = await CliRun.RunAsync([
+            "migrate",
+            "dkron",
+            "--from",
+            dkron.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal),
+            "--endpoint",
+            Endpoint,
+        ]);
 
         Assert.Equal("Basic " + Convert.ToBase64String("me:s@fe"u8), dkron.Headers["Authorization"]);
         Assert.Contains(dkron.Url, run.Error);

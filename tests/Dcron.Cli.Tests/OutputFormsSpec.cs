@@ -8,7 +8,8 @@ namespace Dcron.Cli.Tests;
 
 public sealed class OutputFormsSpec
 {
-    private const string Jobs = """{"items":[{"name":"a","schedule":"* * * * *","labels":{},"next":["2026-11-24T07:01:00Z"]},{"name":"b","paused":null,"revision":3}],"next":null}""";
+    private const string Jobs =
+        """{"items":[{"name":"a","schedule":"* * * * *","labels":{},"next":["2026-11-24T07:01:00Z"]},{"name":"b","paused":null,"revision":3}],"next":null}""";
 
     [Fact]
     public async Task Lists_only_names_for_xargs()
@@ -37,7 +38,8 @@ public sealed class OutputFormsSpec
               revision: 3
 
             """,
-            run.Out);
+            run.Out
+        );
     }
 
     [Fact]
@@ -61,22 +63,32 @@ public sealed class OutputFormsSpec
     [InlineData("a\n\n")]
     [InlineData("a\t\u0000b\u0085\u2028\ud83d\ude00")]
     [InlineData("")]
-    public void Special_strings_round_trip_through_yaml(string text) => AssertRoundTrips(JsonOutput.BuildElement(json => json.WriteStringValue(text)));
+    public void Special_strings_round_trip_through_yaml(string text) =>
+        AssertRoundTrips(JsonOutput.BuildElement(json => json.WriteStringValue(text)));
 
     [Fact]
     public void Random_json_values_round_trip_through_yaml()
     {
         var text = Gen.OneOf(
             Gen.String[Gen.Char["ab 01:#-\n\t'\"*&!%@`{}[],?|>~."], 0, 12],
-            OneOfTexts("yes", "null", "~", "1e5", "0x1F", "0o7", ".inf", "<<", "=", "---", "- a", "? a", "2026-01-01"));
-        var value = Gen.Recursive<string>((depth, inner) => depth >= 3
-            ? text.Select(JsonString)
-            : Gen.OneOf(
-                text.Select(JsonString),
-                Gen.Long.Select(number => number.ToString()),
-                OneOfTexts("true", "false", "null", "1.5", "-2e9"),
-                inner.Array[0, 3].Select(items => $"[{string.Join(',', items)}]"),
-                inner.Array[0, 3].Select(items => $"{{{string.Join(',', items.Select((item, i) => $"{JsonString("k" + i)}:{item}"))}}}")));
+            OneOfTexts("yes", "null", "~", "1e5", "0x1F", "0o7", ".inf", "<<", "=", "---", "- a", "? a", "2026-01-01")
+        );
+        var value = Gen.Recursive<string>(
+            (depth, inner) =>
+                depth >= 3
+                    ? text.Select(JsonString)
+                    : Gen.OneOf(
+                        text.Select(JsonString),
+                        Gen.Long.Select(number => number.ToString()),
+                        OneOfTexts("true", "false", "null", "1.5", "-2e9"),
+                        inner.Array[0, 3].Select(items => $"[{string.Join(',', items)}]"),
+                        inner
+                            .Array[0, 3]
+                            .Select(items =>
+                                $"{{{string.Join(',', items.Select((item, i) => $"{JsonString("k" + i)}:{item}"))}}}"
+                            )
+                    )
+        );
         value.Seeded().Sample(json => AssertRoundTrips(JsonElement.Parse(json)));
     }
 
@@ -90,6 +102,9 @@ public sealed class OutputFormsSpec
         using var yaml = new StringWriter();
         YamlWriter.Write(yaml, document);
         var read = Assert.Single(JobFile.Parse(yaml.ToString(), "test.yaml")).Json;
-        Assert.True(JsonElement.DeepEquals(document, read), $"{document.GetRawText()} was written as\n{yaml}\nand read as {read.GetRawText()}");
+        Assert.True(
+            JsonElement.DeepEquals(document, read),
+            $"{document.GetRawText()} was written as\n{yaml}\nand read as {read.GetRawText()}"
+        );
     }
 }

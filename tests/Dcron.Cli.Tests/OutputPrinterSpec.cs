@@ -12,25 +12,43 @@ public sealed class OutputPrinterSpec
     [InlineData("a\nb\n", 0, "")]
     [InlineData("a\n", 5, "a\n")]
     [InlineData("", 1, "")]
-    public void Tail_prints_the_last_lines(string parts, int tail, string expected) => Assert.Equal(expected, Print(parts, tail, hasColours: false));
+    public void Tail_prints_the_last_lines(string parts, int tail, string expected) =>
+        Assert.Equal(expected, Print(parts, tail, hasColours: false));
 
     [Theory]
     [InlineData("␛[32mok␛[0m", false, "␛[32mok␛[0m")]
     [InlineData("␛[32mok", true, "\e[32mok\e[0m")]
     [InlineData("a␛|[1;3|1mb", true, "a\e[1;31mb\e[0m")]
     [InlineData("␛[2J␛]0;title␇␛[", true, "␛[2J␛]0;title␇␛[")]
-    public void Restores_only_colour_escape_sequences_and_only_on_a_terminal(string parts, bool hasColours, string expected) =>
-        Assert.Equal(expected, Print(parts, null, hasColours));
+    public void Restores_only_colour_escape_sequences_and_only_on_a_terminal(
+        string parts,
+        bool hasColours,
+        string expected
+    ) => Assert.Equal(expected, Print(parts, null, hasColours));
 
     private static string Print(string parts, int? tail, bool hasColours)
     {
         using var output = new StringWriter();
-        using var terminal = new Terminal(() => Stream.Null, output, TextWriter.Null, hasColours, false, _ => null, TimeProvider.System)
+        using var terminal = new Terminal(
+            () => Stream.Null,
+            output,
+            TextWriter.Null,
+            hasColours,
+            false,
+            _ => null,
+            TimeProvider.System
+        )
         {
             HasColours = hasColours,
         };
-        using (var printer = new OutputPrinter(terminal, OutputPrinter.LinesBefore(parts.Replace("|", "", StringComparison.Ordinal), tail)))
-            foreach (var part in parts.Split('|')) printer.Write(part);
+        using (
+            var printer = new OutputPrinter(
+                terminal,
+                OutputPrinter.LinesBefore(parts.Replace("|", "", StringComparison.Ordinal), tail)
+            )
+        )
+            foreach (var part in parts.Split('|'))
+                printer.Write(part);
         return output.ToString();
     }
 }

@@ -18,9 +18,14 @@ public sealed class PauseCommandsSpec
         Assert.Equal((0, "paused a\npaused b\n"), (paused.ExitCode, paused.Out));
         Assert.Equal((0, "resumed a\nresumed b\n"), (resumed.ExitCode, resumed.Out));
         Assert.Equal(
-            [("POST /api/jobs/a/pause", """{"until":"2026-11-24T09:00:00Z","by":"ada"}"""), ("POST /api/jobs/b/pause", """{"until":"2026-11-24T09:00:00Z","by":"ada"}"""),
-             ("POST /api/jobs/a/resume", ""), ("POST /api/jobs/b/resume", "")],
-            server.Requests);
+            [
+                ("POST /api/jobs/a/pause", """{"until":"2026-11-24T09:00:00Z","by":"ada"}"""),
+                ("POST /api/jobs/b/pause", """{"until":"2026-11-24T09:00:00Z","by":"ada"}"""),
+                ("POST /api/jobs/a/resume", ""),
+                ("POST /api/jobs/b/resume", ""),
+            ],
+            server.Requests
+        );
     }
 
     [Fact]
@@ -36,7 +41,8 @@ public sealed class PauseCommandsSpec
         Assert.Equal("resumed all jobs with label pool=db\n", resumed.Out);
         Assert.Equal(
             [("POST /api/pauses", """{"label":"pool=db","reason":"moving"}"""), ($"DELETE /api/pauses/{PoolId}", "")],
-            server.Requests.Where(sent => !sent.Request.StartsWith("GET", StringComparison.Ordinal)));
+            server.Requests.Where(sent => !sent.Request.StartsWith("GET", StringComparison.Ordinal))
+        );
     }
 
     [Theory]
@@ -46,7 +52,9 @@ public sealed class PauseCommandsSpec
     [InlineData(403, "{}", "")]
     public async Task Says_how_many_jobs_have_the_paused_label(int status, string jobs, string note)
     {
-        await using var server = await FakeServer.StartAsync(request => request == "GET /api/jobs?label=pool%3Ddb&limit=1" ? (status, jobs) : (200, "{}"));
+        await using var server = await FakeServer.StartAsync(request =>
+            request == "GET /api/jobs?label=pool%3Ddb&limit=1" ? (status, jobs) : (200, "{}")
+        );
 
         var run = await server.RunAsync("job", "pause", "--label", "pool=db");
 
@@ -56,33 +64,53 @@ public sealed class PauseCommandsSpec
     [Fact]
     public async Task Resume_explains_that_no_matching_pause_exists()
     {
-        await using var server = await FakeServer.StartAsync(request => request.StartsWith("DELETE", StringComparison.Ordinal)
-            ? (404, $$"""{"title":"No such pause","detail":"There is no pause '{{PoolId}}'; GET /api/pauses lists those there are."}""")
-            : (200, """{"change":"none"}"""));
+        await using var server = await FakeServer.StartAsync(request =>
+            request.StartsWith("DELETE", StringComparison.Ordinal)
+                ? (
+                    404,
+                    $$"""{"title":"No such pause","detail":"There is no pause '{{PoolId}}'; GET /api/pauses lists those there are."}"""
+                )
+                : (200, """{"change":"none"}""")
+        );
 
         var labelled = await server.RunAsync("job", "resume", "--label", "pool=db");
 
         Assert.Equal(1, labelled.ExitCode);
         Assert.Equal(
-            ["dcron: No label pause exists for pool=db. Run 'dcron cluster show' to list the active pauses.",
-             "  To resume jobs that were paused individually or by 'dcron bulk pause', run 'dcron bulk resume --label pool=db'."],
-            labelled.ErrorLines);
+            [
+                "dcron: No label pause exists for pool=db. Run 'dcron cluster show' to list the active pauses.",
+                "  To resume jobs that were paused individually or by 'dcron bulk pause', run 'dcron bulk resume --label pool=db'.",
+            ],
+            labelled.ErrorLines
+        );
         Assert.Equal("a was not paused\n", (await server.RunAsync("job", "resume", "a")).Out);
     }
 
     [Fact]
     public async Task Pauses_and_resumes_the_cluster_and_shows_the_pauses()
     {
-        await using var server = await FakeServer.StartAsync(request => (200, request == "GET /api/cluster"
-            ? """{"scheduler":{"node":"a"},"members":[],"pauses":[{"id":"all","label":null,"at":"2026-01-01T00:00:00Z","reason":"racks","by":"ada","until":null},{"id":"1f","label":"pool=db","at":"2026-01-01T00:00:00Z","until":"2026-01-02T00:00:00Z"}]}"""
-            : request.EndsWith("resume", StringComparison.Ordinal) ? """{"change":"none"}""" : "{}"));
+        await using var server = await FakeServer.StartAsync(request =>
+            (
+                200,
+                request == "GET /api/cluster"
+                    ? """{"scheduler":{"node":"a"},"members":[],"pauses":[{"id":"all","label":null,"at":"2026-01-01T00:00:00Z","reason":"racks","by":"ada","until":null},{"id":"1f","label":"pool=db","at":"2026-01-01T00:00:00Z","until":"2026-01-02T00:00:00Z"}]}"""
+                : request.EndsWith("resume", StringComparison.Ordinal) ? """{"change":"none"}"""
+                : "{}"
+            )
+        );
 
-        Assert.Equal("paused all jobs\n", (await server.RunAsync("cluster", "pause", "--until", "2126-01-01T00:00:00Z")).Out);
+        Assert.Equal(
+            "paused all jobs\n",
+            (await server.RunAsync("cluster", "pause", "--until", "2126-01-01T00:00:00Z")).Out
+        );
         Assert.Equal("the cluster was not paused\n", (await server.RunAsync("cluster", "resume")).Out);
         var shown = await server.RunAsync("cluster", "show");
 
         Assert.Contains("all jobs, since 2026-01-01T00:00:00Z by ada: racks (rule all)\n", shown.Out);
-        Assert.Contains("all jobs with label pool=db, since 2026-01-01T00:00:00Z until 2026-01-02T00:00:00Z (rule 1f)\n", shown.Out);
+        Assert.Contains(
+            "all jobs with label pool=db, since 2026-01-01T00:00:00Z until 2026-01-02T00:00:00Z (rule 1f)\n",
+            shown.Out
+        );
         Assert.Contains(("POST /api/cluster/pause", """{"until":"2126-01-01T00:00:00Z"}"""), server.Requests);
     }
 

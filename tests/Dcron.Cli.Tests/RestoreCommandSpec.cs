@@ -10,23 +10,35 @@ public sealed class RestoreCommandSpec
     [Fact]
     public async Task Restores_jobs_by_name_or_by_deletion_time()
     {
-        await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, DeletedJobs) : (201, """{"paused":{"reason":""}}"""));
+        await using var server = await FakeServer.StartAsync(request =>
+            request.StartsWith("GET", StringComparison.Ordinal)
+                ? (200, DeletedJobs)
+                : (201, """{"paused":{"reason":""}}""")
+        );
 
         var named = await server.RunAsync("job", "restore", "a", "b");
         var since = await server.RunAsync("job", "restore", "--since", "2026-11-05T00:00:00Z");
 
         Assert.Equal((0, "restored a, paused\nrestored b, paused\n"), (named.ExitCode, named.Out));
         Assert.Equal((0, "restored new, paused\n"), (since.ExitCode, since.Out));
-        Assert.Equal(["POST /api/jobs/a/restore", "POST /api/jobs/b/restore", "POST /api/jobs/new/restore"], server.Requests.Select(r => r.Request).Where(r => r.StartsWith("POST", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["POST /api/jobs/a/restore", "POST /api/jobs/b/restore", "POST /api/jobs/new/restore"],
+            server.Requests.Select(r => r.Request).Where(r => r.StartsWith("POST", StringComparison.Ordinal))
+        );
     }
 
     [Fact]
     public async Task Show_mentions_that_a_missing_job_is_in_the_trash()
     {
         await using var server = await FakeServer.StartAsync(request =>
-            request == "GET /api/jobs/old" ? (404, """{"detail":"Job 'old' does not exist."}""") : (200, DeletedJobs));
+            request == "GET /api/jobs/old" ? (404, """{"detail":"Job 'old' does not exist."}""") : (200, DeletedJobs)
+        );
 
-        Assert.Contains("It is in the trash.", (await server.RunAsync("job", "show", "old")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "It is in the trash.",
+            (await server.RunAsync("job", "show", "old")).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

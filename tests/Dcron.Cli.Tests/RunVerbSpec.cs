@@ -66,7 +66,12 @@ public sealed class RunVerbSpec
         var answers = new Queue<(int, string)>([(202, Started), (200, Execution(null)), (200, Execution(outcome))]);
         await using var server = await FakeServer.StartAsync(_ => answers.Dequeue());
 
-        var run = await server.RunAsync("", ["run", "backup", "--wait"], terminal => terminal with { Clock = TimeProvider.System });
+        var run = await server.RunAsync("", ["run", "backup", "--wait"], terminal =>
+            terminal with
+            {
+                Clock = TimeProvider.System,
+            }
+        );
 
         Assert.Equal((exitCode, Id + "\n"), (run.ExitCode, run.Out));
         Assert.Empty(answers);
@@ -78,11 +83,33 @@ public sealed class RunVerbSpec
     [InlineData("not allowed on node n1: a rule", "not allowed on node n1: a rule", true, false)]
     [InlineData("not started: a cause", "not started: a cause", true, false)]
     [InlineData("a cause", "a cause", false, false)]
-    public async Task Prints_a_reason_once_and_suggests_logs_only_if_an_attempt_ran(string reason, string attemptReason, bool hasStartTime, bool suggestsLogs)
+    public async Task Prints_a_reason_once_and_suggests_logs_only_if_an_attempt_ran(
+        string reason,
+        string attemptReason,
+        bool hasStartTime,
+        bool suggestsLogs
+    )
     {
-        var attempt = new { node = "n1", number = 1, outcome = "Failed", reason = attemptReason, startedAt = hasStartTime ? "2026-11-24T07:00:00Z" : null };
-        var execution = JsonSerializer.Serialize(new { id = Id, outcome = "Failed", reason, attempts = new[] { attempt } });
-        await using var server = await FakeServer.StartAsync(request => request[0] == 'P' ? (202, Started) : (200, execution));
+        var attempt = new
+        {
+            node = "n1",
+            number = 1,
+            outcome = "Failed",
+            reason = attemptReason,
+            startedAt = hasStartTime ? "2026-11-24T07:00:00Z" : null,
+        };
+        var execution = JsonSerializer.Serialize(
+            new
+            {
+                id = Id,
+                outcome = "Failed",
+                reason,
+                attempts = new[] { attempt },
+            }
+        );
+        await using var server = await FakeServer.StartAsync(request =>
+            request[0] == 'P' ? (202, Started) : (200, execution)
+        );
 
         var run = await server.RunAsync("run", "backup", "--wait");
 
@@ -93,16 +120,28 @@ public sealed class RunVerbSpec
     [Fact]
     public async Task Waits_through_a_failover_and_repeats_the_request_with_the_same_key()
     {
-        var answers = new Queue<(int, string)>([(503, NoScheduler), (202, Started), (503, NoScheduler), (404, "{}"), (200, Execution("Succeeded"))]);
+        var answers = new Queue<(int, string)>([
+            (503, NoScheduler),
+            (202, Started),
+            (503, NoScheduler),
+            (404, "{}"),
+            (200, Execution("Succeeded")),
+        ]);
         var keys = new List<string>();
         FakeServer? self = null;
         await using var server = self = await FakeServer.StartAsync(request =>
         {
-            if (request.StartsWith("POST", StringComparison.Ordinal)) keys.Add(self!.Headers["Idempotency-Key"]);
+            if (request.StartsWith("POST", StringComparison.Ordinal))
+                keys.Add(self!.Headers["Idempotency-Key"]);
             return answers.Dequeue();
         });
 
-        var run = await server.RunAsync("", ["run", "backup", "--wait", "-o", "json"], terminal => terminal with { Clock = TimeProvider.System });
+        var run = await server.RunAsync("", ["run", "backup", "--wait", "-o", "json"], terminal =>
+            terminal with
+            {
+                Clock = TimeProvider.System,
+            }
+        );
 
         Assert.Equal((0, "Succeeded"), (run.ExitCode, JsonElement.Parse(run.Out).GetProperty("outcome").GetString()));
         Assert.Equal([keys[0], keys[0]], keys);
@@ -117,12 +156,22 @@ public sealed class RunVerbSpec
     [InlineData("--input pin=s3cret --force", "2026-11-24", 0, "nothing was started")]
     public async Task A_dry_run_only_reads_the_job(string options, string unfinishedDue, int exitCode, string note)
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Job.Replace("DUE", unfinishedDue + "T00:00:00Z", StringComparison.Ordinal)));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (200, Job.Replace("DUE", unfinishedDue + "T00:00:00Z", StringComparison.Ordinal))
+        );
 
-        var run = await server.RunAsync(["run", "backup", "--dry-run", .. options.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+        var run = await server.RunAsync([
+            "run",
+            "backup",
+            "--dry-run",
+            .. options.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+        ]);
 
         Assert.Contains(note, run.Error);
-        Assert.Equal((exitCode, exitCode == 0), (run.ExitCode, run.Out.Contains("backup.sh", StringComparison.Ordinal)));
+        Assert.Equal(
+            (exitCode, exitCode == 0),
+            (run.ExitCode, run.Out.Contains("backup.sh", StringComparison.Ordinal))
+        );
         Assert.DoesNotContain("s3cret", run.Out + run.Error);
         Assert.Equal("GET /api/jobs/backup", Assert.Single(server.Requests).Request);
     }

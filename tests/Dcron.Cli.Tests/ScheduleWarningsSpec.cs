@@ -2,7 +2,9 @@ using Dcron.Application.Dkron;
 
 namespace Dcron.Cli.Tests;
 
-/// <summary>Commands warn about cron expressions of other schedulers, and describe schedules in English on a terminal.</summary>
+/// <summary>
+/// Commands warn about cron expressions of other schedulers, and describe schedules in English on a terminal.
+/// </summary>
 public sealed class ScheduleWarningsSpec : ApiSpec
 {
     private const string Document = """{"name":"a","schedule":"0 12 * * ? *","work":{"kind":"noop"}}""";
@@ -17,15 +19,24 @@ public sealed class ScheduleWarningsSpec : ApiSpec
         var run = await RunAsync(line, isTerminal: false);
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Matches(@"Warning: .*schedule: '0 12 \* \* \? \*' looks like an AWS cron expression.* write '0 12 \* \* \*' \(every day at 12:00\)", run.Error);
+        Assert.Matches(
+            @"Warning: .*schedule: '0 12 \* \* \? \*' looks like an AWS cron expression.* write '0 12 \* \* \*' \(every day at 12:00\)",
+            run.Error
+        );
         Assert.DoesNotContain("every", run.Out);
     }
 
     [Theory]
-    [InlineData("job create a --schedule '0 3 * * 1-5' --timezone Asia/Tokyo -- true", "created a (on weekdays at 03:00, Asia/Tokyo)\n")]
+    [InlineData(
+        "job create a --schedule '0 3 * * 1-5' --timezone Asia/Tokyo -- true",
+        "created a (on weekdays at 03:00, Asia/Tokyo)\n"
+    )]
     [InlineData("job create a --after b -- true", "created a\n")]
     [InlineData("job apply -f -", "created a (every hour at :12, UTC)\n")]
-    [InlineData("preview '@every 2w from 2027-01-08' -n 1", "2027-01-08T00:00:00Z\nSchedule: every 14 days from 8 January 2027 at 00:00, UTC\n")]
+    [InlineData(
+        "preview '@every 2w from 2027-01-08' -n 1",
+        "2027-01-08T00:00:00Z\nSchedule: every 14 days from 8 January 2027 at 00:00, UTC\n"
+    )]
     public async Task Describes_the_schedule_in_English_on_a_terminal(string line, string expected)
     {
         var run = await RunAsync(line, isTerminal: true);
@@ -54,6 +65,11 @@ public sealed class ScheduleWarningsSpec : ApiSpec
         Assert.Equal(!isTerminal, run.Out.Contains("AWS cron expression", StringComparison.Ordinal));
     }
 
-    private Task<CliRun> RunAsync(string line, bool isTerminal) => CliRun.RunAsync(
-        [.. ShellWords.Split(line, out _)], Document, Host.Http.BaseAddress!.ToString(), terminal => terminal with { OutIsTerminal = isTerminal });
+    private Task<CliRun> RunAsync(string line, bool isTerminal) =>
+        CliRun.RunAsync([.. ShellWords.Split(line, out _)], Document, Host.Http.BaseAddress!.ToString(), terminal =>
+            terminal with
+            {
+                OutIsTerminal = isTerminal,
+            }
+        );
 }

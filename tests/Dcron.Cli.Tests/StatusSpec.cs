@@ -7,40 +7,60 @@ public sealed class StatusSpec
     private const string Node =
         """{"name":"n1","roles":["executor"],"status":"up","clockOffset":"1ms","running":2,"inheritsAllVariables":true,"couldAdopt":true}""";
 
-
     [Theory]
     [InlineData("advice", 0, "healthy")]
     [InlineData("warning", 0, "degraded")]
     [InlineData("critical", 1, "unhealthy")]
-    public async Task Reports_cluster_health_in_the_output_and_the_exit_code(string severity, int exitCode, string status)
+    public async Task Reports_cluster_health_in_the_output_and_the_exit_code(
+        string severity,
+        int exitCode,
+        string status
+    )
     {
-        await using var server = await FakeServer.StartAsync(request => request switch
-        {
-            "GET /api/findings" => (200, $$"""{"findings":[{"check":"work","severity":"{{severity}}","cause":"it is odd","remedy":"Look."}]}"""),
-            "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}]}"""),
-            "GET /api/queue?limit=100" => (200, """{"items":[{"position":1}]}"""),
-            _ => (200, "{}"),
-        });
+        await using var server = await FakeServer.StartAsync(request =>
+            request switch
+            {
+                "GET /api/findings" => (
+                    200,
+                    $$"""{"findings":[{"check":"work","severity":"{{severity}}","cause":"it is odd","remedy":"Look."}]}"""
+                ),
+                "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}]}"""),
+                "GET /api/queue?limit=100" => (200, """{"items":[{"position":1}]}"""),
+                _ => (200, "{}"),
+            }
+        );
 
         var run = await server.RunAsync("status");
-var json = await server.RunAsync("status", "-o", "json");
+        var json = await server.RunAsync("status", "-o", "json");
 
         Assert.Matches($"^status +{status}\n(?s:.*)2 running, 0 queued, 1 waiting for a concurrency limit\n", run.Out);
         Assert.Equal(severity != "advice", run.Out.Contains("work: it is odd. Look.", StringComparison.Ordinal));
-        Assert.Equal((exitCode, exitCode, status), (run.ExitCode, json.ExitCode, JsonElement.Parse(json.Out).GetProperty("status").GetString()));
+        Assert.Equal(
+            (exitCode, exitCode, status),
+            (run.ExitCode, json.ExitCode, JsonElement.Parse(json.Out).GetProperty("status").GetString())
+        );
     }
 
     [Fact]
     public async Task Counts_restarting_nodes_and_their_awaited_attempts()
     {
-        const string Awaited = """[{"node":"b","until":"2026-11-24T07:01:00Z","attempts":5},{"node":"c","until":"2026-11-24T07:02:00Z","attempts":1}]""";
-        await using var server = await FakeServer.StartAsync(request => request switch
-        {
-            "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"stalls":[],"awaited":{{Awaited}} }"""),
-            _ => (200, """{"total":0,"items":[]}"""),
-        });
+        const string Awaited =
+            """[{"node":"b","until":"2026-11-24T07:01:00Z","attempts":5},{"node":"c","until":"2026-11-24T07:02:00Z","attempts":1}]""";
+        await using var server = await FakeServer.StartAsync(request =>
+            request switch
+            {
+                "GET /api/cluster" => (
+                    200,
+                    $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"stalls":[],"awaited":{{Awaited}} }"""
+                ),
+                _ => (200, """{"total":0,"items":[]}"""),
+            }
+        );
 
-        Assert.Matches("1 of 1 up, 2 more away\nattempts +2 running, 6 awaited, 0 queued\n", (await server.RunAsync("status")).Out);
+        Assert.Matches(
+            "1 of 1 up, 2 more away\nattempts +2 running, 6 awaited, 0 queued\n",
+            (await server.RunAsync("status")).Out
+        );
     }
 
     [Fact]

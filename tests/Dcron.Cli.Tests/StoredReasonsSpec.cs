@@ -5,7 +5,8 @@ namespace Dcron.Cli.Tests;
 public sealed class StoredReasonsSpec
 {
     private const string RawReason = "exit code 1: it needed more than the 1GiB of dcron.executor.limits.memory";
-    private const string Execution = $$"""{"id":"a.20261124T030000Z","attempts":[{"node":"n1","state":"ended","reason":"{{RawReason}}"}]}""";
+    private const string Execution =
+        $$"""{"id":"a.20261124T030000Z","attempts":[{"node":"n1","state":"ended","reason":"{{RawReason}}"}]}""";
     private const string Alert = $$"""{"id":"1","title":"a failed","cause":"{{RawReason}}"}""";
 
     [Theory]
@@ -20,7 +21,13 @@ public sealed class StoredReasonsSpec
         await using var server = await FakeServer.StartAsync(_ => (200, answer));
         var args = call.Split(' ');
 
-        var shown = await server.RunAsync("", args, terminal => terminal with { OutIsTerminal = true, Size = () => (300, 24) });
+        var shown = await server.RunAsync("", args, terminal =>
+            terminal with
+            {
+                OutIsTerminal = true,
+                Size = () => (300, 24),
+            }
+        );
 
         Assert.Contains(StoredReason.Display(RawReason), shown.Out);
         Assert.DoesNotContain(RawReason, shown.Out);

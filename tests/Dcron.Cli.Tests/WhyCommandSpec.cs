@@ -8,8 +8,12 @@ public sealed class WhyCommandSpec
     [Fact]
     public async Task Prints_what_blocks_the_job_and_then_one_line_per_due_time()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200,
-            $$"""{"job":"backup","schedule":"0 3 * * *","timezone":"Europe/Berlin","next":"2026-11-25T03:00:00Z","notNow":["It is paused since \u001b[2J yesterday."],"at":null,"nothingDue":[],"items":[{{Entry}}]}"""));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (
+                200,
+                $$"""{"job":"backup","schedule":"0 3 * * *","timezone":"Europe/Berlin","next":"2026-11-25T03:00:00Z","notNow":["It is paused since \u001b[2J yesterday."],"at":null,"nothingDue":[],"items":[{{Entry}}]}"""
+            )
+        );
 
         var run = await server.RunAsync("job", "why", "backup");
 
@@ -23,19 +27,30 @@ public sealed class WhyCommandSpec
                 "DUE                   OUTCOME  NODE  LATE  CANDIDATES           WHY",
                 "2026-11-24T03:00:00Z  Lost     n1    12ms  n1,n2,n3 and 9 more  node n1 left",
             ],
-            run.Out.TrimEnd().Split('\n'));
+            run.Out.TrimEnd().Split('\n')
+        );
     }
 
     [Fact]
     public async Task Explains_why_nothing_was_due_and_shows_the_nearest_due_times()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200,
-            $$"""{"job":"backup","schedule":"0 3 * * *","timezone":"UTC","next":null,"notNow":[],"at":"2026-11-24T02:00:00Z","nothingDue":["It is not due then."],"items":[{{Entry}}]}"""));
+        await using var server = await FakeServer.StartAsync(_ =>
+            (
+                200,
+                $$"""{"job":"backup","schedule":"0 3 * * *","timezone":"UTC","next":null,"notNow":[],"at":"2026-11-24T02:00:00Z","nothingDue":["It is not due then."],"items":[{{Entry}}]}"""
+            )
+        );
 
         var run = await server.RunAsync("job", "why", "backup", "2026-11-24T03:00:00+01:00");
 
-        Assert.Equal("GET /api/jobs/backup/why?at=2026-11-24T03%3A00%3A00%2B01%3A00", Assert.Single(server.Requests).Request);
-        Assert.StartsWith("backup was not due at 2026-11-24T02:00:00Z:\n  It is not due then.\nNearest due times:\n", run.Out);
+        Assert.Equal(
+            "GET /api/jobs/backup/why?at=2026-11-24T03%3A00%3A00%2B01%3A00",
+            Assert.Single(server.Requests).Request
+        );
+        Assert.StartsWith(
+            "backup was not due at 2026-11-24T02:00:00Z:\n  It is not due then.\nNearest due times:\n",
+            run.Out
+        );
         Assert.Contains("started        2026-11-24T03:00:00.012Z, 12ms late\n", run.Out);
         Assert.Contains("candidates     n1,n2,n3,n4 and 8 more\n", run.Out);
         Assert.Contains("no candidates  n9: it lacks the tag gpu=yes\n               and 1 more\n", run.Out);
@@ -46,9 +61,22 @@ public sealed class WhyCommandSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"job":"backup","items":[]}"""));
 
-        var run = await server.RunAsync("job", "why", "backup", "--from", "2026-11-24T00:00:00Z", "--to", "2026-11-25T00:00:00Z", "-o", "json");
+        var run = await server.RunAsync(
+            "job",
+            "why",
+            "backup",
+            "--from",
+            "2026-11-24T00:00:00Z",
+            "--to",
+            "2026-11-25T00:00:00Z",
+            "-o",
+            "json"
+        );
 
-        Assert.Equal("GET /api/jobs/backup/why?from=2026-11-24T00%3A00%3A00Z&to=2026-11-25T00%3A00%3A00Z", Assert.Single(server.Requests).Request);
+        Assert.Equal(
+            "GET /api/jobs/backup/why?from=2026-11-24T00%3A00%3A00Z&to=2026-11-25T00%3A00%3A00Z",
+            Assert.Single(server.Requests).Request
+        );
         Assert.Equal("""{"job":"backup","items":[]}""", run.Out.TrimEnd());
     }
 
@@ -67,7 +95,14 @@ public sealed class WhyCommandSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
 
-        var run = await server.RunAsync("job", "why", "backup", "2026-11-24T03:00:00Z", "--from", "2026-11-24T00:00:00Z");
+        var run = await server.RunAsync(
+            "job",
+            "why",
+            "backup",
+            "2026-11-24T03:00:00Z",
+            "--from",
+            "2026-11-24T00:00:00Z"
+        );
 
         Assert.Equal(2, run.ExitCode);
         Assert.Contains("TIME cannot be combined with --from or --to", run.Error);

@@ -15,7 +15,8 @@ namespace Dcron.Connectors.Tests;
 /// <summary>Runs a job's work with the runners of a node. The only available secret is <c>bus</c>.</summary>
 internal sealed class Attempt
 {
-    public const string Password = "p@ss/word:1", Trace = "00-11111111111111111111111111111111-2222222222222222-01";
+    public const string Password = "p@ss/word:1",
+        Trace = "00-11111111111111111111111111111111-2222222222222222-01";
 
     private readonly OutputBuffer output = new();
 
@@ -24,10 +25,25 @@ internal sealed class Attempt
     public Attempt(object work, string settings = "", CancellationToken stop = default)
     {
         Assert.Equal("", ParseJob(JsonSerializer.Serialize(work), out var job));
-        var config = ConfigurationFactory.ParseString($"dcron.executor {{ {settings} }}").WithFallback(DcronSettings.Reference);
-        var rules = NodeRules.Create(RunnerSettings.Read(config), name => name == "DCRON_SECRET_BUS" ? Password : null, Assert.Fail);
-        var runners = RunnerSet.All(rules, new GrpcConnector(), new NatsConnector(), new RabbitMqConnector(), new KafkaConnector());
-        Completion = runners.RunAsync(CreateRun(job!, output), stop).AsTask().WaitAsync(Patience, TimeProvider.System, CancellationToken.None);
+        var config = ConfigurationFactory
+            .ParseString($"dcron.executor {{ {settings} }}")
+            .WithFallback(DcronSettings.Reference);
+        var rules = NodeRules.Create(
+            RunnerSettings.Read(config),
+            name => name == "DCRON_SECRET_BUS" ? Password : null,
+            Assert.Fail
+        );
+        var runners = RunnerSet.All(
+            rules,
+            new GrpcConnector(),
+            new NatsConnector(),
+            new RabbitMqConnector(),
+            new KafkaConnector()
+        );
+        Completion = runners
+            .RunAsync(CreateRun(job!, output), stop)
+            .AsTask()
+            .WaitAsync(Patience, TimeProvider.System, CancellationToken.None);
     }
 
     public Task<RunEnd> Completion { get; }
@@ -36,15 +52,33 @@ internal sealed class Attempt
 
     public static Run CreateRun(JobDefinition job, OutputBuffer output)
     {
-        var id = new AttemptId(ExecutionId.Scheduled(job.Name, new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero)), "n1", 1);
-        var armed = new ArmedAttempt(id, id.Execution.Due, Trigger.Schedule, 1, job.Work, null, job.KillGrace, job.History);
+        var id = new AttemptId(
+            ExecutionId.Scheduled(job.Name, new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero)),
+            "n1",
+            1
+        );
+        var armed = new ArmedAttempt(
+            id,
+            id.Execution.Due,
+            Trigger.Schedule,
+            1,
+            job.Work,
+            null,
+            job.KillGrace,
+            job.History
+        );
         return new Run(armed, "n1", output, TimeProvider.System) { TraceParent = Trace };
     }
 
     /// <returns>The validation problems, one per line.</returns>
     public static string ParseJob(string work, out JobDefinition? job)
     {
-        JobDocument.TryRead(JsonElement.Parse($$"""{"schedule": "@daily", "work": {{work}} }"""), JobId.Of("löhne"), out job, out var problems);
+        JobDocument.TryRead(
+            JsonElement.Parse($$"""{"schedule": "@daily", "work": {{work}} }"""),
+            JobId.Of("löhne"),
+            out job,
+            out var problems
+        );
         return string.Join('\n', problems);
     }
 
@@ -60,7 +94,10 @@ internal sealed class Attempt
     public static async Task AssertFailsAsync(object work, string reason, string settings = "")
     {
         var end = await new Attempt(work, settings).Completion;
-        Assert.True(end.Outcome == Outcome.Failed && end.Reason.Contains(reason, StringComparison.Ordinal), end.ToString());
+        Assert.True(
+            end.Outcome == Outcome.Failed && end.Reason.Contains(reason, StringComparison.Ordinal),
+            end.ToString()
+        );
     }
 
     public static async Task AssertStopsAsync(object work, Func<Attempt, bool> when)
@@ -72,7 +109,9 @@ internal sealed class Attempt
         Assert.Equal(RunEnd.Failed("stopped before the server had confirmed"), await attempt.Completion);
     }
 
-    public static Task UntilAsync(Func<bool> condition, Func<string> seen) => UntilAsync(() => Task.FromResult(condition()), seen);
+    public static Task UntilAsync(Func<bool> condition, Func<string> seen) =>
+        UntilAsync(() => Task.FromResult(condition()), seen);
 
-    public static Task UntilAsync(Func<Task<bool>> condition, Func<string> seen) => Until.TrueAsync("the expected state", condition, seen);
+    public static Task UntilAsync(Func<Task<bool>> condition, Func<string> seen) =>
+        Until.TrueAsync("the expected state", condition, seen);
 }

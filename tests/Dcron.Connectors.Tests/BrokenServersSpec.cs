@@ -15,7 +15,10 @@ public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMq
     public async Task Names_the_server_that_is_down(string kind)
     {
         using var down = Ports.Reserve();
-        Assert.Matches($"{down.LocalEndPoint}.*refused", (await new Attempt(Work(kind, down.LocalEndPoint!)).Completion).Reason);
+        Assert.Matches(
+            $"{down.LocalEndPoint}.*refused",
+            (await new Attempt(Work(kind, down.LocalEndPoint!)).Completion).Reason
+        );
     }
 
     [Theory, MemberData(nameof(Kinds)), InlineData("kafka")]
@@ -54,21 +57,66 @@ public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMq
         server.Listen();
         var work = Work(kind, server.LocalEndPoint!);
 
-        await Attempt.AssertFailsAsync(work, $"dcron.executor.allow.kinds does not allow work of kind '{kind}'", "allow.kinds = [shell, http, foreign]");
-        await Attempt.AssertFailsAsync(work, "dcron.executor.allow.urls does not allow", $"allow.urls = [\"*\", \"!*://{server.LocalEndPoint}\"]");
+        await Attempt.AssertFailsAsync(
+            work,
+            $"dcron.executor.allow.kinds does not allow work of kind '{kind}'",
+            "allow.kinds = [shell, http, foreign]"
+        );
+        await Attempt.AssertFailsAsync(
+            work,
+            "dcron.executor.allow.urls does not allow",
+            $"allow.urls = [\"*\", \"!*://{server.LocalEndPoint}\"]"
+        );
 
         Assert.False(server.Poll(0, SelectMode.SelectRead));
     }
 
     private Relay RelayTo(string kind) =>
-        new(kind switch { "grpc" => new Uri(grpc.Url).Authority, "nats" => nats.Address, _ => rabbit.Address }, "never-arrives");
+        new(
+            kind switch
+            {
+                "grpc" => new Uri(grpc.Url).Authority,
+                "nats" => nats.Address,
+                _ => rabbit.Address,
+            },
+            "never-arrives"
+        );
 
     // The gRPC library reports a broken connection as status 14, which must fail even if the job expects that status.
-    private static object Work(string kind, object server) => kind switch
-    {
-        "grpc" => new { kind, url = $"http://{server}/billing.Payroll/Echo", body = Body, expectedStatus = 14 },
-        "nats" => new { kind, url = $"nats://{server}", user = "clerk", password = Attempt.Password, subject = "pay", body = Body },
-        "rabbitmq" => new { kind, url = $"amqp://{server}", user = "clerk", password = Attempt.Password, routingKey = "pay", mandatory = false, body = Body },
-        _ => new { kind, url = $"kafka://{server}", topic = "pay" },
-    };
+    private static object Work(string kind, object server) =>
+        kind switch
+        {
+            "grpc" => new
+            {
+                kind,
+                url = $"http://{server}/billing.Payroll/Echo",
+                body = Body,
+                expectedStatus = 14,
+            },
+            "nats" => new
+            {
+                kind,
+                url = $"nats://{server}",
+                user = "clerk",
+                password = Attempt.Password,
+                subject = "pay",
+                body = Body,
+            },
+            "rabbitmq" => new
+            {
+                kind,
+                url = $"amqp://{server}",
+                user = "clerk",
+                password = Attempt.Password,
+                routingKey = "pay",
+                mandatory = false,
+                body = Body,
+            },
+            _ => new
+            {
+                kind,
+                url = $"kafka://{server}",
+                topic = "pay",
+            },
+        };
 }

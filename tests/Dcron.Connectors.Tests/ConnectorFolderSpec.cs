@@ -7,7 +7,8 @@ namespace Dcron.Connectors.Tests;
 public sealed class ConnectorFolderSpec
 {
     [Theory, InlineData("auto"), InlineData("off")]
-    public void Loads_no_connectors_when_none_are_installed_or_they_are_disabled(string setting) => Assert.Empty(ConnectorFolder.Open(setting));
+    public void Loads_no_connectors_when_none_are_installed_or_they_are_disabled(string setting) =>
+        Assert.Empty(ConnectorFolder.Open(setting));
 
     [Theory]
     [InlineData(null, "has no Dcron.Connectors.dll")]
@@ -17,10 +18,17 @@ public sealed class ConnectorFolderSpec
     public void Reports_the_problem_and_remedy_for_an_invalid_directory(string? library, string problem)
     {
         using var folder = new ServerFolder();
-        if (library is not null) File.Copy(Path.Combine(AppContext.BaseDirectory, library), Path.Combine(folder.Root, "Dcron.Connectors.dll"));
+        if (library is not null)
+            File.Copy(
+                Path.Combine(AppContext.BaseDirectory, library),
+                Path.Combine(folder.Root, "Dcron.Connectors.dll")
+            );
 
         var fault = Assert.Throws<ConnectorException>(() => ConnectorFolder.Open(folder.Root));
 
-        Assert.Matches($@"' {problem}.*; install dcron-connectors [\d.]+ for \S+ there, or set this to off$", fault.Message);
+        Assert.Matches(
+            $@"' {problem}.*; install dcron-connectors [\d.]+ for \S+ there, or set this to off$",
+            fault.Message
+        );
     }
 }

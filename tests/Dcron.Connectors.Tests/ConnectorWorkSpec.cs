@@ -20,11 +20,19 @@ public sealed class ConnectorWorkSpec
 
     [Theory]
     [InlineData(Nats)]
-    [InlineData("""{"kind":"nats","url":"tls://a","credentials":"a\nb","tlsHandshakeFirst":true,"subject":"s","jetstream":true}""")]
+    [InlineData(
+        """{"kind":"nats","url":"tls://a","credentials":"a\nb","tlsHandshakeFirst":true,"subject":"s","jetstream":true}"""
+    )]
     [InlineData("""{"kind":"rabbitmq","url":"amqp://a","exchange":"e","routingKey":""}""")]
-    [InlineData("""{"kind":"grpc","url":"https://a/b.C/D","body":"{}","expectedStatus":5,"headers":{"B":"1","a":""},"tls":{"caFile":"/ca.pem"}}""")]
-    [InlineData("""{"kind":"rabbitmq","url":"amqps://a/v","routingKey":"q","declareQueue":true,"durable":false,"tls":{"skipVerify":true}}""")]
-    [InlineData("""{"kind":"kafka","url":"kafka://a","user":"u","password":"p","mechanism":"plain","topic":"t","key":"","body":"AA==","base64":true}""")]
+    [InlineData(
+        """{"kind":"grpc","url":"https://a/b.C/D","body":"{}","expectedStatus":5,"headers":{"B":"1","a":""},"tls":{"caFile":"/ca.pem"}}"""
+    )]
+    [InlineData(
+        """{"kind":"rabbitmq","url":"amqps://a/v","routingKey":"q","declareQueue":true,"durable":false,"tls":{"skipVerify":true}}"""
+    )]
+    [InlineData(
+        """{"kind":"kafka","url":"kafka://a","user":"u","password":"p","mechanism":"plain","topic":"t","key":"","body":"AA==","base64":true}"""
+    )]
     public void Round_trips_and_is_serialized_as_foreign_work_for_older_releases(string work)
     {
         var job = Job(work);
@@ -36,43 +44,78 @@ public sealed class ConnectorWorkSpec
 
     [Theory]
     [InlineData("""{"kind":"nats"}""", "url subject")]
-    [InlineData("""{"kind":"nats","url":"nats://me:hunter2@a","subject":"a.*","password":"hunter2","mesage":""}""", "url password subject mesage")]
-    [InlineData("""{"kind":"nats","url":"tls://a,nats://b","subject":7,"user":"u","token":"hunter2"}""", "subject url token")]
-    [InlineData("""{"kind":"grpc","url":"http://a/b","body":"hunter2","expectedStatus":17,"headers":{"te":"x"}}""", "expectedStatus url body headers.te")]
-    [InlineData("""{"kind":"rabbitmq","url":"amqp://a","routingKey":"q","exclusive":true,"tls":{"skipVerify":true}}""", "exclusive tls")]
-    [InlineData("""{"kind":"kafka","url":"a:9092","user":"u","mechanism":"md5","topic":"a b","body":"%","base64":true}""", "url user mechanism topic body")]
-    [InlineData("""{"kind":"nats","url":"nats://a","subject":"s","token":"t","nkeySeed":"hunter2","tlsHandshakeFirst":true}""", "nkeySeed tlsHandshakeFirst")]
+    [InlineData(
+        """{"kind":"nats","url":"nats://me:hunter2@a","subject":"a.*","password":"hunter2","mesage":""}""",
+        "url password subject mesage"
+    )]
+    [InlineData(
+        """{"kind":"nats","url":"tls://a,nats://b","subject":7,"user":"u","token":"hunter2"}""",
+        "subject url token"
+    )]
+    [InlineData(
+        """{"kind":"grpc","url":"http://a/b","body":"hunter2","expectedStatus":17,"headers":{"te":"x"}}""",
+        "expectedStatus url body headers.te"
+    )]
+    [InlineData(
+        """{"kind":"rabbitmq","url":"amqp://a","routingKey":"q","exclusive":true,"tls":{"skipVerify":true}}""",
+        "exclusive tls"
+    )]
+    [InlineData(
+        """{"kind":"kafka","url":"a:9092","user":"u","mechanism":"md5","topic":"a b","body":"%","base64":true}""",
+        "url user mechanism topic body"
+    )]
+    [InlineData(
+        """{"kind":"nats","url":"nats://a","subject":"s","token":"t","nkeySeed":"hunter2","tlsHandshakeFirst":true}""",
+        "nkeySeed tlsHandshakeFirst"
+    )]
     [InlineData("""{"kind":"nats","url":"nats://a","subject":"s","user":"u","credentials":"hunter2"}""", "credentials")]
     [InlineData("""{"kind":"rabbitmq","url":"amqp://a","routingKey":""}""", "routingKey")]
-    [InlineData("""{"kind":"rabbitmq","url":"amqp://a","exchange":"e","routingKey":"","declareQueue":true}""", "routingKey")]
+    [InlineData(
+        """{"kind":"rabbitmq","url":"amqp://a","exchange":"e","routingKey":"","declareQueue":true}""",
+        "routingKey"
+    )]
     [InlineData("""{"kind":"foreign","executor":"dcron-connector:nats"}""", "executor")]
     public void Reports_all_errors_by_field_without_quoting_a_password(string work, string fields)
     {
         var problems = Attempt.ParseJob(work, out _);
 
-        Assert.Equal(fields.Split(' ').Select(field => $"work.{field}"), problems.Split('\n').Select(problem => problem.Split(':')[0]));
+        Assert.Equal(
+            fields.Split(' ').Select(field => $"work.{field}"),
+            problems.Split('\n').Select(problem => problem.Split(':')[0])
+        );
         Assert.DoesNotContain("hunter2", problems, StringComparison.Ordinal);
     }
 
-    // Release 0.2.0 runs exactly the executor "dcron-connector:nats". It keeps any other as foreign work, which it masks and fails.
+    // Release 0.2.0 runs exactly the executor "dcron-connector:nats". It keeps any other as foreign work, which it
+    // masks and fails.
     [Theory]
     [InlineData("jetstream", "false", "dcron-connector:nats")]
     [InlineData("jetstream", "true", "dcron-connector:nats/2")]
     [InlineData("tlsHandshakeFirst", "true", "dcron-connector:nats/2")]
     [InlineData("credentials", "x", "dcron-connector:nats/2")]
     [InlineData("nkeySeed", "x", "dcron-connector:nats/2")]
-    public void Work_with_a_newer_field_gets_an_executor_name_unknown_to_older_nodes(string field, string value, string executor) =>
-        Assert.Equal(executor, ((ConnectorWork)Job(Nats).Work).With(field, value).ToProto().Foreign.Executor);
+    public void Work_with_a_newer_field_gets_an_executor_name_unknown_to_older_nodes(
+        string field,
+        string value,
+        string executor
+    ) => Assert.Equal(executor, ((ConnectorWork)Job(Nats).Work).With(field, value).ToProto().Foreign.Executor);
 
     [Theory]
     [InlineData("dcron-connector:nats/3")]
     [InlineData("dcron-connector:kafka/2")]
     public void Work_of_a_later_revision_stays_foreign(string executor) =>
-        Assert.IsType<ForeignWork>(ConnectorWork.From(((ConnectorWork)Job(Nats).Work).ToForeign() with { Executor = executor }));
+        Assert.IsType<ForeignWork>(
+            ConnectorWork.From(((ConnectorWork)Job(Nats).Work).ToForeign() with { Executor = executor })
+        );
 
     [Fact]
     public void Warns_of_a_secret_reference_in_a_field_without_substitution() =>
-        Assert.Matches(@"^work\.subject: ", Assert.Single(SecretReferences.GetWarnings(((ConnectorWork)Job(Nats).Work).With("subject", "${secret:bus}"))));
+        Assert.Matches(
+            @"^work\.subject: ",
+            Assert.Single(
+                SecretReferences.GetWarnings(((ConnectorWork)Job(Nats).Work).With("subject", "${secret:bus}"))
+            )
+        );
 
     [Theory]
     [InlineData("""["nats://a:4222", "nats://b"]""", true)]
@@ -80,10 +123,15 @@ public sealed class ConnectorWorkSpec
     [InlineData("""["*", "!nats://b"]""", false)]
     public void Every_server_URL_must_be_allowed(string urls, bool allowed)
     {
-        var config = ConfigurationFactory.ParseString($"dcron.executor.allow.urls = {urls}").WithFallback(DcronSettings.Reference);
+        var config = ConfigurationFactory
+            .ParseString($"dcron.executor.allow.urls = {urls}")
+            .WithFallback(DcronSettings.Reference);
         var policy = new ExecutionPolicy(RunnerSettings.Read(config), []);
 
-        Assert.Equal(allowed, Record.Exception(() => policy.CheckWork(Attempt.CreateRun(Job(Nats), new OutputBuffer()).Attempt)) is null);
+        Assert.Equal(
+            allowed,
+            Record.Exception(() => policy.CheckWork(Attempt.CreateRun(Job(Nats), new OutputBuffer()).Attempt)) is null
+        );
     }
 
     [Fact]

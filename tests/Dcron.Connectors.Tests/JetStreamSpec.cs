@@ -12,8 +12,14 @@ public sealed class JetStreamSpec(NatsServer server)
     {
         await CreateStreamAsync("full", maxMessages: 1);
 
-        Assert.Equal("The stream 'full' has stored 3 bytes for the subject 'full.a': sequence 1.\n", await Attempt.AssertSucceedsAsync(PublishWork("full.a", "one")));
-        await Attempt.AssertFailsAsync(PublishWork("full.a", "two"), "JetStream rejected the message: maximum messages exceeded");
+        Assert.Equal(
+            "The stream 'full' has stored 3 bytes for the subject 'full.a': sequence 1.\n",
+            await Attempt.AssertSucceedsAsync(PublishWork("full.a", "one"))
+        );
+        await Attempt.AssertFailsAsync(
+            PublishWork("full.a", "two"),
+            "JetStream rejected the message: maximum messages exceeded"
+        );
         // The retry of a rejected message must not be accepted as a duplicate.
         await Attempt.AssertFailsAsync(PublishWork("full.a", "two"), "not confirmed");
 
@@ -40,7 +46,9 @@ public sealed class JetStreamSpec(NatsServer server)
     {
         await CreateStreamAsync("own");
 
-        var received = await server.ReceiveAsync("own.a", () => Attempt.AssertSucceedsAsync(PublishWork("own.a", headers: [("Nats-Msg-Id", "mine")])));
+        var received = await server.ReceiveAsync("own.a", () =>
+            Attempt.AssertSucceedsAsync(PublishWork("own.a", headers: [("Nats-Msg-Id", "mine")]))
+        );
 
         Assert.Equal("mine", received.Headers!["Nats-Msg-Id"].ToString());
     }
@@ -48,7 +56,8 @@ public sealed class JetStreamSpec(NatsServer server)
     [Theory]
     [InlineData("no.stream", "no stream listens on this subject")]
     [InlineData("forbidden", "Permissions Violation for Publish")]
-    public Task Fails_when_no_stream_gets_the_message(string subject, string reason) => Attempt.AssertFailsAsync(PublishWork(subject), reason);
+    public Task Fails_when_no_stream_gets_the_message(string subject, string reason) =>
+        Attempt.AssertFailsAsync(PublishWork(subject), reason);
 
     [Fact]
     public async Task Publishes_nothing_when_it_could_not_receive_the_acknowledgement()
@@ -100,21 +109,48 @@ public sealed class JetStreamSpec(NatsServer server)
         Assert.Equal(Outcome.Failed, (await attempt.Completion).Outcome);
     }
 
-    private object PublishWork(string subject, string body = "x", (string Name, string Value)[]? headers = null, string user = "clerk", string? address = null) => new
-    {
-        kind = "nats", url = $"nats://{address ?? server.Address}", user, password = "${secret:bus}", jetstream = true, subject, body,
-        headers = (headers ?? []).ToDictionary(header => header.Name, header => header.Value),
-    };
+    private object PublishWork(
+        string subject,
+        string body = "x",
+        (string Name, string Value)[]? headers = null,
+        string user = "clerk",
+        string? address = null
+    ) =>
+        new
+        {
+            kind = "nats",
+            url = $"nats://{address ?? server.Address}",
+            user,
+            password = "${secret:bus}",
+            jetstream = true,
+            subject,
+            body,
+            headers = (headers ?? []).ToDictionary(header => header.Name, header => header.Value),
+        };
 
-    private Task<JsonNode> CreateStreamAsync(string name, int maxMessages = -1) => CallStreamApiAsync(
-        $"CREATE.{name}",
-        JsonSerializer.Serialize(new { name, subjects = new[] { $"{name}.*" }, storage = "memory", max_msgs = maxMessages, discard = "new" }));
+    private Task<JsonNode> CreateStreamAsync(string name, int maxMessages = -1) =>
+        CallStreamApiAsync(
+            $"CREATE.{name}",
+            JsonSerializer.Serialize(
+                new
+                {
+                    name,
+                    subjects = new[] { $"{name}.*" },
+                    storage = "memory",
+                    max_msgs = maxMessages,
+                    discard = "new",
+                }
+            )
+        );
 
-    private async Task<int> CountMessagesAsync(string stream) => (int)(await CallStreamApiAsync($"INFO.{stream}", "{}"))["state"]!["messages"]!;
+    private async Task<int> CountMessagesAsync(string stream) =>
+        (int)(await CallStreamApiAsync($"INFO.{stream}", "{}"))["state"]!["messages"]!;
 
     private async Task<JsonNode> CallStreamApiAsync(string operation, string request)
     {
-        var answer = JsonNode.Parse((await server.Client.RequestAsync<string, string>($"$JS.API.STREAM.{operation}", request)).Data!)!;
+        var answer = JsonNode.Parse(
+            (await server.Client.RequestAsync<string, string>($"$JS.API.STREAM.{operation}", request)).Data!
+        )!;
         Assert.Null(answer["error"]);
         return answer;
     }

@@ -8,8 +8,14 @@ namespace Dcron.Contracts.Tests;
 /// <summary>A client reads the responses of older and newer servers.</summary>
 public sealed class ResponseReadingSpec
 {
-    private static readonly Type[] Records = [.. typeof(ApiJson).Assembly.GetExportedTypes()
-        .Where(type => type is { IsAbstract: false, IsGenericType: false } && type.Namespace == typeof(ApiJson).Namespace)];
+    private static readonly Type[] Records =
+    [
+        .. typeof(ApiJson)
+            .Assembly.GetExportedTypes()
+            .Where(type =>
+                type is { IsAbstract: false, IsGenericType: false } && type.Namespace == typeof(ApiJson).Namespace
+            ),
+    ];
 
     [Fact]
     public void A_missing_member_is_null_only_if_declared_nullable()
@@ -21,7 +27,8 @@ public sealed class ResponseReadingSpec
         {
             var read = Read(type, """{"addedLater": [1]}""");
 
-            var members = type.GetProperties().Where(member => nullability.Create(member).ReadState == NullabilityState.NotNull);
+            var members = type.GetProperties()
+                .Where(member => nullability.Create(member).ReadState == NullabilityState.NotNull);
             Assert.All(members, member => Assert.NotNull(member.GetValue(read)));
         });
     }
@@ -29,9 +36,14 @@ public sealed class ResponseReadingSpec
     [Fact]
     public void A_job_keeps_unknown_fields_and_values_from_a_newer_release()
     {
-        var job = Read<JobResponse>("""{"name": "backup", "newField": {"a": 1}, "revision": 3, "state": "hibernating", "recent": ["Evicted"]}""");
+        var job = Read<JobResponse>(
+            """{"name": "backup", "newField": {"a": 1}, "revision": 3, "state": "hibernating", "recent": ["Evicted"]}"""
+        );
 
-        Assert.Equal(("backup", 3L, "hibernating", "Evicted"), (job.Name, job.Revision, job.State, Assert.Single(job.Recent)));
+        Assert.Equal(
+            ("backup", 3L, "hibernating", "Evicted"),
+            (job.Name, job.Revision, job.State, Assert.Single(job.Recent))
+        );
         Assert.Equal(["name", "newField"], job.Document.Keys);
         Assert.Empty(job.Warnings);
     }
@@ -39,7 +51,9 @@ public sealed class ResponseReadingSpec
     [Fact]
     public void A_node_with_attempts_has_its_inherited_members()
     {
-        var node = Read<NodeWithAttemptsResponse>("""{"name": "a", "linked": true, "attempts": [{"job": "backup", "startAt": "2026-11-24T07:00:00.004Z"}]}""");
+        var node = Read<NodeWithAttemptsResponse>(
+            """{"name": "a", "linked": true, "attempts": [{"job": "backup", "startAt": "2026-11-24T07:00:00.004Z"}]}"""
+        );
 
         var attempt = Assert.Single(node.Attempts!);
         Assert.Equal(("a", true, "backup"), (node.Name, node.Linked, attempt.Job));
@@ -49,11 +63,15 @@ public sealed class ResponseReadingSpec
     // The sample sets every member, so this fails if the reader does not support a member's type.
     [Fact]
     public void Every_response_type_round_trips() => Assert.All(Records, type =>
-    {
-        var written = JsonSerializer.Serialize(Read(type, CreateSample(type).ToJsonString()), type, ApiJson.Writer<JobResponse>().Options);
+        {
+            var written = JsonSerializer.Serialize(
+                Read(type, CreateSample(type).ToJsonString()),
+                type,
+                ApiJson.Writer<JobResponse>().Options
+            );
 
-        Assert.True(JsonNode.DeepEquals(CreateSample(type), JsonNode.Parse(written)), $"{type.Name}: {written}");
-    });
+            Assert.True(JsonNode.DeepEquals(CreateSample(type), JsonNode.Parse(written)), $"{type.Name}: {written}");
+        });
 
     [Theory]
     [InlineData("[]")]
@@ -64,23 +82,36 @@ public sealed class ResponseReadingSpec
     [InlineData("""{"warnings": {}}""")]
     [InlineData("""{"paused": true}""")]
     [InlineData("""{"open": [{"environment": []}]}""")]
-    public void A_value_of_the_wrong_type_is_rejected(string json) => Assert.Throws<JsonException>(() => Read<JobResponse>(json));
+    public void A_value_of_the_wrong_type_is_rejected(string json) =>
+        Assert.Throws<JsonException>(() => Read<JobResponse>(json));
 
-    private static JsonNode CreateSample(Type declared) => (Nullable.GetUnderlyingType(declared) ?? declared) switch
-    {
-        var type when type == typeof(string) || type == typeof(JsonElement) => "text",
-        var type when type == typeof(bool) => true,
-        var type when type == typeof(DateOnly) => "2026-11-24",
-        var type when type == typeof(DateTimeOffset) || type == typeof(DateTime) => "2026-11-24T07:00:00.004Z",
-        { IsValueType: true } => 7,
-        { GenericTypeArguments: [var item] } => new JsonArray(CreateSample(item)),
-        { GenericTypeArguments: [_, var value] } => new JsonObject { ["Key"] = CreateSample(value) },
-        var type => new JsonObject(type.GetProperties().Where(member => member.Name != nameof(DocumentResponse.Document))
-            .Select(member => KeyValuePair.Create(JsonNamingPolicy.CamelCase.ConvertName(member.Name), (JsonNode?)CreateSample(member.PropertyType)))),
-    };
+    private static JsonNode CreateSample(Type declared) =>
+        (Nullable.GetUnderlyingType(declared) ?? declared) switch
+        {
+            var type when type == typeof(string) || type == typeof(JsonElement) => "text",
+            var type when type == typeof(bool) => true,
+            var type when type == typeof(DateOnly) => "2026-11-24",
+            var type when type == typeof(DateTimeOffset) || type == typeof(DateTime) => "2026-11-24T07:00:00.004Z",
+            { IsValueType: true } => 7,
+            { GenericTypeArguments: [var item] } => new JsonArray(CreateSample(item)),
+            { GenericTypeArguments: [_, var value] } => new JsonObject { ["Key"] = CreateSample(value) },
+            var type => new JsonObject(
+                type.GetProperties()
+                    .Where(member => member.Name != nameof(DocumentResponse.Document))
+                    .Select(member =>
+                        KeyValuePair.Create(
+                            JsonNamingPolicy.CamelCase.ConvertName(member.Name),
+                            (JsonNode?)CreateSample(member.PropertyType)
+                        )
+                    )
+            ),
+        };
 
     private static T Read<T>(string json) => ResponseReader.Read<T>(JsonElement.Parse(json));
 
     private static object Read(Type type, string json) =>
-        typeof(ResponseReader).GetMethod(nameof(ResponseReader.Read))!.MakeGenericMethod(type).Invoke(null, [JsonElement.Parse(json)])!;
+        typeof(ResponseReader)
+            .GetMethod(nameof(ResponseReader.Read))!
+            .MakeGenericMethod(type)
+            .Invoke(null, [JsonElement.Parse(json)])!;
 }

@@ -3,7 +3,9 @@ using System.Xml.Linq;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>Enforces the layers in docs/internals/contributing.md. FolderCyclesSpec checks the directories within each project.</summary>
+/// <summary>
+/// Enforces the layers in docs/internals/contributing.md. FolderCyclesSpec checks the directories within each project.
+/// </summary>
 public sealed class ArchitectureSpec
 {
     private static readonly Dictionary<string, string[]> AllowedReferences = new()
@@ -23,18 +25,32 @@ public sealed class ArchitectureSpec
     };
 
     private static readonly string[] StoragePlugins =
-        ["Akka.Persistence.Sql", "Akka.Persistence.Etcd", "Npgsql", "linq2db", "Microsoft.Data.Sqlite", "dotnet-etcd"];
+    [
+        "Akka.Persistence.Sql",
+        "Akka.Persistence.Etcd",
+        "Npgsql",
+        "linq2db",
+        "Microsoft.Data.Sqlite",
+        "dotnet-etcd",
+    ];
 
     public static TheoryData<string> Projects =>
-        [.. from file in Directory.EnumerateFiles(Repository.PathOf("src"), "*.csproj", SearchOption.AllDirectories)
-            select Path.GetFileNameWithoutExtension(file)];
+        [
+            .. from file in Directory.EnumerateFiles(Repository.PathOf("src"), "*.csproj", SearchOption.AllDirectories)
+            select Path.GetFileNameWithoutExtension(file),
+        ];
 
     [Theory, MemberData(nameof(Projects))]
     public void A_project_references_only_the_allowed_projects(string project)
     {
-        Assert.True(AllowedReferences.TryGetValue(project, out var allowed), $"{project} is a new project: list it here and in docs/internals/contributing.md.");
+        Assert.True(
+            AllowedReferences.TryGetValue(project, out var allowed),
+            $"{project} is a new project: list it here and in docs/internals/contributing.md."
+        );
 
-        var referred = References(project, "ProjectReference").Select(r => Path.GetFileNameWithoutExtension(r.Replace('\\', '/'))).ToHashSet();
+        var referred = References(project, "ProjectReference")
+            .Select(r => Path.GetFileNameWithoutExtension(r.Replace('\\', '/')))
+            .ToHashSet();
         Assert.Subset(allowed!.ToHashSet(), referred);
     }
 
@@ -45,20 +61,34 @@ public sealed class ArchitectureSpec
     [InlineData("Dcron.Connectors")]
     [InlineData("Dcron.Cli")]
     public void Projects_outside_the_actor_layers_do_not_reference_Akka(string project) =>
-        Assert.DoesNotContain(References(project, "PackageReference"), package => package.StartsWith("Akka", StringComparison.Ordinal));
+        Assert.DoesNotContain(References(project, "PackageReference"), package =>
+            package.StartsWith("Akka", StringComparison.Ordinal)
+        );
 
     [Theory, MemberData(nameof(Projects))]
     public void Keeps_storage_drivers_in_Storage(string project) =>
-        Assert.True(project is "Dcron.Storage" or "Akka.Persistence.Etcd" || !References(project, "PackageReference").Intersect(StoragePlugins).Any());
+        Assert.True(
+            project is "Dcron.Storage" or "Akka.Persistence.Etcd"
+                || !References(project, "PackageReference").Intersect(StoragePlugins).Any()
+        );
 
     [Theory, MemberData(nameof(Projects))]
-    public void Keeps_ASP_NET_in_the_adapters_and_the_host(string project) => Assert.Equal(
-        project is "Dcron.Api" or "Dcron.Ui" or "Dcron.Node",
-        References(project, "FrameworkReference").Any() || LoadProject(project).Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk");
+    public void Keeps_ASP_NET_in_the_adapters_and_the_host(string project) =>
+        Assert.Equal(
+            project is "Dcron.Api" or "Dcron.Ui" or "Dcron.Node",
+            References(project, "FrameworkReference").Any()
+                || LoadProject(project).Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk"
+        );
 
     [Fact]
-    public void The_host_project_has_at_most_10000_lines() => Assert.InRange(
-        SourceTree.FilesIn(Path.Combine(Repository.Root, "src", "Dcron.Node")).Sum(file => File.ReadLines(file).Count()), 1, 13_000);
+    public void The_host_project_has_at_most_10000_lines() =>
+        Assert.InRange(
+            SourceTree
+                .FilesIn(Path.Combine(Repository.Root, "src", "Dcron.Node"))
+                .Sum(file => File.ReadLines(file).Count()),
+            1,
+            13_000
+        );
 
     [Theory]
     [InlineData("Google.Protobuf", "^(Wire|AkkaInternals/Frames)/")]
@@ -67,9 +97,13 @@ public sealed class ArchitectureSpec
         Assert.All(FindFilesImporting(forbiddenNamespace, "Dcron.Actors"), user => Assert.Matches(folders, user));
 
     [Fact]
-    public void Keeps_Akka_internals_in_one_directory() => Assert.All(
-        FindInAkkaCode(@"MinimalActorRef|ActorRefWithCell|ActorCell|IInternalActorRef|\(IRemoteActorRefProvider\)|BindingFlags|Akka\.[\w.]*Internal|""\$a"""),
-        file => Assert.StartsWith("Dcron.Actors/AkkaInternals/", file, StringComparison.Ordinal));
+    public void Keeps_Akka_internals_in_one_directory() =>
+        Assert.All(
+            FindInAkkaCode(
+                @"MinimalActorRef|ActorRefWithCell|ActorCell|IInternalActorRef|\(IRemoteActorRefProvider\)|BindingFlags|Akka\.[\w.]*Internal|""\$a"""
+            ),
+            file => Assert.StartsWith("Dcron.Actors/AkkaInternals/", file, StringComparison.Ordinal)
+        );
 
     [Theory]
     [InlineData("Dcron.Actors/Executor", "Dcron.Actors.Scheduler")]
@@ -84,7 +118,8 @@ public sealed class ArchitectureSpec
     [InlineData("Dcron.Node", "MudBlazor")]
     [InlineData("Akka.Persistence.Etcd/Client", "Akka.Persistence.Etcd.Journal")]
     [InlineData("Akka.Persistence.Etcd/Journal", "Akka.Persistence.Etcd.Snapshot")]
-    public void A_directory_does_not_import_a_forbidden_namespace(string folder, string what) => Assert.Empty(FindFilesImporting(what, folder));
+    public void A_directory_does_not_import_a_forbidden_namespace(string folder, string what) =>
+        Assert.Empty(FindFilesImporting(what, folder));
 
     [Fact]
     public void Downs_nodes_in_one_place() =>
@@ -102,12 +137,20 @@ public sealed class ArchitectureSpec
     private static IEnumerable<string> FindFilesImporting(string namespaceName, string folder)
     {
         var path = Path.Combine(Repository.Root, "src", folder);
-        var uses = new Regex($@"^@?using (static |\w+ = )?{Regex.Escape(namespaceName)}\b", RegexOptions.Multiline, TimeSpan.FromSeconds(10));
-        return SourceTree.FilesIn(path).Where(file => uses.IsMatch(File.ReadAllText(file))).Select(file => Path.GetRelativePath(path, file).Replace('\\', '/'));
+        var uses = new Regex(
+            $@"^@?using (static |\w+ = )?{Regex.Escape(namespaceName)}\b",
+            RegexOptions.Multiline,
+            TimeSpan.FromSeconds(10)
+        );
+        return SourceTree
+            .FilesIn(path)
+            .Where(file => uses.IsMatch(File.ReadAllText(file)))
+            .Select(file => Path.GetRelativePath(path, file).Replace('\\', '/'));
     }
 
     private static IEnumerable<string> References(string project, string kind) =>
         LoadProject(project).Descendants(kind).Select(e => e.Attribute("Include")!.Value);
 
-    private static XDocument LoadProject(string name) => XDocument.Load(Path.Combine(Repository.Root, "src", name, name + ".csproj"));
+    private static XDocument LoadProject(string name) =>
+        XDocument.Load(Path.Combine(Repository.Root, "src", name, name + ".csproj"));
 }

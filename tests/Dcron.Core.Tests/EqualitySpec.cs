@@ -15,10 +15,16 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>Records with collections implement Equals themselves, because collections compare by reference. If Equals omits a member, an edit of that member is ignored, because saving an equal job changes nothing.</summary>
+/// <summary>
+/// Records with collections implement Equals themselves, because collections compare by reference. If Equals omits a
+/// member, an edit of that member is ignored, because saving an equal job changes nothing.
+/// </summary>
 public sealed class EqualitySpec
 {
-    private static readonly ImmutableSortedDictionary<string, string> EmptyMap = ImmutableSortedDictionary<string, string>.Empty;
+    private static readonly ImmutableSortedDictionary<string, string> EmptyMap = ImmutableSortedDictionary<
+        string,
+        string
+    >.Empty;
 
     private static readonly Dictionary<string, object> Samples = new object[]
     {
@@ -35,7 +41,14 @@ public sealed class EqualitySpec
         new NodeIdentity("c1", "n1", []),
         new JobSlots(JobId.Of("j"), [], 0, 0, []),
         new Candidates([], 0, [], 0),
-        new CrontabSource { File = "", Line = 1, Key = "", Digest = "", Nodes = [] },
+        new CrontabSource
+        {
+            File = "",
+            Line = 1,
+            Key = "",
+            Digest = "",
+            Nodes = [],
+        },
     }.ToDictionary(sample => sample.GetType().Name);
 
     // Values that no sample has. Each call creates a new instance, so collections are equal only by content.
@@ -50,7 +63,15 @@ public sealed class EqualitySpec
         [typeof(JobId)] = () => JobId.Of("other"),
         [typeof(CalendarId)] = () => CalendarId.Of("other"),
         [typeof(Owner)] = () => new Owner("other", ""),
-        [typeof(CrontabSource)] = () => new CrontabSource { File = "", Line = 1, Key = "", Digest = "", Nodes = ["n1"] },
+        [typeof(CrontabSource)] = () =>
+            new CrontabSource
+            {
+                File = "",
+                Line = 1,
+                Key = "",
+                Digest = "",
+                Nodes = ["n1"],
+            },
         [typeof(Expectations)] = () => new Expectations { RunsAtMost = RunLength.Usual },
         [typeof(AlertOptions)] = () => new AlertOptions { AfterFailures = 3 },
         [typeof(Schedule)] = () => ScheduleParser.Parse("@hourly", null, JobId.Of("j")),
@@ -69,15 +90,21 @@ public sealed class EqualitySpec
         [typeof(ImmutableArray<int>)] = () => ImmutableArray.Create(7),
         [typeof(ImmutableArray<CalendarId>)] = () => ImmutableArray.Create(CalendarId.Of("other")),
         [typeof(ImmutableArray<CalendarWindow>)] = () =>
-            ImmutableArray.Create(new CalendarWindow(ScheduleParser.Parse("@hourly", null, JobId.Of("j")), TimeSpan.FromMinutes(7))),
+            ImmutableArray.Create(
+                new CalendarWindow(ScheduleParser.Parse("@hourly", null, JobId.Of("j")), TimeSpan.FromMinutes(7))
+            ),
         [typeof(ImmutableArray<JobInput>)] = () => ImmutableArray.Create(new JobInput("region", InputKind.Text)),
         [typeof(ImmutableArray<OutputCopy>)] = () => ImmutableArray.Create(new OutputCopy(OutputPlace.Log)),
-        [typeof(ImmutableArray<RejectedCandidate>)] = () => ImmutableArray.Create(new RejectedCandidate("n1", "it was being drained")),
+        [typeof(ImmutableArray<RejectedCandidate>)] = () =>
+            ImmutableArray.Create(new RejectedCandidate("n1", "it was being drained")),
         [typeof(ImmutableArray<SlotRequest>)] = () =>
-            ImmutableArray.Create(new SlotRequest(new AttemptId(ExecutionId.Scheduled(JobId.Of("j"), Story.Noon), "n1", 1), Story.Noon, 1)),
+            ImmutableArray.Create(
+                new SlotRequest(new AttemptId(ExecutionId.Scheduled(JobId.Of("j"), Story.Noon), "n1", 1), Story.Noon, 1)
+            ),
     };
 
-    public static TheoryData<string> Records => [.. typeof(JobDefinition).Assembly.GetTypes().Where(HasCustomEquals).Select(type => type.Name)];
+    public static TheoryData<string> Records =>
+        [.. typeof(JobDefinition).Assembly.GetTypes().Where(HasCustomEquals).Select(type => type.Name)];
 
     [Theory, MemberData(nameof(Records))]
     public void Equals_compares_every_member_by_value(string record)
@@ -89,7 +116,7 @@ public sealed class EqualitySpec
         Assert.All(members, member =>
         {
             var one = CopyWithChangedMember(sample, member);
-var another = CopyWithChangedMember(sample, member);
+            var another = CopyWithChangedMember(sample, member);
             Assert.False(sample.Equals(one), $"{record} forgets {member.Name}.");
             Assert.True(one.Equals(another), $"{record} compares {member.Name} by reference.");
             Assert.Equal(one.GetHashCode(), another.GetHashCode());
@@ -98,7 +125,12 @@ var another = CopyWithChangedMember(sample, member);
 
     private static bool HasCustomEquals(Type type) =>
         type.GetMethod("<Clone>$") is not null
-        && type.GetMethod(nameof(Equals), BindingFlags.Instance | BindingFlags.Public | BindingFlags.DeclaredOnly, [type]) is { } equals
+        && type.GetMethod(
+            nameof(Equals),
+            BindingFlags.Instance | BindingFlags.Public | BindingFlags.DeclaredOnly,
+            [type]
+        )
+            is { } equals
         && equals.GetCustomAttribute<CompilerGeneratedAttribute>() is null;
 
     private static object CopyWithChangedMember(object sample, PropertyInfo member)
@@ -108,5 +140,6 @@ var another = CopyWithChangedMember(sample, member);
         return copy;
     }
 
-    private static object CreateOtherValue(Type type) => type.IsEnum ? Enum.GetValues(type).Cast<object>().Last() : OtherValues[type]();
+    private static object CreateOtherValue(Type type) =>
+        type.IsEnum ? Enum.GetValues(type).Cast<object>().Last() : OtherValues[type]();
 }

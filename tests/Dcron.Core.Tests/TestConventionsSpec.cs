@@ -8,11 +8,13 @@ namespace Dcron.Core.Tests;
 public sealed class TestConventionsSpec
 {
     [Fact]
-    public void Every_property_test_is_seeded() => Assert.Empty(
-        from file in SourceTree.FilesIn("tests")
-        where File.ReadLines(file).Contains("using CsCheck;")
-        where Regex.IsMatch(File.ReadAllText(file), @"(?<!\.Seeded\(\))\.Sample\w*\(", RegexOptions.None, Patience)
-        select Path.GetFileName(file));
+    public void Every_property_test_is_seeded() =>
+        Assert.Empty(
+            from file in SourceTree.FilesIn("tests")
+            where File.ReadLines(file).Contains("using CsCheck;")
+            where Regex.IsMatch(File.ReadAllText(file), @"(?<!\.Seeded\(\))\.Sample\w*\(", RegexOptions.None, Patience)
+            select Path.GetFileName(file)
+        );
 
     [Fact]
     public void A_seeded_property_gets_the_same_varied_values_in_every_run()
@@ -31,12 +33,15 @@ public sealed class TestConventionsSpec
     }
 
     [Fact]
-    public void A_test_has_a_timeout() => Assert.Equal(!TestDepth.IsExploring, ((IXunitTest)TestContext.Current.Test!).Timeout > 0);
+    public void A_test_has_a_timeout() =>
+        Assert.Equal(!TestDepth.IsExploring, ((IXunitTest)TestContext.Current.Test!).Timeout > 0);
 
     [Fact]
-    public void Every_source_project_has_a_test_project() => Assert.Empty(
-        from project in Directory.GetFiles(Repository.PathOf("src"), "*.csproj", SearchOption.AllDirectories)
-        let name = Path.GetFileNameWithoutExtension(project)
-        where !File.Exists(Repository.PathOf($"tests/{name}.Tests/{name}.Tests.csproj"))
-        select name);
+    public void Every_source_project_has_a_test_project() =>
+        Assert.Empty(
+            from project in Directory.GetFiles(Repository.PathOf("src"), "*.csproj", SearchOption.AllDirectories)
+            let name = Path.GetFileNameWithoutExtension(project)
+            where !File.Exists(Repository.PathOf($"tests/{name}.Tests/{name}.Tests.csproj"))
+            select name
+        );
 }

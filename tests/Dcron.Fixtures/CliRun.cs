@@ -10,10 +10,15 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
     public string[] ErrorLines => Error.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     /// <param name="change">Customizes the terminal, for example to simulate an interactive user.</param>
-    public static async Task<CliRun> RunAsync(string[] args, string input = "", string? endpointVariable = null, Func<Terminal, Terminal>? change = null)
+    public static async Task<CliRun> RunAsync(
+        string[] args,
+        string input = "",
+        string? endpointVariable = null,
+        Func<Terminal, Terminal>? change = null
+    )
     {
         var output = CreateWriter();
-var error = CreateWriter();
+        var error = CreateWriter();
         using var terminal = new Terminal(
             () => new MemoryStream(Encoding.UTF8.GetBytes(input)),
             output,
@@ -21,7 +26,8 @@ var error = CreateWriter();
             OutIsTerminal: false,
             ErrorIsTerminal: false,
             name => name == "DCRON_ENDPOINT" ? endpointVariable : null,
-            new FakeTimeProvider(new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero)));
+            new FakeTimeProvider(new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero))
+        );
         var exitCode = await Dcron.Cli.CommandLine.RunAsync(args, change?.Invoke(terminal) ?? terminal);
         return new CliRun(exitCode, output.ToString(), error.ToString());
     }
@@ -30,12 +36,18 @@ var error = CreateWriter();
     public static StringWriter CreateWriter() => new() { NewLine = "\n" };
 
     /// <summary>Keeps the context file in that directory on every platform.</summary>
-    public static Func<Terminal, Terminal> WithConfigIn(string folder, params (string Name, string Value)[] variables) =>
-        WithVariables([("XDG_CONFIG_HOME", folder), ("APPDATA", folder), .. variables]);
+    public static Func<Terminal, Terminal> WithConfigIn(
+        string folder,
+        params (string Name, string Value)[] variables
+    ) => WithVariables([("XDG_CONFIG_HOME", folder), ("APPDATA", folder), .. variables]);
 
     /// <summary>Adds environment variables to the run.</summary>
-    public static Func<Terminal, Terminal> WithVariables(params (string Name, string Value)[] variables) => terminal => terminal with
-    {
-        Variable = name => variables.Where(v => v.Name == name).Select(v => v.Value).FirstOrDefault() ?? terminal.Variable(name),
-    };
+    public static Func<Terminal, Terminal> WithVariables(params (string Name, string Value)[] variables) =>
+        terminal =>
+            terminal with
+            {
+                Variable = name =>
+                    variables.Where(v => v.Name == name).Select(v => v.Value).FirstOrDefault()
+                    ?? terminal.Variable(name),
+            };
 }

@@ -20,15 +20,32 @@ public sealed class CompanyCertificateAuthority
     public X509Certificate2 Issue(string subject, byte serial = 3, int days = 700, bool allowServerAuth = false)
     {
         OidCollection uses = allowServerAuth ? [Chains.ClientAuthOid, Chains.ServerAuthOid] : [Chains.ClientAuthOid];
-        return CreateCertificate(subject, new X509EnhancedKeyUsageExtension(uses, critical: false), signer, serial, days);
+        return CreateCertificate(
+            subject,
+            new X509EnhancedKeyUsageExtension(uses, critical: false),
+            signer,
+            serial,
+            days
+        );
     }
 
-    private static X509Certificate2 CreateCertificate(string subject, X509Extension use, X509Certificate2? issuer, byte serial, int days)
+    private static X509Certificate2 CreateCertificate(
+        string subject,
+        X509Extension use,
+        X509Certificate2? issuer,
+        byte serial,
+        int days
+    )
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256) { CertificateExtensions = { use } };
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256)
+        {
+            CertificateExtensions = { use },
+        };
         var start = Now.AddDays(-9);
-var end = Now.AddDays(days);
-        return issuer is null ? request.CreateSelfSigned(start, end) : request.Create(issuer, start, end, [1, serial]).CopyWithPrivateKey(key);
+        var end = Now.AddDays(days);
+        return issuer is null
+            ? request.CreateSelfSigned(start, end)
+            : request.Create(issuer, start, end, [1, serial]).CopyWithPrivateKey(key);
     }
 }

@@ -21,12 +21,15 @@ internal sealed record Container(string[] Args, Dictionary<string, string> Varia
     }
 }
 
-/// <summary>Copies a deployment from <c>packaging</c> and simulates how a kubelet or Compose starts its containers.</summary>
+/// <summary>
+/// Copies a deployment from <c>packaging</c> and simulates how a kubelet or Compose starts its containers.
+/// </summary>
 internal sealed class Deployment : IDisposable
 {
     private static readonly Lazy<List<object>> Manifests = new(ReadManifests);
 
-    public Deployment(string kind) => File.WriteAllText(PathOf("cluster.conf"), Page.Load($"packaging/{kind}/cluster.conf").Text);
+    public Deployment(string kind) =>
+        File.WriteAllText(PathOf("cluster.conf"), Page.Load($"packaging/{kind}/cluster.conf").Text);
 
     public static YamlNode Kustomization { get; } = Read("kubernetes/kustomization.yaml");
 
@@ -45,9 +48,17 @@ internal sealed class Deployment : IDisposable
 
     public static IEnumerable<YamlNode> Items(YamlNode list) => (YamlSequenceNode)list;
 
-    public static async Task<(NodeExitCode? Code, string Out, string Error)> RunDcrondAsync(string[] args, IDictionary? variables = null)
+    public static async Task<(NodeExitCode? Code, string Out, string Error)> RunDcrondAsync(
+        string[] args,
+        IDictionary? variables = null
+    )
     {
-        var console = new InvocationConfiguration { Output = CliRun.CreateWriter(), Error = CliRun.CreateWriter(), ProcessTerminationTimeout = null };
+        var console = new InvocationConfiguration
+        {
+            Output = CliRun.CreateWriter(),
+            Error = CliRun.CreateWriter(),
+            ProcessTerminationTimeout = null,
+        };
         var call = await NodeCommandLine.RunAsync(args, variables ?? new Hashtable(), console, TimeProvider.System);
         return (call.ExitCode, $"{console.Output}", $"{console.Error}");
     }
@@ -78,35 +89,57 @@ internal sealed class Deployment : IDisposable
             {
                 { FieldRef.FieldPath: "metadata.name" } => name,
                 { SecretKeyRef: { Name: "dcron-store", Key: "connection-string" } } => StoreConnectionString,
-                _ => variables.Aggregate(variable.Value, (text, earlier) => text.Replace($"$({earlier.Key})", earlier.Value)),
+                _ => variables.Aggregate(variable.Value, (text, earlier) =>
+                    text.Replace($"$({earlier.Key})", earlier.Value)
+                ),
             };
         }
 
-        return CreateContainer(name, container.Args, variables,
+        return CreateContainer(
+            name,
+            container.Args,
+            variables,
             from mount in container.VolumeMounts
             join volume in template.Spec.Volumes on mount.Name equals volume.Name
             from generator in Items(Kustomization[volume.Secret is null ? "configMapGenerator" : "secretGenerator"])
             where $"{generator["name"]}" == (volume.Secret?.SecretName ?? volume.ConfigMap?.Name)
             from file in Items(generator["files"])
-            select ($"{file}", $"{mount.MountPath}/{Path.GetFileName($"{file}")}"));
+            select ($"{file}", $"{mount.MountPath}/{Path.GetFileName($"{file}")}")
+        );
     }
 
     public Container CreateComposeContainer(string name)
     {
         var service = Compose["services"][name];
         var variables = ((YamlMappingNode)service["environment"]).ToDictionary(
-            variable => $"{variable.Key}", variable => Regex.Replace($"{variable.Value}", @"\$\{[^}]*\}", "given", RegexOptions.None, TimeSpan.FromMinutes(1)));
-        return CreateContainer(name, Items(service["command"]).Select(word => $"{word}"), variables, [.. Mounted("configs", ""), .. Mounted("secrets", "/run/secrets/")]);
+            variable => $"{variable.Key}",
+            variable =>
+                Regex.Replace($"{variable.Value}", @"\$\{[^}]*\}", "given", RegexOptions.None, TimeSpan.FromMinutes(1))
+        );
+        return CreateContainer(
+            name,
+            Items(service["command"]).Select(word => $"{word}"),
+            variables,
+            [.. Mounted("configs", ""), .. Mounted("secrets", "/run/secrets/")]
+        );
 
         IEnumerable<(string, string)> Mounted(string kind, string folder) =>
             from item in Items(service[kind])
-            select ($"{Compose[kind][item as YamlScalarNode ?? item["source"]]["file"]}", $"{folder}{item as YamlScalarNode ?? item["target"]}");
+            select (
+                $"{Compose[kind][item as YamlScalarNode ?? item["source"]]["file"]}",
+                $"{folder}{item as YamlScalarNode ?? item["target"]}"
+            );
     }
 
     public void Dispose() => Directory.Delete(Folder, recursive: true);
 
     private static List<object> ReadManifests() =>
-        [.. Items(Kustomization["resources"]).SelectMany(file => KubernetesYaml.LoadAllFromString(Page.Load($"packaging/kubernetes/{file}").Text, strict: true))];
+        [
+            .. Items(Kustomization["resources"])
+                .SelectMany(file =>
+                    KubernetesYaml.LoadAllFromString(Page.Load($"packaging/kubernetes/{file}").Text, strict: true)
+                ),
+        ];
 
     private static YamlNode Read(string file)
     {
@@ -115,14 +148,21 @@ internal sealed class Deployment : IDisposable
         // Resolve merge keys in file order, so that a merged mapping is already resolved itself.
         foreach (var map in stream.Documents[0].AllNodes.OfType<YamlMappingNode>().ToList())
         {
-            if (!map.Children.Remove("<<", out var merged)) continue;
-            foreach (var (key, value) in (YamlMappingNode)merged) map.Children.TryAdd(key, value);
+            if (!map.Children.Remove("<<", out var merged))
+                continue;
+            foreach (var (key, value) in (YamlMappingNode)merged)
+                map.Children.TryAdd(key, value);
         }
 
         return stream.Documents[0].RootNode;
     }
 
-    private Container CreateContainer(string name, IEnumerable<string> args, Dictionary<string, string> variables, IEnumerable<(string From, string To)> mounts)
+    private Container CreateContainer(
+        string name,
+        IEnumerable<string> args,
+        Dictionary<string, string> variables,
+        IEnumerable<(string From, string To)> mounts
+    )
     {
         var root = PathOf(name).Replace('\\', '/');
         foreach (var (from, to) in mounts)
@@ -133,8 +173,12 @@ internal sealed class Deployment : IDisposable
 
         // The container image sets this default.
         variables.TryAdd("DCRON__DATA_DIR", $"{root}/var/lib/dcron");
-        return new Container([.. args.Select(Rooted)], variables.ToDictionary(variable => variable.Key, variable => Rooted(variable.Value)));
+        return new Container(
+            [.. args.Select(Rooted)],
+            variables.ToDictionary(variable => variable.Key, variable => Rooted(variable.Value))
+        );
 
-        string Rooted(string text) => text.Replace("/etc/dcron", $"{root}/etc/dcron").Replace("/run/secrets", $"{root}/run/secrets");
+        string Rooted(string text) =>
+            text.Replace("/etc/dcron", $"{root}/etc/dcron").Replace("/run/secrets", $"{root}/run/secrets");
     }
 }

@@ -36,7 +36,9 @@ internal sealed class FakeServer : IAsyncDisposable
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http1));
+        builder.WebHost.ConfigureKestrel(kestrel =>
+            kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http1)
+        );
         var server = new FakeServer(builder.Build());
         server.app.Run(async http =>
         {
@@ -52,8 +54,10 @@ internal sealed class FakeServer : IAsyncDisposable
             server.Headers = http.Request.Headers.ToDictionary(header => header.Key, header => header.Value.ToString());
             var (status, body) = answer(request);
             http.Response.StatusCode = status;
-            if (server.ETag is { } tag) http.Response.Headers.ETag = tag;
-            if (server.Notes.Length > 0) http.Response.Headers["X-Dcron-Note"] = server.Notes;
+            if (server.ETag is { } tag)
+                http.Response.Headers.ETag = tag;
+            if (server.Notes.Length > 0)
+                http.Response.Headers["X-Dcron-Note"] = server.Notes;
             http.Response.ContentType = status >= 400 ? "application/problem+json" : "application/json";
             await http.Response.WriteAsync(body);
         });
@@ -71,6 +75,8 @@ internal sealed class FakeServer : IAsyncDisposable
 
     public ValueTask DisposeAsync() => this.app.DisposeAsync();
 
-    // A command first checks that a job with the exact name exists. That lookup always succeeds here and is not recorded.
-    private bool IsNameLookup(string request) => request.Split('/') is ["GET ", .., "api", "jobs", var name] && pendingLookups.Remove(name);
+    // A command first checks that a job with the exact name exists. That lookup always succeeds here and is not
+    // recorded.
+    private bool IsNameLookup(string request) =>
+        request.Split('/') is ["GET ", .., "api", "jobs", var name] && pendingLookups.Remove(name);
 }

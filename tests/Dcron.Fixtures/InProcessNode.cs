@@ -15,7 +15,9 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A node inside the test's process, where its code is already compiled. It starts commands itself, without a shim.</summary>
+/// <summary>
+/// A node inside the test's process, where its code is already compiled. It starts commands itself, without a shim.
+/// </summary>
 internal sealed class InProcessNode : INodeRun
 {
     // This node cannot be killed, so a test would otherwise wait for its commands at shutdown.
@@ -28,7 +30,8 @@ internal sealed class InProcessNode : INodeRun
     private Reloader? reloader;
 
     /// <param name="load">Reloads the configuration. Null if it never changes.</param>
-    public InProcessNode(NodeConfig config, Func<NodeConfig>? load = null) => runTask = Task.Run(() => RunAsync(config, load ?? (() => config)));
+    public InProcessNode(NodeConfig config, Func<NodeConfig>? load = null) =>
+        runTask = Task.Run(() => RunAsync(config, load ?? (() => config)));
 
     public bool HasEnded => runTask.IsCompleted;
 
@@ -36,18 +39,28 @@ internal sealed class InProcessNode : INodeRun
 
     public string CombinedOutput => string.Concat(lines);
 
-    public IServiceProvider Services => lifecycle?.Services ?? throw new InvalidOperationException($"The node has no host yet:\n{CombinedOutput}");
+    public IServiceProvider Services =>
+        lifecycle?.Services ?? throw new InvalidOperationException($"The node has no host yet:\n{CombinedOutput}");
 
     /// <summary>Starts a node from the command line that <see cref="TestNode"/> builds.</summary>
     public static INodeRun FromCommand(Command command)
     {
-        var options = command.Arguments.SkipWhile(word => word != TestNode.Program).Skip(1).Chunk(2).ToLookup(option => option[0], option => option[1]);
-        return new InProcessNode(NodeConfig.Load([.. options["--config"]], [ShortDrainTimeout, .. options["--set"]], new Hashtable()));
+        var options = command
+            .Arguments.SkipWhile(word => word != TestNode.Program)
+            .Skip(1)
+            .Chunk(2)
+            .ToLookup(option => option[0], option => option[1]);
+        return new InProcessNode(
+            NodeConfig.Load([.. options["--config"]], [ShortDrainTimeout, .. options["--set"]], new Hashtable())
+        );
     }
 
     /// <summary>Stops the scheduler actor. Its successor recovers from the journal in a new term.</summary>
     public static void KillScheduler(TestNode node) =>
-        ((InProcessNode)node.Run).Services.GetRequiredService<ActorSystem>().ActorSelection("/user/scheduler/*/actor").Tell(PoisonPill.Instance);
+        ((InProcessNode)node.Run)
+            .Services.GetRequiredService<ActorSystem>()
+            .ActorSelection("/user/scheduler/*/actor")
+            .Tell(PoisonPill.Instance);
 
     /// <summary>Reloads the configuration, as SIGHUP does.</summary>
     public void Reload() => reloader!.Reload();
@@ -55,7 +68,8 @@ internal sealed class InProcessNode : INodeRun
     public async Task UntilReadyAsync()
     {
         await TrueAsync("the node is ready", () => HasEnded || IsReady(), () => CombinedOutput);
-        if (!IsReady()) throw new InvalidOperationException($"The node ended with {ExitCode}:\n{CombinedOutput}");
+        if (!IsReady())
+            throw new InvalidOperationException($"The node ended with {ExitCode}:\n{CombinedOutput}");
 
         bool IsReady() => lines.Any(line => line.Contains("dcron is ready", StringComparison.Ordinal));
     }
@@ -67,19 +81,24 @@ internal sealed class InProcessNode : INodeRun
         return await WaitForExitAsync(within);
     }
 
-    public async Task<ProcessResult> WaitForExitAsync(TimeSpan? within = null) => new((int)await runTask.WaitAsync(within ?? Patience, TimeProvider.System), CombinedOutput, "");
+    public async Task<ProcessResult> WaitForExitAsync(TimeSpan? within = null) =>
+        new((int)await runTask.WaitAsync(within ?? Patience, TimeProvider.System), CombinedOutput, "");
 
     public async ValueTask DisposeAsync()
     {
-        if (!HasEnded) await StopAsync();
+        if (!HasEnded)
+            await StopAsync();
         stop.Dispose();
     }
 
     private async Task<NodeExitCode> RunAsync(NodeConfig config, Func<NodeConfig> load)
     {
         var ring = new LogRing();
-var levels = new LogLevels(config);
-        await using var log = NodeLog.CreateBaseConfiguration(config, ring, levels).WriteTo.Sink(new Sink(lines)).CreateLogger();
+        var levels = new LogLevels(config);
+        await using var log = NodeLog
+            .CreateBaseConfiguration(config, ring, levels)
+            .WriteTo.Sink(new Sink(lines))
+            .CreateLogger();
         reloader = new Reloader(config, load, levels, log);
         lifecycle = new NodeLifecycle(reloader, log, ring, isRestart: () => false, started: null, stop.Token);
         return await lifecycle.RunAsync(config);

@@ -8,7 +8,10 @@ namespace Dcron.Fixtures;
 internal sealed partial record Page(string Path, string Text)
 {
     public static readonly ImmutableArray<Page> All =
-        [Load("README.md"), .. ((string[])["docs", "src", "tests"]).SelectMany(folder => Files(folder, "*.md")).Select(Load)];
+    [
+        Load("README.md"),
+        .. ((string[])["docs", "src", "tests"]).SelectMany(folder => Files(folder, "*.md")).Select(Load),
+    ];
 
     /// <summary>The fenced code blocks and their languages.</summary>
     public IEnumerable<(string Language, string Text)> Blocks =>
@@ -18,7 +21,8 @@ internal sealed partial record Page(string Path, string Text)
     public string Prose => Fenced().Replace(Text, "");
 
     /// <summary>The inline code spans in the prose.</summary>
-    public IEnumerable<string> CodeSpans => Code().Matches(Prose).Select(code => code.Groups["text"].Value.Replace("\\|", "|", StringComparison.Ordinal));
+    public IEnumerable<string> CodeSpans =>
+        Code().Matches(Prose).Select(code => code.Groups["text"].Value.Replace("\\|", "|", StringComparison.Ordinal));
 
     /// <summary>The heading anchors, as GitHub generates them.</summary>
     public IEnumerable<string> Anchors
@@ -29,7 +33,8 @@ internal sealed partial record Page(string Path, string Text)
             foreach (var heading in Heading().Matches(Prose).Select(heading => heading.Groups["text"].Value))
             {
                 var text = Link().Replace(heading, "${text}").ToLowerInvariant();
-                var name = string.Concat(text.Where(c => char.IsLetterOrDigit(c) || c is ' ' or '-' or '_')).Replace(' ', '-');
+                var name = string.Concat(text.Where(c => char.IsLetterOrDigit(c) || c is ' ' or '-' or '_'))
+                    .Replace(' ', '-');
                 seen[name] = seen.GetValueOrDefault(name) + 1;
                 yield return seen[name] == 1 ? name : $"{name}-{seen[name] - 1}";
             }
@@ -37,13 +42,18 @@ internal sealed partial record Page(string Path, string Text)
     }
 
     /// <summary>The targets of links and images outside code.</summary>
-    public IEnumerable<string> LinkTargets => Link().Matches(Code().Replace(Prose, "")).Select(link => link.Groups["target"].Value);
+    public IEnumerable<string> LinkTargets =>
+        Link().Matches(Code().Replace(Prose, "")).Select(link => link.Groups["target"].Value);
 
     public static Page Load(string path) => new(path, File.ReadAllText(System.IO.Path.Combine(Repository.Root, path)));
 
     /// <summary>Repository-relative paths of the matching files under a directory, excluding build output.</summary>
     public static IEnumerable<string> Files(string folder, string pattern) =>
-        from file in Directory.EnumerateFiles(System.IO.Path.Combine(Repository.Root, folder), pattern, SearchOption.AllDirectories)
+        from file in Directory.EnumerateFiles(
+            System.IO.Path.Combine(Repository.Root, folder),
+            pattern,
+            SearchOption.AllDirectories
+        )
         let path = System.IO.Path.GetRelativePath(Repository.Root, file).Replace('\\', '/')
         where !path.Split('/').Any(part => part is "bin" or "obj")
         select path;
@@ -59,7 +69,11 @@ internal sealed partial record Page(string Path, string Text)
 
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.ExplicitCapture;
 
-    [GeneratedRegex(@"^```(?<language>\w*)\n(?<text>.*?)^```$", Options | RegexOptions.Singleline, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        @"^```(?<language>\w*)\n(?<text>.*?)^```$",
+        Options | RegexOptions.Singleline,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex Fenced();
 
     [GeneratedRegex(@"(?<ticks>`+)(?<text>.+?)\k<ticks>(?!`)", Options, matchTimeoutMilliseconds: 10_000)]

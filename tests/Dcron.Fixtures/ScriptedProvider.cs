@@ -10,12 +10,17 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Dcron.Fixtures;
 
-/// <summary>An OpenID Connect provider on loopback whose tokens, keys and user info a test sets, to imitate what hosted providers document.</summary>
+/// <summary>
+/// An OpenID Connect provider on loopback whose tokens, keys and user info a test sets, to imitate what hosted
+/// providers document.
+/// </summary>
 internal sealed class ScriptedProvider : IAsyncDisposable
 {
     private readonly WebApplication app;
     private readonly ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-    private int keyNumber, keyRequests, userInfoRequests;
+    private int keyNumber,
+        keyRequests,
+        userInfoRequests;
 
     public ScriptedProvider()
     {
@@ -54,13 +59,30 @@ internal sealed class ScriptedProvider : IAsyncDisposable
     public string Sign(string claims, string audience, string? nonce = null)
     {
         var now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
-        var all = new JsonObject { ["iss"] = Issuer, ["aud"] = audience, ["sub"] = "u1", ["iat"] = now, ["exp"] = now + (90 * 60) };
-        if (nonce is not null) all["nonce"] = nonce;
+        var all = new JsonObject
+        {
+            ["iss"] = Issuer,
+            ["aud"] = audience,
+            ["sub"] = "u1",
+            ["iat"] = now,
+            ["exp"] = now + (90 * 60),
+        };
+        if (nonce is not null)
+            all["nonce"] = nonce;
         foreach (var (name, value) in JsonNode.Parse(claims)!.AsObject())
-            if (value is null) all.Remove(name);
-            else all[name] = value.DeepClone();
-        var signing = new ECDsaSecurityKey(key) { KeyId = $"k{keyNumber}", CryptoProviderFactory = new() { CacheSignatureProviders = false } };
-        return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(all.ToJsonString(), new SigningCredentials(signing, "ES256"));
+            if (value is null)
+                all.Remove(name);
+            else
+                all[name] = value.DeepClone();
+        var signing = new ECDsaSecurityKey(key)
+        {
+            KeyId = $"k{keyNumber}",
+            CryptoProviderFactory = new() { CacheSignatureProviders = false },
+        };
+        return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(
+            all.ToJsonString(),
+            new SigningCredentials(signing, "ES256")
+        );
     }
 
     public async ValueTask DisposeAsync()
@@ -74,16 +96,28 @@ internal sealed class ScriptedProvider : IAsyncDisposable
         var answer = http.Request.Path.Value switch
         {
             "/keys" => await KeysAsync(http.RequestAborted),
-            "/token" => JsonSerializer.Serialize(new { token_type = "Bearer", access_token = AccessToken, id_token = IdToken }),
+            "/token" => JsonSerializer.Serialize(
+                new
+                {
+                    token_type = "Bearer",
+                    access_token = AccessToken,
+                    id_token = IdToken,
+                }
+            ),
             "/user" => CountedUserInfo(),
-            _ => JsonSerializer.Serialize(new
-            {
-                issuer = Issuer, authorization_endpoint = $"{Issuer}/authorize", token_endpoint = $"{Issuer}/token",
-                userinfo_endpoint = $"{Issuer}/user", jwks_uri = $"{Issuer}/keys",
-            }),
+            _ => JsonSerializer.Serialize(
+                new
+                {
+                    issuer = Issuer,
+                    authorization_endpoint = $"{Issuer}/authorize",
+                    token_endpoint = $"{Issuer}/token",
+                    userinfo_endpoint = $"{Issuer}/user",
+                    jwks_uri = $"{Issuer}/keys",
+                }
+            ),
         };
         http.Response.StatusCode = answer is null ? 401 : 200;
-http.Response.ContentType = "application/json";
+        http.Response.ContentType = "application/json";
         await http.Response.WriteAsync(answer ?? "", http.RequestAborted);
     }
 
@@ -96,10 +130,27 @@ http.Response.ContentType = "application/json";
     private async Task<string?> KeysAsync(CancellationToken cancel)
     {
         Interlocked.Increment(ref keyRequests);
-        if (!await KeysAvailable.WaitAsync(cancel)) return null;
+        if (!await KeysAvailable.WaitAsync(cancel))
+            return null;
         var point = key.ExportParameters(includePrivateParameters: false).Q;
         var x = Base64UrlEncoder.Encode(point.X);
-var y = Base64UrlEncoder.Encode(point.Y);
-        return JsonSerializer.Serialize(new { keys = new[] { new { kty = "EC", use = "sig", crv = "P-256", kid = $"k{keyNumber}", x, y } } });
+        var y = Base64UrlEncoder.Encode(point.Y);
+        return JsonSerializer.Serialize(
+            new
+            {
+                keys = new[]
+                {
+                    new
+                    {
+                        kty = "EC",
+                        use = "sig",
+                        crv = "P-256",
+                        kid = $"k{keyNumber}",
+                        x,
+                        y,
+                    },
+                },
+            }
+        );
     }
 }

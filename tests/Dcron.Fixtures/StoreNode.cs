@@ -19,7 +19,10 @@ using Serilog.Events;
 
 namespace Dcron.Fixtures;
 
-/// <summary>The part of a scheduler node that runs a real etcd: a data directory, settings, a log, and one client that lives from start to stop.</summary>
+/// <summary>
+/// The part of a scheduler node that runs a real etcd: a data directory, settings, a log, and one client that lives
+/// from start to stop.
+/// </summary>
 internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 {
     private static readonly ConcurrentDictionary<string, bool> Revoked = new();
@@ -31,7 +34,14 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public StoreNode(string name, params string[] more)
     {
-        Options = [$"dcron.node.name={name}", $"dcron.data-dir={DataDir}", "dcron.store.etcd.run=on", .. NewPorts(), .. more];
+        Options =
+        [
+            $"dcron.node.name={name}",
+            $"dcron.data-dir={DataDir}",
+            "dcron.store.etcd.run=on",
+            .. NewPorts(),
+            .. more,
+        ];
         Config = NodeConfig.Load([], Options, new Hashtable());
     }
 
@@ -45,7 +55,8 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public StoreFolder Folder => Settings.Folder;
 
-    public EtcdConnection Client => client ??= new EtcdConnection(Config.Etcd!.Settings with { Deadline = Patience }, System);
+    public EtcdConnection Client =>
+        client ??= new EtcdConnection(Config.Etcd!.Settings with { Deadline = Patience }, System);
 
     public int? Pid => SidecarProcess.Find(Folder.Pid)?.Pid;
 
@@ -62,12 +73,16 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public void MoveToOtherPorts() => Options = [.. Options, .. NewPorts()];
 
-    /// <summary>Makes etcd take a snapshot after a few writes instead of ten thousand, so that its membership comes from a snapshot.</summary>
+    /// <summary>
+    /// Makes etcd take a snapshot after a few writes instead of ten thousand, so that its membership comes from a
+    /// snapshot.
+    /// </summary>
     public void SnapshotFrequently()
     {
         var program = Path.Combine(DataDir, "etcd");
         File.WriteAllText(program, "#!/bin/sh\nexec etcd \"$@\" --snapshot-count=2\n");
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         Options = [.. Options, $"dcron.store.etcd.program={program}"];
     }
 
@@ -85,15 +100,21 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
     {
         Config = NodeConfig.Load([], Options, new Hashtable());
         var logger = new LoggerConfiguration().WriteTo.Sink(this).CreateLogger();
-        etcd = await ManagedEtcd.StartAsync(Config.Storage, new Revocations(() => key, Revoked.ContainsKey), logger, this);
+        etcd = await ManagedEtcd.StartAsync(
+            Config.Storage,
+            new Revocations(() => key, Revoked.ContainsKey),
+            logger,
+            this
+        );
     }
 
     public async Task StopAsync()
     {
         client?.Dispose();
-        if (etcd is not null) await etcd.DisposeAsync();
+        if (etcd is not null)
+            await etcd.DisposeAsync();
         etcd = null;
-client = null;
+        client = null;
     }
 
     public void KillEtcd()
@@ -102,32 +123,56 @@ client = null;
         process.Kill();
     }
 
-    public Task UntilAsync(string what, Func<bool> condition) => Until.TrueAsync($"{Config.Name}: {what}", condition, () => Log);
+    public Task UntilAsync(string what, Func<bool> condition) =>
+        Until.TrueAsync($"{Config.Name}: {what}", condition, () => Log);
 
-    public Task UntilReportContainsAsync(string words) => UntilAsync(words, () => Settings.Known.Report?.Text.Contains(words, StringComparison.Ordinal) == true);
+    public Task UntilReportContainsAsync(string words) =>
+        UntilAsync(words, () => Settings.Known.Report?.Text.Contains(words, StringComparison.Ordinal) == true);
 
-    /// <summary>Waits until every member responds and has registered its node's key, which revocation requires.</summary>
+    /// <summary>
+    /// Waits until every member responds and has registered its node's key, which revocation requires.
+    /// </summary>
     public async Task UntilAllKeysRegisteredAsync()
     {
         using var admin = new EtcdAdmin(Settings);
-        await Until.TrueAsync("all are noted", async () => (await admin.ListMembersAsync(default))?.All(m => m is { Key: not "", IsHealthy: true }) == true);
+        await Until.TrueAsync("all are noted", async () =>
+            (await admin.ListMembersAsync(default))?.All(m => m is { Key: not "", IsHealthy: true }) == true
+        );
     }
 
-    public Task<PutResponse> PutAsync(string value) => WhenAvailableAsync(() =>
-        Client.CallAsync("Put", (e, o) => e.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFromUtf8(value) }, o)));
+    public Task<PutResponse> PutAsync(string value) =>
+        WhenAvailableAsync(() =>
+            Client.CallAsync("Put", (e, o) =>
+                e.Kv.PutAsync(
+                    new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFromUtf8(value) },
+                    o
+                )
+            )
+        );
 
-    public Task<string> GetAsync() => WhenAvailableAsync(async () =>
-        (await Client.RangeAsync("Get", new RangeRequest { Key = ByteString.CopyFromUtf8("k") })).Kvs.Single().Value.ToStringUtf8());
+    public Task<string> GetAsync() =>
+        WhenAvailableAsync(async () =>
+            (await Client.RangeAsync("Get", new RangeRequest { Key = ByteString.CopyFromUtf8("k") }))
+                .Kvs.Single()
+                .Value.ToStringUtf8()
+        );
 
     public Task RecoverAsync(string? snapshot = null, bool agrees = true) =>
-        new Recovery(Config.Storage, TextWriter.Null, this).RunAsync(snapshot, _ => agrees, default).WaitAsync(Patience, System);
+        new Recovery(Config.Storage, TextWriter.Null, this)
+            .RunAsync(snapshot, _ => agrees, default)
+            .WaitAsync(Patience, System);
 
     /// <summary>Runs <c>dcrond store ...</c>.</summary>
     public async Task<(NodeExitCode? Code, string Said)> RunAsync(params string[] words)
     {
         await using var output = new StringWriter();
         string[] call = ["store", .. words, .. Options.Select(o => $"--set={o}")];
-        var console = new InvocationConfiguration { Output = output, Error = output, ProcessTerminationTimeout = null };
+        var console = new InvocationConfiguration
+        {
+            Output = output,
+            Error = output,
+            ProcessTerminationTimeout = null,
+        };
         return ((await NodeCommandLine.RunAsync(call, new Hashtable(), console, this)).ExitCode, output.ToString());
     }
 
@@ -139,7 +184,8 @@ client = null;
         await Folders.DeleteAsync(DataDir);
     }
 
-    private static string[] NewPorts() => [$"dcron.store.etcd.client-port={FreePorts.Next()}", $"dcron.store.etcd.peer-port={FreePorts.Next()}"];
+    private static string[] NewPorts() =>
+        [$"dcron.store.etcd.client-port={FreePorts.Next()}", $"dcron.store.etcd.peer-port={FreePorts.Next()}"];
 
     private async Task<T> WhenAvailableAsync<T>(Func<Task<T>> work)
     {

@@ -7,7 +7,10 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A simulated machine with a home directory, a data directory and two loopback ports. It runs dcron and dcrond in the test process.</summary>
+/// <summary>
+/// A simulated machine with a home directory, a data directory and two loopback ports. It runs dcron and dcrond in the
+/// test process.
+/// </summary>
 internal sealed class TestMachine(string name) : IAsyncDisposable
 {
     private readonly int[] ports = FreePorts.Next(2);
@@ -30,12 +33,21 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
     public string Log => node?.CombinedOutput ?? "";
 
     /// <summary>Options that isolate this machine's data directory and ports from other machines.</summary>
-    public string[] IsolationOptions => ["--data-dir", Data, "--set", $"dcron.http.port={HttpPort}", "--set", $"akka.remote.dot-netty.tcp.port={RemotingPort}"];
+    public string[] IsolationOptions =>
+        [
+            "--data-dir",
+            Data,
+            "--set",
+            $"dcron.http.port={HttpPort}",
+            "--set",
+            $"akka.remote.dot-netty.tcp.port={RemotingPort}",
+        ];
 
     // The context file then has the same path on Windows as elsewhere.
     private string AppData => Path.Combine(Home, ".config");
 
-    public static string ExtractToken(CliRun run) => AssertSucceeded(run).Split().Single(word => word.StartsWith(Token.Prefix, StringComparison.Ordinal));
+    public static string ExtractToken(CliRun run) =>
+        AssertSucceeded(run).Split().Single(word => word.StartsWith(Token.Prefix, StringComparison.Ordinal));
 
     public static string AssertSucceeded(CliRun run)
     {
@@ -47,29 +59,50 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
 
     public async Task<CliRun> DcrondAsync(params string[] args)
     {
-        var console = new InvocationConfiguration { Output = CliRun.CreateWriter(), Error = CliRun.CreateWriter(), ProcessTerminationTimeout = null };
-        var call = await NodeCommandLine.RunAsync(args, new Hashtable { ["HOME"] = Home, ["APPDATA"] = AppData }, console, Clock);
+        var console = new InvocationConfiguration
+        {
+            Output = CliRun.CreateWriter(),
+            Error = CliRun.CreateWriter(),
+            ProcessTerminationTimeout = null,
+        };
+        var call = await NodeCommandLine.RunAsync(
+            args,
+            new Hashtable { ["HOME"] = Home, ["APPDATA"] = AppData },
+            console,
+            Clock
+        );
         return new CliRun((int)call.ExitCode!, console.Output.ToString()!, console.Error.ToString()!);
     }
 
-    public Task<CliRun> InitAsync(params string[] more) => DcrondAsync(["init", "--address", "127.0.0.1", "--name", name, .. IsolationOptions, .. more]);
+    public Task<CliRun> InitAsync(params string[] more) =>
+        DcrondAsync(["init", "--address", "127.0.0.1", "--name", name, .. IsolationOptions, .. more]);
 
-    public Task<CliRun> JoinAsync(string address, string token, params string[] more) => DcrondAsync(["join", address, token, "--name", name, .. IsolationOptions, .. more]);
+    public Task<CliRun> JoinAsync(string address, string token, params string[] more) =>
+        DcrondAsync(["join", address, token, "--name", name, .. IsolationOptions, .. more]);
 
     public Task<CliRun> DcronAsync(string line, string input = "", params (string, string)[] variables) =>
-        CliRun.RunAsync(
-            line.Split(' '),
-            input,
-            change: terminal => CliRun.WithVariables([("HOME", Home), ("APPDATA", AppData), .. variables])(terminal) with { Clock = Clock });
+        CliRun.RunAsync(line.Split(' '), input, change: terminal =>
+            CliRun.WithVariables([("HOME", Home), ("APPDATA", AppData), .. variables])(terminal) with
+            {
+                Clock = Clock,
+            }
+        );
 
-    public async Task<JsonElement> JsonAsync(string line) => JsonElement.Parse(AssertSucceeded(await DcronAsync($"{line} -o json")));
+    public async Task<JsonElement> JsonAsync(string line) =>
+        JsonElement.Parse(AssertSucceeded(await DcronAsync($"{line} -o json")));
 
-    public async Task<string> InviteAsync(string more = "") => ExtractToken(await DcronAsync($"node invite {more}".TrimEnd()));
+    public async Task<string> InviteAsync(string more = "") =>
+        ExtractToken(await DcronAsync($"node invite {more}".TrimEnd()));
 
     /// <param name="args">The dcrond arguments. If empty, the machine's node.conf is loaded.</param>
     public async Task<NodeConfig> LoadAsync(params string[] args)
     {
-        var call = await NodeCommandLine.RunAsync(args is [] ? ["--config", Path.Combine(Data, "node.conf")] : args, new Hashtable(), new(), Clock);
+        var call = await NodeCommandLine.RunAsync(
+            args is [] ? ["--config", Path.Combine(Data, "node.conf")] : args,
+            new Hashtable(),
+            new(),
+            Clock
+        );
         return Config = NodeConfig.Load(call.Files, call.Settings, new Hashtable());
     }
 
@@ -81,13 +114,15 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
         await node.UntilReadyAsync();
     }
 
-    public Task UntilLoggedAsync(string text) => UntilAsync($"logs '{text}'", () => Task.FromResult(Log.Contains(text, StringComparison.Ordinal)));
+    public Task UntilLoggedAsync(string text) =>
+        UntilAsync($"logs '{text}'", () => Task.FromResult(Log.Contains(text, StringComparison.Ordinal)));
 
     public Task UntilAsync(string what, Func<Task<bool>> holds) => Until.TrueAsync($"{name} {what}", holds, () => Log);
 
     public async Task StopAsync()
     {
-        if (node is not null) await node.DisposeAsync();
+        if (node is not null)
+            await node.DisposeAsync();
     }
 
     public async ValueTask DisposeAsync()

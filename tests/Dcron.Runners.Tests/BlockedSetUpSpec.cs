@@ -13,7 +13,10 @@ namespace Dcron.Runners.Tests;
 /// <summary>The lookup of the secret "slow" blocks, as a read from an unresponsive mount does.</summary>
 public sealed class BlockedSetUpSpec : IDisposable
 {
-    private static readonly ConnectorWork Nats = new ConnectorWork { Connector = ConnectorKind.Nats }.With("url", "nats://localhost:1");
+    private static readonly ConnectorWork Nats = new ConnectorWork { Connector = ConnectorKind.Nats }.With(
+        "url",
+        "nats://localhost:1"
+    );
 
     private readonly TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly FakeTimeProvider clock = new();
@@ -22,8 +25,13 @@ public sealed class BlockedSetUpSpec : IDisposable
 
     public BlockedSetUpSpec()
     {
-        var config = ConfigurationFactory.ParseString("dcron.executor.limits.cgroup = off").WithFallback(DcronSettings.Reference);
-        runners = RunnerSet.All(NodeRules.Create(RunnerSettings.Read(config), Lookup, Assert.Fail), new UncancellableConnector(released.Task));
+        var config = ConfigurationFactory
+            .ParseString("dcron.executor.limits.cgroup = off")
+            .WithFallback(DcronSettings.Reference);
+        runners = RunnerSet.All(
+            NodeRules.Create(RunnerSettings.Read(config), Lookup, Assert.Fail),
+            new UncancellableConnector(released.Task)
+        );
     }
 
     public void Dispose() => released.TrySetResult();
@@ -36,7 +44,10 @@ public sealed class BlockedSetUpSpec : IDisposable
     {
         var run = CreateRun(CreateBlockingWork(kind));
 
-        Assert.Equal(RunEnd.Failed("not started: a file system or the account database did not respond"), await RunAndStopAsync(run));
+        Assert.Equal(
+            RunEnd.Failed("not started: a file system or the account database did not respond"),
+            await RunAndStopAsync(run)
+        );
         Assert.Contains("did not respond", run.Output.ToText(), StringComparison.Ordinal);
     }
 
@@ -47,10 +58,15 @@ public sealed class BlockedSetUpSpec : IDisposable
     [Fact]
     public async Task A_job_leaves_a_bounded_number_of_threads_blocked_and_delays_no_other_job()
     {
-        for (var i = 0; i < BlockingCalls.MaxAbandoned; i++) await RunAndStopAsync(CreateRun(CreateBlockingWork("http")));
+        for (var i = 0; i < BlockingCalls.MaxAbandoned; i++)
+            await RunAndStopAsync(CreateRun(CreateBlockingWork("http")));
         var foreign = new ForeignWork { Executor = "x", Reason = "reached its runner" };
 
-        Assert.Contains("earlier attempts of this job are still blocked", (await RunToEndAsync(CreateRun(foreign))).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "earlier attempts of this job are still blocked",
+            (await RunToEndAsync(CreateRun(foreign))).Reason,
+            StringComparison.Ordinal
+        );
         Assert.Equal(foreign.Reason, (await RunToEndAsync(Runs.Create(foreign))).Reason);
 
         released.SetResult();
@@ -59,23 +75,27 @@ public sealed class BlockedSetUpSpec : IDisposable
 
         bool Recovered()
         {
-            if (!ending.IsCompletedSuccessfully) return false;
-            if (ending.Result.Reason == foreign.Reason) return true;
+            if (!ending.IsCompletedSuccessfully)
+                return false;
+            if (ending.Result.Reason == foreign.Reason)
+                return true;
             ending = RunToEndAsync(CreateRun(foreign));
             return false;
         }
     }
 
-    private static WorkSpec CreateBlockingWork(string kind) => kind switch
-    {
-        "shell" => new ShellWork { Command = "exit 0", Stdin = "${secret:slow}" },
-        "http" => new HttpWork { Url = "http://localhost:1/", Body = "${secret:slow}" },
-        _ => Nats.With("body", "${secret:slow}"),
-    };
+    private static WorkSpec CreateBlockingWork(string kind) =>
+        kind switch
+        {
+            "shell" => new ShellWork { Command = "exit 0", Stdin = "${secret:slow}" },
+            "http" => new HttpWork { Url = "http://localhost:1/", Body = "${secret:slow}" },
+            _ => Nats.With("body", "${secret:slow}"),
+        };
 
     private string? Lookup(string variable)
     {
-        if (variable == "DCRON_SECRET_SLOW") released.Task.Wait(2 * Patience);
+        if (variable == "DCRON_SECRET_SLOW")
+            released.Task.Wait(2 * Patience);
         return null;
     }
 
@@ -86,14 +106,16 @@ public sealed class BlockedSetUpSpec : IDisposable
         return run with { Attempt = run.Attempt with { Id = id }, Clock = clock };
     }
 
-    private Task<RunEnd> RunToEndAsync(Run run) => runners.RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
+    private Task<RunEnd> RunToEndAsync(Run run) =>
+        runners.RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
 
     private async Task<RunEnd> RunAndStopAsync(Run run)
     {
         using var stop = new CancellationTokenSource();
         var ending = runners.RunAsync(run, stop.Token).AsTask();
         // Without a secret the set-up does not block, and the clock must not abandon it.
-        if (Equals(run.Attempt.Work, Nats)) await Runs.Until(() => run.Output.Written > 0, "the connector has started");
+        if (Equals(run.Attempt.Work, Nats))
+            await Runs.Until(() => run.Output.Written > 0, "the connector has started");
         await stop.CancelAsync();
         await Runs.Until(AdvanceUntilEnded, "the attempt ends");
         return await ending;

@@ -7,7 +7,9 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners.Tests;
 
-/// <summary>The runners of a node with its own data directory and settings. It never looks for the machine's cgroups.</summary>
+/// <summary>
+/// The runners of a node with its own data directory and settings. It never looks for the machine's cgroups.
+/// </summary>
 internal sealed class ConfiguredNode : IDisposable
 {
     public ConfiguredNode()
@@ -37,7 +39,11 @@ internal sealed class ConfiguredNode : IDisposable
     /// <param name="settings">HOCON within <c>dcron.executor</c>. DATA is replaced with the data directory.</param>
     public NodeRules CreateRules(string settings)
     {
-        var own = $"dcron.data-dir = \"DATA\"\ndcron.executor {{\nlimits.cgroup = off\n{settings}\n}}".Replace("DATA", Data, StringComparison.Ordinal);
+        var own = $"dcron.data-dir = \"DATA\"\ndcron.executor {{\nlimits.cgroup = off\n{settings}\n}}".Replace(
+            "DATA",
+            Data,
+            StringComparison.Ordinal
+        );
         var options = RunnerSettings.Read(ConfigurationFactory.ParseString(own).WithFallback(DcronSettings.Reference));
         return NodeRules.Create(options, Variables.GetValueOrDefault, Warnings.Add);
     }
@@ -51,7 +57,11 @@ internal sealed class ConfiguredNode : IDisposable
 
     public async Task<(string Reason, string Output)> RunAsync(NodeRules rules, Run run)
     {
-        var end = await RunnerSet.All(rules).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
+        var end = await RunnerSet
+            .All(rules)
+            .RunAsync(run, CancellationToken.None)
+            .AsTask()
+            .WaitAsync(Patience, TimeProvider.System);
         return (end.Reason.Replace(Data, "DATA", StringComparison.Ordinal), run.Output.ToText());
     }
 

@@ -12,7 +12,12 @@ public sealed class LaunchWarmUpSpec
         using var node = new ConfiguredNode();
         var settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
 
-        var end = await LaunchWarmUp.RunAsync(RunnerSet.All(node.CreateRules(rule)), settings.NodeName, settings.OutputLimit, TimeProvider.System);
+        var end = await LaunchWarmUp.RunAsync(
+            RunnerSet.All(node.CreateRules(rule)),
+            settings.NodeName,
+            settings.OutputLimit,
+            TimeProvider.System
+        );
 
         Assert.Equal(exitCode, end.ExitCode);
     }

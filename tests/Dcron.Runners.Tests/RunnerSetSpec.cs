@@ -17,7 +17,10 @@ public sealed class RunnerSetSpec
     [Fact]
     public async Task Fails_an_unknown_work_kind_and_lists_the_supported_kinds()
     {
-        var end = await new RunnerSet(new NoopRunner()).RunAsync(Runs.Create(new HttpWork { Url = "http://localhost" }), default);
+        var end = await new RunnerSet(new NoopRunner()).RunAsync(
+            Runs.Create(new HttpWork { Url = "http://localhost" }),
+            default
+        );
         Assert.Equal(Outcome.Failed, end.Outcome);
         Assert.Contains("'http'", end.Reason, StringComparison.Ordinal);
         Assert.Contains("it can run: noop", end.Reason, StringComparison.Ordinal);
@@ -28,7 +31,9 @@ public sealed class RunnerSetSpec
     [InlineData("the command has an open quote", "the command has an open quote")]
     public async Task Fails_foreign_work_with_a_reason(string reason, string expectedReason)
     {
-        var end = await RunnerSet.All().RunAsync(Runs.Create(new ForeignWork { Executor = "kafka", Reason = reason }), default);
+        var end = await RunnerSet
+            .All()
+            .RunAsync(Runs.Create(new ForeignWork { Executor = "kafka", Reason = reason }), default);
         Assert.Equal(RunEnd.Failed(expectedReason), end);
     }
 
@@ -37,7 +42,10 @@ public sealed class RunnerSetSpec
     [InlineData(false)]
     public async Task Turns_a_runner_exception_into_a_failed_result(bool throwsAsynchronously)
     {
-        var end = await new RunnerSet(new ThrowingRunner(throwsAsynchronously)).RunAsync(Runs.Create(new NoopWork()), default);
+        var end = await new RunnerSet(new ThrowingRunner(throwsAsynchronously)).RunAsync(
+            Runs.Create(new NoopWork()),
+            default
+        );
         Assert.Equal(RunEnd.Failed("The runner of 'noop' failed with InvalidTimeZoneException: oh"), end);
     }
 
@@ -48,7 +56,8 @@ public sealed class RunnerSetSpec
         var run = Runs.Create(new NoopWork());
         Assert.True(runners.RunAsync(run, default).IsCompletedSuccessfully);
         var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1000; i++) Assert.True(runners.RunAsync(run, default).IsCompletedSuccessfully);
+        for (var i = 0; i < 1000; i++)
+            Assert.True(runners.RunAsync(run, default).IsCompletedSuccessfully);
         Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
     }
 
@@ -60,7 +69,8 @@ public sealed class RunnerSetSpec
     {
         public string Kind => NoopWork.KindName;
 
-        public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop) => throwsAsynchronously ? ThrowAsync() : throw new InvalidTimeZoneException("oh");
+        public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop) =>
+            throwsAsynchronously ? ThrowAsync() : throw new InvalidTimeZoneException("oh");
 
         private static async ValueTask<RunEnd> ThrowAsync()
         {

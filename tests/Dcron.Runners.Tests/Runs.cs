@@ -12,10 +12,27 @@ internal static class Runs
 {
     public const string Node = "n1";
 
-    public static Run Create(WorkSpec work, TimeSpan? killGrace = null, Trigger trigger = Trigger.Schedule, int outputCapacity = OutputBuffer.DefaultCapacity)
+    public static Run Create(
+        WorkSpec work,
+        TimeSpan? killGrace = null,
+        Trigger trigger = Trigger.Schedule,
+        int outputCapacity = OutputBuffer.DefaultCapacity
+    )
     {
-        var execution = ExecutionId.Scheduled(JobId.Of("backup"), new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero));
-        var attempt = new ArmedAttempt(new AttemptId(execution, Node, 2), execution.Due, trigger, 1, work, null, killGrace ?? TimeSpan.FromSeconds(10), HistoryPolicy.Default);
+        var execution = ExecutionId.Scheduled(
+            JobId.Of("backup"),
+            new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero)
+        );
+        var attempt = new ArmedAttempt(
+            new AttemptId(execution, Node, 2),
+            execution.Due,
+            trigger,
+            1,
+            work,
+            null,
+            killGrace ?? TimeSpan.FromSeconds(10),
+            HistoryPolicy.Default
+        );
         return new Run(attempt, Node, new OutputBuffer(outputCapacity), TimeProvider.System);
     }
 

@@ -9,5 +9,6 @@ public sealed class SqliteAuditStoreSpec : AuditStoreSpec, IDisposable
 
     public void Dispose() => folder.Delete(recursive: true);
 
-    protected override Task<Func<IAuditStore>> CreateStoreAsync() => Task.FromResult<Func<IAuditStore>>(() => SqlAuditStore.OnSqlite(folder.FullName));
+    protected override Task<Func<IAuditStore>> CreateStoreAsync() =>
+        Task.FromResult<Func<IAuditStore>>(() => SqlAuditStore.OnSqlite(folder.FullName));
 }

@@ -9,7 +9,8 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-history-").FullName;
 
-    protected override Task<IExecutionStore> OpenAsync() => Task.FromResult<IExecutionStore>(SqlExecutionStore.OnSqlite(folder));
+    protected override Task<IExecutionStore> OpenAsync() =>
+        Task.FromResult<IExecutionStore>(SqlExecutionStore.OnSqlite(folder));
 
     public override async ValueTask DisposeAsync()
     {
@@ -20,7 +21,9 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     [Fact]
     public async Task Uses_write_ahead_logging()
     {
-        await using var connection = new SqliteConnection($"Data Source={Path.Combine(folder, "history.db")};Pooling=False");
+        await using var connection = new SqliteConnection(
+            $"Data Source={Path.Combine(folder, "history.db")};Pooling=False"
+        );
         await connection.OpenAsync();
         await using var command = connection.CreateCommand();
         command.CommandText = "PRAGMA journal_mode";
@@ -34,8 +37,9 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         var error = await AssertInitializeFailsAsync(missing);
         Assert.Equal(
             $"The history in {Path.Combine(missing, "history.db")} cannot be opened: the directory {missing} does not exist. "
-            + "Create it, or set dcron.data-dir to an existing directory.",
-            error.Message);
+                + "Create it, or set dcron.data-dir to an existing directory.",
+            error.Message
+        );
     }
 
     [Fact]
@@ -44,7 +48,11 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         var other = Directory.CreateDirectory(Path.Combine(folder, "other")).FullName;
         await File.WriteAllTextAsync(Path.Combine(other, "history.db"), new string('x', 5_000));
         var error = await AssertInitializeFailsAsync(other);
-        Assert.StartsWith($"The history in {Path.Combine(other, "history.db")} is not an SQLite database.", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"The history in {Path.Combine(other, "history.db")} is not an SQLite database.",
+            error.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -53,14 +61,20 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         var other = Directory.CreateDirectory(Path.Combine(folder, "other")).FullName;
         Directory.CreateDirectory(Path.Combine(other, "history.db"));
         var error = await AssertInitializeFailsAsync(other);
-        Assert.Contains($"cannot be opened or written by user '{Environment.UserName}'", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"cannot be opened or written by user '{Environment.UserName}'",
+            error.Message,
+            StringComparison.Ordinal
+        );
         Assert.Contains(other, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Rejects_a_newer_schema_version()
     {
-        await using (var connection = new SqliteConnection($"Data Source={Path.Combine(folder, "history.db")};Pooling=False"))
+        await using (
+            var connection = new SqliteConnection($"Data Source={Path.Combine(folder, "history.db")};Pooling=False")
+        )
         {
             await connection.OpenAsync();
             await using var command = connection.CreateCommand();
@@ -76,7 +90,9 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     public async Task Opens_a_history_written_by_the_first_release()
     {
         var old = Directory.CreateDirectory(Path.Combine(folder, "old")).FullName;
-        await using (var connection = new SqliteConnection($"Data Source={Path.Combine(old, "history.db")};Pooling=False"))
+        await using (
+            var connection = new SqliteConnection($"Data Source={Path.Combine(old, "history.db")};Pooling=False")
+        )
         {
             await connection.OpenAsync();
             await using var command = connection.CreateCommand();
@@ -86,16 +102,37 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
 
         await using var store = SqlExecutionStore.OnSqlite(old);
         await store.InitializeAsync(CancellationToken.None);
-        await store.WriteAsync([Records.Attempt(Records.Noon.AddMinutes(1)) with { PlannedAt = Records.Noon }], [], CancellationToken.None);
+        await store.WriteAsync(
+            [Records.Attempt(Records.Noon.AddMinutes(1)) with { PlannedAt = Records.Noon }],
+            [],
+            CancellationToken.None
+        );
 
-        var kept = (await store.ListAsync(Records.Backup, null, 10, CancellationToken.None)).Items.SelectMany(e => e.Attempts).ToList();
-        Assert.Equal([(Records.Noon.AddMinutes(1), Records.Noon), (Records.Noon, Records.Noon.AddSeconds(-15))], kept.Select(a => (a.Id.Execution.Due, a.PlannedAt)));
-        Assert.Equal([Records.Skip(Records.Noon, Records.Noon.AddMinutes(1))], (await store.ReadRangeAsync(Records.Backup, Records.Noon, Records.Noon.AddDays(1), CancellationToken.None)).Skips);
-        Assert.Equal("old output", (await store.FindAsync(kept[1].Id.Execution, CancellationToken.None))!.Attempts[0].Output);
+        var kept = (await store.ListAsync(Records.Backup, null, 10, CancellationToken.None))
+            .Items.SelectMany(e => e.Attempts)
+            .ToList();
+        Assert.Equal(
+            [(Records.Noon.AddMinutes(1), Records.Noon), (Records.Noon, Records.Noon.AddSeconds(-15))],
+            kept.Select(a => (a.Id.Execution.Due, a.PlannedAt))
+        );
+        Assert.Equal(
+            [Records.Skip(Records.Noon, Records.Noon.AddMinutes(1))],
+            (
+                await store.ReadRangeAsync(
+                    Records.Backup,
+                    Records.Noon,
+                    Records.Noon.AddDays(1),
+                    CancellationToken.None
+                )
+            ).Skips
+        );
+        Assert.Equal(
+            "old output",
+            (await store.FindAsync(kept[1].Id.Execution, CancellationToken.None))!.Attempts[0].Output
+        );
     }
 
-    private const string FirstReleaseSql =
-        """
+    private const string FirstReleaseSql = """
         CREATE TABLE dcron_attempts (
           job text NOT NULL, due bigint NOT NULL, suffix text NOT NULL, node text NOT NULL, number integer NOT NULL,
           evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,

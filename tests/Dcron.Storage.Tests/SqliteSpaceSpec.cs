@@ -23,7 +23,8 @@ public sealed class SqliteSpaceSpec : IDisposable
     [InlineData(true)]
     public async Task Reclaims_the_space_of_deleted_history_and_keeps_the_rest_readable(bool isOfEarlierRelease)
     {
-        if (isOfEarlierRelease) await CreateWithoutAutoVacuumAsync();
+        if (isOfEarlierRelease)
+            await CreateWithoutAutoVacuumAsync();
         await using var store = SqlExecutionStore.OnSqlite(folder);
         await store.InitializeAsync(Cancel);
         var last = await WriteAndTrimAsync(store);
@@ -57,8 +58,17 @@ public sealed class SqliteSpaceSpec : IDisposable
     [InlineData(1100, 100_000, false)]
     [InlineData(150, 2000, true)]
     [InlineData(250, 2000, false)]
-    public void Warns_when_less_than_a_tenth_and_less_than_a_gibibyte_is_free(long freeMiB, long totalMiB, bool warns) =>
-        Assert.Equal(warns, SqliteSpace.GetLowSpaceWarning(DatabaseFile, freeMiB << 20, totalMiB << 20).Contains($"only {freeMiB} MiB free", StringComparison.Ordinal));
+    public void Warns_when_less_than_a_tenth_and_less_than_a_gibibyte_is_free(
+        long freeMiB,
+        long totalMiB,
+        bool warns
+    ) =>
+        Assert.Equal(
+            warns,
+            SqliteSpace
+                .GetLowSpaceWarning(DatabaseFile, freeMiB << 20, totalMiB << 20)
+                .Contains($"only {freeMiB} MiB free", StringComparison.Ordinal)
+        );
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
@@ -66,9 +76,18 @@ public sealed class SqliteSpaceSpec : IDisposable
     private static async Task<AttemptRecord> WriteAndTrimAsync(SqlExecutionStore store)
     {
         var output = new string('x', 200_000);
-        var records = Enumerable.Range(0, 200).Select(minute => new AttemptRecord(
-            new AttemptId(ExecutionId.Scheduled(Job, Noon.AddMinutes(minute)), "n1", 1), Trigger.Schedule, 1,
-            new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon), output, 0, HistoryPolicy.Default)).ToList();
+        var records = Enumerable
+            .Range(0, 200)
+            .Select(minute => new AttemptRecord(
+                new AttemptId(ExecutionId.Scheduled(Job, Noon.AddMinutes(minute)), "n1", 1),
+                Trigger.Schedule,
+                1,
+                new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon),
+                output,
+                0,
+                HistoryPolicy.Default
+            ))
+            .ToList();
         await store.WriteAsync(records, [], Cancel);
         await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Job] = new(1, null) }, Noon, 1000, Cancel);
         return records[^1];

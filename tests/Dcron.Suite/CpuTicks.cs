@@ -2,16 +2,19 @@ using System.Globalization;
 
 namespace Dcron.Suite;
 
-/// <summary>CPU ticks of the whole machine, because nodes and servers outlive their parent processes. Zero outside Linux.</summary>
+/// <summary>
+/// CPU ticks of the whole machine, because nodes and servers outlive their parent processes. Zero outside Linux.
+/// </summary>
 internal readonly record struct CpuTicks(long Busy, long All)
 {
     public static CpuTicks Read()
     {
-        if (!OperatingSystem.IsLinux()) return default;
+        if (!OperatingSystem.IsLinux())
+            return default;
         var columns = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var ticks = columns[1..9].Select(column => long.Parse(column, CultureInfo.InvariantCulture)).ToList();
         var idle = ticks[3];
-var waitingForDisk = ticks[4];
+        var waitingForDisk = ticks[4];
         return new CpuTicks(ticks.Sum() - idle - waitingForDisk, ticks.Sum());
     }
 

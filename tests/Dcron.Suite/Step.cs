@@ -8,14 +8,21 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
     public const string Logs = "artifacts/test-results";
 
     // Each test has its own timeout. This one ends a hanging build or fixture.
-    private static readonly TimeSpan StepTimeout = Environment.GetEnvironmentVariable("TEST_DEPTH") == "explore" ? Timeout.InfiniteTimeSpan : TimeSpan.FromHours(1);
+    private static readonly TimeSpan StepTimeout =
+        Environment.GetEnvironmentVariable("TEST_DEPTH") == "explore"
+            ? Timeout.InfiniteTimeSpan
+            : TimeSpan.FromHours(1);
 
     /// <summary>Output lines that contain this text are also printed as progress.</summary>
     public string? ProgressMarker { get; init; }
 
     /// <summary>Creates a step that runs an already built project.</summary>
     public static Step ForProject(string name, string project, params string[] arguments) =>
-        new(name, "dotnet", [Path.Combine(GetOutputDirectory(project), Path.GetFileName(project) + ".dll"), .. arguments]);
+        new(
+            name,
+            "dotnet",
+            [Path.Combine(GetOutputDirectory(project), Path.GetFileName(project) + ".dll"), .. arguments]
+        );
 
     public static string GetOutputDirectory(string project) => Path.Combine(project, "bin", "Release", "net10.0");
 
@@ -23,8 +30,13 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
     public async Task<Result> RunAsync()
     {
         var path = Path.Combine(Logs, Name + ".log");
-var since = TimeProvider.System.GetTimestamp();
-        var start = new ProcessStartInfo(Program, Arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
+        var since = TimeProvider.System.GetTimestamp();
+        var start = new ProcessStartInfo(Program, Arguments)
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         // Tests and their nodes are short-lived, so tiered recompilation pays off only for the hottest methods.
         start.Environment["DOTNET_TC_CallCountThreshold"] = "0x1000";
         start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0x400";
@@ -32,7 +44,10 @@ var since = TimeProvider.System.GetTimestamp();
         await using (var log = TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }))
         {
             var copied = Task.WhenAll(CopyAsync(process.StandardOutput, log), CopyAsync(process.StandardError, log));
-            await process.WaitForExitAsync().WaitAsync(StepTimeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await process
+                .WaitForExitAsync()
+                .WaitAsync(StepTimeout, TimeProvider.System)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!process.HasExited)
             {
                 await log.WriteLineAsync($"Killed after {StepTimeout.TotalMinutes} minutes.");
@@ -41,23 +56,35 @@ var since = TimeProvider.System.GetTimestamp();
             }
 
             // A server that the step left running, such as the compiler server, may hold the pipes open.
-            await copied.WaitAsync(TimeSpan.FromSeconds(2), TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await copied
+                .WaitAsync(TimeSpan.FromSeconds(2), TimeProvider.System)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         var took = TimeProvider.System.GetElapsedTime(since);
-        if (process.ExitCode == 0) return new Result(Name, 1, 0, took);
-        string[] failure = [$"{Name} exited with {process.ExitCode}; the end of {path}:", .. File.ReadLines(path).TakeLast(Result.MaxFailureLines - 1)];
+        if (process.ExitCode == 0)
+            return new Result(Name, 1, 0, took);
+        string[] failure =
+        [
+            $"{Name} exited with {process.ExitCode}; the end of {path}:",
+            .. File.ReadLines(path).TakeLast(Result.MaxFailureLines - 1),
+        ];
         return new Result(Name, 0, 1, took) { Failures = [string.Join('\n', failure)] };
     }
 
-    private Task CopyAsync(StreamReader from, TextWriter to) => Task.Factory.StartNew(
-        () =>
-        {
-            while (from.ReadLine() is { } line)
+    private Task CopyAsync(StreamReader from, TextWriter to) =>
+        Task.Factory.StartNew(
+            () =>
             {
-                to.WriteLine(line);
-                if (ProgressMarker is not null && line.Contains(ProgressMarker, StringComparison.Ordinal)) Console.WriteLine(line.Split(" -> ")[0]);
-            }
-        },
-        CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                while (from.ReadLine() is { } line)
+                {
+                    to.WriteLine(line);
+                    if (ProgressMarker is not null && line.Contains(ProgressMarker, StringComparison.Ordinal))
+                        Console.WriteLine(line.Split(" -> ")[0]);
+                }
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
 }

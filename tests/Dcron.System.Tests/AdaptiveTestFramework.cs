@@ -25,7 +25,11 @@ using Xunit.v3;
 
 namespace Dcron.SystemTests;
 
-/// <summary>Runs test collections in a fixed order, which xunit's own runner does not, and up to doubles the parallelism while CPUs are idle. Fixed parallelism either leaves CPUs idle while specs wait, or slows every spec, so that its nodes use CPU for longer.</summary>
+/// <summary>
+/// Runs test collections in a fixed order, which xunit's own runner does not, and up to doubles the parallelism while
+/// CPUs are idle. Fixed parallelism either leaves CPUs idle while specs wait, or slows every spec, so that its nodes
+/// use CPU for longer.
+/// </summary>
 public sealed class AdaptiveTestFramework : XunitTestFramework
 {
     private const int BusyPercent = 85;
@@ -35,30 +39,64 @@ public sealed class AdaptiveTestFramework : XunitTestFramework
     // These start first, so that none of them runs alone at the end.
     private static readonly string[] SlowestCollections =
     [
-        nameof(TlsUpgradeSpec), nameof(DebSpec), nameof(WindowsSpec),
-        ClustersCollection.Name, UiCollection.Name, nameof(StoredDataSpec), nameof(HistoryGrowthSpec), nameof(JobAlertsSpec), nameof(DisasterRecoverySpec),
-        nameof(IncidentSpec), nameof(ToldOnceSpec), nameof(LateReturnSpec), nameof(ThreeMachinesSpec), nameof(JobHealthSpec), nameof(StoreMembersSpec),
-        nameof(PodsSpec), nameof(FullDiskCrontabSpec), nameof(ManagedChannelsSpec), nameof(RestartSpec), nameof(StartPagesSpec), nameof(ClockSpec),
-        nameof(SingleNodeAdoptionSpec), nameof(StallSpec), AuthenticatedCollection.Name, nameof(StoredFolderSpec), ClosedCluster.Name, nameof(ListsAgreeSpec),
-        nameof(NodeAccidentsSpec), nameof(HungJobsSpec), nameof(FireCostSpec), nameof(ContainerSpec), nameof(ManagedEtcdSpec), OneNodeCollection.Name,
+        nameof(TlsUpgradeSpec),
+        nameof(DebSpec),
+        nameof(WindowsSpec),
+        ClustersCollection.Name,
+        UiCollection.Name,
+        nameof(StoredDataSpec),
+        nameof(HistoryGrowthSpec),
+        nameof(JobAlertsSpec),
+        nameof(DisasterRecoverySpec),
+        nameof(IncidentSpec),
+        nameof(ToldOnceSpec),
+        nameof(LateReturnSpec),
+        nameof(ThreeMachinesSpec),
+        nameof(JobHealthSpec),
+        nameof(StoreMembersSpec),
+        nameof(PodsSpec),
+        nameof(FullDiskCrontabSpec),
+        nameof(ManagedChannelsSpec),
+        nameof(RestartSpec),
+        nameof(StartPagesSpec),
+        nameof(ClockSpec),
+        nameof(SingleNodeAdoptionSpec),
+        nameof(StallSpec),
+        AuthenticatedCollection.Name,
+        nameof(StoredFolderSpec),
+        ClosedCluster.Name,
+        nameof(ListsAgreeSpec),
+        nameof(NodeAccidentsSpec),
+        nameof(HungJobsSpec),
+        nameof(FireCostSpec),
+        nameof(ContainerSpec),
+        nameof(ManagedEtcdSpec),
+        OneNodeCollection.Name,
         nameof(OneNodeSpec),
     ];
 
-    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) => new Executor(new XunitTestAssembly(assembly));
+    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) =>
+        new Executor(new XunitTestAssembly(assembly));
 
     private sealed class Executor(IXunitTestAssembly assembly) : XunitTestFrameworkExecutor(assembly)
     {
         public override async ValueTask RunTestCases(
-            IReadOnlyCollection<IXunitTestCase> testCases, IMessageSink executionMessageSink, ITestFrameworkExecutionOptions executionOptions,
-            CancellationToken cancellationToken) =>
-            await new Runner().Run(TestAssembly, testCases, executionMessageSink, executionOptions, cancellationToken);
+            IReadOnlyCollection<IXunitTestCase> testCases,
+            IMessageSink executionMessageSink,
+            ITestFrameworkExecutionOptions executionOptions,
+            CancellationToken cancellationToken
+        ) => await new Runner().Run(TestAssembly, testCases, executionMessageSink, executionOptions, cancellationToken);
     }
 
     private sealed class Runner : XunitTestAssemblyRunner
     {
-        protected override async ValueTask<RunSummary> RunTestCollections(XunitTestAssemblyRunnerContext ctxt, Exception? exception)
+        protected override async ValueTask<RunSummary> RunTestCollections(
+            XunitTestAssemblyRunnerContext ctxt,
+            Exception? exception
+        )
         {
-            if (exception is not null || ctxt.DisableParallelization || ctxt.MaxParallelThreads < 1) return await base.RunTestCollections(ctxt, exception);
+            if (exception is not null || ctxt.DisableParallelization || ctxt.MaxParallelThreads < 1)
+                return await base.RunTestCollections(ctxt, exception);
             var started = new List<Task<RunSummary>>();
             foreach (var (collection, cases) in OrderTestCollections(ctxt).OrderBy(one => RankOf(one.Collection)))
             {
@@ -67,11 +105,13 @@ public sealed class AdaptiveTestFramework : XunitTestFramework
             }
 
             var sum = new RunSummary();
-            foreach (var summary in await Task.WhenAll(started)) sum.Aggregate(summary);
+            foreach (var summary in await Task.WhenAll(started))
+                sum.Aggregate(summary);
             return sum;
         }
 
-        private static int RankOf(ITestCollection collection) => SlowestCollections.TakeWhile(name => !collection.TestCollectionDisplayName.Contains(name)).Count();
+        private static int RankOf(ITestCollection collection) =>
+            SlowestCollections.TakeWhile(name => !collection.TestCollectionDisplayName.Contains(name)).Count();
 
         private static async Task WaitForCapacityAsync(List<Task<RunSummary>> started, int usual)
         {
@@ -79,7 +119,8 @@ public sealed class AdaptiveTestFramework : XunitTestFramework
             {
                 var before = CpuTicks.Read();
                 await Task.WhenAny([.. running, Task.Delay(SampleInterval, TimeProvider.System)]);
-                if (running.Count < 2 * usual && before.BusyPercentSince() < BusyPercent) return;
+                if (running.Count < 2 * usual && before.BusyPercentSince() < BusyPercent)
+                    return;
             }
         }
     }

@@ -4,7 +4,10 @@ using System.Net.Sockets;
 
 namespace Dcron.Testing;
 
-/// <summary>Hands out each loopback port once, for servers that a test may restart. The range is below the ephemeral ports (32768 and up on Linux), so no client takes a port while its server is down.</summary>
+/// <summary>
+/// Hands out each loopback port once, for servers that a test may restart. The range is below the ephemeral ports
+/// (32768 and up on Linux), so no client takes a port while its server is down.
+/// </summary>
 public static class FreePorts
 {
     private const int First = 10_000;
@@ -13,7 +16,8 @@ public static class FreePorts
     // Concurrent test runs start at different offsets.
     private static int offset = Random.Shared.Next(Count);
 
-    // Other test processes use the same range, so each process reserves a number by holding its UDP port until it exits.
+    // Other test processes use the same range, so each process reserves a number by holding its UDP port until it
+    // exits.
     private static readonly ConcurrentBag<UdpClient> Claims = [];
 
     public static int Next()
@@ -21,7 +25,8 @@ public static class FreePorts
         while (true)
         {
             var port = First + (Interlocked.Increment(ref offset) % Count);
-            if (TryClaim(port)) return port;
+            if (TryClaim(port))
+                return port;
         }
     }
 

@@ -6,7 +6,8 @@ public static class Repository
 
     public static string PathOf(string relative) => Path.GetFullPath(relative, Root);
 
-    private static string FindRoot(DirectoryInfo folder) => File.Exists(Path.Combine(folder.FullName, "Dcron.sln"))
-        ? folder.FullName
-        : FindRoot(folder.Parent ?? throw new InvalidOperationException("These tests run within the repository."));
+    private static string FindRoot(DirectoryInfo folder) =>
+        File.Exists(Path.Combine(folder.FullName, "Dcron.sln"))
+            ? folder.FullName
+            : FindRoot(folder.Parent ?? throw new InvalidOperationException("These tests run within the repository."));
 }

@@ -5,10 +5,16 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.Testing;
 
-/// <summary>One real dcrond on loopback. It runs as a separate process unless it is started with <c>InProcessNode</c>, which is much cheaper and suffices if the node needs no kill, signals, shim, variables or metrics of its own.</summary>
+/// <summary>
+/// One real dcrond on loopback. It runs as a separate process unless it is started with <c>InProcessNode</c>, which is
+/// much cheaper and suffices if the node needs no kill, signals, shim, variables or metrics of its own.
+/// </summary>
 public sealed class TestNode : IAsyncDisposable
 {
-    /// <summary>The default for test nodes, so that a node starved of CPU is not downed. A crash is still detected at once by its closed port.</summary>
+    /// <summary>
+    /// The default for test nodes, so that a node starved of CPU is not downed. A crash is still detected at once by
+    /// its closed port.
+    /// </summary>
     public const string ToleratesPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=2m";
 
     /// <summary>The product's default, for specs that test failure detection.</summary>
@@ -18,7 +24,10 @@ public sealed class TestNode : IAsyncDisposable
     private Func<Command, INodeRun> start;
     private string earlierLog = "";
 
-    /// <summary>Starts this command, which may be another release or build of dcrond. The static methods start the one under test.</summary>
+    /// <summary>
+    /// Starts this command, which may be another release or build of dcrond. The static methods start the one under
+    /// test.
+    /// </summary>
     public TestNode(string name, HttpClient http, Command command, Func<Command, INodeRun>? start = null)
     {
         Dictionary<string, string?> variables = new()
@@ -31,10 +40,11 @@ public sealed class TestNode : IAsyncDisposable
             // The browser's console then shows errors of the web UI in full.
             ["ASPNETCORE_DETAILEDERRORS"] = "true",
         };
-        foreach (var (key, value) in command.Variables) variables[key] = value;
+        foreach (var (key, value) in command.Variables)
+            variables[key] = value;
         Name = name;
-Http = http;
-this.command = command with { Variables = variables };
+        Http = http;
+        this.command = command with { Variables = variables };
         Http.Timeout = TimeSpan.FromSeconds(90);
         this.start = start ?? AsProcess;
         Run = this.start(this.command);
@@ -57,63 +67,127 @@ this.command = command with { Variables = variables };
 
     public bool HasExited => Run.HasEnded;
 
-    private RunningCommand Process => Run as RunningCommand ?? throw new InvalidOperationException($"{Name} runs inside the test's process.");
+    private RunningCommand Process =>
+        Run as RunningCommand ?? throw new InvalidOperationException($"{Name} runs inside the test's process.");
 
     public static INodeRun AsProcess(Command command) => command.Start();
 
     /// <param name="settings">Values for <c>--set</c>.</param>
-    public static TestNode Start(string name, int port, int httpPort, string dataDir, IEnumerable<string> settings, params string[] configs) =>
-        Start(AsProcess, name, port, httpPort, dataDir, settings, configs);
+    public static TestNode Start(
+        string name,
+        int port,
+        int httpPort,
+        string dataDir,
+        IEnumerable<string> settings,
+        params string[] configs
+    ) => Start(AsProcess, name, port, httpPort, dataDir, settings, configs);
 
     /// <param name="settings">Values for <c>--set</c>.</param>
     public static TestNode Start(
-        Func<Command, INodeRun> start, string name, int port, int httpPort, string dataDir, IEnumerable<string> settings, params string[] configs) =>
-        Start(start, name, port, httpPort, dataDir, settings, new Dictionary<string, string>(), configs);
+        Func<Command, INodeRun> start,
+        string name,
+        int port,
+        int httpPort,
+        string dataDir,
+        IEnumerable<string> settings,
+        params string[] configs
+    ) => Start(start, name, port, httpPort, dataDir, settings, new Dictionary<string, string>(), configs);
 
     /// <param name="settings">Values for <c>--set</c>.</param>
     /// <param name="environment">Variables to add to the inherited environment.</param>
     public static TestNode Start(
-        Func<Command, INodeRun> start, string name, int port, int httpPort, string dataDir, IEnumerable<string> settings,
-        IReadOnlyDictionary<string, string> environment, params string[] configs)
+        Func<Command, INodeRun> start,
+        string name,
+        int port,
+        int httpPort,
+        string dataDir,
+        IEnumerable<string> settings,
+        IReadOnlyDictionary<string, string> environment,
+        params string[] configs
+    )
     {
         string[] own =
         [
-            $"dcron.node.name={name}", $"akka.remote.dot-netty.tcp.port={port}", $"dcron.http.port={httpPort}", $"dcron.data-dir={dataDir}",
-            "dcron.log.format=text", ToleratesPauses,
+            $"dcron.node.name={name}",
+            $"akka.remote.dot-netty.tcp.port={port}",
+            $"dcron.http.port={httpPort}",
+            $"dcron.data-dir={dataDir}",
+            "dcron.log.format=text",
+            ToleratesPauses,
         ];
-        string[] arguments = [.. configs.SelectMany(c => new[] { "--config", c }), .. own.Concat(settings).SelectMany(s => new[] { "--set", s })];
+        string[] arguments =
+        [
+            .. configs.SelectMany(c => new[] { "--config", c }),
+            .. own.Concat(settings).SelectMany(s => new[] { "--set", s }),
+        ];
         var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{httpPort}") };
-        return new TestNode(name, http, CreateCommand(["dotnet", Program, .. arguments], environment), start) { Port = port };
+        return new TestNode(name, http, CreateCommand(["dotnet", Program, .. arguments], environment), start)
+        {
+            Port = port,
+        };
     }
 
-    /// <summary>Starts a node from the node.conf that <c>init</c> or <c>join</c> wrote, on the address configured there.</summary>
+    /// <summary>
+    /// Starts a node from the node.conf that <c>init</c> or <c>join</c> wrote, on the address configured there.
+    /// </summary>
     /// <param name="wrapper">A wrapper command that runs dcrond.</param>
     public static TestNode StartFromNodeConf(string name, string dataDir, HttpClient http, params string[] wrapper) =>
-        new(name, http, CreateCommand([.. wrapper, "dotnet", Program, "--config", Path.Combine(dataDir, "node.conf"), "--set", "dcron.log.format=text"]));
+        new(
+            name,
+            http,
+            CreateCommand([
+                .. wrapper,
+                "dotnet",
+                Program,
+                "--config",
+                Path.Combine(dataDir, "node.conf"),
+                "--set",
+                "dcron.log.format=text",
+            ])
+        );
 
     /// <summary>Starts a node with exactly these arguments.</summary>
-    public static TestNode StartWith(string name, HttpClient http, string[] arguments, IReadOnlyDictionary<string, string> environment) =>
-        new(name, http, CreateCommand(["dotnet", Program, .. arguments], environment));
+    public static TestNode StartWith(
+        string name,
+        HttpClient http,
+        string[] arguments,
+        IReadOnlyDictionary<string, string> environment
+    ) => new(name, http, CreateCommand(["dotnet", Program, .. arguments], environment));
 
     public static string Program => Path.Combine(InstallDirectory, "dcrond.dll");
 
     // To test another release, set DCRON_PUBLISHED to the output directory of ./build.sh publish.
-    private static string InstallDirectory => Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published ? Path.Combine(published, "dcrond") : AppContext.BaseDirectory;
+    private static string InstallDirectory =>
+        Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published
+            ? Path.Combine(published, "dcrond")
+            : AppContext.BaseDirectory;
 
     public static string ConfigPath(string name) => Path.Combine(InstallDirectory, "hocon", name);
 
-    public Task UntilReadyAsync() => Until.TrueAsync($"{Name} is ready", async () =>
-    {
-        if (Run.HasEnded) throw new InvalidOperationException($"{Name} ended with {Run.ExitCode}:\n{Log}");
-        using var answer = await Http.GetAsync("/health/ready");
-        return answer.IsSuccessStatusCode;
-    }, () => Log);
+    public Task UntilReadyAsync() =>
+        Until.TrueAsync(
+            $"{Name} is ready",
+            async () =>
+            {
+                if (Run.HasEnded)
+                    throw new InvalidOperationException($"{Name} ended with {Run.ExitCode}:\n{Log}");
+                using var answer = await Http.GetAsync("/health/ready");
+                return answer.IsSuccessStatusCode;
+            },
+            () => Log
+        );
 
-    /// <summary>Waits until the current process has logged this text, and fails as soon as it has ended without it.</summary>
+    /// <summary>
+    /// Waits until the current process has logged this text, and fails as soon as it has ended without it.
+    /// </summary>
     public Task UntilLoggedAsync(string text) => Process.WaitForOutputAsync(text);
 
     public Task UntilResponseContainsAsync(string path, string text) =>
-        Until.SeenAsync($"{path} of {Name} contains {text}", () => Http.GetStringAsync(path), answer => answer.Contains(text, StringComparison.Ordinal));
+        Until.SeenAsync(
+            $"{path} of {Name} contains {text}",
+            () => Http.GetStringAsync(path),
+            answer => answer.Contains(text, StringComparison.Ordinal)
+        );
 
     /// <summary>Sends SIGKILL. The shim and the commands keep running, as after a real crash.</summary>
     public Task KillAsync() => Process.KillAsync();
@@ -133,7 +207,7 @@ this.command = command with { Variables = variables };
     {
         start = launcher ?? start;
         earlierLog = Log;
-Run = start(command);
+        Run = start(command);
     }
 
     /// <summary>Shuts the node down gracefully, restarts it and waits until it is ready.</summary>
@@ -147,14 +221,22 @@ Run = start(command);
     public async Task<JsonElement> GetAsync(string path)
     {
         using var answer = await SendWithRetryAsync(() => Http.GetAsync(path));
-        if (!answer.IsSuccessStatusCode) throw new HttpRequestException($"{Name}: GET {path}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}\n{Log}", null, answer.StatusCode);
+        if (!answer.IsSuccessStatusCode)
+            throw new HttpRequestException(
+                $"{Name}: GET {path}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}\n{Log}",
+                null,
+                answer.StatusCode
+            );
         return await answer.Content.ReadFromJsonAsync<JsonElement>();
     }
 
     public async Task PutJobAsync(string name, object document)
     {
         using var answer = await SendWithRetryAsync(() => Http.PutAsJsonAsync($"/api/jobs/{name}", document));
-        if (!answer.IsSuccessStatusCode) throw new InvalidOperationException($"PUT {name}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}");
+        if (!answer.IsSuccessStatusCode)
+            throw new InvalidOperationException(
+                $"PUT {name}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}"
+            );
     }
 
     public async ValueTask DisposeAsync()
@@ -172,15 +254,20 @@ Run = start(command);
         while (true)
         {
             var answer = await send();
-            if (answer.StatusCode != HttpStatusCode.ServiceUnavailable || TimeProvider.System.GetElapsedTime(since) > Until.Patience) return answer;
+            if (
+                answer.StatusCode != HttpStatusCode.ServiceUnavailable
+                || TimeProvider.System.GetElapsedTime(since) > Until.Patience
+            )
+                return answer;
             answer.Dispose();
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
         }
     }
 
-    private static Command CreateCommand(string[] line, IReadOnlyDictionary<string, string>? environment = null) => new(line[0], line[1..])
-    {
-        Folder = Environment.CurrentDirectory,
-        Variables = environment?.ToDictionary(variable => variable.Key, string? (variable) => variable.Value) ?? [],
-    };
+    private static Command CreateCommand(string[] line, IReadOnlyDictionary<string, string>? environment = null) =>
+        new(line[0], line[1..])
+        {
+            Folder = Environment.CurrentDirectory,
+            Variables = environment?.ToDictionary(variable => variable.Key, string? (variable) => variable.Value) ?? [],
+        };
 }

@@ -17,10 +17,18 @@ public static class Until
     public static Task TrueAsync(string what, Func<bool> condition, Func<string>? evidence = null) =>
         TrueAsync(what, () => Task.FromResult(condition()), evidence);
 
-    /// <summary>Returns the first wanted value, so that the test asserts on the state it waited for and not on a later one.</summary>
-    public static Task<T> SeenAsync<T>(string what, Func<Task<T>> read, Func<T, bool> wanted) => PollAsync(what, read, wanted, evidence: null);
+    /// <summary>
+    /// Returns the first wanted value, so that the test asserts on the state it waited for and not on a later one.
+    /// </summary>
+    public static Task<T> SeenAsync<T>(string what, Func<Task<T>> read, Func<T, bool> wanted) =>
+        PollAsync(what, read, wanted, evidence: null);
 
-    private static async Task<T> PollAsync<T>(string what, Func<Task<T>> read, Func<T, bool> wanted, Func<string>? evidence)
+    private static async Task<T> PollAsync<T>(
+        string what,
+        Func<Task<T>> read,
+        Func<T, bool> wanted,
+        Func<string>? evidence
+    )
     {
         var clock = TimeProvider.System;
         var began = clock.GetTimestamp();
@@ -31,22 +39,35 @@ public static class Until
             try
             {
                 var seen = await read();
-                if (wanted(seen)) return seen;
+                if (wanted(seen))
+                    return seen;
                 last = seen;
             }
-            catch (Exception e) when (e is HttpRequestException or SocketException or TaskCanceledException or IOException or KeyNotFoundException)
+            catch (Exception e)
+                when (e
+                        is HttpRequestException
+                            or SocketException
+                            or TaskCanceledException
+                            or IOException
+                            or KeyNotFoundException
+                )
             {
                 last = e.Message;
             }
 
             // Measure up to the start of the read, so that a test process starved past its timeout polls once more.
             var waited = clock.GetElapsedTime(began, readAt);
-            if (waited >= Patience) Assert.Fail($"Timed out after {Patience.TotalSeconds:0} s waiting for: {what}. Last seen: {last}\n{evidence?.Invoke()}");
+            if (waited >= Patience)
+                Assert.Fail(
+                    $"Timed out after {Patience.TotalSeconds:0} s waiting for: {what}. Last seen: {last}\n{evidence?.Invoke()}"
+                );
             await Task.Delay(GetPollDelay(waited, clock.GetElapsedTime(readAt)), clock);
         }
     }
 
     // Poll quickly at first. Back off for long waits and expensive reads, to leave the CPU to the system under test.
     private static TimeSpan GetPollDelay(TimeSpan waited, TimeSpan readTook) =>
-        TimeSpan.FromMilliseconds(Math.Clamp(Math.Max(waited.TotalMilliseconds / 5, readTook.TotalMilliseconds), 5, 250));
+        TimeSpan.FromMilliseconds(
+            Math.Clamp(Math.Max(waited.TotalMilliseconds / 5, readTook.TotalMilliseconds), 5, 250)
+        );
 }

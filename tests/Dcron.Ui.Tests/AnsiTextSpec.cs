@@ -20,34 +20,49 @@ public sealed class AnsiTextSpec
     [InlineData("<b>&amp;</b>", "<b>&amp;</b>")]
     [InlineData("\u241b[31mred\u241b[0m", "<ansi-red>red")]
     [InlineData("bell\a and \0 zero", "bell and  zero")]
-    public void Shows_a_line_as_a_terminal_does(string written, string shown) => Assert.Equal(shown, Render(written).Single());
+    public void Shows_a_line_as_a_terminal_does(string written, string shown) =>
+        Assert.Equal(shown, Render(written).Single());
 
     [Fact]
     public void Handles_text_split_at_any_position()
     {
         const string Written = "one\n\e[1;31mtwo\e[0m\r\nthree";
-        for (var cut = 0; cut <= Written.Length; cut++) Assert.Equal(["one", "<bold ansi-red>two", "three"], Render(Written[..cut], Written[cut..]));
+        for (var cut = 0; cut <= Written.Length; cut++)
+            Assert.Equal(["one", "<bold ansi-red>two", "three"], Render(Written[..cut], Written[cut..]));
     }
 
     [Fact]
-    public void Truncates_an_overlong_line() => Assert.Equal(new string('x', AnsiText.MaxLineLength) + "…", Render(new string('x', 50_000)).Single());
+    public void Truncates_an_overlong_line() =>
+        Assert.Equal(new string('x', AnsiText.MaxLineLength) + "…", Render(new string('x', 50_000)).Single());
 
     [Fact]
     public void Drops_the_oldest_lines_beyond_the_limits()
     {
         var text = new AnsiText();
-        for (var i = 0; i < 3 * AnsiText.MaxLines; i++) text.Add($"line {i}\n");
+        for (var i = 0; i < 3 * AnsiText.MaxLines; i++)
+            text.Add($"line {i}\n");
 
         Assert.InRange(text.Lines.Count, AnsiText.MaxLines / 2, AnsiText.MaxLines);
         Assert.Equal($"line {text.Dropped}", text.Lines[0].Spans[0].Text);
-        for (var i = 0; i < 2000; i++) text.Add(new string('x', AnsiText.MaxLineLength) + "\n");
+        for (var i = 0; i < 2000; i++)
+            text.Add(new string('x', AnsiText.MaxLineLength) + "\n");
         Assert.InRange(text.Lines.Sum(line => line.Length), AnsiText.MaxCharacters / 2, AnsiText.MaxCharacters);
     }
 
     private static IEnumerable<string> Render(params string[] parts)
     {
         var text = new AnsiText();
-        foreach (var part in parts) text.Add(part);
-        return text.Lines.Select(line => string.Join('|', line.Spans.Select(s => s.Classes.Length > 0 ? $"<{s.Classes}>{s.Text}" : line.Spans.Count > 1 ? "plain:" + s.Text : s.Text)));
+        foreach (var part in parts)
+            text.Add(part);
+        return text.Lines.Select(line =>
+            string.Join(
+                '|',
+                line.Spans.Select(s =>
+                    s.Classes.Length > 0 ? $"<{s.Classes}>{s.Text}"
+                    : line.Spans.Count > 1 ? "plain:" + s.Text
+                    : s.Text
+                )
+            )
+        );
     }
 }

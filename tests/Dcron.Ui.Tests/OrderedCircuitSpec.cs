@@ -11,17 +11,21 @@ public sealed class OrderedCircuitSpec
     {
         var cancel = TestContext.Current.CancellationToken;
         var circuit = new OrderedCircuit();
-var dispatcher = Dispatcher.CreateDefault();
-var seen = new ConcurrentQueue<string>();
+        var dispatcher = Dispatcher.CreateDefault();
+        var seen = new ConcurrentQueue<string>();
         await dispatcher.InvokeAsync(() => circuit.OnCircuitOpenedAsync(null!, cancel));
         var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-var acknowledged = new TaskCompletionSource();
+        var acknowledged = new TaskCompletionSource();
         using var resumed = new ManualResetEventSlim();
         var rendering = Task.Run(() => dispatcher.InvokeAsync(RenderAsync), cancel);
         await sent.Task;
 
-        var click = circuit.CreateInboundActivityHandler(_ => dispatcher.InvokeAsync(() => seen.Enqueue("click")))(null!);
-        var acknowledgement = circuit.CreateInboundActivityHandler(_ => Task.FromResult(acknowledged.TrySetResult()))(null!);
+        var click = circuit.CreateInboundActivityHandler(_ => dispatcher.InvokeAsync(() => seen.Enqueue("click")))(
+            null!
+        );
+        var acknowledgement = circuit.CreateInboundActivityHandler(_ => Task.FromResult(acknowledged.TrySetResult()))(
+            null!
+        );
         resumed.Set();
 
         await Task.WhenAll(rendering, click, acknowledgement);

@@ -10,13 +10,17 @@ internal interface ICaller : IAsyncDisposable
     /// <summary>Resource usage so far, including the store's server.</summary>
     Spent Usage { get; }
 
-    /// <summary>Starts the scheduler and loads all jobs. Returns false if that exceeds <see cref="PeerCaller.GetLoadTimeout"/>.</summary>
+    /// <summary>
+    /// Starts the scheduler and loads all jobs. Returns false if that exceeds <see cref="PeerCaller.GetLoadTimeout"/>.
+    /// </summary>
     Task<bool> StartAsync(Workload work, string receiverUrl);
 
     /// <summary>Waits for the window to end, and reports the figures specific to this scheduler.</summary>
     Task ObserveAsync(Window window, long fires, Report report);
 
-    /// <summary>Reports API response times under load. Runs after the window, because the requests would distort it.</summary>
+    /// <summary>
+    /// Reports API response times under load. Runs after the window, because the requests would distort it.
+    /// </summary>
     Task MeasureQueriesAsync(Report report);
 }
 
@@ -24,7 +28,9 @@ internal interface ICaller : IAsyncDisposable
 /// <param name="Cpu">In milliseconds per fire.</param>
 internal sealed record CallCost(double Cpu, double P99)
 {
-    /// <summary>Returns null, and adds a note to the report, if the scheduler could not load the jobs or keep up.</summary>
+    /// <summary>
+    /// Returns null, and adds a note to the report, if the scheduler could not load the jobs or keep up.
+    /// </summary>
     public static async Task<CallCost?> MeasureAsync(ICaller caller, Workload work, Timing timing, Report report)
     {
         await using var receiver = new Receiver();
@@ -32,23 +38,29 @@ internal sealed record CallCost(double Cpu, double P99)
         await receiver.StartAsync();
         if (!await caller.StartAsync(work, receiver.Url))
         {
-            report.AddNote($"{caller.Name} DID NOT KEEP UP: it had not loaded {work.Jobs:#,0} jobs after {PeerCaller.GetLoadTimeout(work).TotalSeconds} s");
+            report.AddNote(
+                $"{caller.Name} DID NOT KEEP UP: it had not loaded {work.Jobs:#,0} jobs after {PeerCaller.GetLoadTimeout(work).TotalSeconds} s"
+            );
             return null;
         }
 
         var window = timing.NextWindow();
         var fires = work.CountDueTimesIn(window);
-        if (fires == 0) throw new BenchException($"nothing is due in a window of {timing.Seconds} s; use --seconds {work.Period}");
+        if (fires == 0)
+            throw new BenchException($"nothing is due in a window of {timing.Seconds} s; use --seconds {work.Period}");
 
         await window.WaitForStartAsync();
         var before = caller.Usage;
         await caller.ObserveAsync(window, fires, report);
         var after = caller.Usage;
-var resident = Measures.ResidentMiB(caller.ProcessId);
+        var resident = Measures.ResidentMiB(caller.ProcessId);
 
         var arrivals = await receiver.WaitForArrivalsAsync(work, window);
         var keptUp = double.IsFinite(arrivals.Percentile(0.99));
-        if (!keptUp) report.AddNote($"{caller.Name} DID NOT KEEP UP: {arrivals.Lateness.Count:#,0} of {fires:#,0} calls arrived before they were due again");
+        if (!keptUp)
+            report.AddNote(
+                $"{caller.Name} DID NOT KEEP UP: {arrivals.Lateness.Count:#,0} of {fires:#,0} calls arrived before they were due again"
+            );
 
         // Calls that were never made must not lower the cost of a call.
         var spent = after.PerFireSince(before, keptUp ? fires : Math.Max(1, receiver.CountArrivalsIn(window)));

@@ -5,7 +5,8 @@ internal sealed class HttpCalls(Workload work, Store store, Timing timing) : Sce
 {
     public override string Title => $"{work.Name}: {work} on {store}, measured for {timing.Seconds} s";
 
-    protected override Task RunAsync(NodeUnderTest node, Report report) => CallCost.MeasureAsync(new DcronCaller(node, store), work, timing, report);
+    protected override Task RunAsync(NodeUnderTest node, Report report) =>
+        CallCost.MeasureAsync(new DcronCaller(node, store), work, timing, report);
 }
 
 /// <summary>Runs an HTTP workload on Quartz.NET, Graphile Worker and Dcron in turn, and compares their costs.</summary>
@@ -15,21 +16,27 @@ internal sealed class PeerCalls(Workload work, IReadOnlyList<Store> stores, Timi
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        var quartz = await MeasurePeerAsync("Quartz in memory", () => Task.FromResult(PeerProcess.CreateDotNet("quartz-calls", durable: false)));
+        var quartz = await MeasurePeerAsync("Quartz in memory", () =>
+            Task.FromResult(PeerProcess.CreateDotNet("quartz-calls", durable: false))
+        );
         var graphile = await MeasurePeerAsync("Graphile Worker", PeerProcess.CreateGraphileAsync);
         if (stores.Contains(Store.PostgreSQL))
-            await MeasurePeerAsync("Quartz on PostgreSQL", () => Task.FromResult(PeerProcess.CreateDotNet("quartz-calls", durable: true)));
+            await MeasurePeerAsync("Quartz on PostgreSQL", () =>
+                Task.FromResult(PeerProcess.CreateDotNet("quartz-calls", durable: true))
+            );
         foreach (var store in stores)
         {
             await using var own = node.CreateSibling();
-            if (await CallCost.MeasureAsync(new DcronCaller(own, store), work, timing, report) is not { } dcron) continue;
+            if (await CallCost.MeasureAsync(new DcronCaller(own, store), work, timing, report) is not { } dcron)
+                continue;
             if (quartz is not null)
             {
                 report.Add($"CPU, Dcron on {store} to Quartz in memory", dcron.Cpu / quartz.Cpu, "x", below: 1.5);
                 report.Add($"p99, Dcron on {store} to Quartz in memory", dcron.P99 / quartz.P99, "x", below: 1);
             }
 
-            if (graphile is not null) report.Add($"CPU, Dcron on {store} to Graphile Worker", dcron.Cpu / graphile.Cpu, "x", below: 0.5);
+            if (graphile is not null)
+                report.Add($"CPU, Dcron on {store} to Graphile Worker", dcron.Cpu / graphile.Cpu, "x", below: 0.5);
         }
 
         // A peer that crashes or is not installed fails the scenario, but the others are still measured.

@@ -1,6 +1,8 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>A third-party scheduler. It loads a file with one line per job: the due second within the period, and the URL.</summary>
+/// <summary>
+/// A third-party scheduler. It loads a file with one line per job: the due second within the period, and the URL.
+/// </summary>
 internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
 {
     /// <summary>Three periods, plus startup time.</summary>
@@ -17,7 +19,10 @@ internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
         var file = Path.GetTempFileName();
         try
         {
-            await File.WriteAllLinesAsync(file, work.JobNumbers.Select(job => $"{work.GetDueSecond(job)} {receiverUrl}{Workload.GetUrlPath(job)}"));
+            await File.WriteAllLinesAsync(
+                file,
+                work.JobNumbers.Select(job => $"{work.GetDueSecond(job)} {receiverUrl}{Workload.GetUrlPath(job)}")
+            );
             await peer.StartAsync();
             return await peer.TryAskAsync($"calls {work.Period} {file}", GetLoadTimeout(work)) is not null;
         }

@@ -2,7 +2,8 @@ namespace Dcron.Benchmarks;
 
 /// <summary>HTTP jobs that are each due once per period. Every fiftieth job gets an error response.</summary>
 /// <param name="Period">In seconds; a divisor of 60.</param>
-/// <param name="IsBurst">True if all jobs are due in the first second of the period; false if they are spread evenly.</param>
+/// <param name="IsBurst">True if all jobs are due in the first second of the period; false if they are spread
+/// evenly.</param>
 internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
 {
     private const int DefaultKeep = 1000;
@@ -10,7 +11,10 @@ internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
     /// <summary>The number of the first job, so that several workloads can share a node.</summary>
     public int FirstJobNumber { get; init; }
 
-    /// <summary>The <c>history.keep</c> of every job whose number is a multiple of <see cref="KeepEvery"/>. The others have the default.</summary>
+    /// <summary>
+    /// The <c>history.keep</c> of every job whose number is a multiple of <see cref="KeepEvery"/>. The others have the
+    /// default.
+    /// </summary>
     public int Keep { get; init; } = DefaultKeep;
 
     public int KeepEvery { get; init; } = 1;
@@ -31,10 +35,14 @@ internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
     /// <summary>The latest due time of the job at or before this Unix second.</summary>
     public long GetLatestDueTime(int job, long second) => second - ((second - GetDueSecond(job)) % Period);
 
-    /// <summary>In milliseconds. A call does not carry its due time, so one that is a full period late is attributed to the next.</summary>
+    /// <summary>
+    /// In milliseconds. A call does not carry its due time, so one that is a full period late is attributed to the
+    /// next.
+    /// </summary>
     public long GetLateness(Arrival call) => call.Millis - (GetLatestDueTime(call.Job, call.Millis / 1000) * 1000);
 
-    public long CountDueTimesIn(Window window) => JobNumbers.Sum(job => (GetLatestDueTime(job, window.To - 1) - GetLatestDueTime(job, window.From - 1)) / Period);
+    public long CountDueTimesIn(Window window) =>
+        JobNumbers.Sum(job => (GetLatestDueTime(job, window.To - 1) - GetLatestDueTime(job, window.From - 1)) / Period);
 
     /// <summary>The seconds field of a cron expression.</summary>
     public string CronSeconds(int job) => Period == 60 ? $"{GetDueSecond(job)}" : $"{GetDueSecond(job)}/{Period}";

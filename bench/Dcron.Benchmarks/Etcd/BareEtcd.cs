@@ -9,20 +9,35 @@ internal sealed class BareEtcd(string endpoint) : IDisposable
 {
     private const int PutsPerTransaction = 100;
     private const int InFlight = 4;
-    private readonly EtcdClient client = new(endpoint, configureChannelOptions: o => o.Credentials = Grpc.Core.ChannelCredentials.Insecure);
+    private readonly EtcdClient client = new(endpoint, configureChannelOptions: o =>
+        o.Credentials = Grpc.Core.ChannelCredentials.Insecure
+    );
     private readonly ByteString value = ByteString.CopyFrom(new byte[100]);
 
     /// <summary>Writes the keys in transactions of 100 puts, four transactions at a time.</summary>
     public Task PutManyAsync(int count, string prefix)
     {
         var transactions = Enumerable.Range(0, count / PutsPerTransaction);
-        return Parallel.ForEachAsync(transactions, new ParallelOptions { MaxDegreeOfParallelism = InFlight }, async (t, stop) =>
-        {
-            var request = new TxnRequest();
-            for (var i = 0; i < PutsPerTransaction; i++)
-                request.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8($"{prefix}{i:D3}/{t:D19}"), Value = value } });
-            await client.TransactionAsync(request, cancellationToken: stop);
-        });
+        return Parallel.ForEachAsync(
+            transactions,
+            new ParallelOptions { MaxDegreeOfParallelism = InFlight },
+            async (t, stop) =>
+            {
+                var request = new TxnRequest();
+                for (var i = 0; i < PutsPerTransaction; i++)
+                    request.Success.Add(
+                        new RequestOp
+                        {
+                            RequestPut = new PutRequest
+                            {
+                                Key = ByteString.CopyFromUtf8($"{prefix}{i:D3}/{t:D19}"),
+                                Value = value,
+                            },
+                        }
+                    );
+                await client.TransactionAsync(request, cancellationToken: stop);
+            }
+        );
     }
 
     /// <summary>Runs the puts sequentially, and returns their latencies in milliseconds, ascending.</summary>

@@ -5,39 +5,62 @@ using Akka.Persistence.Etcd;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Checks that etcd's database stays bounded. As on a node, several persistence ids save periodic snapshots and delete the events and snapshots before them, while old revisions are compacted.</summary>
+/// <summary>
+/// Checks that etcd's database stays bounded. As on a node, several persistence ids save periodic snapshots and delete
+/// the events and snapshots before them, while old revisions are compacted.
+/// </summary>
 internal sealed class EtcdBounded(long events) : Scenario
 {
     private const int PersistenceIdCount = 8;
     private const int SampleCount = 20;
 
-    // Revisions that etcd compacts per 100 ms. Its default of 1,000 is below this write rate, which alone would make the database grow.
+    // Revisions that etcd compacts per 100 ms. Its default of 1,000 is below this write rate, which alone would make
+    // the database grow.
     private const int CompactionBatchLimit = 20_000;
 
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromMinutes(2);
 
-    public override string Title => $"etcd-bounded: {events:#,0} events of 100 bytes under {PersistenceIdCount} ids, with snapshots, deletes and compaction";
+    public override string Title =>
+        $"etcd-bounded: {events:#,0} events of 100 bytes under {PersistenceIdCount} ids, with snapshots, deletes and compaction";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        await using var etcd = await EtcdProcess.StartAsync("--experimental-compaction-batch-limit", $"{CompactionBatchLimit}");
-        using var system = ActorSystem.Create("bench", ConfigurationFactory.ParseString(
-            $$"""
-            akka.loglevel = WARNING
-            akka.persistence.journal.plugin = "akka.persistence.journal.etcd"
-            akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.etcd"
-            akka.persistence.etcd { endpoints = ["{{etcd.Endpoint}}"], compaction.interval = 10s }
-            """).WithFallback(EtcdPersistence.DefaultConfiguration));
-        var writers = Enumerable.Range(0, PersistenceIdCount).Select(i => system.ActorOf(Props.Create(() => new Writer($"bounded-{i}")))).ToList();
+        await using var etcd = await EtcdProcess.StartAsync(
+            "--experimental-compaction-batch-limit",
+            $"{CompactionBatchLimit}"
+        );
+        using var system = ActorSystem.Create(
+            "bench",
+            ConfigurationFactory
+                .ParseString(
+                    $$"""
+                    akka.loglevel = WARNING
+                    akka.persistence.journal.plugin = "akka.persistence.journal.etcd"
+                    akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.etcd"
+                    akka.persistence.etcd { endpoints = ["{{etcd.Endpoint}}"], compaction.interval = 10s }
+                    """
+                )
+                .WithFallback(EtcdPersistence.DefaultConfiguration)
+        );
+        var writers = Enumerable
+            .Range(0, PersistenceIdCount)
+            .Select(i => system.ActorOf(Props.Create(() => new Writer($"bounded-{i}"))))
+            .ToList();
 
         var since = TimeProvider.System.GetTimestamp();
         var sizes = new List<(double Size, double InUse)>();
         Console.WriteLine("       events  seconds  database MiB  in use MiB");
         for (var line = 1; line <= SampleCount; line++)
         {
-            await Task.WhenAll(writers.Select(w => w.Ask<long>(new Write(events / SampleCount / PersistenceIdCount), Timeout.InfiniteTimeSpan)));
+            await Task.WhenAll(
+                writers.Select(w =>
+                    w.Ask<long>(new Write(events / SampleCount / PersistenceIdCount), Timeout.InfiniteTimeSpan)
+                )
+            );
             sizes.Add(await etcd.GetDatabaseSizeAsync());
-            Console.WriteLine($"{events * line / SampleCount,13:#,0}{TimeProvider.System.GetElapsedTime(since).TotalSeconds,9:0}{sizes[^1].Size,14:0.0}{sizes[^1].InUse,12:0.0}");
+            Console.WriteLine(
+                $"{events * line / SampleCount, 13:#,0}{TimeProvider.System.GetElapsedTime(since).TotalSeconds, 9:0}{sizes[^1].Size, 14:0.0}{sizes[^1].InUse, 12:0.0}"
+            );
         }
 
         var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
@@ -73,15 +96,17 @@ internal sealed class EtcdBounded(long events) : Scenario
             {
                 case Write write:
                     replyTo = Sender;
-remaining = write.Events;
+                    remaining = write.Events;
                     PersistNextBatch();
                     break;
                 case SaveSnapshotSuccess success:
                     DeleteMessages(success.Metadata.SequenceNr);
                     DeleteSnapshots(new SnapshotSelectionCriteria(success.Metadata.SequenceNr - 1));
                     break;
-                case SaveSnapshotFailure failure: throw failure.Cause;
-                case DeleteMessagesFailure failure: throw failure.Cause;
+                case SaveSnapshotFailure failure:
+                    throw failure.Cause;
+                case DeleteMessagesFailure failure:
+                    throw failure.Cause;
             }
         }
 
@@ -99,7 +124,8 @@ remaining = write.Events;
                 return;
             }
 
-            for (var i = 0; i < round; i++) PersistAsync(Event, _ => { });
+            for (var i = 0; i < round; i++)
+                PersistAsync(Event, _ => { });
             DeferAsync(round, ended =>
             {
                 remaining -= ended;

@@ -20,13 +20,19 @@ internal sealed class EtcdSpeed(int events) : Scenario
     {
         await using var etcd = await EtcdProcess.StartAsync();
         using var raw = new BareEtcd(etcd.Endpoint);
-        using var system = ActorSystem.Create("bench", ConfigurationFactory.ParseString(
-            $$"""
-            akka.loglevel = WARNING
-            akka.persistence.journal.plugin = "akka.persistence.journal.etcd"
-            akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.etcd"
-            akka.persistence.etcd.endpoints = ["{{etcd.Endpoint}}"]
-            """).WithFallback(EtcdPersistence.DefaultConfiguration));
+        using var system = ActorSystem.Create(
+            "bench",
+            ConfigurationFactory
+                .ParseString(
+                    $$"""
+                    akka.loglevel = WARNING
+                    akka.persistence.journal.plugin = "akka.persistence.journal.etcd"
+                    akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.etcd"
+                    akka.persistence.etcd.endpoints = ["{{etcd.Endpoint}}"]
+                    """
+                )
+                .WithFallback(EtcdPersistence.DefaultConfiguration)
+        );
 
         await raw.PutManyAsync(events / 10, "warm/");
         await PersistOnAllWritersAsync(await StartWritersAsync(system, "warm"), events / 10);
@@ -50,7 +56,15 @@ internal sealed class EtcdSpeed(int events) : Scenario
         cost.AddToReport(report, events);
 
         cost = new EventCostMeter();
-        var together = events / await MeasureSecondsAsync(() => Task.WhenAll(writers.Select(w => w.Ask<int>(new EtcdWriter.PersistPipelined(events / PersistenceIdCount), ReplyTimeout))));
+        var together =
+            events
+            / await MeasureSecondsAsync(() =>
+                Task.WhenAll(
+                    writers.Select(w =>
+                        w.Ask<int>(new EtcdWriter.PersistPipelined(events / PersistenceIdCount), ReplyTimeout)
+                    )
+                )
+            );
         report.Add($"{PersistenceIdCount} ids, PersistAsync", together, "/s", atLeast: 0.6 * bare);
         report.Add("  of the bare puts", 100 * together / bare, "%", atLeast: 60);
         cost.AddToReport(report, events);
@@ -58,7 +72,9 @@ internal sealed class EtcdSpeed(int events) : Scenario
         var writer = system.ActorOf(Props.Create(() => new EtcdWriter("one")));
         await writer.Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout);
         cost = new EventCostMeter();
-        var one = events / await MeasureSecondsAsync(() => writer.Ask<int>(new EtcdWriter.PersistPipelined(events), ReplyTimeout));
+        var one =
+            events
+            / await MeasureSecondsAsync(() => writer.Ask<int>(new EtcdWriter.PersistPipelined(events), ReplyTimeout));
         report.Add("one id, PersistAsync", one, "/s", atLeast: 20_000);
         cost.AddToReport(report, events);
     }
@@ -70,13 +86,22 @@ internal sealed class EtcdSpeed(int events) : Scenario
         var persist = await writer.Ask<double[]>(new EtcdWriter.PersistSequentially(SequentialWrites), ReplyTimeout);
         Array.Sort(persist);
         report.Add("bare put, median", Measures.Percentile(put, 0.5), "ms");
-        report.Add("persist, median", Measures.Percentile(persist, 0.5), "ms", below: Measures.Percentile(put, 0.5) + 1);
+        report.Add(
+            "persist, median",
+            Measures.Percentile(persist, 0.5),
+            "ms",
+            below: Measures.Percentile(put, 0.5) + 1
+        );
         report.Add("persist, 99 of 100", Measures.Percentile(persist, 0.99), "ms");
     }
 
     private async Task MeasureReplayAsync(ActorSystem system, Report report)
     {
-        var seconds = await MeasureSecondsAsync(() => system.ActorOf(Props.Create(() => new EtcdWriter("one"))).Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout));
+        var seconds = await MeasureSecondsAsync(() =>
+            system
+                .ActorOf(Props.Create(() => new EtcdWriter("one")))
+                .Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout)
+        );
         report.Add("replay", events / seconds, "/s", atLeast: 100_000);
     }
 
@@ -84,20 +109,41 @@ internal sealed class EtcdSpeed(int events) : Scenario
     {
         var saver = system.ActorOf(Props.Create(() => new EtcdWriter("snapshots")));
         await saver.Ask<int>(new EtcdWriter.PersistPipelined(1), ReplyTimeout);
-        report.Add("snapshot of 50 MB, saved", await MeasureSecondsAsync(() => saver.Ask<int>(new EtcdWriter.WriteSnapshot(SnapshotBytes), ReplyTimeout)), "s", below: 3);
-        report.Add("snapshot of 50 MB, loaded", await MeasureSecondsAsync(() => system.ActorOf(Props.Create(() => new EtcdWriter("snapshots"))).Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout)), "s", below: 2);
+        report.Add(
+            "snapshot of 50 MB, saved",
+            await MeasureSecondsAsync(() => saver.Ask<int>(new EtcdWriter.WriteSnapshot(SnapshotBytes), ReplyTimeout)),
+            "s",
+            below: 3
+        );
+        report.Add(
+            "snapshot of 50 MB, loaded",
+            await MeasureSecondsAsync(() =>
+                system
+                    .ActorOf(Props.Create(() => new EtcdWriter("snapshots")))
+                    .Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout)
+            ),
+            "s",
+            below: 2
+        );
     }
 
     /// <summary>Starts one writer per persistence id, and waits until all have recovered.</summary>
     private static async Task<IReadOnlyList<IActorRef>> StartWritersAsync(ActorSystem system, string name)
     {
-        var writers = Enumerable.Range(0, PersistenceIdCount).Select(i => system.ActorOf(Props.Create(() => new EtcdWriter($"{name}-{i}")))).ToList();
+        var writers = Enumerable
+            .Range(0, PersistenceIdCount)
+            .Select(i => system.ActorOf(Props.Create(() => new EtcdWriter($"{name}-{i}"))))
+            .ToList();
         await Task.WhenAll(writers.Select(w => w.Ask<double[]>(new EtcdWriter.PersistSequentially(0), ReplyTimeout)));
         return writers;
     }
 
     private static Task PersistOnAllWritersAsync(IReadOnlyList<IActorRef> writers, int events) =>
-        Task.WhenAll(writers.Select(w => w.Ask<double[]>(new EtcdWriter.PersistSequentially(events / PersistenceIdCount), ReplyTimeout)));
+        Task.WhenAll(
+            writers.Select(w =>
+                w.Ask<double[]>(new EtcdWriter.PersistSequentially(events / PersistenceIdCount), ReplyTimeout)
+            )
+        );
 
     private static async Task<double> MeasureSecondsAsync(Func<Task> work)
     {
@@ -106,7 +152,9 @@ internal sealed class EtcdSpeed(int events) : Scenario
         return TimeProvider.System.GetElapsedTime(since).TotalSeconds;
     }
 
-    /// <summary>Measures this process's transactions, allocations and CPU per event, including actor overhead.</summary>
+    /// <summary>
+    /// Measures this process's transactions, allocations and CPU per event, including actor overhead.
+    /// </summary>
     private sealed class EventCostMeter
     {
         private readonly long allocated = GC.GetTotalAllocatedBytes(precise: true);
@@ -119,13 +167,16 @@ internal sealed class EtcdSpeed(int events) : Scenario
         {
             listener.InstrumentPublished = (instrument, l) =>
             {
-                if (instrument.Name == "akka.persistence.etcd.commit.events") l.EnableMeasurementEvents(instrument);
+                if (instrument.Name == "akka.persistence.etcd.commit.events")
+                    l.EnableMeasurementEvents(instrument);
             };
-            listener.SetMeasurementEventCallback<int>((_, events, _, _) =>
-            {
-                Interlocked.Increment(ref transactions);
-                Interlocked.Add(ref committed, events);
-            });
+            listener.SetMeasurementEventCallback<int>(
+                (_, events, _, _) =>
+                {
+                    Interlocked.Increment(ref transactions);
+                    Interlocked.Add(ref committed, events);
+                }
+            );
             listener.Start();
         }
 
@@ -133,8 +184,16 @@ internal sealed class EtcdSpeed(int events) : Scenario
         {
             listener.Dispose();
             report.Add("  events a transaction", committed / (double)Math.Max(1, transactions));
-            report.Add("  allocated an event", (GC.GetTotalAllocatedBytes(precise: true) - allocated) / (double)events, "B");
-            report.Add("  CPU an event, without etcd's", 1e6 * (Measures.CpuSeconds(Environment.ProcessId) - cpu) / events, "µs");
+            report.Add(
+                "  allocated an event",
+                (GC.GetTotalAllocatedBytes(precise: true) - allocated) / (double)events,
+                "B"
+            );
+            report.Add(
+                "  CPU an event, without etcd's",
+                1e6 * (Measures.CpuSeconds(Environment.ProcessId) - cpu) / events,
+                "µs"
+            );
         }
     }
 }

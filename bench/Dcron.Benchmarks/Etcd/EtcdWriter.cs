@@ -27,13 +27,14 @@ internal sealed class EtcdWriter : UntypedPersistentActor
         {
             case PersistSequentially timed:
                 replyTo = Sender;
-millis = new double[timed.Events];
-done = 0;
+                millis = new double[timed.Events];
+                done = 0;
                 PersistNext();
                 break;
             case PersistPipelined some:
                 replyTo = Sender;
-                for (var i = 0; i < some.Events; i++) PersistAsync(Event, _ => { });
+                for (var i = 0; i < some.Events; i++)
+                    PersistAsync(Event, _ => { });
                 DeferAsync(some, ended => replyTo.Tell(ended.Events));
                 break;
             case WriteSnapshot save:

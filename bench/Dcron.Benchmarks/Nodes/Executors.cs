@@ -1,6 +1,8 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Runs the same jobs on a growing number of real executor processes. Finally, one more joins and is killed.</summary>
+/// <summary>
+/// Runs the same jobs on a growing number of real executor processes. Finally, one more joins and is killed.
+/// </summary>
 internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenario
 {
     /// <summary>Starting more executors at once would starve the scheduler nodes of CPU.</summary>
@@ -8,7 +10,8 @@ internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenari
 
     private readonly List<NodeUnderTest> started = [];
 
-    public override string Title => $"executors: {jobs:#,0} fires a second over tags on {string.Join(", ", counts)} processes";
+    public override string Title =>
+        $"executors: {jobs:#,0} fires a second over tags on {string.Join(", ", counts)} processes";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -20,27 +23,44 @@ internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenari
             {
                 foreach (var some in Enumerable.Range(started.Count, count - started.Count).Chunk(StartBatchSize))
                 {
-                    foreach (var number in some) Start(node, $"p{number % counts[0]}");
+                    foreach (var number in some)
+                        Start(node, $"p{number % counts[0]}");
                     await schedulers.UntilUpAsync(started.Count);
                 }
 
-                if (count == counts[0]) await schedulers.ApplyAsync(jobs, pools: count);
+                if (count == counts[0])
+                    await schedulers.ApplyAsync(jobs, pools: count);
                 await schedulers.MeasureAsync(report, $"{count} executors", jobs, timing.NextWindow());
             }
 
-            report.Add("an executor: RSS", started.Average(executor => Measures.ResidentMiB(executor.RunningProcessId)), "MiB");
-            report.Add("an executor: of that its own", started.Average(executor => Measures.PrivateMiB(executor.RunningProcessId)), "MiB");
+            report.Add(
+                "an executor: RSS",
+                started.Average(executor => Measures.ResidentMiB(executor.RunningProcessId)),
+                "MiB"
+            );
+            report.Add(
+                "an executor: of that its own",
+                started.Average(executor => Measures.PrivateMiB(executor.RunningProcessId)),
+                "MiB"
+            );
             // The extra executor joins a pool without jobs, so that only its effect on the others is measured.
-            await schedulers.MeasureAsync(report, "one joins and dies", jobs, (timing with { Settle = TimeSpan.Zero }).NextWindow(), async () =>
-            {
-                Start(node, "spare");
-                await schedulers.UntilUpAsync(started.Count);
-                await started[^1].KillAsync();
-            });
+            await schedulers.MeasureAsync(
+                report,
+                "one joins and dies",
+                jobs,
+                (timing with { Settle = TimeSpan.Zero }).NextWindow(),
+                async () =>
+                {
+                    Start(node, "spare");
+                    await schedulers.UntilUpAsync(started.Count);
+                    await started[^1].KillAsync();
+                }
+            );
         }
         finally
         {
-            foreach (var executor in started) await executor.DisposeAsync();
+            foreach (var executor in started)
+                await executor.DisposeAsync();
             started.Clear();
         }
     }
@@ -49,10 +69,13 @@ internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenari
     {
         started.Add(seed.CreateSibling());
         // Use an ephemeral port, because an outgoing connection may have taken the preselected one.
-        started[^1].StartWithoutWaiting(
-        [
-            "akka.cluster.roles=executor", $"dcron.node.name=worker-{started.Count:000}", $"dcron.node.tags.pool={pool}",
-            $"akka.cluster.seed-nodes={seed.Address}", "akka.remote.dot-netty.tcp.port=0",
-        ]);
+        started[^1]
+            .StartWithoutWaiting([
+                "akka.cluster.roles=executor",
+                $"dcron.node.name=worker-{started.Count:000}",
+                $"dcron.node.tags.pool={pool}",
+                $"akka.cluster.seed-nodes={seed.Address}",
+                "akka.remote.dot-netty.tcp.port=0",
+            ]);
     }
 }

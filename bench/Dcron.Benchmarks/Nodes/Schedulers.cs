@@ -3,7 +3,10 @@ using System.Text.Json;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Three nodes with the scheduler and api roles on one PostgreSQL. The scenario's own node is the youngest, so it survives the failover.</summary>
+/// <summary>
+/// Three nodes with the scheduler and api roles on one PostgreSQL. The scenario's own node is the youngest, so it
+/// survives the failover.
+/// </summary>
 internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
 {
     public static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
@@ -25,17 +28,37 @@ internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
         await second.StartAsync(GetSettings("second"));
         await apiNode.StartAsync(GetSettings("third"));
 
-        string[] GetSettings(string name) => [.. store.Settings, "akka.cluster.roles=scheduler,api", "dcron.cluster.alone=off", $"dcron.node.name={name}"];
+        string[] GetSettings(string name) =>
+            [
+                .. store.Settings,
+                "akka.cluster.roles=scheduler,api",
+                "dcron.cluster.alone=off",
+                $"dcron.node.name={name}",
+            ];
     }
 
     /// <summary>No-op jobs, each due every second on one node of one pool.</summary>
-    public Task ApplyAsync(int jobs, int pools) => Jobs.ApplyAsync(apiNode, Enumerable.Range(0, jobs).Select(i => (
-        $"bench-{i:000000}", $$"""{"target": {"tags": {"pool": "p{{i % pools}}"} }, {{Jobs.Noop(Jobs.EachSecond)[1..]}}""")));
+    public Task ApplyAsync(int jobs, int pools) =>
+        Jobs.ApplyAsync(
+            apiNode,
+            Enumerable
+                .Range(0, jobs)
+                .Select(i =>
+                    (
+                        $"bench-{i:000000}",
+                        $$"""{"target": {"tags": {"pool": "p{{i % pools}}"} }, {{Jobs.Noop(Jobs.EachSecond)[1..]}}"""
+                    )
+                )
+        );
 
-    public Task UntilUpAsync(int executors) => apiNode.UntilAsync($"{executors} executors are up", WaitTimeout, async () => await CountUpAsync() == executors);
+    public Task UntilUpAsync(int executors) =>
+        apiNode.UntilAsync($"{executors} executors are up", WaitTimeout, async () => await CountUpAsync() == executors);
 
-    public async Task<int> CountUpAsync() => (await apiNode.Http.GetFromJsonAsync<JsonElement>("api/node-groups?by=pool&role=executor"))
-        .GetProperty("items").EnumerateArray().Sum(group => group.GetProperty("up").GetInt32());
+    public async Task<int> CountUpAsync() =>
+        (await apiNode.Http.GetFromJsonAsync<JsonElement>("api/node-groups?by=pool&role=executor"))
+            .GetProperty("items")
+            .EnumerateArray()
+            .Sum(group => group.GetProperty("up").GetInt32());
 
     /// <summary>Reports lateness and the scheduler nodes' CPU use.</summary>
     /// <param name="meanwhile">An action to start at the beginning of the window.</param>
@@ -65,6 +88,7 @@ internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
         await apiNode.KillAsync();
         await second.DisposeAsync();
         await First.DisposeAsync();
-        if (store is not null) await store.DisposeAsync();
+        if (store is not null)
+            await store.DisposeAsync();
     }
 }

@@ -15,7 +15,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Simulates many linked executors in one child process. Each has the real actors and its own connections, but no start ledger file and no port.</summary>
+/// <summary>
+/// Simulates many linked executors in one child process. Each has the real actors and its own connections, but no start
+/// ledger file and no port.
+/// </summary>
 internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int count) : IDisposable
 {
     public const string Verb = "as-crowd";
@@ -23,14 +26,30 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
 
     private readonly Process process = Process.Start(
         new ProcessStartInfo(
-            "dotnet", [typeof(SimulatedExecutors).Assembly.Location, Verb, $"{first}", $"{count}", $"akka.cluster.seed-nodes={seed.Address}", .. seed.Settings])
+            "dotnet",
+            [
+                typeof(SimulatedExecutors).Assembly.Location,
+                Verb,
+                $"{first}",
+                $"{count}",
+                $"akka.cluster.seed-nodes={seed.Address}",
+                .. seed.Settings,
+            ]
+        )
         {
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            // Minimize their CPU use, because they simulate other machines. Each garbage collection scans a thread of every executor.
-            Environment = { ["DOTNET_GCgen0size"] = "10000000", ["DOTNET_TieredPGO"] = "0", ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0" },
-        })!;
+            // Minimize their CPU use, because they simulate other machines. Each garbage collection scans a thread of
+            // every executor.
+            Environment =
+            {
+                ["DOTNET_GCgen0size"] = "10000000",
+                ["DOTNET_TieredPGO"] = "0",
+                ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
+            },
+        }
+    )!;
 
     public int ProcessId => process.Id;
 
@@ -39,7 +58,8 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
     {
         using var timeout = new CancellationTokenSource(Schedulers.WaitTimeout, TimeProvider.System);
         var line = await process.StandardOutput.ReadLineAsync(timeout.Token);
-        if (line is not "") throw new BenchException(line ?? "a crowd has ended");
+        if (line is not "")
+            throw new BenchException(line ?? "a crowd has ended");
     }
 
     /// <summary>Discards the hello messages received so far, so that the next wait detects a new scheduler.</summary>
@@ -57,20 +77,37 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
     {
         var config = NodeConfig.Load(["executor.conf"], set, new Hashtable());
         var system = ActorSystem.Create(
-            "dcron", ConfigurationFactory.ParseString("akka { actor.provider = local, extensions = [], loglevel = ERROR }").WithFallback(config.Hocon));
+            "dcron",
+            ConfigurationFactory
+                .ParseString("akka { actor.provider = local, extensions = [], loglevel = ERROR }")
+                .WithFallback(config.Hocon)
+        );
         var common = DcronSettings.From(config.Hocon) with { StartsFile = null };
         var greeted = new ConcurrentDictionary<int, bool>();
-var missing = count;
+        var missing = count;
         foreach (var number in Enumerable.Range(first, count))
         {
             var settings = common with { NodeName = $"worker-{number:00000}" };
-var peers = new LinkedPeers();
-var clock = TimeProvider.System;
-            var self = LinkHosting.NewProcess(settings, config.Tags.Add("pool", $"p{number % Pools}").Add("rack", $"r{number / 40}"));
+            var peers = new LinkedPeers();
+            var clock = TimeProvider.System;
+            var self = LinkHosting.NewProcess(
+                settings,
+                config.Tags.Add("pool", $"p{number % Pools}").Add("rack", $"r{number / 40}")
+            );
             var runners = new RunnerSet(new NoopRunner());
-            var executor = system.ActorOf(Props.Create<ExecutorActor>(settings, self.Process, peers, runners, clock, new BootClock(), null));
-            var uplink = new Uplink(executor, peers, () => RecordHello(number), _ => Console.WriteLine($"{self.Name} was taken out"), _ => { });
-            system.ActorOf(Props.Create<UplinkActor>(new ClusterContact(config.Seeds), new LinkCall(self, 0, 0), uplink, clock));
+            var executor = system.ActorOf(
+                Props.Create<ExecutorActor>(settings, self.Process, peers, runners, clock, new BootClock(), null)
+            );
+            var uplink = new Uplink(
+                executor,
+                peers,
+                () => RecordHello(number),
+                _ => Console.WriteLine($"{self.Name} was taken out"),
+                _ => { }
+            );
+            system.ActorOf(
+                Props.Create<UplinkActor>(new ClusterContact(config.Seeds), new LinkCall(self, 0, 0), uplink, clock)
+            );
         }
 
         while (Console.ReadLine() is not null)
@@ -83,7 +120,8 @@ var clock = TimeProvider.System;
 
         void RecordHello(int number)
         {
-            if (greeted.TryAdd(number, true) && Interlocked.Decrement(ref missing) == 0) Console.WriteLine();
+            if (greeted.TryAdd(number, true) && Interlocked.Decrement(ref missing) == 0)
+                Console.WriteLine();
         }
     }
 }

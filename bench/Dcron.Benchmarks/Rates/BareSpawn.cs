@@ -8,15 +8,24 @@ internal static class BareSpawn
 {
     private const int CloseOnExec = 0x80000;
 
-    /// <summary>Counts the shells that complete in the given time, using enough loops to keep every core busy.</summary>
+    /// <summary>
+    /// Counts the shells that complete in the given time, using enough loops to keep every core busy.
+    /// </summary>
     public static async Task<long> CountAsync(string command, TimeSpan time, long maxCount)
     {
         var arguments = ToNativeStrings(["/bin/sh", "-c", command]);
-        var environment = ToNativeStrings(Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(e => $"{e.Key}={e.Value}"));
+        var environment = ToNativeStrings(
+            Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(e => $"{e.Key}={e.Value}")
+        );
         var count = 0L;
-var since = TimeProvider.System.GetTimestamp();
-        await Task.WhenAll(Enumerable.Range(0, 2 * Environment.ProcessorCount).Select(_ => Task.Factory.StartNew(Loop, TaskCreationOptions.LongRunning)));
-        foreach (var text in arguments.Concat(environment)) Marshal.FreeCoTaskMem(text);
+        var since = TimeProvider.System.GetTimestamp();
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, 2 * Environment.ProcessorCount)
+                .Select(_ => Task.Factory.StartNew(Loop, TaskCreationOptions.LongRunning))
+        );
+        foreach (var text in arguments.Concat(environment))
+            Marshal.FreeCoTaskMem(text);
         return count;
 
         void Loop()
@@ -29,8 +38,8 @@ var since = TimeProvider.System.GetTimestamp();
     private static void Run(nint[] arguments, nint[] environment)
     {
         var ends = new int[2];
-var actions = new byte[256];
-var output = new byte[64];
+        var actions = new byte[256];
+        var output = new byte[64];
         Check(pipe2(ends, CloseOnExec));
         Check(posix_spawn_file_actions_init(actions));
         Check(posix_spawn_file_actions_adddup2(actions, ends[1], 1));
@@ -39,16 +48,20 @@ var output = new byte[64];
         Check(posix_spawn_file_actions_destroy(actions));
         Check(close(ends[1]));
         var taken = 0L;
-        while (read(ends[0], output, output.Length) is > 0 and var more) taken += more;
+        while (read(ends[0], output, output.Length) is > 0 and var more)
+            taken += more;
         Check(close(ends[0]));
-        if (waitpid(pid, out var status, 0) != pid || status != 0 || taken == 0) throw new BenchException("a shell of the bare loop failed");
+        if (waitpid(pid, out var status, 0) != pid || status != 0 || taken == 0)
+            throw new BenchException("a shell of the bare loop failed");
     }
 
-    private static nint[] ToNativeStrings(IEnumerable<string> texts) => [.. texts.Select(Marshal.StringToCoTaskMemUTF8), 0];
+    private static nint[] ToNativeStrings(IEnumerable<string> texts) =>
+        [.. texts.Select(Marshal.StringToCoTaskMemUTF8), 0];
 
     private static void Check(int result)
     {
-        if (result != 0) throw new BenchException($"the bare loop could not start a shell: a call of the system gave {result}");
+        if (result != 0)
+            throw new BenchException($"the bare loop could not start a shell: a call of the system gave {result}");
     }
 
     [DllImport("libc")]
@@ -64,7 +77,14 @@ var output = new byte[64];
     private static extern int posix_spawn_file_actions_destroy(byte[] actions);
 
     [DllImport("libc")]
-    private static extern int posix_spawn(out int pid, nint path, byte[] actions, nint attributes, nint[] arguments, nint[] environment);
+    private static extern int posix_spawn(
+        out int pid,
+        nint path,
+        byte[] actions,
+        nint attributes,
+        nint[] arguments,
+        nint[] environment
+    );
 
     [DllImport("libc")]
     private static extern nint read(int file, [Out] byte[] buffer, nint count);

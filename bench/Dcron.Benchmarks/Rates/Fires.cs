@@ -8,7 +8,8 @@ internal sealed class Fires(Store store, int jobs, Timing timing) : Scenario
 
     private const int SampleSize = 20;
 
-    public override string Title => $"fires: {jobs:#,0} jobs due every second on {store}, measured for {timing.Seconds} s";
+    public override string Title =>
+        $"fires: {jobs:#,0} jobs due every second on {store}, measured for {timing.Seconds} s";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -18,18 +19,38 @@ internal sealed class Fires(Store store, int jobs, Timing timing) : Scenario
         report.Add("due times that ran and are in the history", load.Runs.Count, exactly: jobs * (long)timing.Seconds);
         report.Add("until the history had all of it", dcron.LastNodeStats.Lag, "s");
         report.Add("lateness p50", load.Runs.P50, "ms");
-        report.Add("lateness p99", load.Runs.P99, "ms", below: jobs switch { <= 1000 => 2, <= 10_000 => 5, <= 20_000 => 10, _ => LoadResult.MaxLatenessMillis });
+        report.Add(
+            "lateness p99",
+            load.Runs.P99,
+            "ms",
+            below: jobs switch
+            {
+                <= 1000 => 2,
+                <= 10_000 => 5,
+                <= 20_000 => 10,
+                _ => LoadResult.MaxLatenessMillis,
+            }
+        );
         report.Add("lateness max", load.Runs.Worst, "ms");
         report.Add("CPU per thousand fires", load.ProcessUsage.CpuSeconds * 1000, "s", TargetAtReferenceRate(0.015));
-        if (store != Store.SQLite) report.Add("the same of the store's server", load.ServerUsage.CpuSeconds * 1000, "s");
+        if (store != Store.SQLite)
+            report.Add("the same of the store's server", load.ServerUsage.CpuSeconds * 1000, "s");
         report.Add("allocated a fire", dcron.LastNodeStats.Allocated, "B", TargetAtReferenceRate(2000));
         report.Add("time in the collector's pauses", dcron.LastNodeStats.Paused * 100, "%", below: 1);
-        report.Add("written to disk a fire", load.ProcessUsage.BytesWritten + load.ServerUsage.BytesWritten, "B", TargetAtReferenceRate(500));
+        report.Add(
+            "written to disk a fire",
+            load.ProcessUsage.BytesWritten + load.ServerUsage.BytesWritten,
+            "B",
+            TargetAtReferenceRate(500)
+        );
         report.Add("RSS at the end", load.ResidentMiB, "MiB", TargetAtReferenceRate(400));
         report.Add("RSS, peak", dcron.LastNodeStats.PeakMiB, "MiB");
 
         var doubled = 0;
-        for (var i = 0; i < SampleSize; i++) doubled += (await History.GetStartTimesAsync(node, DcronContender.JobName(i * jobs / SampleSize))).Count(s => s.Length > 1);
+        for (var i = 0; i < SampleSize; i++)
+            doubled += (await History.GetStartTimesAsync(node, DcronContender.JobName(i * jobs / SampleSize))).Count(
+                s => s.Length > 1
+            );
         report.Add($"run twice, of {SampleSize} of the jobs", doubled, exactly: 0);
     }
 

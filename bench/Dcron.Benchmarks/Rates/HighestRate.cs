@@ -8,7 +8,14 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
     public override string Title => $"rate: the highest on {store}, {timing.Seconds} s at each step";
 
     /// <summary>Returns the highest step that the scheduler sustained, or 0 if it failed the first.</summary>
-    public static async Task<int> FindHighestRateAsync(IContender contender, string name, int[] steps, Timing timing, Report report, double? target = null)
+    public static async Task<int> FindHighestRateAsync(
+        IContender contender,
+        string name,
+        int[] steps,
+        Timing timing,
+        Report report,
+        double? target = null
+    )
     {
         await contender.StartAsync();
         var highest = 0;
@@ -16,7 +23,8 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
         {
             try
             {
-                if (!(await MeasureStepAsync(contender, name, jobs, timing, report)).KeptUp) break;
+                if (!(await MeasureStepAsync(contender, name, jobs, timing, report)).KeptUp)
+                    break;
                 highest = jobs;
             }
             catch (HttpRequestException busy) when (highest > 0 && busy.StatusCode is { } status)
@@ -30,10 +38,16 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
         return highest;
     }
 
-    public static async Task<LoadResult> MeasureStepAsync(IContender contender, string name, int jobs, Timing timing, Report report)
+    public static async Task<LoadResult> MeasureStepAsync(
+        IContender contender,
+        string name,
+        int jobs,
+        Timing timing,
+        Report report
+    )
     {
         var load = await contender.MeasureAsync(jobs, timing);
-var at = $"{name} at {jobs:#,0}/s";
+        var at = $"{name} at {jobs:#,0}/s";
         report.Add($"{at}: due times missing", (jobs * (long)timing.Seconds) - load.Runs.Count);
         report.Add($"{at}: lateness p99", load.Runs.P99, "ms");
         report.Add($"{at}: CPU per thousand due, store included", load.CpuPerThousand, "s");

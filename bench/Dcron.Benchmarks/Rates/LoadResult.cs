@@ -10,7 +10,8 @@ internal interface IContender : IAsyncDisposable
 }
 
 /// <summary>A scheduler's results at one job count.</summary>
-/// <param name="KeptUp">True if 99 % of the due times started within a second. Dcron must also have all of them in its history.</param>
+/// <param name="KeptUp">True if 99 % of the due times started within a second. Dcron must also have all of them in its
+/// history.</param>
 /// <param name="ProcessUsage">Usage of the scheduler's process, per due time.</param>
 /// <param name="ServerUsage">Usage of the store's server, per due time.</param>
 internal sealed record LoadResult(Runs Runs, bool KeptUp, Spent ProcessUsage, Spent ServerUsage, double ResidentMiB)

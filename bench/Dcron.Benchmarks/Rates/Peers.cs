@@ -1,6 +1,8 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Compares other .NET schedulers with Dcron in turn, with the same jobs, the same timing and a new database each.</summary>
+/// <summary>
+/// Compares other .NET schedulers with Dcron in turn, with the same jobs, the same timing and a new database each.
+/// </summary>
 internal sealed class Peers(int[] dcronSteps, Timing timing, bool isShort) : Scenario
 {
     // The steps are dense around the rates that the peers sustain on two cores, and continue for larger machines.
@@ -12,25 +14,57 @@ internal sealed class Peers(int[] dcronSteps, Timing timing, bool isShort) : Sce
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await using var onSqlite = node.CreateSibling();
-        var inMemory = await MeasureCpuCostAsync(new PeerContender("quartz", durable: false), "Quartz in memory", report);
+        var inMemory = await MeasureCpuCostAsync(
+            new PeerContender("quartz", durable: false),
+            "Quartz in memory",
+            report
+        );
         var durable = await MeasureCpuCostAsync(new DcronContender(onSqlite, Store.SQLite), "Dcron on SQLite", report);
-        var quartz = await MeasureHighestRateAsync(new PeerContender("quartz", durable: true), "Quartz on PostgreSQL", QuartzSteps, report);
-        var hangfire = await MeasureHighestRateAsync(new PeerContender("hangfire", durable: true), "Hangfire on PostgreSQL", HangfireSteps, report);
-        var dcron = await MeasureHighestRateAsync(new DcronContender(node, Store.PostgreSQL), "Dcron on PostgreSQL", dcronSteps, report);
+        var quartz = await MeasureHighestRateAsync(
+            new PeerContender("quartz", durable: true),
+            "Quartz on PostgreSQL",
+            QuartzSteps,
+            report
+        );
+        var hangfire = await MeasureHighestRateAsync(
+            new PeerContender("hangfire", durable: true),
+            "Hangfire on PostgreSQL",
+            HangfireSteps,
+            report
+        );
+        var dcron = await MeasureHighestRateAsync(
+            new DcronContender(node, Store.PostgreSQL),
+            "Dcron on PostgreSQL",
+            dcronSteps,
+            report
+        );
 
         report.Add("CPU a fire, Dcron on SQLite to Quartz in memory", durable / inMemory, "x", below: 1);
         AddRatio("Quartz", quartz, target: 50);
         AddRatio("Hangfire", hangfire, target: null);
 
         void AddRatio(string peer, double rate, double? target) =>
-            report.Add($"highest rate on PostgreSQL, Dcron to {peer}", rate > 0 ? dcron / rate : double.NaN, "x", atLeast: target);
+            report.Add(
+                $"highest rate on PostgreSQL, Dcron to {peer}",
+                rate > 0 ? dcron / rate : double.NaN,
+                "x",
+                atLeast: target
+            );
     }
 
     private async Task<double> MeasureCpuCostAsync(IContender contender, string name, Report report)
     {
         await using var owned = contender;
         await contender.StartAsync();
-        return (await HighestRate.MeasureStepAsync(contender, name, isShort ? dcronSteps[0] : Fires.ReferenceRate, timing, report)).CpuPerThousand;
+        return (
+            await HighestRate.MeasureStepAsync(
+                contender,
+                name,
+                isShort ? dcronSteps[0] : Fires.ReferenceRate,
+                timing,
+                report
+            )
+        ).CpuPerThousand;
     }
 
     private async Task<int> MeasureHighestRateAsync(IContender contender, string name, int[] steps, Report report)

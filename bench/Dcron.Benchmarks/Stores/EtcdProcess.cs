@@ -22,11 +22,30 @@ internal sealed class EtcdProcess : IAsyncDisposable
         channel = GrpcChannel.ForAddress(Endpoint);
         string[] arguments =
         [
-            "--name", "bench", "--data-dir", Path.Combine(directory, "data"), "--listen-client-urls", Endpoint, "--advertise-client-urls", Endpoint,
-            "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", $"bench={peer}", .. more,
+            "--name",
+            "bench",
+            "--data-dir",
+            Path.Combine(directory, "data"),
+            "--listen-client-urls",
+            Endpoint,
+            "--advertise-client-urls",
+            Endpoint,
+            "--listen-peer-urls",
+            peer,
+            "--initial-advertise-peer-urls",
+            peer,
+            "--initial-cluster",
+            $"bench={peer}",
+            .. more,
         ];
-        process = Process.Start(new ProcessStartInfo("etcd", arguments) { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false })
-            ?? throw new BenchException("etcd did not start.");
+        process = Process.Start(
+            new ProcessStartInfo("etcd", arguments)
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+                UseShellExecute = false,
+            }
+        ) ?? throw new BenchException("etcd did not start.");
         // Discard the output, or etcd would block on a full pipe.
         process.OutputDataReceived += (_, _) => { };
         process.ErrorDataReceived += (_, _) => { };
@@ -55,7 +74,8 @@ internal sealed class EtcdProcess : IAsyncDisposable
         var since = TimeProvider.System.GetTimestamp();
         while (!await etcd.IsReadyAsync())
         {
-            if (etcd.process.HasExited || TimeProvider.System.GetElapsedTime(since) > StartTimeout) throw new BenchException("etcd does not serve");
+            if (etcd.process.HasExited || TimeProvider.System.GetElapsedTime(since) > StartTimeout)
+                throw new BenchException("etcd does not serve");
             await Task.Delay(PollInterval, TimeProvider.System);
         }
 
@@ -72,7 +92,8 @@ internal sealed class EtcdProcess : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         channel.Dispose();
-        if (!process.HasExited) process.Kill();
+        if (!process.HasExited)
+            process.Kill();
         await process.WaitForExitAsync();
         process.Dispose();
         Directory.Delete(directory, recursive: true);
@@ -82,7 +103,9 @@ internal sealed class EtcdProcess : IAsyncDisposable
     {
         try
         {
-            await new KV.KVClient(channel).RangeAsync(new RangeRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("x") });
+            await new KV.KVClient(channel).RangeAsync(
+                new RangeRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("x") }
+            );
             return true;
         }
         catch (RpcException)

@@ -3,7 +3,9 @@ using System.Security.Cryptography;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>A PostgreSQL server on loopback, with its data in a temporary directory. Every commit is flushed to disk.</summary>
+/// <summary>
+/// A PostgreSQL server on loopback, with its data in a temporary directory. Every commit is flushed to disk.
+/// </summary>
 internal sealed class PostgresProcess : IAsyncDisposable
 {
     private const string DebianInstallRoot = "/usr/lib/postgresql";
@@ -13,7 +15,8 @@ internal sealed class PostgresProcess : IAsyncDisposable
     private readonly int port = FreePorts.Next();
     private Process? server;
 
-    public string ConnectionString => $"Host=127.0.0.1;Port={port};Database=postgres;Username=bench;Password={password}";
+    public string ConnectionString =>
+        $"Host=127.0.0.1;Port={port};Database=postgres;Username=bench;Password={password}";
 
     public int ProcessId => server!.Id;
 
@@ -48,17 +51,44 @@ internal sealed class PostgresProcess : IAsyncDisposable
     private async Task StartServerAsync()
     {
         var data = Path.Combine(directory, "data");
-var secret = Path.Combine(directory, "password");
+        var secret = Path.Combine(directory, "password");
         await File.WriteAllTextAsync(secret, password);
-        if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "-R", "nobody", directory]);
-        await RunAsync([.. GetToolCommand("initdb"), "-D", data, "-U", "bench", "-A", "password", $"--pwfile={secret}", "-E", "UTF8", "--locale=C", "--no-sync"]);
-        server = Launch(
-        [
-            .. GetToolCommand("postgres"), "-D", data, "-p", $"{port}", "-h", "127.0.0.1", "-k", "",
-            "-c", "shared_buffers=512MB", "-c", "max_wal_size=4GB", "-c", "max_connections=300",
+        if (Environment.IsPrivilegedProcess)
+            await RunAsync(["chown", "-R", "nobody", directory]);
+        await RunAsync([
+            .. GetToolCommand("initdb"),
+            "-D",
+            data,
+            "-U",
+            "bench",
+            "-A",
+            "password",
+            $"--pwfile={secret}",
+            "-E",
+            "UTF8",
+            "--locale=C",
+            "--no-sync",
         ]);
-        for (var line = ""; !line.Contains("ready to accept connections", StringComparison.Ordinal);)
-            line = await server.StandardError.ReadLineAsync() ?? throw new BenchException($"postgres did not start: {line}");
+        server = Launch([
+            .. GetToolCommand("postgres"),
+            "-D",
+            data,
+            "-p",
+            $"{port}",
+            "-h",
+            "127.0.0.1",
+            "-k",
+            "",
+            "-c",
+            "shared_buffers=512MB",
+            "-c",
+            "max_wal_size=4GB",
+            "-c",
+            "max_connections=300",
+        ]);
+        for (var line = ""; !line.Contains("ready to accept connections", StringComparison.Ordinal); )
+            line = await server.StandardError.ReadLineAsync()
+                ?? throw new BenchException($"postgres did not start: {line}");
         // Discard the output, or the server would block on a full pipe.
         _ = server.StandardError.BaseStream.CopyToAsync(Stream.Null);
     }
@@ -66,22 +96,37 @@ var secret = Path.Combine(directory, "password");
     // PostgreSQL's tools refuse to run as root, so drop privileges if necessary.
     private static string[] GetToolCommand(string name)
     {
-        var versions = Directory.Exists(DebianInstallRoot) ? Directory.GetDirectories(DebianInstallRoot).OrderDescending().Select(d => Path.Combine(d, "bin")) : [];
-        var path = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Concat(versions).Select(d => Path.Combine(d, name)).FirstOrDefault(File.Exists)
+        var versions = Directory.Exists(DebianInstallRoot)
+            ? Directory.GetDirectories(DebianInstallRoot).OrderDescending().Select(d => Path.Combine(d, "bin"))
+            : [];
+        var path = (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(':')
+            .Concat(versions)
+            .Select(d => Path.Combine(d, name))
+            .FirstOrDefault(File.Exists)
             ?? throw new BenchException($"PostgreSQL's {name} is not there: ./build.sh deps installs it");
-        return Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups", path] : [path];
+        return Environment.IsPrivilegedProcess
+            ? ["setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups", path]
+            : [path];
     }
 
-    private static Process Launch(string[] command) => Process.Start(new ProcessStartInfo(command[0], command[1..])
-    {
-        UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = "/",
-    })!;
+    private static Process Launch(string[] command) =>
+        Process.Start(
+            new ProcessStartInfo(command[0], command[1..])
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+                WorkingDirectory = "/",
+            }
+        )!;
 
     private static async Task RunAsync(string[] command)
     {
         using var tool = Launch(command);
         var output = await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync());
         await tool.WaitForExitAsync();
-        if (tool.ExitCode != 0) throw new BenchException($"'{string.Join(' ', command)}' ended with {tool.ExitCode}: {output[1]}");
+        if (tool.ExitCode != 0)
+            throw new BenchException($"'{string.Join(' ', command)}' ended with {tool.ExitCode}: {output[1]}");
     }
 }

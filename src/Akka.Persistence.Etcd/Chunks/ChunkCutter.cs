@@ -10,19 +10,21 @@ internal static class ChunkCutter
         var buffer = new byte[size];
         var used = 0;
         foreach (var piece in pieces)
-            for (var rest = piece; rest.Length > 0;)
+            for (var rest = piece; rest.Length > 0; )
             {
                 var some = Math.Min(rest.Length, size - used);
                 rest.Span[..some].CopyTo(buffer.AsSpan(used));
                 rest = rest[some..];
                 used += some;
-                if (used < size) continue;
+                if (used < size)
+                    continue;
 
                 yield return UnsafeByteOperations.UnsafeWrap(buffer);
                 buffer = new byte[size];
                 used = 0;
             }
-        if (used > 0) yield return UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, used));
+        if (used > 0)
+            yield return UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, used));
     }
 
     /// <summary>Splits an array without copying. The array must not change until the chunks are stored.</summary>

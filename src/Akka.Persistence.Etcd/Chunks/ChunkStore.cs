@@ -7,9 +7,17 @@ namespace Akka.Persistence.Etcd.Chunks;
 /// <summary>Stores and reads values that are too large for one request, as chunks under separate keys.</summary>
 internal sealed class ChunkStore(EtcdConnection connection, int maxInFlight)
 {
-    /// <summary>Stores the first chunk alone, then the others concurrently. A concurrent deletion of any chunk therefore also removes the first.</summary>
+    /// <summary>
+    /// Stores the first chunk alone, then the others concurrently. A concurrent deletion of any chunk therefore also
+    /// removes the first.
+    /// </summary>
     /// <returns>The number of chunks.</returns>
-    public async Task<int> PutAsync(string what, Func<int, ByteString> key, IEnumerable<ByteString> chunks, CancellationToken stop)
+    public async Task<int> PutAsync(
+        string what,
+        Func<int, ByteString> key,
+        IEnumerable<ByteString> chunks,
+        CancellationToken stop
+    )
     {
         var count = 0;
         var puts = new List<Task>(maxInFlight);
@@ -17,7 +25,8 @@ internal sealed class ChunkStore(EtcdConnection connection, int maxInFlight)
         {
             var request = new PutRequest { Key = key(count++), Value = chunk };
             puts.Add(connection.CallAsync(what, (e, o) => e.Kv.PutAsync(request, o), stop));
-            if (count > 1 && puts.Count < maxInFlight) continue;
+            if (count > 1 && puts.Count < maxInFlight)
+                continue;
 
             var put = await Task.WhenAny(puts);
             puts.Remove(put);
@@ -30,13 +39,21 @@ internal sealed class ChunkStore(EtcdConnection connection, int maxInFlight)
     /// <summary>Reads the chunks in order, with read-ahead.</summary>
     /// <param name="revision">The etcd revision to read at, or 0 for the latest.</param>
     /// <returns>The chunks, with null for each missing one.</returns>
-    public async IAsyncEnumerable<ByteString?> ReadAsync(string what, Func<int, ByteString> key, int count, long revision, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<ByteString?> ReadAsync(
+        string what,
+        Func<int, ByteString> key,
+        int count,
+        long revision,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken stop = default
+    )
     {
         var reads = new Queue<Task<RangeResponse>>();
-        for (var next = 0; next < count || reads.Count > 0;)
+        for (var next = 0; next < count || reads.Count > 0; )
         {
             while (next < count && reads.Count < maxInFlight)
-                reads.Enqueue(connection.RangeAsync(what, new RangeRequest { Key = key(next++), Revision = revision }, stop));
+                reads.Enqueue(
+                    connection.RangeAsync(what, new RangeRequest { Key = key(next++), Revision = revision }, stop)
+                );
             var answer = await reads.Dequeue();
             yield return answer.Kvs.Count == 0 ? null : answer.Kvs[0].Value;
         }

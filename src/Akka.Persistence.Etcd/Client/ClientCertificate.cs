@@ -5,7 +5,9 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>Reads the client certificate and the intermediates in its file, which a server that trusts only the root CA needs.</summary>
+/// <summary>
+/// Reads the client certificate and the intermediates in its file, which a server that trusts only the root CA needs.
+/// </summary>
 internal static class ClientCertificate
 {
     /// <exception cref="ConfigurationException">A file is invalid. The message names it.</exception>
@@ -21,7 +23,9 @@ internal static class ClientCertificate
         catch (CryptographicException e)
         {
             throw new ConfigurationException(
-                $"akka.persistence.etcd.tls: '{tls.CertificateFile}' and '{tls.KeyFile}' are not a valid PEM certificate and key pair: {e.Message}", e);
+                $"akka.persistence.etcd.tls: '{tls.CertificateFile}' and '{tls.KeyFile}' are not a valid PEM certificate and key pair: {e.Message}",
+                e
+            );
         }
     }
 

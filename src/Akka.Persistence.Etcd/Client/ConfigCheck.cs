@@ -10,7 +10,8 @@ internal static class ConfigCheck
     public static void RefuseUnknown(Config config, string section, params Config[] known)
     {
         for (var layer = config; layer is not null; layer = layer.Fallback)
-            if (layer.Root is { } root && root.IsObject()) RefuseUnknown(root.GetObject(), section, [.. known.SelectMany(Roots)]);
+            if (layer.Root is { } root && root.IsObject())
+                RefuseUnknown(root.GetObject(), section, [.. known.SelectMany(Roots)]);
     }
 
     public static int GetIntInRange(Config config, string section, string key, int min, int max)
@@ -38,17 +39,24 @@ internal static class ConfigCheck
         {
             if (!names.Contains(name))
                 throw new ConfigurationException(
-                    $"{path}.{name} is not a setting of Akka.Persistence.Etcd. Valid settings: {string.Join(", ", names.Order())}.");
+                    $"{path}.{name} is not a setting of Akka.Persistence.Etcd. Valid settings: {string.Join(", ", names.Order())}."
+                );
 
-            var inner = known.Select(k => k.GetKey(name)).Where(k => k is not null && k.IsObject()).Select(k => k.GetObject()).ToArray();
+            var inner = known
+                .Select(k => k.GetKey(name))
+                .Where(k => k is not null && k.IsObject())
+                .Select(k => k.GetObject())
+                .ToArray();
             var free = inner.Length == 0 || inner.Any(i => i.Items.Count == 0);
-            if (!free && child.IsObject()) RefuseUnknown(child.GetObject(), $"{path}.{name}", inner);
+            if (!free && child.IsObject())
+                RefuseUnknown(child.GetObject(), $"{path}.{name}", inner);
         }
     }
 
     private static IEnumerable<HoconObject> Roots(Config config)
     {
         for (var layer = config; layer is not null; layer = layer.Fallback)
-            if (layer.Root is { } root && root.IsObject()) yield return root.GetObject();
+            if (layer.Root is { } root && root.IsObject())
+                yield return root.GetObject();
     }
 }

@@ -21,7 +21,7 @@ internal sealed class EndpointList : IDisposable
         get
         {
             var addresses = settings.CurrentEndpoints;
-var before = configured;
+            var before = configured;
             return (ReferenceEquals(addresses, before.Addresses) ? before : configured = Open(addresses)).Endpoints;
         }
     }
@@ -30,7 +30,8 @@ var before = configured;
     {
         lock (gate)
         {
-            foreach (var endpoint in opened.Values) endpoint.Dispose();
+            foreach (var endpoint in opened.Values)
+                endpoint.Dispose();
         }
     }
 
@@ -38,7 +39,8 @@ var before = configured;
     {
         lock (gate)
         {
-            foreach (var address in addresses.Where(a => !opened.ContainsKey(a))) opened[address] = new(address, EtcdChannels.Open(address, settings));
+            foreach (var address in addresses.Where(a => !opened.ContainsKey(a)))
+                opened[address] = new(address, EtcdChannels.Open(address, settings));
             return new EndpointSet(addresses, [.. addresses.Distinct().Select(a => opened[a])]);
         }
     }

@@ -28,20 +28,24 @@ internal static class EtcdChannels
             // Ignore http_proxy: it is meant for external traffic, and few proxies forward gRPC.
             UseProxy = false,
         };
-        if (settings.Tls.IsSet) handler.SslOptions = CreateSslOptions(settings.Tls);
+        if (settings.Tls.IsSet)
+            handler.SslOptions = CreateSslOptions(settings.Tls);
         settings.Client.ConfigureHandler?.Invoke(handler);
-        return GrpcChannel.ForAddress(address, new GrpcChannelOptions
-        {
-            HttpHandler = handler,
-            DisposeHttpClient = true,
-            MaxReceiveMessageSize = null,
-            MaxSendMessageSize = null,
-            // EtcdConnection counts and retries failures across endpoints, so the channel must not hide them.
-            MaxRetryAttempts = 1,
-            // gRPC's default backoff grows to two minutes during a long outage of a member.
-            InitialReconnectBackoff = InitialBackoff,
-            MaxReconnectBackoff = MaxBackoff,
-        });
+        return GrpcChannel.ForAddress(
+            address,
+            new GrpcChannelOptions
+            {
+                HttpHandler = handler,
+                DisposeHttpClient = true,
+                MaxReceiveMessageSize = null,
+                MaxSendMessageSize = null,
+                // EtcdConnection counts and retries failures across endpoints, so the channel must not hide them.
+                MaxRetryAttempts = 1,
+                // gRPC's default backoff grows to two minutes during a long outage of a member.
+                InitialReconnectBackoff = InitialBackoff,
+                MaxReconnectBackoff = MaxBackoff,
+            }
+        );
     }
 
     private static SslClientAuthenticationOptions CreateSslOptions(TlsSettings tls)
@@ -56,7 +60,8 @@ internal static class EtcdChannels
             };
             options.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(tls.CaFile);
         }
-        if (tls.CertificateFile.Length > 0) options.ClientCertificateContext = ClientCertificate.Read(tls);
+        if (tls.CertificateFile.Length > 0)
+            options.ClientCertificateContext = ClientCertificate.Read(tls);
         return options;
     }
 }

@@ -4,7 +4,10 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>Calls etcd and fails over between endpoints, with one deadline for all attempts. Requests must be idempotent, because an attempt whose response was lost may have been applied.</summary>
+/// <summary>
+/// Calls etcd and fails over between endpoints, with one deadline for all attempts. Requests must be idempotent,
+/// because an attempt whose response was lost may have been applied.
+/// </summary>
 public sealed class EtcdConnection : IDisposable
 {
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(50);
@@ -32,7 +35,8 @@ public sealed class EtcdConnection : IDisposable
     {
         get
         {
-            if (Volatile.Read(ref current) is var last && Array.IndexOf(endpoints.Current, last) < 0) Suspect(last);
+            if (Volatile.Read(ref current) is var last && Array.IndexOf(endpoints.Current, last) < 0)
+                Suspect(last);
             return Volatile.Read(ref current);
         }
     }
@@ -55,7 +59,11 @@ public sealed class EtcdConnection : IDisposable
     /// <param name="start">Starts the call at an endpoint. May run several times.</param>
     /// <param name="stop">Cancels the call.</param>
     /// <exception cref="EtcdException">All attempts failed, or etcd refused the call.</exception>
-    public async Task<T> CallAsync<T>(string what, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop = default)
+    public async Task<T> CallAsync<T>(
+        string what,
+        Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start,
+        CancellationToken stop = default
+    )
     {
         var began = time.GetTimestamp();
         var refusedTokens = 0;
@@ -76,28 +84,48 @@ public sealed class EtcdConnection : IDisposable
             catch (RpcException e) when (!stop.IsCancellationRequested)
             {
                 var isStaleToken = settings.HasUser && headers is not null && EtcdFaults.IsStaleToken(e);
-                if (isStaleToken) token.Forget(headers);
-                else if (EtcdFaults.IsTransient(e)) Suspect(endpoint);
-                else throw EtcdFaults.Describe(EtcdFaults.Classify(e), what, endpoint.ToString(), e, settings);
+                if (isStaleToken)
+                    token.Forget(headers);
+                else if (EtcdFaults.IsTransient(e))
+                    Suspect(endpoint);
+                else
+                    throw EtcdFaults.Describe(EtcdFaults.Classify(e), what, endpoint.ToString(), e, settings);
 
                 // Tokens expire in normal operation, so retry the first rejection immediately.
                 var pause = isStaleToken && refusedTokens++ == 0 ? TimeSpan.Zero : GetBackoff(attempt);
                 if (time.GetElapsedTime(began) + pause >= settings.Deadline)
                 {
                     // A timeout caused by the overall deadline is uninformative, so report the previous error.
-                    var reported = isCutShort && EtcdFaults.Classify(e) == EtcdFault.TimedOut && previousError is not null ? previousError : e;
-                    throw EtcdFaults.Describe(EtcdFaults.Classify(reported), what, DescribeAttempts(attempt), reported, settings);
+                    var reported =
+                        isCutShort && EtcdFaults.Classify(e) == EtcdFault.TimedOut && previousError is not null
+                            ? previousError
+                            : e;
+                    throw EtcdFaults.Describe(
+                        EtcdFaults.Classify(reported),
+                        what,
+                        DescribeAttempts(attempt),
+                        reported,
+                        settings
+                    );
                 }
 
                 previousError = e;
-                if (pause > TimeSpan.Zero) await Task.Delay(pause, time, stop);
+                if (pause > TimeSpan.Zero)
+                    await Task.Delay(pause, time, stop);
             }
         }
     }
 
-    /// <summary>Calls one endpoint without failover, and returns the response or the failure within the timeout.</summary>
+    /// <summary>
+    /// Calls one endpoint without failover, and returns the response or the failure within the timeout.
+    /// </summary>
     internal async Task<(T? Answer, EtcdException? Failure)> TryCallEndpointAsync<T>(
-        string what, EtcdEndpoint endpoint, TimeSpan timeout, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop)
+        string what,
+        EtcdEndpoint endpoint,
+        TimeSpan timeout,
+        Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start,
+        CancellationToken stop
+    )
         where T : class
     {
         var until = GetDeadline(timeout);
@@ -110,7 +138,8 @@ public sealed class EtcdConnection : IDisposable
                 using var call = start(endpoint, new CallOptions(headers, until, stop));
                 return (await call.ResponseAsync, null);
             }
-            catch (RpcException e) when (!isRepeated && headers is not null && settings.HasUser && EtcdFaults.IsStaleToken(e))
+            catch (RpcException e)
+                when (!isRepeated && headers is not null && settings.HasUser && EtcdFaults.IsStaleToken(e))
             {
                 token.Forget(headers);
             }
@@ -131,7 +160,11 @@ public sealed class EtcdConnection : IDisposable
 
     /// <summary>Calls all endpoints concurrently and returns the first successful response.</summary>
     internal async Task<(T? Answer, EtcdException? Failure)> TryCallAnyEndpointAsync<T>(
-        string what, TimeSpan timeout, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop)
+        string what,
+        TimeSpan timeout,
+        Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start,
+        CancellationToken stop
+    )
         where T : class
     {
         using var answered = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -149,7 +182,8 @@ public sealed class EtcdConnection : IDisposable
             }
 
             // Prefer an error from a reachable member. Unreachable members are reported separately.
-            if (failure is null || failure.Fault is EtcdFault.Unavailable or EtcdFault.TimedOut) failure = result.Failure;
+            if (failure is null || failure.Fault is EtcdFault.Unavailable or EtcdFault.TimedOut)
+                failure = result.Failure;
         }
 
         stop.ThrowIfCancellationRequested();
@@ -164,7 +198,11 @@ public sealed class EtcdConnection : IDisposable
     public void Suspect(EtcdEndpoint endpoint)
     {
         var present = endpoints.Current;
-        Interlocked.CompareExchange(ref current, present[(Array.IndexOf(present, endpoint) + 1) % present.Length], endpoint);
+        Interlocked.CompareExchange(
+            ref current,
+            present[(Array.IndexOf(present, endpoint) + 1) % present.Length],
+            endpoint
+        );
     }
 
     /// <summary>Discards a token that etcd rejected, so that the next call authenticates again.</summary>
@@ -184,7 +222,8 @@ public sealed class EtcdConnection : IDisposable
     // Try the next endpoint immediately. Back off exponentially after each full round.
     private TimeSpan GetBackoff(int attempt)
     {
-        if (attempt % Endpoints.Count != 0) return TimeSpan.Zero;
+        if (attempt % Endpoints.Count != 0)
+            return TimeSpan.Zero;
         var pause = InitialBackoff * Math.Pow(2, Math.Min(10, attempt / Endpoints.Count - 1));
         return pause < MaxBackoff ? pause : MaxBackoff;
     }

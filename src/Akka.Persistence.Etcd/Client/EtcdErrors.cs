@@ -16,15 +16,18 @@ internal enum EtcdErrorScope
 }
 
 /// <summary>The classification of an etcd error.</summary>
-/// <param name="MessagePart">A part of the error text, which is stable across etcd releases, unlike the gRPC code.</param>
+/// <param name="MessagePart">A part of the error text, which is stable across etcd releases, unlike the gRPC
+/// code.</param>
 /// <param name="Remedy">Null to use the fault's default remedy.</param>
 internal sealed record EtcdError(string MessagePart, EtcdErrorScope Scope, EtcdFault Fault, string? Remedy = null);
 
 /// <summary>Classifies the errors that etcd returns to a client.</summary>
 internal static class EtcdErrors
 {
-    private const string LearnerRemedy = "This member is a learner. Promote it (etcdctl member promote), or remove it from the endpoints until it is promoted.";
-    private const string TokenRemedy = "etcd rejects the tokens it issues. Check the members' --auth-token setting, and whether they keep restarting.";
+    private const string LearnerRemedy =
+        "This member is a learner. Promote it (etcdctl member promote), or remove it from the endpoints until it is promoted.";
+    private const string TokenRemedy =
+        "etcd rejects the tokens it issues. Check the members' --auth-token setting, and whether they keep restarting.";
 
     private static readonly EtcdError[] Known =
     [
@@ -38,11 +41,9 @@ internal static class EtcdErrors
         new("unhealthy cluster", EtcdErrorScope.Member, EtcdFault.Unavailable),
         new("too many requests", EtcdErrorScope.Member, EtcdFault.Unavailable),
         new("cluster version not found", EtcdErrorScope.Member, EtcdFault.Unavailable),
-
         new("invalid auth token", EtcdErrorScope.Token, EtcdFault.Credentials, TokenRemedy),
         new("revision of auth store is old", EtcdErrorScope.Token, EtcdFault.Credentials, TokenRemedy),
         new("revision in header is old", EtcdErrorScope.Token, EtcdFault.Credentials, TokenRemedy),
-
         new("database space exceeded", EtcdErrorScope.Request, EtcdFault.NoSpace),
         new("required revision has been compacted", EtcdErrorScope.Request, EtcdFault.Compacted),
         new("request is too large", EtcdErrorScope.Request, EtcdFault.TooLarge),
@@ -53,21 +54,31 @@ internal static class EtcdErrors
         new("invalid user ID or password", EtcdErrorScope.Request, EtcdFault.Credentials),
         new("user name is empty", EtcdErrorScope.Request, EtcdFault.Credentials),
         new("authentication is not enabled", EtcdErrorScope.Request, EtcdFault.Credentials),
-        new("corrupt cluster", EtcdErrorScope.Request, EtcdFault.Damaged,
-            "The members' data is inconsistent (alarm CORRUPT). Run 'etcdctl alarm list' to find the member to remove and add again."),
+        new(
+            "corrupt cluster",
+            EtcdErrorScope.Request,
+            EtcdFault.Damaged,
+            "The members' data is inconsistent (alarm CORRUPT). Run 'etcdctl alarm list' to find the member to remove and add again."
+        ),
     ];
 
     public static EtcdError Classify(RpcException e) =>
-        Array.Find(Known, a => e.Status.Detail.Contains(a.MessagePart, StringComparison.Ordinal)) ?? ClassifyStatusCode(e.StatusCode);
+        Array.Find(Known, a => e.Status.Detail.Contains(a.MessagePart, StringComparison.Ordinal))
+        ?? ClassifyStatusCode(e.StatusCode);
 
     // Classifies errors from a proxy, gRPC or the network.
-    private static EtcdError ClassifyStatusCode(StatusCode code) => code switch
-    {
-        StatusCode.DeadlineExceeded => new("", EtcdErrorScope.Member, EtcdFault.TimedOut),
-        StatusCode.Unavailable or StatusCode.Internal or StatusCode.Aborted or StatusCode.Cancelled or StatusCode.Unknown or StatusCode.ResourceExhausted =>
-            new("", EtcdErrorScope.Member, EtcdFault.Unavailable),
-        StatusCode.Unauthenticated => new("", EtcdErrorScope.Token, EtcdFault.Credentials),
-        StatusCode.PermissionDenied => new("", EtcdErrorScope.Request, EtcdFault.Permission),
-        _ => new("", EtcdErrorScope.Request, EtcdFault.Refused),
-    };
+    private static EtcdError ClassifyStatusCode(StatusCode code) =>
+        code switch
+        {
+            StatusCode.DeadlineExceeded => new("", EtcdErrorScope.Member, EtcdFault.TimedOut),
+            StatusCode.Unavailable
+            or StatusCode.Internal
+            or StatusCode.Aborted
+            or StatusCode.Cancelled
+            or StatusCode.Unknown
+            or StatusCode.ResourceExhausted => new("", EtcdErrorScope.Member, EtcdFault.Unavailable),
+            StatusCode.Unauthenticated => new("", EtcdErrorScope.Token, EtcdFault.Credentials),
+            StatusCode.PermissionDenied => new("", EtcdErrorScope.Request, EtcdFault.Permission),
+            _ => new("", EtcdErrorScope.Request, EtcdFault.Refused),
+        };
 }

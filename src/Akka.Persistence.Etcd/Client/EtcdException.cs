@@ -3,13 +3,17 @@ namespace Akka.Persistence.Etcd.Client;
 /// <summary>The reason that a call to etcd failed.</summary>
 public enum EtcdFault
 {
-    /// <summary>No endpoint was reachable, or etcd had no leader, before the deadline. The request may still have been applied.</summary>
+    /// <summary>
+    /// No endpoint was reachable, or etcd had no leader, before the deadline. The request may still have been applied.
+    /// </summary>
     Unavailable,
 
     /// <summary>No endpoint responded before the deadline. The request may still have been applied.</summary>
     TimedOut,
 
-    /// <summary>etcd's database is at its quota (alarm NOSPACE). The write that reaches the quota may still have been applied.</summary>
+    /// <summary>
+    /// etcd's database is at its quota (alarm NOSPACE). The write that reaches the quota may still have been applied.
+    /// </summary>
     NoSpace,
 
     /// <summary>The credentials were rejected, or are required and missing.</summary>
@@ -41,7 +45,8 @@ public enum EtcdFault
 public sealed class EtcdException : Exception
 {
     /// <summary>Creates an exception with a fault category and a message.</summary>
-    public EtcdException(EtcdFault fault, string message, Exception? inner = null) : base(message, inner) => Fault = fault;
+    public EtcdException(EtcdFault fault, string message, Exception? inner = null)
+        : base(message, inner) => Fault = fault;
 
     /// <summary>The category of the failure.</summary>
     public EtcdFault Fault { get; }

@@ -13,7 +13,9 @@ public sealed record EtcdSettings
     /// <summary>The prefix of all keys.</summary>
     public required string KeyPrefix { get; init; }
 
-    /// <summary>The etcd user. Empty if there is none or <see cref="EtcdClientOptions.Credentials"/> supplies it.</summary>
+    /// <summary>
+    /// The etcd user. Empty if there is none or <see cref="EtcdClientOptions.Credentials"/> supplies it.
+    /// </summary>
     public required string Username { get; init; }
 
     /// <summary>The password of <see cref="Username"/>.</summary>
@@ -46,7 +48,8 @@ public sealed record EtcdSettings
     /// <summary>The configuration path of these settings, for error messages.</summary>
     internal string Path { get; init; } = Section;
 
-    internal IReadOnlyList<Uri> CurrentEndpoints => Client.Endpoints?.Invoke() is { Count: > 0 } present ? present : Endpoints;
+    internal IReadOnlyList<Uri> CurrentEndpoints =>
+        Client.Endpoints?.Invoke() is { Count: > 0 } present ? present : Endpoints;
 
     internal bool HasUser => Username.Length > 0 || Client.Credentials is not null;
 
@@ -75,7 +78,8 @@ public sealed record EtcdSettings
             Deadline = GetPositiveDuration(config, path, "deadline"),
             KeepAliveInterval = GetPositiveDuration(config, path, "keep-alive-interval"),
             KeepAliveTimeout = GetPositiveDuration(config, path, "keep-alive-timeout"),
-            Quota = config.GetByteSize("quota") ?? throw InvalidSetting(path, "quota is not a valid size, such as 2GiB."),
+            Quota = config.GetByteSize("quota")
+                ?? throw InvalidSetting(path, "quota is not a valid size, such as 2GiB."),
             Path = path,
         };
         settings.Validate();
@@ -87,19 +91,30 @@ public sealed record EtcdSettings
 
     private void Validate()
     {
-        if (Endpoints.Count == 0) throw InvalidSetting(Path, "endpoints is empty: list the client address of every etcd member.");
-        if (Endpoints.Any(e => e.Scheme != Endpoints[0].Scheme)) throw InvalidSetting(Path,
-            "endpoints mixes http:// and https://: use the same scheme for all endpoints.");
-        if (KeyPrefix.Length == 0) throw InvalidSetting(Path, "key-prefix is empty: give this Akka cluster's keys a prefix such as \"akka/\".");
-        if (Username.Length == 0 != (Password.Length == 0)) throw InvalidSetting(Path, "username and password must be set together, or both be empty.");
-        if (Tls.IsSet && Endpoints[0].Scheme != Uri.UriSchemeHttps) throw InvalidSetting(Path, "tls is set, but the endpoints are http://: use https://.");
-        if (Deadline < AttemptTimeout) throw InvalidSetting(Path, $"deadline ({Deadline}) is shorter than attempt-timeout ({AttemptTimeout}).");
+        if (Endpoints.Count == 0)
+            throw InvalidSetting(Path, "endpoints is empty: list the client address of every etcd member.");
+        if (Endpoints.Any(e => e.Scheme != Endpoints[0].Scheme))
+            throw InvalidSetting(Path, "endpoints mixes http:// and https://: use the same scheme for all endpoints.");
+        if (KeyPrefix.Length == 0)
+            throw InvalidSetting(
+                Path,
+                "key-prefix is empty: give this Akka cluster's keys a prefix such as \"akka/\"."
+            );
+        if (Username.Length == 0 != (Password.Length == 0))
+            throw InvalidSetting(Path, "username and password must be set together, or both be empty.");
+        if (Tls.IsSet && Endpoints[0].Scheme != Uri.UriSchemeHttps)
+            throw InvalidSetting(Path, "tls is set, but the endpoints are http://: use https://.");
+        if (Deadline < AttemptTimeout)
+            throw InvalidSetting(Path, $"deadline ({Deadline}) is shorter than attempt-timeout ({AttemptTimeout}).");
     }
 
     private static Uri ParseEndpoint(string text, string path) =>
         Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri.AbsolutePath is "/"
             ? uri
-            : throw InvalidSetting(path, $"endpoints contains the invalid URL '{text}': use http://host:port or https://host:port.");
+            : throw InvalidSetting(
+                path,
+                $"endpoints contains the invalid URL '{text}': use http://host:port or https://host:port."
+            );
 
     private static TimeSpan GetPositiveDuration(Config config, string path, string key)
     {
@@ -118,7 +133,11 @@ public sealed record TlsSettings(string CaFile, string CertificateFile, string K
 
     internal static TlsSettings From(Config config, string path)
     {
-        var tls = new TlsSettings(config.GetString("ca-file"), config.GetString("certificate-file"), config.GetString("key-file"));
+        var tls = new TlsSettings(
+            config.GetString("ca-file"),
+            config.GetString("certificate-file"),
+            config.GetString("key-file")
+        );
         if (tls.CertificateFile.Length == 0 != (tls.KeyFile.Length == 0))
             throw new ConfigurationException($"{path}: certificate-file and key-file must be set together.");
         foreach (var file in (string[])[tls.CaFile, tls.CertificateFile, tls.KeyFile])

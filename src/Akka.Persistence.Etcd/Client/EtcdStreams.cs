@@ -5,9 +5,16 @@ namespace Akka.Persistence.Etcd.Client;
 /// <summary>Sends requests on bidirectional streams.</summary>
 internal static class EtcdStreams
 {
-    /// <summary>Sends one request. A lost connection always causes an <see cref="RpcException"/>, which gRPC guarantees only for reads.</summary>
+    /// <summary>
+    /// Sends one request. A lost connection always causes an <see cref="RpcException"/>, which gRPC guarantees only for
+    /// reads.
+    /// </summary>
     /// <exception cref="RpcException">The call has ended. The exception carries its final status, if any.</exception>
-    public static async Task SendAsync<TRequest, TResponse>(this AsyncDuplexStreamingCall<TRequest, TResponse> call, TRequest request, CancellationToken stop)
+    public static async Task SendAsync<TRequest, TResponse>(
+        this AsyncDuplexStreamingCall<TRequest, TResponse> call,
+        TRequest request,
+        CancellationToken stop
+    )
     {
         try
         {
@@ -16,7 +23,9 @@ internal static class EtcdStreams
         catch (Exception e) when (EtcdFaults.IsConnectionLost(e))
         {
             await DrainResponsesAsync(call.ResponseStream, stop);
-            throw new RpcException(new Status(StatusCode.Unavailable, "the connection was lost while sending a request", e));
+            throw new RpcException(
+                new Status(StatusCode.Unavailable, "the connection was lost while sending a request", e)
+            );
         }
     }
 

@@ -17,12 +17,14 @@ internal sealed class EtcdToken(EtcdSettings settings)
     /// <param name="refused">The headers of the rejected call.</param>
     public void Forget(Metadata? refused)
     {
-        if (settings.HasUser && refused is not null) Interlocked.CompareExchange(ref headers, null, refused);
+        if (settings.HasUser && refused is not null)
+            Interlocked.CompareExchange(ref headers, null, refused);
     }
 
     public void Forget()
     {
-        if (settings.HasUser) Volatile.Write(ref headers, null);
+        if (settings.HasUser)
+            Volatile.Write(ref headers, null);
     }
 
     private async Task<Metadata> AuthenticateAsync(EtcdEndpoint endpoint, DateTime until, CancellationToken stop)
@@ -30,7 +32,8 @@ internal sealed class EtcdToken(EtcdSettings settings)
         await authenticationLock.WaitAsync(stop);
         try
         {
-            if (Volatile.Read(ref headers) is { } known) return known;
+            if (Volatile.Read(ref headers) is { } known)
+                return known;
 
             var user = await GetCredentialsAsync(stop);
             var request = new AuthenticateRequest { Name = user.Username, Password = user.Password };
@@ -47,14 +50,19 @@ internal sealed class EtcdToken(EtcdSettings settings)
 
     private async Task<EtcdCredentials> GetCredentialsAsync(CancellationToken stop)
     {
-        if (settings.Client.Credentials is not { } ask) return new EtcdCredentials(settings.Username, settings.Password);
+        if (settings.Client.Credentials is not { } ask)
+            return new EtcdCredentials(settings.Username, settings.Password);
         try
         {
             return await ask(stop);
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            throw new EtcdException(EtcdFault.Credentials, $"Cannot get credentials for {settings}: EtcdClientOptions.Credentials failed: {e.Message}", e);
+            throw new EtcdException(
+                EtcdFault.Credentials,
+                $"Cannot get credentials for {settings}: EtcdClientOptions.Credentials failed: {e.Message}",
+                e
+            );
         }
     }
 }

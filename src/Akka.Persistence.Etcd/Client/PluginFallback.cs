@@ -8,9 +8,13 @@ internal static class PluginFallback
     // Free-form in Akka: an empty object here allows anything.
     private const string Adapters = "event-adapters {}\nevent-adapter-bindings {}\nauto-initialize = off";
 
-    public static Config Journal { get; } = ConfigurationFactory.ParseString(Adapters)
-        .WithFallback(Persistence.DefaultConfig().GetConfig("akka.persistence.journal-plugin-fallback"));
+    public static Config Journal { get; } =
+        ConfigurationFactory
+            .ParseString(Adapters)
+            .WithFallback(Persistence.DefaultConfig().GetConfig("akka.persistence.journal-plugin-fallback"));
 
-    public static Config SnapshotStore { get; } = ConfigurationFactory.ParseString("auto-initialize = off")
-        .WithFallback(Persistence.DefaultConfig().GetConfig("akka.persistence.snapshot-store-plugin-fallback"));
+    public static Config SnapshotStore { get; } =
+        ConfigurationFactory
+            .ParseString("auto-initialize = off")
+            .WithFallback(Persistence.DefaultConfig().GetConfig("akka.persistence.snapshot-store-plugin-fallback"));
 }

@@ -6,7 +6,9 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>Connection options for Akka.Hosting. A null property keeps its value from <c>akka.persistence.etcd</c>.</summary>
+/// <summary>
+/// Connection options for Akka.Hosting. A null property keeps its value from <c>akka.persistence.etcd</c>.
+/// </summary>
 public sealed record EtcdConnectionOptions
 {
     /// <summary>The client addresses of all etcd members, as in <c>http://etcd1:2379</c>.</summary>
@@ -43,19 +45,22 @@ public sealed record EtcdConnectionOptions
     internal Config ToConfig(string section)
     {
         var hocon = new StringBuilder($"{section} {{\n");
-        if (Endpoints is not null) hocon.AppendLine($"endpoints = [{string.Join(", ", Endpoints.Select(e => e.ToHocon()))}]");
+        if (Endpoints is not null)
+            hocon.AppendLine($"endpoints = [{string.Join(", ", Endpoints.Select(e => e.ToHocon()))}]");
         Add("key-prefix", KeyPrefix);
         Add("username", Username);
         Add("password", Password);
         Add("tls.ca-file", CaFile);
         Add("tls.certificate-file", CertificateFile);
         Add("tls.key-file", KeyFile);
-        if (Deadline is { } deadline) hocon.AppendLine(string.Create(CultureInfo.InvariantCulture, $"deadline = {deadline.TotalMilliseconds}ms"));
+        if (Deadline is { } deadline)
+            hocon.AppendLine(string.Create(CultureInfo.InvariantCulture, $"deadline = {deadline.TotalMilliseconds}ms"));
         return ConfigurationFactory.ParseString(hocon.Append('}').ToString());
 
         void Add(string key, string? value)
         {
-            if (value is not null) hocon.AppendLine($"{key} = {value.ToHocon()}");
+            if (value is not null)
+                hocon.AppendLine($"{key} = {value.ToHocon()}");
         }
     }
 }

@@ -7,7 +7,10 @@ namespace Akka.Persistence.Etcd.Hosting;
 /// <summary>Exposes <see cref="EtcdHealth"/> as an Akka.Hosting health check.</summary>
 internal sealed class EtcdHealthCheck : IAkkaHealthCheck
 {
-    public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
+    public async Task<HealthCheckResult> CheckHealthAsync(
+        AkkaHealthCheckContext context,
+        CancellationToken cancellationToken = default
+    )
     {
         var health = await EtcdPersistence.Get(context.ActorSystem).CheckHealthAsync(cancellationToken);
         return health.Condition switch

@@ -5,13 +5,16 @@ using Akka.Persistence.Hosting;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>Journal options for Akka.Hosting. A null property keeps its value from <c>akka.persistence.journal.etcd</c>.</summary>
+/// <summary>
+/// Journal options for Akka.Hosting. A null property keeps its value from <c>akka.persistence.journal.etcd</c>.
+/// </summary>
 public sealed class EtcdJournalOptions : JournalOptions
 {
     /// <summary>Options with the defaults of the library.</summary>
     /// <param name="isDefaultPlugin">Whether this is the default journal for persistent actors.</param>
     /// <param name="identifier">The last part of the plugin's id.</param>
-    public EtcdJournalOptions(bool isDefaultPlugin = true, string identifier = "etcd") : base(isDefaultPlugin)
+    public EtcdJournalOptions(bool isDefaultPlugin = true, string identifier = "etcd")
+        : base(isDefaultPlugin)
     {
         Identifier = identifier;
         Serializer = string.Empty;
@@ -36,9 +39,12 @@ public sealed class EtcdJournalOptions : JournalOptions
     /// <inheritdoc/>
     protected override StringBuilder Build(StringBuilder sb)
     {
-        if (MaxOperations is { } operations) sb.AppendLine($"max-operations = {operations}");
-        if (MaxTransactionSize is { } size) sb.AppendLine($"max-transaction-size = {size}B");
-        if (MaxInFlight is { } inFlight) sb.AppendLine($"max-in-flight = {inFlight}");
+        if (MaxOperations is { } operations)
+            sb.AppendLine($"max-operations = {operations}");
+        if (MaxTransactionSize is { } size)
+            sb.AppendLine($"max-transaction-size = {size}B");
+        if (MaxInFlight is { } inFlight)
+            sb.AppendLine($"max-in-flight = {inFlight}");
         return base.Build(sb);
     }
 }

@@ -27,7 +27,8 @@ public static class EtcdPersistenceHosting
         Action<AkkaPersistenceJournalBuilder>? journalBuilder = null,
         Action<AkkaPersistenceSnapshotBuilder>? snapshotBuilder = null,
         string pluginIdentifier = "etcd",
-        bool isDefaultPlugin = true)
+        bool isDefaultPlugin = true
+    )
     {
         var connection = new EtcdConnectionOptions { Endpoints = endpoints, KeyPrefix = keyPrefix };
         return builder.WithEtcdPersistence(
@@ -35,39 +36,52 @@ public static class EtcdPersistenceHosting
             mode == PersistenceMode.SnapshotStore ? null : new EtcdJournalOptions(isDefaultPlugin, pluginIdentifier),
             mode == PersistenceMode.Journal ? null : new EtcdSnapshotOptions(isDefaultPlugin, pluginIdentifier),
             journalBuilder,
-            snapshotBuilder);
+            snapshotBuilder
+        );
     }
 
     /// <summary>Adds the journal, the snapshot store or both, with the given options.</summary>
     /// <param name="builder">The actor system's configuration builder.</param>
-    /// <param name="connection">The connection for these plugins. The first call also sets the default for leases, read journals and health checks.</param>
+    /// <param name="connection">The connection for these plugins. The first call also sets the default for leases, read
+    /// journals and health checks.</param>
     /// <param name="journal">The journal options, or null to add no journal.</param>
     /// <param name="snapshots">The snapshot store options, or null to add no snapshot store.</param>
     /// <param name="journalBuilder">Event adapters and the journal's health checks.</param>
     /// <param name="snapshotBuilder">The snapshot store's health checks.</param>
-    /// <exception cref="ArgumentException">Both plugins' options are null, or a builder is given without its options.</exception>
+    /// <exception cref="ArgumentException">Both plugins' options are null, or a builder is given without its
+    /// options.</exception>
     public static AkkaConfigurationBuilder WithEtcdPersistence(
         this AkkaConfigurationBuilder builder,
         EtcdConnectionOptions connection,
         EtcdJournalOptions? journal,
         EtcdSnapshotOptions? snapshots,
         Action<AkkaPersistenceJournalBuilder>? journalBuilder = null,
-        Action<AkkaPersistenceSnapshotBuilder>? snapshotBuilder = null)
+        Action<AkkaPersistenceSnapshotBuilder>? snapshotBuilder = null
+    )
     {
-        if (journal is null && snapshots is null) throw new ArgumentException("Specify options for a journal, a snapshot store, or both.", nameof(journal));
-        if (journal is null && journalBuilder is not null) throw new ArgumentException("A journal builder requires journal options.", nameof(journalBuilder));
-        if (snapshots is null && snapshotBuilder is not null) throw new ArgumentException(
-            "A snapshot builder requires snapshot store options.", nameof(snapshotBuilder));
+        if (journal is null && snapshots is null)
+            throw new ArgumentException("Specify options for a journal, a snapshot store, or both.", nameof(journal));
+        if (journal is null && journalBuilder is not null)
+            throw new ArgumentException("A journal builder requires journal options.", nameof(journalBuilder));
+        if (snapshots is null && snapshotBuilder is not null)
+            throw new ArgumentException("A snapshot builder requires snapshot store options.", nameof(snapshotBuilder));
 
         string[] plugins = [.. JournalPath(journal), .. SnapshotPath(snapshots)];
         ConfigureConnection(builder, connection, plugins);
-        if (journal is not null) builder.WithJournal(journal, journalBuilder ?? (_ => { }));
-        if (snapshots is not null) builder.WithSnapshot(snapshots, snapshotBuilder ?? (_ => { }));
+        if (journal is not null)
+            builder.WithJournal(journal, journalBuilder ?? (_ => { }));
+        if (snapshots is not null)
+            builder.WithSnapshot(snapshots, snapshotBuilder ?? (_ => { }));
         return builder.AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append);
     }
 
-    // The first call sets akka.persistence.etcd, which code or configuration may still override. Later calls configure only their own plugins, so that the other plugins still find their data.
-    private static void ConfigureConnection(AkkaConfigurationBuilder builder, EtcdConnectionOptions connection, string[] plugins)
+    // The first call sets akka.persistence.etcd, which code or configuration may still override. Later calls configure
+    // only their own plugins, so that the other plugins still find their data.
+    private static void ConfigureConnection(
+        AkkaConfigurationBuilder builder,
+        EtcdConnectionOptions connection,
+        string[] plugins
+    )
     {
         var isFirst = !Setups.TryGetValue(builder, out var setup);
         if (isFirst)
@@ -75,18 +89,22 @@ public static class EtcdPersistenceHosting
             Setups.Add(builder, setup = new EtcdPersistenceSetup());
             builder.AddSetup(setup);
             builder.AddHocon(connection.ToConfig(EtcdSettings.Section), HoconAddMode.Prepend);
-            if (connection.Client is not null) setup.With(EtcdSettings.Section, connection.Client);
+            if (connection.Client is not null)
+                setup.With(EtcdSettings.Section, connection.Client);
             return;
         }
 
         foreach (var path in plugins)
         {
             builder.AddHocon(connection.ToConfig($"{path}.{PluginConnection.Key}"), HoconAddMode.Prepend);
-            if (connection.Client is not null) setup!.With(path, connection.Client);
+            if (connection.Client is not null)
+                setup!.With(path, connection.Client);
         }
     }
 
-    private static string[] JournalPath(EtcdJournalOptions? journal) => journal is null ? [] : [$"akka.persistence.journal.{journal.Identifier}"];
+    private static string[] JournalPath(EtcdJournalOptions? journal) =>
+        journal is null ? [] : [$"akka.persistence.journal.{journal.Identifier}"];
 
-    private static string[] SnapshotPath(EtcdSnapshotOptions? snapshots) => snapshots is null ? [] : [$"akka.persistence.snapshot-store.{snapshots.Identifier}"];
+    private static string[] SnapshotPath(EtcdSnapshotOptions? snapshots) =>
+        snapshots is null ? [] : [$"akka.persistence.snapshot-store.{snapshots.Identifier}"];
 }

@@ -5,7 +5,10 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Housekeeping;
 
-/// <summary>Compacts etcd's revisions to free the space of deleted data. It keeps the last interval's revisions, so that interrupted live queries can resume. It is safe to run on several nodes.</summary>
+/// <summary>
+/// Compacts etcd's revisions to free the space of deleted data. It keeps the last interval's revisions, so that
+/// interrupted live queries can resume. It is safe to run on several nodes.
+/// </summary>
 internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggingAdapter log)
 {
     private const string PermissionDeniedMessage =
@@ -27,9 +30,18 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         try
         {
             var last = revision;
-            revision = (await connection.RangeAsync(
-                "Reading the current revision", new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true }, stop)).Header.Revision;
-            ReportProblem(last <= compactedRevision || await TryCompactAsync(last, stop) ? null : PermissionDeniedMessage);
+            revision = (
+                await connection.RangeAsync(
+                    "Reading the current revision",
+                    new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true },
+                    stop
+                )
+            )
+                .Header
+                .Revision;
+            ReportProblem(
+                last <= compactedRevision || await TryCompactAsync(last, stop) ? null : PermissionDeniedMessage
+            );
         }
         catch (EtcdException e)
         {
@@ -41,7 +53,11 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
     {
         try
         {
-            await connection.CallAsync("Compaction", (e, o) => e.Kv.CompactAsync(new CompactionRequest { Revision = last }, o), stop);
+            await connection.CallAsync(
+                "Compaction",
+                (e, o) => e.Kv.CompactAsync(new CompactionRequest { Revision = last }, o),
+                stop
+            );
             EtcdMetrics.Compactions.Add(1);
         }
         catch (EtcdException e) when (e.Fault == EtcdFault.Compacted)
@@ -60,11 +76,13 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
     // Lacking permission is harmless if etcd or another client compacts. A denied revision then disappears eventually.
     private async Task<bool> DetectExternalCompactionAsync(long last, CancellationToken stop)
     {
-        if (deniedRevision > 0 && await IsCompactedAsync(deniedRevision, stop)) {
-isCompactedExternally = true;
-deniedRevision = last;
-}
-        else if (deniedRevision == 0) deniedRevision = last;
+        if (deniedRevision > 0 && await IsCompactedAsync(deniedRevision, stop))
+        {
+            isCompactedExternally = true;
+            deniedRevision = last;
+        }
+        else if (deniedRevision == 0)
+            deniedRevision = last;
         return isCompactedExternally;
     }
 
@@ -72,7 +90,16 @@ deniedRevision = last;
     {
         try
         {
-            await connection.RangeAsync("Reading an old revision", new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true, Revision = at }, stop);
+            await connection.RangeAsync(
+                "Reading an old revision",
+                new RangeRequest
+                {
+                    Key = keys.PersistenceIds,
+                    KeysOnly = true,
+                    Revision = at,
+                },
+                stop
+            );
             return false;
         }
         catch (EtcdException e)
@@ -83,8 +110,10 @@ deniedRevision = last;
 
     private void ReportProblem(string? problem)
     {
-        if (problem is null && Problem is not null) log.Info("etcd compaction has resumed");
-        else if (problem is not null && Problem is null) log.Warning("{0}", problem);
+        if (problem is null && Problem is not null)
+            log.Info("etcd compaction has resumed");
+        else if (problem is not null && Problem is null)
+            log.Warning("{0}", problem);
         Problem = problem;
     }
 }

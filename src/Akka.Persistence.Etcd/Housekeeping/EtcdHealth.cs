@@ -9,7 +9,9 @@ public enum EtcdCondition
     /// <summary>No problem was found.</summary>
     Healthy,
 
-    /// <summary>etcd serves requests, but a member is unreachable, a database is near its quota, or compaction fails.</summary>
+    /// <summary>
+    /// etcd serves requests, but a member is unreachable, a database is near its quota, or compaction fails.
+    /// </summary>
     Degraded,
 
     /// <summary>etcd is unavailable or rejects writes.</summary>
@@ -39,5 +41,13 @@ public sealed record EtcdHealth(EtcdCondition Condition, string Description, IRe
 /// <param name="IsLeader">Whether the member is the leader.</param>
 /// <param name="Problem">A description of the member's problem, or empty.</param>
 /// <param name="DatabaseSize">The size of the database file in bytes, or 0 if unknown.</param>
-/// <param name="DatabaseSizeInUse">The bytes in use. The rest is reused before the file grows, or freed by defragmentation.</param>
-public sealed record EtcdMember(Uri Endpoint, string Version, bool IsLeader, string Problem, long DatabaseSize, long DatabaseSizeInUse);
+/// <param name="DatabaseSizeInUse">The bytes in use. The rest is reused before the file grows, or freed by
+/// defragmentation.</param>
+public sealed record EtcdMember(
+    Uri Endpoint,
+    string Version,
+    bool IsLeader,
+    string Problem,
+    long DatabaseSize,
+    long DatabaseSizeInUse
+);

@@ -17,22 +17,42 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
     public async Task<EtcdHealth> RunAsync(CancellationToken stop)
     {
         var serving = CheckQuorumReadAsync("Health check", stop);
-        var listing = connection.TryCallAnyEndpointAsync("Listing alarms", timeout, (e, o) => e.Maintenance.AlarmAsync(ListAlarms, o), stop);
+        var listing = connection.TryCallAnyEndpointAsync(
+            "Listing alarms",
+            timeout,
+            (e, o) => e.Maintenance.AlarmAsync(ListAlarms, o),
+            stop
+        );
         var states = await Task.WhenAll(connection.Endpoints.Select(e => GetMemberStateAsync(e, stop)));
         var failure = await serving;
-var alarms = (await listing).Answer?.Alarms ?? [];
+        var alarms = (await listing).Answer?.Alarms ?? [];
 
         var members = states.Select(s => s.Member).ToList();
-        var problems = alarms.Select(a => DescribeAlarm(a, Array.Find(states, s => s.Id == a.MemberID)?.Member)).Concat(members.Select(m => m.Problem).Where(p => p.Length > 0)).ToList();
-        if (failure is not null && !problems.Contains(failure.Message)) problems.Add(failure.Message);
-        else if (failure is null && alarms.Count == 0 && Array.Exists(states, s => !s.IsServing)) problems.Add("The other members are still serving requests.");
+        var problems = alarms
+            .Select(a => DescribeAlarm(a, Array.Find(states, s => s.Id == a.MemberID)?.Member))
+            .Concat(members.Select(m => m.Problem).Where(p => p.Length > 0))
+            .ToList();
+        if (failure is not null && !problems.Contains(failure.Message))
+            problems.Add(failure.Message);
+        else if (failure is null && alarms.Count == 0 && Array.Exists(states, s => !s.IsServing))
+            problems.Add("The other members are still serving requests.");
 
-        var condition = failure is not null || alarms.Count > 0 ? EtcdCondition.Unhealthy : problems.Count > 0 ? EtcdCondition.Degraded : EtcdCondition.Healthy;
+        var condition =
+            failure is not null || alarms.Count > 0 ? EtcdCondition.Unhealthy
+            : problems.Count > 0 ? EtcdCondition.Degraded
+            : EtcdCondition.Healthy;
         var hint = Array.Exists(states, s => s.IsStatusDenied)
             ? "etcd reports its database size only to root, so this client cannot warn before it fills up. "
                 + $"Grant {settings.UserDescription} the root role (etcdctl user grant-role), or monitor etcd's metric etcd_mvcc_db_total_size_in_bytes."
             : "";
-        return new EtcdHealth(condition, problems.Count > 0 ? string.Join(' ', problems) : DescribeHealthy(members), members) { Hint = hint };
+        return new EtcdHealth(
+            condition,
+            problems.Count > 0 ? string.Join(' ', problems) : DescribeHealthy(members),
+            members
+        )
+        {
+            Hint = hint,
+        };
     }
 
     /// <summary>Checks that a quorum read succeeds.</summary>
@@ -40,19 +60,46 @@ var alarms = (await listing).Answer?.Alarms ?? [];
     public async Task<EtcdException?> CheckQuorumReadAsync(string what, CancellationToken stop)
     {
         var read = new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true };
-        return (await connection.TryCallAnyEndpointAsync(what, timeout, (e, o) => e.Kv.RangeAsync(read, o), stop)).Failure;
+        return (
+            await connection.TryCallAnyEndpointAsync(what, timeout, (e, o) => e.Kv.RangeAsync(read, o), stop)
+        ).Failure;
     }
 
     private async Task<MemberState> GetMemberStateAsync(EtcdEndpoint endpoint, CancellationToken stop)
     {
-        var (status, failure) = await connection.TryCallEndpointAsync("Status", endpoint, timeout, (e, o) => e.Maintenance.StatusAsync(new StatusRequest(), o), stop);
+        var (status, failure) = await connection.TryCallEndpointAsync(
+            "Status",
+            endpoint,
+            timeout,
+            (e, o) => e.Maintenance.StatusAsync(new StatusRequest(), o),
+            stop
+        );
 
         // Some releases report their status only to root. A permission error proves that the member is up.
-        if (failure?.Fault == EtcdFault.Permission) return new MemberState(new EtcdMember(endpoint.Address, "", IsLeader: false, "", 0, 0), 0, IsServing: true, IsStatusDenied: true);
-        if (status is null) return new MemberState(new EtcdMember(endpoint.Address, "", IsLeader: false, failure!.Message, 0, 0), 0, IsServing: false, IsStatusDenied: false);
+        if (failure?.Fault == EtcdFault.Permission)
+            return new MemberState(
+                new EtcdMember(endpoint.Address, "", IsLeader: false, "", 0, 0),
+                0,
+                IsServing: true,
+                IsStatusDenied: true
+            );
+        if (status is null)
+            return new MemberState(
+                new EtcdMember(endpoint.Address, "", IsLeader: false, failure!.Message, 0, 0),
+                0,
+                IsServing: false,
+                IsStatusDenied: false
+            );
 
         var unable = WhyCannotServe(endpoint, status);
-        var member = new EtcdMember(endpoint.Address, status.Version, status.Leader == status.Header.MemberId, unable ?? GetQuotaWarning(endpoint, status) ?? "", status.DbSize, status.DbSizeInUse);
+        var member = new EtcdMember(
+            endpoint.Address,
+            status.Version,
+            status.Leader == status.Header.MemberId,
+            unable ?? GetQuotaWarning(endpoint, status) ?? "",
+            status.DbSize,
+            status.DbSizeInUse
+        );
         return new MemberState(member, status.Header.MemberId, IsServing: unable is null, IsStatusDenied: false);
     }
 
@@ -72,22 +119,26 @@ var alarms = (await listing).Answer?.Alarms ?? [];
     {
         const double WarningRatio = 0.8;
         var quota = status.DbSizeQuota > 0 ? status.DbSizeQuota : settings.Quota;
-        if (status.DbSize < quota * WarningRatio) return null;
-        var remedy = status.DbSizeInUse < quota * WarningRatio / 2
-            ? "Most of the file is free space: run 'etcdctl defrag' on each member, one at a time."
-            : "Check that compaction is enabled and what is using the space, then run 'etcdctl defrag' on each member; or raise --quota-backend-bytes.";
+        if (status.DbSize < quota * WarningRatio)
+            return null;
+        var remedy =
+            status.DbSizeInUse < quota * WarningRatio / 2
+                ? "Most of the file is free space: run 'etcdctl defrag' on each member, one at a time."
+                : "Check that compaction is enabled and what is using the space, then run 'etcdctl defrag' on each member; or raise --quota-backend-bytes.";
         return $"The etcd database at {endpoint} is at {100 * status.DbSize / quota}% of its {MiB(quota)} quota. "
             + $"When it is full, all members reject writes. {remedy}";
     }
 
     private static string DescribeAlarm(AlarmMember alarm, EtcdMember? member)
     {
-        var where = member is null ? $"member {Hex(alarm.MemberID)}" : $"etcd at {member.Endpoint.GetLeftPart(UriPartial.Authority)}";
+        var where = member is null
+            ? $"member {Hex(alarm.MemberID)}"
+            : $"etcd at {member.Endpoint.GetLeftPart(UriPartial.Authority)}";
         return alarm.Alarm switch
         {
             AlarmType.Nospace =>
                 $"Alarm NOSPACE: the database of {where} has reached its quota, and all members reject writes. "
-                + "Compact it, run 'etcdctl defrag' on every member, then 'etcdctl alarm disarm'; or raise --quota-backend-bytes.",
+                    + "Compact it, run 'etcdctl defrag' on every member, then 'etcdctl alarm disarm'; or raise --quota-backend-bytes.",
             AlarmType.Corrupt =>
                 $"Alarm CORRUPT: the data of {where} is inconsistent with the other members. Remove that member and add it again with an empty data directory.",
             _ => $"Alarm {alarm.Alarm} on {where}. See its log.",
@@ -97,11 +148,15 @@ var alarms = (await listing).Answer?.Alarms ?? [];
     private static string DescribeHealthy(List<EtcdMember> members)
     {
         var largest = members.Max(m => m.DatabaseSize);
-        var sizes = largest == 0 ? "" : $"; the largest database is {MiB(largest)}, with {MiB(members.Max(m => m.DatabaseSizeInUse))} in use";
+        var sizes =
+            largest == 0
+                ? ""
+                : $"; the largest database is {MiB(largest)}, with {MiB(members.Max(m => m.DatabaseSizeInUse))} in use";
         return string.Create(CultureInfo.InvariantCulture, $"All {members.Count} etcd endpoints are healthy{sizes}.");
     }
 
-    private static string MiB(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.0} MiB");
+    private static string MiB(long bytes) =>
+        string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.0} MiB");
 
     private static string Hex(ulong member) => member.ToString("x", CultureInfo.InvariantCulture);
 

@@ -15,28 +15,46 @@ internal sealed class Housekeeper : IDisposable
     private string loggedProblem = "";
     private string loggedHint = "";
 
-    public Housekeeper(EtcdConnection connection, EtcdKeys keys, HousekeepingSettings settings, HealthCheck health, ILoggingAdapter log, TimeProvider clock)
+    public Housekeeper(
+        EtcdConnection connection,
+        EtcdKeys keys,
+        HousekeepingSettings settings,
+        HealthCheck health,
+        ILoggingAdapter log,
+        TimeProvider clock
+    )
     {
         this.health = health;
-this.log = log;
+        this.log = log;
         compactor = new Compactor(connection, keys, log);
-        if (settings.CompactionInterval is { } compaction) _ = RunPeriodicallyAsync(compaction, compactor.CompactAsync, clock, shutdown.Token);
-        if (settings.StatusInterval is { } status) _ = RunPeriodicallyAsync(status, CheckAndLogHealthAsync, clock, shutdown.Token);
+        if (settings.CompactionInterval is { } compaction)
+            _ = RunPeriodicallyAsync(compaction, compactor.CompactAsync, clock, shutdown.Token);
+        if (settings.StatusInterval is { } status)
+            _ = RunPeriodicallyAsync(status, CheckAndLogHealthAsync, clock, shutdown.Token);
     }
 
     /// <summary>The last health check result. Null before the first check, or if checks are disabled.</summary>
     public EtcdHealth? Latest => Volatile.Read(ref latest) is { } found ? WithCompactionProblem(found) : null;
 
-    public async Task<EtcdHealth> CheckHealthAsync(CancellationToken stop) => WithCompactionProblem(await health.RunAsync(stop));
+    public async Task<EtcdHealth> CheckHealthAsync(CancellationToken stop) =>
+        WithCompactionProblem(await health.RunAsync(stop));
 
     public void Dispose() => shutdown.Cancel();
 
     private EtcdHealth WithCompactionProblem(EtcdHealth found)
     {
-        if (compactor.Problem is not { } problem) return found;
+        if (compactor.Problem is not { } problem)
+            return found;
         return found.Condition == EtcdCondition.Healthy
-            ? found with { Condition = EtcdCondition.Degraded, Description = problem }
-            : found with { Description = $"{found.Description} {problem}" };
+            ? found with
+            {
+                Condition = EtcdCondition.Degraded,
+                Description = problem,
+            }
+            : found with
+            {
+                Description = $"{found.Description} {problem}",
+            };
     }
 
     // Logs only when a problem appears, changes or is resolved.
@@ -44,20 +62,31 @@ this.log = log;
     {
         var found = await health.RunAsync(stop);
         Volatile.Write(ref latest, found);
-        foreach (var member in found.Members.Where(m => m.DatabaseSize > 0)) EtcdMetrics.RecordDatabaseSize(member);
+        foreach (var member in found.Members.Where(m => m.DatabaseSize > 0))
+            EtcdMetrics.RecordDatabaseSize(member);
 
-        if (found.Hint.Length > 0 && found.Hint != loggedHint) log.Warning("{0}", found.Hint);
+        if (found.Hint.Length > 0 && found.Hint != loggedHint)
+            log.Warning("{0}", found.Hint);
         loggedHint = found.Hint;
 
         var problem = found.Condition == EtcdCondition.Healthy ? "" : found.Description;
-        if (problem == loggedProblem) return;
-        if (problem.Length == 0) log.Info("etcd has recovered. {0}", found.Description);
-        else if (found.Condition == EtcdCondition.Unhealthy) log.Error("{0}", problem);
-        else log.Warning("{0}", problem);
+        if (problem == loggedProblem)
+            return;
+        if (problem.Length == 0)
+            log.Info("etcd has recovered. {0}", found.Description);
+        else if (found.Condition == EtcdCondition.Unhealthy)
+            log.Error("{0}", problem);
+        else
+            log.Warning("{0}", problem);
         loggedProblem = problem;
     }
 
-    private async Task RunPeriodicallyAsync(TimeSpan interval, Func<CancellationToken, Task> work, TimeProvider clock, CancellationToken stop)
+    private async Task RunPeriodicallyAsync(
+        TimeSpan interval,
+        Func<CancellationToken, Task> work,
+        TimeProvider clock,
+        CancellationToken stop
+    )
     {
         using var timer = new PeriodicTimer(interval, clock);
         try

@@ -5,7 +5,13 @@ using Etcdserverpb;
 namespace Akka.Persistence.Etcd.Journal;
 
 /// <summary>Commits a transaction and determines which of its parts conflict with another writer.</summary>
-internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrites large, TagMarks marks, TimeProvider time)
+internal sealed class Commit(
+    EtcdConnection connection,
+    EtcdKeys keys,
+    LargeWrites large,
+    TagMarks marks,
+    TimeProvider time
+)
 {
     /// <returns>For each part, null on success, or the error. A failed part may still have been stored.</returns>
     public async Task<Exception?[]> RunAsync(Transaction transaction)
@@ -14,8 +20,10 @@ internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrit
         var outcomes = new Exception?[transaction.Parts.Count];
         try
         {
-            if (transaction.IsLarge) await large.CommitAsync(transaction.Parts[0]);
-            else if (!await TryCommitAsync(transaction.Parts)) outcomes = await CommitIndividuallyAsync(transaction.Parts);
+            if (transaction.IsLarge)
+                await large.CommitAsync(transaction.Parts[0]);
+            else if (!await TryCommitAsync(transaction.Parts))
+                outcomes = await CommitIndividuallyAsync(transaction.Parts);
         }
         catch (EtcdException e) when (e.Fault == EtcdFault.TooLarge && transaction.Parts.Count > 1)
         {
@@ -32,13 +40,15 @@ internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrit
         return outcomes;
     }
 
-    private Task<Exception?[]> CommitIndividuallyAsync(IReadOnlyList<Part> parts) => Task.WhenAll(parts.Select(CommitPartAsync));
+    private Task<Exception?[]> CommitIndividuallyAsync(IReadOnlyList<Part> parts) =>
+        Task.WhenAll(parts.Select(CommitPartAsync));
 
     private async Task<Exception?> CommitPartAsync(Part part)
     {
         try
         {
-            if (await TryCommitAsync([part]) || await IsStoredAsync(part)) return null;
+            if (await TryCommitAsync([part]) || await IsStoredAsync(part))
+                return null;
 
             EtcdMetrics.Conflicts.Add(1);
             return Conflict.CreateException(part);
@@ -53,27 +63,37 @@ internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrit
     {
         var answer = await connection.TxnAsync(Describe(parts), Transaction.BuildRequest(parts, keys, marks));
         if (answer.Succeeded)
-            foreach (var part in parts) marks.Add(part.Write.PersistenceId, Transaction.GetTags(part));
+            foreach (var part in parts)
+                marks.Add(part.Write.PersistenceId, Transaction.GetTags(part));
         return answer.Succeeded;
     }
 
     // If the response to the first attempt was lost, the retry conflicts with this writer's own keys.
     private async Task<bool> IsStoredAsync(Part part)
     {
-        var stored = await connection.RangeAsync(Describe([part]), new RangeRequest
-        {
-            Key = part.First.Key,
-            RangeEnd = keys.EndOfEvents(part.Write.PersistenceId),
-            Limit = part.Count + 1,
-        });
-        if (stored.Kvs.Count != part.Count) return false;
+        var stored = await connection.RangeAsync(
+            Describe([part]),
+            new RangeRequest
+            {
+                Key = part.First.Key,
+                RangeEnd = keys.EndOfEvents(part.Write.PersistenceId),
+                Limit = part.Count + 1,
+            }
+        );
+        if (stored.Kvs.Count != part.Count)
+            return false;
 
         for (var i = 0; i < part.Count; i++)
-            if (stored.Kvs[i].Key != part.Write.Records[part.From + i].Key || stored.Kvs[i].Value != part.Write.Records[part.From + i].Value) return false;
+            if (
+                stored.Kvs[i].Key != part.Write.Records[part.From + i].Key
+                || stored.Kvs[i].Value != part.Write.Records[part.From + i].Value
+            )
+                return false;
         return true;
     }
 
-    private static string Describe(IReadOnlyList<Part> parts) => parts.Count == 1
-        ? $"Persisting '{parts[0].Write.PersistenceId}' (sequence numbers {parts[0].First.SequenceNr} to {parts[0].Last.SequenceNr})"
-        : $"Persisting {parts.Sum(p => p.Count)} events for {parts.Count} persistence ids (including '{parts[0].Write.PersistenceId}')";
+    private static string Describe(IReadOnlyList<Part> parts) =>
+        parts.Count == 1
+            ? $"Persisting '{parts[0].Write.PersistenceId}' (sequence numbers {parts[0].First.SequenceNr} to {parts[0].Last.SequenceNr})"
+            : $"Persisting {parts.Sum(p => p.Count)} events for {parts.Count} persistence ids (including '{parts[0].Write.PersistenceId}')";
 }

@@ -2,7 +2,10 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Group commit: batches the pending writes of all persistence ids into transactions, several of which can be in flight.</summary>
+/// <summary>
+/// Group commit: batches the pending writes of all persistence ids into transactions, several of which can be in
+/// flight.
+/// </summary>
 internal sealed class Committer(JournalSettings settings, Commit commit)
 {
     // At this many transactions in flight, the next one waits until it is full.
@@ -18,8 +21,10 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
     public Task WriteAsync(Write write)
     {
         bool accepted;
-        lock (gate) accepted = lanes.TryAdd(write);
-        if (!accepted) return Task.FromException(EarlierWriteFailedError(write));
+        lock (gate)
+            accepted = lanes.TryAdd(write);
+        if (!accepted)
+            return Task.FromException(EarlierWriteFailedError(write));
 
         ScheduleSend();
         return write.Done;
@@ -28,20 +33,25 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
     /// <summary>Completes when the persistence id has no pending or in-flight write.</summary>
     public Task WaitUntilIdleAsync(string persistenceId)
     {
-        lock (gate) return lanes.WaitUntilIdleAsync(persistenceId);
+        lock (gate)
+            return lanes.WaitUntilIdleAsync(persistenceId);
     }
 
-    private static EtcdException EarlierWriteFailedError(Write write) => new(
-        EtcdFault.Conflict,
-        $"Persisting '{write.PersistenceId}' from sequence number {write.Records[0].SequenceNr} was not attempted: an earlier persist by this "
-            + "actor failed, so it must stop.");
+    private static EtcdException EarlierWriteFailedError(Write write) =>
+        new(
+            EtcdFault.Conflict,
+            $"Persisting '{write.PersistenceId}' from sequence number {write.Records[0].SequenceNr} was not attempted: an earlier persist by this "
+                + "actor failed, so it must stop."
+        );
 
-    // Sends on the thread pool, not the journal actor's thread, so that writes arriving meanwhile join the same transaction.
+    // Sends on the thread pool, not the journal actor's thread, so that writes arriving meanwhile join the same
+    // transaction.
     private void ScheduleSend()
     {
         lock (gate)
         {
-            if (isSendScheduled || !MaySend()) return;
+            if (isSendScheduled || !MaySend())
+                return;
             isSendScheduled = true;
         }
         ThreadPool.UnsafeQueueUserWorkItem(static c => c.Send(), this, preferLocal: false);
@@ -67,7 +77,9 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
     }
 
     private bool MaySend() =>
-        lanes.ReadyEventCount > 0 && inFlight < settings.MaxInFlight && (inFlight < BatchingThreshold || lanes.ReadyEventCount >= settings.MaxOperations);
+        lanes.ReadyEventCount > 0
+        && inFlight < settings.MaxInFlight
+        && (inFlight < BatchingThreshold || lanes.ReadyEventCount >= settings.MaxOperations);
 
     private async Task RunAsync(Transaction transaction)
     {
@@ -80,12 +92,14 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
         {
             inFlight--;
             for (var i = 0; i < outcomes.Length; i++)
-                foreach (var write in lanes.CompletePart(transaction.Parts[i], outcomes[i])) ended.Add((write, outcomes[i]));
+                foreach (var write in lanes.CompletePart(transaction.Parts[i], outcomes[i]))
+                    ended.Add((write, outcomes[i]));
         }
 
         ScheduleSend();
         foreach (var (write, reason) in ended)
-            if (reason is null) write.Succeed();
+            if (reason is null)
+                write.Succeed();
             else
             {
                 EtcdMetrics.Failures.Add(1);

@@ -5,9 +5,11 @@ namespace Akka.Persistence.Etcd.Journal;
 /// <summary>Creates the exception for a write that conflicts with another writer.</summary>
 internal static class Conflict
 {
-    public static EtcdException CreateException(Part part) => new(
-        EtcdFault.Conflict,
-        $"Persisting '{part.Write.PersistenceId}' from sequence number {part.First.SequenceNr} failed: {part.FirstFree} or later is already in the journal. "
-        + "Another actor with this persistence id is writing, or has written since this one recovered. Nothing from this write was stored. "
-        + "This actor must stop. Make sure that only one actor with this persistence id runs in the cluster.");
+    public static EtcdException CreateException(Part part) =>
+        new(
+            EtcdFault.Conflict,
+            $"Persisting '{part.Write.PersistenceId}' from sequence number {part.First.SequenceNr} failed: {part.FirstFree} or later is already in the journal. "
+                + "Another actor with this persistence id is writing, or has written since this one recovered. Nothing from this write was stored. "
+                + "This actor must stop. Make sure that only one actor with this persistence id runs in the cluster."
+        );
 }

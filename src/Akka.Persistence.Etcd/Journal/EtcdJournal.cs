@@ -8,7 +8,10 @@ using Akka.Persistence.Journal;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>The journal plugin <c>akka.persistence.journal.etcd</c>. A write fails if it is not confirmed as stored. It is rejected only if an event cannot be serialized.</summary>
+/// <summary>
+/// The journal plugin <c>akka.persistence.journal.etcd</c>. A write fails if it is not confirmed as stored. It is
+/// rejected only if an event cannot be serialized.
+/// </summary>
 public sealed class EtcdJournal : AsyncWriteJournal
 {
     private readonly EtcdAccess etcd;
@@ -19,7 +22,8 @@ public sealed class EtcdJournal : AsyncWriteJournal
     private readonly HighestSequenceNr highest;
     private readonly EventDeletion deletion;
 
-    // Each writer's first rejected sequence number since its last write. Another writer may take that number meanwhile, and only one of the two may continue.
+    // Each writer's first rejected sequence number since its last write. Another writer may take that number meanwhile,
+    // and only one of the two may continue.
     private readonly Dictionary<(string PersistenceId, string? Writer), long> rejected = [];
 
     /// <param name="config">The plugin's section.</param>
@@ -30,7 +34,12 @@ public sealed class EtcdJournal : AsyncWriteJournal
         settings = JournalSettings.From(config, Self.Path.Name);
         var connection = etcd.Connection;
         var keys = etcd.Keys;
-        serializer = new EventSerializer((ExtendedActorSystem)Context.System, keys, settings.Serializer, TimeProvider.System);
+        serializer = new EventSerializer(
+            (ExtendedActorSystem)Context.System,
+            keys,
+            settings.Serializer,
+            TimeProvider.System
+        );
 
         var marks = new TagMarks();
         var chunks = new ChunkStore(connection, settings.MaxInFlight);
@@ -42,7 +51,10 @@ public sealed class EtcdJournal : AsyncWriteJournal
     }
 
     /// <inheritdoc/>
-    protected override async Task<IImmutableList<Exception?>?> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    protected override async Task<IImmutableList<Exception?>?> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages,
+        CancellationToken cancellationToken
+    )
     {
         List<Exception?>? rejections = null;
         var count = 0;
@@ -54,9 +66,10 @@ public sealed class EtcdJournal : AsyncWriteJournal
         foreach (var message in messages)
         {
             var first = ((IImmutableList<IPersistentRepresentation>)message.Payload)[0];
-            if (records.Count > 0 && (message.PersistenceId != id || first.WriterGuid != writer)) Submit();
+            if (records.Count > 0 && (message.PersistenceId != id || first.WriterGuid != writer))
+                Submit();
             id = message.PersistenceId;
-writer = first.WriterGuid;
+            writer = first.WriterGuid;
 
             var isFirst = records.Count == 0;
             var rejection = TryAddRecords(message, records);
@@ -68,12 +81,15 @@ writer = first.WriterGuid;
             else
             {
                 rejections?.Add(null);
-                if (!rejected.Remove((id, writer), out var free)) free = message.LowestSequenceNr;
-                if (isFirst) firstFree = free;
+                if (!rejected.Remove((id, writer), out var free))
+                    free = message.LowestSequenceNr;
+                if (isFirst)
+                    firstFree = free;
             }
             count++;
         }
-        if (records.Count > 0) Submit();
+        if (records.Count > 0)
+            Submit();
 
         await (writes.Count == 1 ? writes[0] : Task.WhenAll(writes));
         return rejections?.ToImmutableList();
@@ -86,7 +102,11 @@ writer = first.WriterGuid;
     }
 
     /// <inheritdoc/>
-    public override async Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
+    public override async Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId,
+        long fromSequenceNr,
+        CancellationToken cancellationToken
+    )
     {
         // A restarting actor reads this while its last write may still be in flight.
         await committer.WaitUntilIdleAsync(persistenceId).WaitAsync(cancellationToken);
@@ -94,10 +114,18 @@ writer = first.WriterGuid;
     }
 
     /// <inheritdoc/>
-    public override async Task ReplayMessagesAsync(IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback)
+    public override async Task ReplayMessagesAsync(
+        IActorContext context,
+        string persistenceId,
+        long fromSequenceNr,
+        long toSequenceNr,
+        long max,
+        Action<IPersistentRepresentation> recoveryCallback
+    )
     {
         var left = max;
-        if (left <= 0) return;
+        if (left <= 0)
+            return;
 
         await foreach (var page in reader.ReadPagesAsync(persistenceId, fromSequenceNr, toSequenceNr))
         {
@@ -105,18 +133,23 @@ writer = first.WriterGuid;
             foreach (var stored in page)
             {
                 recoveryCallback(serializer.ToRepresentation(stored));
-                if (--left == 0) return;
+                if (--left == 0)
+                    return;
             }
         }
     }
 
     /// <inheritdoc/>
-    protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
-        deletion.DeleteAsync(persistenceId, toSequenceNr, cancellationToken);
+    protected override Task DeleteMessagesToAsync(
+        string persistenceId,
+        long toSequenceNr,
+        CancellationToken cancellationToken
+    ) => deletion.DeleteAsync(persistenceId, toSequenceNr, cancellationToken);
 
     /// <summary>Healthy while a quorum read from etcd succeeds.</summary>
-    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
-        etcd.CheckPluginAsync("journal", cancellationToken);
+    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(
+        CancellationToken cancellationToken = default
+    ) => etcd.CheckPluginAsync("journal", cancellationToken);
 
     // Adds all events of the atomic write, or none.
     private Exception? TryAddRecords(AtomicWrite write, List<EventRecord> records)
@@ -137,17 +170,20 @@ writer = first.WriterGuid;
 
     private void CheckLimits(AtomicWrite write, List<EventRecord> records, int from)
     {
-        if (records.Count - from == 1 && records[from].Tags.Count == 0) return;
+        if (records.Count - from == 1 && records[from].Tags.Count == 0)
+            return;
 
         if (records.Count - from > LargeWrites.MaxEvents)
             throw new NotSupportedException(
-                $"The atomic write of '{write.PersistenceId}' has {records.Count - from} events; the etcd journal supports at most {LargeWrites.MaxEvents}.");
+                $"The atomic write of '{write.PersistenceId}' has {records.Count - from} events; the etcd journal supports at most {LargeWrites.MaxEvents}."
+            );
 
         var most = LargeWrites.MaxTags(settings.MaxOperations);
         var tags = records.Skip(from).SelectMany(r => r.Tags).Distinct().Count();
         if (tags > most)
             throw new NotSupportedException(
                 $"The atomic write of '{write.PersistenceId}' has {tags} distinct tags; "
-                + $"with max-operations = {settings.MaxOperations}, at most {most} fit in one transaction.");
+                    + $"with max-operations = {settings.MaxOperations}, at most {most} fit in one transaction."
+            );
     }
 }

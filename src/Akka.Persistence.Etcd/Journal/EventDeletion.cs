@@ -6,8 +6,16 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Deletes the events of a persistence id up to a sequence number, with their chunks and tag index keys. If no event remains, a tombstone preserves the highest sequence number and thus the fencing.</summary>
-internal sealed class EventDeletion(EtcdConnection connection, EtcdKeys keys, HighestSequenceNr highest, int maxOperations)
+/// <summary>
+/// Deletes the events of a persistence id up to a sequence number, with their chunks and tag index keys. If no event
+/// remains, a tombstone preserves the highest sequence number and thus the fencing.
+/// </summary>
+internal sealed class EventDeletion(
+    EtcdConnection connection,
+    EtcdKeys keys,
+    HighestSequenceNr highest,
+    int maxOperations
+)
 {
     // Deleting millions of keys in one transaction would block all other etcd writers.
     private const int BatchSize = 10_000;
@@ -20,19 +28,31 @@ internal sealed class EventDeletion(EtcdConnection connection, EtcdKeys keys, Hi
     {
         var what = $"Deleting the events of '{persistenceId}' up to {to}";
         var (first, beyond, tags) = await ReadBoundsAndTagsAsync(what, persistenceId, to, stop);
-        if (first is null) return;
+        if (first is null)
+            return;
 
-        var last = beyond is null ? await highest.ReadAsync(persistenceId, EtcdKeys.ParseSequenceNr(first.Key), stop) : long.MaxValue;
+        var last = beyond is null
+            ? await highest.ReadAsync(persistenceId, EtcdKeys.ParseSequenceNr(first.Key), stop)
+            : long.MaxValue;
         var bound = Math.Min(to, last);
-        for (var at = EtcdKeys.ParseSequenceNr(first.Key); at < bound;)
+        for (var at = EtcdKeys.ParseSequenceNr(first.Key); at < bound; )
         {
             at = bound - at <= BatchSize ? bound : at + BatchSize;
-            if (at < bound) await connection.TxnAsync(what, BuildDeleteRequest(persistenceId, tags, at, tombstone: false), stop);
+            if (at < bound)
+                await connection.TxnAsync(what, BuildDeleteRequest(persistenceId, tags, at, tombstone: false), stop);
         }
         await DeleteLastBatchAsync(what, persistenceId, tags, bound, bound == last, beyond, stop);
     }
 
-    private async Task DeleteLastBatchAsync(string what, string persistenceId, IReadOnlyList<string> tags, long bound, bool all, KeyValue? beyond, CancellationToken stop)
+    private async Task DeleteLastBatchAsync(
+        string what,
+        string persistenceId,
+        IReadOnlyList<string> tags,
+        long bound,
+        bool all,
+        KeyValue? beyond,
+        CancellationToken stop
+    )
     {
         var request = BuildDeleteRequest(persistenceId, tags, bound, all);
         if (FindLargeWriteAcrossBound(beyond, bound) is not { } large)
@@ -46,26 +66,60 @@ internal sealed class EventDeletion(EtcdConnection connection, EtcdKeys keys, Hi
         AddDelete(request, keys.Chunks(persistenceId, large.First + 1), keys.Chunks(persistenceId, bound + 1));
         large.DeletedTo = Math.Max(large.DeletedTo, bound);
         Transaction.AddPut(request, beyond!.Key, new Proto.Entry { Large = large }.ToByteString());
-        request.Compare.Add(new Compare
-        {
-            Key = beyond.Key,
-            Target = Compare.Types.CompareTarget.Mod,
-            Result = Compare.Types.CompareResult.Equal,
-            ModRevision = beyond.ModRevision,
-        });
+        request.Compare.Add(
+            new Compare
+            {
+                Key = beyond.Key,
+                Target = Compare.Types.CompareTarget.Mod,
+                Result = Compare.Types.CompareResult.Equal,
+                ModRevision = beyond.ModRevision,
+            }
+        );
         var answer = await connection.TxnAsync(what, request, stop);
         // A concurrent deletion changed the entry, so start again.
-        if (!answer.Succeeded) await DeleteAsync(persistenceId, bound, stop);
+        if (!answer.Succeeded)
+            await DeleteAsync(persistenceId, bound, stop);
     }
 
-    private async Task<(KeyValue? First, KeyValue? Beyond, IReadOnlyList<string> Tags)> ReadBoundsAndTagsAsync(string what, string persistenceId, long to, CancellationToken stop)
+    private async Task<(KeyValue? First, KeyValue? Beyond, IReadOnlyList<string> Tags)> ReadBoundsAndTagsAsync(
+        string what,
+        string persistenceId,
+        long to,
+        CancellationToken stop
+    )
     {
         var end = keys.EndOfEvents(persistenceId);
         var marks = keys.TagMarks(persistenceId);
         var request = new TxnRequest();
-        AddRead(request, new RangeRequest { Key = keys.Event(persistenceId, 0), RangeEnd = end, Limit = 1, KeysOnly = true });
-        AddRead(request, new RangeRequest { Key = marks, RangeEnd = EtcdKeys.EndOf(marks), KeysOnly = true });
-        if (to < long.MaxValue) AddRead(request, new RangeRequest { Key = keys.Event(persistenceId, to + 1), RangeEnd = end, Limit = 1 });
+        AddRead(
+            request,
+            new RangeRequest
+            {
+                Key = keys.Event(persistenceId, 0),
+                RangeEnd = end,
+                Limit = 1,
+                KeysOnly = true,
+            }
+        );
+        AddRead(
+            request,
+            new RangeRequest
+            {
+                Key = marks,
+                RangeEnd = EtcdKeys.EndOf(marks),
+                KeysOnly = true,
+            }
+        );
+        if (to < long.MaxValue)
+            AddRead(
+                request,
+                new RangeRequest
+                {
+                    Key = keys.Event(persistenceId, to + 1),
+                    RangeEnd = end,
+                    Limit = 1,
+                }
+            );
 
         var answer = await connection.TxnAsync(what, request, stop);
         var first = answer.Responses[0].ResponseRange.Kvs.FirstOrDefault();
@@ -76,22 +130,38 @@ internal sealed class EventDeletion(EtcdConnection connection, EtcdKeys keys, Hi
     private TxnRequest BuildDeleteRequest(string persistenceId, IReadOnlyList<string> tags, long to, bool tombstone)
     {
         if (tags.Count > maxOperations - OtherOperations)
-            throw new EtcdException(EtcdFault.TooLarge,
+            throw new EtcdException(
+                EtcdFault.TooLarge,
                 $"'{persistenceId}' has used {tags.Count} distinct tags; deletion supports at most {maxOperations - OtherOperations}. "
-                + "Raise etcd's --max-txn-ops and the journal's max-operations.");
+                    + "Raise etcd's --max-txn-ops and the journal's max-operations."
+            );
 
         var request = new TxnRequest();
         AddDelete(request, keys.Event(persistenceId, 0), keys.Event(persistenceId, tombstone ? to : to + 1));
-        if (tombstone) Transaction.AddPut(request, keys.Event(persistenceId, to), new Proto.Entry { Tombstone = new Proto.Tombstone() }.ToByteString());
-        foreach (var tag in tags) AddDelete(request, keys.Tag(tag, persistenceId, 0), keys.Tag(tag, persistenceId, to + 1));
+        if (tombstone)
+            Transaction.AddPut(
+                request,
+                keys.Event(persistenceId, to),
+                new Proto.Entry { Tombstone = new Proto.Tombstone() }.ToByteString()
+            );
+        foreach (var tag in tags)
+            AddDelete(request, keys.Tag(tag, persistenceId, 0), keys.Tag(tag, persistenceId, to + 1));
         return request;
     }
 
     private static Proto.Large? FindLargeWriteAcrossBound(KeyValue? beyond, long bound) =>
-        beyond is not null && Proto.Entry.Parser.ParseFrom(beyond.Value).Large is { } large && large.First <= bound ? large : null;
+        beyond is not null && Proto.Entry.Parser.ParseFrom(beyond.Value).Large is { } large && large.First <= bound
+            ? large
+            : null;
 
-    private static void AddRead(TxnRequest request, RangeRequest range) => request.Success.Add(new RequestOp { RequestRange = range });
+    private static void AddRead(TxnRequest request, RangeRequest range) =>
+        request.Success.Add(new RequestOp { RequestRange = range });
 
     private static void AddDelete(TxnRequest request, ByteString from, ByteString end) =>
-        request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end } });
+        request.Success.Add(
+            new RequestOp
+            {
+                RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end },
+            }
+        );
 }

@@ -9,15 +9,27 @@ using Mvccpb;
 namespace Akka.Persistence.Etcd.Journal;
 
 /// <summary>Reads the events of a persistence id in order, in pages, prefetching the next page.</summary>
-internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, ChunkStore chunks, int pageEvents, int pageSize)
+internal sealed class EventReader(
+    EtcdConnection connection,
+    EtcdKeys keys,
+    ChunkStore chunks,
+    int pageEvents,
+    int pageSize
+)
 {
     // Start small, because one event can be a megabyte.
     private const int InitialPageSize = 32;
     private const int PageGrowthFactor = 4;
 
     /// <param name="from">The first sequence number; may be below the first that exists.</param>
-    /// <param name="to">The last sequence number. If concurrent writes are possible, it must not exceed the highest stored one, or prefetched pages would miss events.</param>
-    public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ReadPagesAsync(string persistenceId, long from, long to, [EnumeratorCancellation] CancellationToken stop = default)
+    /// <param name="to">The last sequence number. If concurrent writes are possible, it must not exceed the highest
+    /// stored one, or prefetched pages would miss events.</param>
+    public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ReadPagesAsync(
+        string persistenceId,
+        long from,
+        long to,
+        [EnumeratorCancellation] CancellationToken stop = default
+    )
     {
         using var stopAhead = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var size = Math.Min(InitialPageSize, pageEvents);
@@ -27,9 +39,13 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         {
             while (start <= to)
             {
-                // Bound the range by sequence number, not by a limit: etcd would scan all keys up to the end of the stream.
+                // Bound the range by sequence number, not by a limit: etcd would scan all keys up to the end of the
+                // stream.
                 var end = GetPageEnd(start, size, to);
-                var page = await TryAwaitPageAsync(ahead ?? ReadAsync(persistenceId, start, end, stopAhead.Token), size);
+                var page = await TryAwaitPageAsync(
+                    ahead ?? ReadAsync(persistenceId, start, end, stopAhead.Token),
+                    size
+                );
                 ahead = null;
                 if (page is null)
                 {
@@ -42,7 +58,8 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
                     var next = await FindFirstEntryAsync(persistenceId, end, stop);
                     if (next is null || EtcdKeys.ParseSequenceNr(next.Key) is var found && found > to)
                     {
-                        await foreach (var rest in ExpandAsync(persistenceId, from, to, SingleOrEmpty(next), stop)) yield return rest;
+                        await foreach (var rest in ExpandAsync(persistenceId, from, to, SingleOrEmpty(next), stop))
+                            yield return rest;
                         yield break;
                     }
                     start = found;
@@ -50,14 +67,17 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
                 }
 
                 size = GetNextPageSize(size, page);
-                if (end <= to) ahead = ReadAsync(persistenceId, end, GetPageEnd(end, size, to), stopAhead.Token);
-                await foreach (var events in ExpandAsync(persistenceId, from, to, page.Kvs, stop)) yield return events;
+                if (end <= to)
+                    ahead = ReadAsync(persistenceId, end, GetPageEnd(end, size, to), stopAhead.Token);
+                await foreach (var events in ExpandAsync(persistenceId, from, to, page.Kvs, stop))
+                    yield return events;
 
                 // A large write that spans the upper bound has its key beyond the bound.
                 if (end > to && to < long.MaxValue && EtcdKeys.ParseSequenceNr(page.Kvs[^1].Key) < to)
                 {
                     var next = await FindFirstEntryAsync(persistenceId, end, stop);
-                    await foreach (var rest in ExpandAsync(persistenceId, from, to, SingleOrEmpty(next), stop)) yield return rest;
+                    await foreach (var rest in ExpandAsync(persistenceId, from, to, SingleOrEmpty(next), stop))
+                        yield return rest;
                 }
                 start = end;
             }
@@ -70,7 +90,13 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
 
     /// <summary>Decodes journal entries into events, reading large writes from their chunks.</summary>
     /// <param name="entries">Keys j/{persistence id}/... with their values, in order.</param>
-    public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ExpandAsync(string persistenceId, long from, long to, IReadOnlyList<KeyValue> entries, [EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ExpandAsync(
+        string persistenceId,
+        long from,
+        long to,
+        IReadOnlyList<KeyValue> entries,
+        [EnumeratorCancellation] CancellationToken stop = default
+    )
     {
         var events = new List<StoredEvent>(entries.Count);
         foreach (var kv in entries)
@@ -79,36 +105,65 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
             if (entry.KindCase == Proto.Entry.KindOneofCase.Event)
             {
                 var sequenceNr = EtcdKeys.ParseSequenceNr(kv.Key);
-                if (sequenceNr >= from && sequenceNr <= to) events.Add(new StoredEvent(persistenceId, sequenceNr, entry.Event, kv.ModRevision));
+                if (sequenceNr >= from && sequenceNr <= to)
+                    events.Add(new StoredEvent(persistenceId, sequenceNr, entry.Event, kv.ModRevision));
             }
-            else if (entry.KindCase == Proto.Entry.KindOneofCase.Large && entry.Large.First <= to && entry.Large.Last >= from)
+            else if (
+                entry.KindCase == Proto.Entry.KindOneofCase.Large
+                && entry.Large.First <= to
+                && entry.Large.Last >= from
+            )
             {
-                if (events.Count > 0) yield return events;
+                if (events.Count > 0)
+                    yield return events;
                 events = [];
-                await foreach (var some in ReadLargeWriteAsync(persistenceId, from, to, kv, entry.Large, stop)) yield return some;
+                await foreach (var some in ReadLargeWriteAsync(persistenceId, from, to, kv, entry.Large, stop))
+                    yield return some;
             }
         }
-        if (events.Count > 0) yield return events;
+        if (events.Count > 0)
+            yield return events;
     }
 
-    private async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ReadLargeWriteAsync(string persistenceId, long from, long to, KeyValue kv, Proto.Large large, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ReadLargeWriteAsync(
+        string persistenceId,
+        long from,
+        long to,
+        KeyValue kv,
+        Proto.Large large,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
         var parser = new LargeParser();
         var least = Math.Max(from, large.DeletedTo + 1);
         var what = $"Reading the atomic write of '{persistenceId}' (sequence numbers {large.First} to {large.Last})";
-        await foreach (var chunk in chunks.ReadAsync(what, n => keys.Chunk(persistenceId, large.First, large.Write, n), large.Chunks, revision: 0, stop))
+        await foreach (
+            var chunk in chunks.ReadAsync(
+                what,
+                n => keys.Chunk(persistenceId, large.First, large.Write, n),
+                large.Chunks,
+                revision: 0,
+                stop
+            )
+        )
         {
             if (chunk is null)
             {
                 // Either the write was deleted after its key was read, or a chunk is lost.
-                if (!await StillExistsAsync(what, kv, stop)) yield break;
-                throw new EtcdException(EtcdFault.Damaged, $"{what} failed: one of its {large.Chunks} chunks is missing under {keys.ChunksOfWrite(persistenceId, large.First, large.Write).ToStringUtf8()}. Restore etcd from a backup.");
+                if (!await StillExistsAsync(what, kv, stop))
+                    yield break;
+                throw new EtcdException(
+                    EtcdFault.Damaged,
+                    $"{what} failed: one of its {large.Chunks} chunks is missing under {keys.ChunksOfWrite(persistenceId, large.First, large.Write).ToStringUtf8()}. Restore etcd from a backup."
+                );
             }
 
             var events = new List<StoredEvent>();
             foreach (var (sequenceNr, entry) in parser.Feed(chunk))
-                if (sequenceNr >= least && sequenceNr <= to) events.Add(new StoredEvent(persistenceId, sequenceNr, entry.Event, kv.ModRevision));
-            if (events.Count > 0) yield return events;
+                if (sequenceNr >= least && sequenceNr <= to)
+                    events.Add(new StoredEvent(persistenceId, sequenceNr, entry.Event, kv.ModRevision));
+            if (events.Count > 0)
+                yield return events;
         }
     }
 
@@ -120,14 +175,22 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
 
     private async Task<KeyValue?> FindFirstEntryAsync(string persistenceId, long sequenceNr, CancellationToken stop)
     {
-        var request = new RangeRequest { Key = keys.Event(persistenceId, sequenceNr), RangeEnd = keys.EndOfEvents(persistenceId), Limit = 1 };
+        var request = new RangeRequest
+        {
+            Key = keys.Event(persistenceId, sequenceNr),
+            RangeEnd = keys.EndOfEvents(persistenceId),
+            Limit = 1,
+        };
         var answer = await connection.RangeAsync($"Replaying '{persistenceId}'", request, stop);
         return answer.Kvs.Count == 0 ? null : answer.Kvs[0];
     }
 
     private Task<RangeResponse> ReadAsync(string persistenceId, long from, long end, CancellationToken stop) =>
         connection.RangeAsync(
-            $"Replaying '{persistenceId}'", new RangeRequest { Key = keys.Event(persistenceId, from), RangeEnd = keys.Event(persistenceId, end) }, stop);
+            $"Replaying '{persistenceId}'",
+            new RangeRequest { Key = keys.Event(persistenceId, from), RangeEnd = keys.Event(persistenceId, end) },
+            stop
+        );
 
     /// <returns>Null if the page may be too large to read in one request.</returns>
     private static async Task<RangeResponse?> TryAwaitPageAsync(Task<RangeResponse> page, int size)
@@ -156,16 +219,20 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         }
         catch (InvalidProtocolBufferException e)
         {
-            throw new EtcdException(EtcdFault.Damaged,
+            throw new EtcdException(
+                EtcdFault.Damaged,
                 $"The value of {kv.Key.ToStringUtf8()} is not a valid journal entry: {e.Message} Check whether another application "
-                + "writes under this key-prefix.", e);
+                    + "writes under this key-prefix.",
+                e
+            );
         }
     }
 
     // The exclusive end of a page, at most one past the upper bound.
     private static long GetPageEnd(long start, int size, long to)
     {
-        if (to - start >= size) return start + size;
+        if (to - start >= size)
+            return start + size;
         return to == long.MaxValue ? to : to + 1;
     }
 

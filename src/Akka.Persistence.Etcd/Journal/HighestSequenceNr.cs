@@ -4,7 +4,11 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Finds the last key of a stream without reading the stream. Asking etcd for it would sort the whole range, but counting is cheap. The first sequence number plus the count, less one, is at most the highest, so the search jumps there.</summary>
+/// <summary>
+/// Finds the last key of a stream without reading the stream. Asking etcd for it would sort the whole range, but
+/// counting is cheap. The first sequence number plus the count, less one, is at most the highest, so the search jumps
+/// there.
+/// </summary>
 internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys)
 {
     private const int PageSize = 1000;
@@ -26,20 +30,27 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
             };
             // Jumping makes little progress if sequence numbers have wide gaps, so fall back to sorting in etcd.
             var sorted = jumps == MaxJumps;
-            if (sorted) {
-request.Limit = 1;
-request.SortOrder = RangeRequest.Types.SortOrder.Descend;
-request.SortTarget = RangeRequest.Types.SortTarget.Key;
-}
+            if (sorted)
+            {
+                request.Limit = 1;
+                request.SortOrder = RangeRequest.Types.SortOrder.Descend;
+                request.SortTarget = RangeRequest.Types.SortTarget.Key;
+            }
 
-            var page = await connection.RangeAsync($"Reading the highest sequence number of '{persistenceId}'", request, stop);
+            var page = await connection.RangeAsync(
+                $"Reading the highest sequence number of '{persistenceId}'",
+                request,
+                stop
+            );
             if (page.Kvs.Count == 0)
             {
-                if (from == 0) return 0;
+                if (from == 0)
+                    return 0;
                 from = 0;
                 continue;
             }
-            if (sorted || !page.More) return EtcdKeys.ParseSequenceNr(page.Kvs[^1].Key);
+            if (sorted || !page.More)
+                return EtcdKeys.ParseSequenceNr(page.Kvs[^1].Key);
 
             from = EtcdKeys.ParseSequenceNr(page.Kvs[0].Key) + page.Count - 1;
         }

@@ -1,12 +1,17 @@
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Pending writes, with one queue (lane) per persistence id. Lanes are served round-robin, each with at most one transaction in flight. Not thread-safe.</summary>
+/// <summary>
+/// Pending writes, with one queue (lane) per persistence id. Lanes are served round-robin, each with at most one
+/// transaction in flight. Not thread-safe.
+/// </summary>
 internal sealed class Lanes(JournalSettings settings)
 {
     private readonly Dictionary<string, Lane> lanes = [];
     private readonly Queue<Lane> ready = new();
 
-    /// <summary>The last failed writer of each persistence id. Its later writes must fail too, or they would leave a gap.</summary>
+    /// <summary>
+    /// The last failed writer of each persistence id. Its later writes must fail too, or they would leave a gap.
+    /// </summary>
     private readonly Dictionary<string, string> failedWriters = [];
 
     /// <summary>The number of events that are ready to send.</summary>
@@ -17,20 +22,24 @@ internal sealed class Lanes(JournalSettings settings)
     {
         if (failedWriters.TryGetValue(write.PersistenceId, out var writer))
         {
-            if (writer == write.Writer) return false;
+            if (writer == write.Writer)
+                return false;
             failedWriters.Remove(write.PersistenceId);
         }
 
-        if (!lanes.TryGetValue(write.PersistenceId, out var lane)) lanes.Add(write.PersistenceId, lane = new Lane());
+        if (!lanes.TryGetValue(write.PersistenceId, out var lane))
+            lanes.Add(write.PersistenceId, lane = new Lane());
         lane.Writes.Enqueue(write);
-        if (lane.Writes.Count == 1) MakeReady(lane);
+        if (lane.Writes.Count == 1)
+            MakeReady(lane);
         return true;
     }
 
     /// <summary>Builds the next transaction, or returns null if nothing is ready to send.</summary>
     public Transaction? DequeueTransaction()
     {
-        if (ready.Count == 0) return null;
+        if (ready.Count == 0)
+            return null;
 
         var transaction = new Transaction(settings);
         while (ready.Count > 0 && !transaction.IsFull && transaction.TryAdd(ready.Peek().Writes.Peek()))
@@ -61,10 +70,12 @@ internal sealed class Lanes(JournalSettings settings)
         if (reason is not null)
         {
             failedWriters[write.PersistenceId] = write.Writer;
-            while (lane.Writes.TryPeek(out var next) && next.Writer == write.Writer) ended.Add(lane.Writes.Dequeue());
+            while (lane.Writes.TryPeek(out var next) && next.Writer == write.Writer)
+                ended.Add(lane.Writes.Dequeue());
         }
 
-        if (lane.Writes.Count > 0) MakeReady(lane);
+        if (lane.Writes.Count > 0)
+            MakeReady(lane);
         else
         {
             lanes.Remove(write.PersistenceId);
@@ -79,7 +90,8 @@ internal sealed class Lanes(JournalSettings settings)
             ? (lane.Idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task
             : Task.CompletedTask;
 
-    private static int CountUncommittedEvents(Lane lane) => lane.Writes.Peek() is { } write ? write.Records.Count - write.Committed : 0;
+    private static int CountUncommittedEvents(Lane lane) =>
+        lane.Writes.Peek() is { } write ? write.Records.Count - write.Committed : 0;
 
     private void MakeReady(Lane lane)
     {

@@ -35,7 +35,7 @@ internal sealed class LargeParser
             rest.CopyTo(buffer);
         }
         start = 0;
-end = rest.Length;
+        end = rest.Length;
         bytes.CopyTo(buffer.AsSpan(end));
         end += bytes.Length;
     }
@@ -44,7 +44,8 @@ end = rest.Length;
     {
         at = start;
         length = 0;
-        if (!TryReadVarint(ref at, out sequenceNr) || !TryReadVarint(ref at, out var number)) return false;
+        if (!TryReadVarint(ref at, out sequenceNr) || !TryReadVarint(ref at, out var number))
+            return false;
 
         length = checked((int)number);
         return true;
@@ -57,7 +58,8 @@ end = rest.Length;
         {
             var b = buffer[at++];
             number |= (long)(b & 0x7f) << shift;
-            if (b < 0x80) return true;
+            if (b < 0x80)
+                return true;
         }
         return false;
     }

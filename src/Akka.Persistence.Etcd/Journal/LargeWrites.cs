@@ -6,8 +6,17 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Commits atomic writes that exceed one transaction. Their events are staged as chunks, which stay invisible to readers until one transaction creates the journal key that refers to them.</summary>
-internal sealed class LargeWrites(EtcdConnection connection, EtcdKeys keys, ChunkStore chunks, TagMarks marks, int chunkSize)
+/// <summary>
+/// Commits atomic writes that exceed one transaction. Their events are staged as chunks, which stay invisible to
+/// readers until one transaction creates the journal key that refers to them.
+/// </summary>
+internal sealed class LargeWrites(
+    EtcdConnection connection,
+    EtcdKeys keys,
+    ChunkStore chunks,
+    TagMarks marks,
+    int chunkSize
+)
 {
     /// <summary>The maximum number of events in a large write, which keeps their offsets unique.</summary>
     public const int MaxEvents = 1 << EtcdKeys.OffsetBits;
@@ -16,10 +25,23 @@ internal sealed class LargeWrites(EtcdConnection connection, EtcdKeys keys, Chun
     public async Task CommitAsync(Part part)
     {
         var write = Guid.NewGuid().ToString("N");
-        var what = $"Persisting '{part.Write.PersistenceId}' (sequence numbers {part.First.SequenceNr} to {part.Last.SequenceNr} in one atomic write)";
-        var count = await chunks.PutAsync(what, CreateChunkKeyFactory(part, write), ChunkCutter.Cut(EncodeRecords(part), chunkSize), CancellationToken.None);
+        var what =
+            $"Persisting '{part.Write.PersistenceId}' (sequence numbers {part.First.SequenceNr} to {part.Last.SequenceNr} in one atomic write)";
+        var count = await chunks.PutAsync(
+            what,
+            CreateChunkKeyFactory(part, write),
+            ChunkCutter.Cut(EncodeRecords(part), chunkSize),
+            CancellationToken.None
+        );
 
-        var large = new Proto.Large { First = part.First.SequenceNr, Last = part.Last.SequenceNr, Chunks = count, Write = write, Writer = part.Write.Writer };
+        var large = new Proto.Large
+        {
+            First = part.First.SequenceNr,
+            Last = part.Last.SequenceNr,
+            Chunks = count,
+            Write = write,
+            Writer = part.Write.Writer,
+        };
         var answer = await connection.TxnAsync(what, BuildRequest(part, large));
         if (!answer.Succeeded && !await IsStoredAsync(what, part, write))
         {
@@ -38,11 +60,17 @@ internal sealed class LargeWrites(EtcdConnection connection, EtcdKeys keys, Chun
         var id = part.Write.PersistenceId;
         var request = new TxnRequest { Compare = { Transaction.CreateFence(part, keys) } };
         Transaction.AddPut(request, part.Last.Key, new Proto.Entry { Large = large }.ToByteString());
-        if (part.From == 0 && part.Write.RegistersPersistenceId) Transaction.AddPut(request, keys.PersistenceId(id), ByteString.Empty);
+        if (part.From == 0 && part.Write.RegistersPersistenceId)
+            Transaction.AddPut(request, keys.PersistenceId(id), ByteString.Empty);
         foreach (var tag in Transaction.GetTags(part))
         {
-            Transaction.AddPut(request, keys.Tag(tag, id, large.Last), new Proto.Tagged { Large = true }.ToByteString());
-            if (!marks.Has(id, tag)) Transaction.AddPut(request, keys.TagMark(id, tag), ByteString.Empty);
+            Transaction.AddPut(
+                request,
+                keys.Tag(tag, id, large.Last),
+                new Proto.Tagged { Large = true }.ToByteString()
+            );
+            if (!marks.Has(id, tag))
+                Transaction.AddPut(request, keys.TagMark(id, tag), ByteString.Empty);
         }
         return request;
     }
@@ -56,7 +84,9 @@ internal sealed class LargeWrites(EtcdConnection connection, EtcdKeys keys, Chun
     private async Task DeleteChunksAsync(string what, Part part, string write)
     {
         var start = keys.ChunksOfWrite(part.Write.PersistenceId, part.First.SequenceNr, write);
-        await connection.CallAsync(what, (e, o) => e.Kv.DeleteRangeAsync(new DeleteRangeRequest { Key = start, RangeEnd = EtcdKeys.EndOf(start) }, o));
+        await connection.CallAsync(what, (e, o) =>
+            e.Kv.DeleteRangeAsync(new DeleteRangeRequest { Key = start, RangeEnd = EtcdKeys.EndOf(start) }, o)
+        );
     }
 
     private Func<int, ByteString> CreateChunkKeyFactory(Part part, string write) =>
@@ -74,7 +104,9 @@ internal sealed class LargeWrites(EtcdConnection connection, EtcdKeys keys, Chun
 
     private static byte[] EncodeHeader(long sequenceNr, int length)
     {
-        var bytes = new byte[CodedOutputStream.ComputeInt64Size(sequenceNr) + CodedOutputStream.ComputeInt32Size(length)];
+        var bytes = new byte[
+            CodedOutputStream.ComputeInt64Size(sequenceNr) + CodedOutputStream.ComputeInt32Size(length)
+        ];
         using var output = new CodedOutputStream(bytes);
         output.WriteInt64(sequenceNr);
         output.WriteInt32(length);

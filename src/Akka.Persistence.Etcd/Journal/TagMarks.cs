@@ -13,8 +13,9 @@ internal sealed class TagMarks
     public void Add(string persistenceId, IEnumerable<string> tags)
     {
         // An evicted marker is written again, which is harmless.
-        if (known.Count > MaxEntries) known.Clear();
-        foreach (var tag in tags) known.TryAdd((persistenceId, tag), 0);
+        if (known.Count > MaxEntries)
+            known.Clear();
+        foreach (var tag in tags)
+            known.TryAdd((persistenceId, tag), 0);
     }
-
 }

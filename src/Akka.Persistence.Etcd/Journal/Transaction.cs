@@ -4,7 +4,9 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Parts of the writes of several persistence ids that are committed together, or a single large atomic write.</summary>
+/// <summary>
+/// Parts of the writes of several persistence ids that are committed together, or a single large atomic write.
+/// </summary>
 internal sealed class Transaction(JournalSettings settings)
 {
     // The approximate wire overhead of a key or operation, in bytes.
@@ -36,22 +38,27 @@ internal sealed class Transaction(JournalSettings settings)
             var (end, cost, size) = MeasureAtomicWrite(write, to);
             if (operations + cost > settings.MaxOperations || Bytes + size > settings.MaxTransactionSize)
             {
-                if (parts.Count > 0 || to > from) break;
+                if (parts.Count > 0 || to > from)
+                    break;
                 IsLarge = true;
             }
             to = end;
             operations += cost;
             Bytes += size;
-            if (IsLarge) break;
+            if (IsLarge)
+                break;
         }
-        if (to == from) return false;
+        if (to == from)
+            return false;
 
         parts.Add(new Part(write, from, to));
         EventCount += to - from;
         return true;
     }
 
-    /// <summary>Builds a request that creates the parts' keys, provided that every part passes its <see cref="CreateFence"/>.</summary>
+    /// <summary>
+    /// Builds a request that creates the parts' keys, provided that every part passes its <see cref="CreateFence"/>.
+    /// </summary>
     public static TxnRequest BuildRequest(IReadOnlyList<Part> parts, EtcdKeys keys, TagMarks marks)
     {
         var request = new TxnRequest();
@@ -60,13 +67,18 @@ internal sealed class Transaction(JournalSettings settings)
         foreach (var part in parts)
         {
             request.Compare.Add(CreateFence(part, keys));
-            if (part.From == 0 && part.Write.RegistersPersistenceId) AddPut(request, keys.PersistenceId(part.Write.PersistenceId), ByteString.Empty);
+            if (part.From == 0 && part.Write.RegistersPersistenceId)
+                AddPut(request, keys.PersistenceId(part.Write.PersistenceId), ByteString.Empty);
             for (var i = part.From; i < part.To; i++, index++)
             {
                 var record = part.Write.Records[i];
                 AddPut(request, record.Key, record.Value);
                 foreach (var tag in record.Tags)
-                    AddPut(request, keys.Tag(tag, part.Write.PersistenceId, record.SequenceNr), new Proto.Tagged { Index = index }.ToByteString());
+                    AddPut(
+                        request,
+                        keys.Tag(tag, part.Write.PersistenceId, record.SequenceNr),
+                        new Proto.Tagged { Index = index }.ToByteString()
+                    );
             }
             foreach (var tag in GetTags(part).Where(t => !marks.Has(part.Write.PersistenceId, t)))
                 AddPut(request, keys.TagMark(part.Write.PersistenceId, tag), ByteString.Empty);
@@ -74,33 +86,43 @@ internal sealed class Transaction(JournalSettings settings)
         return request;
     }
 
-    /// <summary>Requires that no key exists from the first free sequence number on. Only one of two competing writers can pass, even after all events were deleted.</summary>
-    public static Compare CreateFence(Part part, EtcdKeys keys) => new()
-    {
-        Key = keys.Event(part.Write.PersistenceId, part.FirstFree),
-        RangeEnd = keys.EndOfEvents(part.Write.PersistenceId),
-        Target = Compare.Types.CompareTarget.Version,
-        Result = Compare.Types.CompareResult.Equal,
-        Version = 0,
-    };
+    /// <summary>
+    /// Requires that no key exists from the first free sequence number on. Only one of two competing writers can pass,
+    /// even after all events were deleted.
+    /// </summary>
+    public static Compare CreateFence(Part part, EtcdKeys keys) =>
+        new()
+        {
+            Key = keys.Event(part.Write.PersistenceId, part.FirstFree),
+            RangeEnd = keys.EndOfEvents(part.Write.PersistenceId),
+            Target = Compare.Types.CompareTarget.Version,
+            Result = Compare.Types.CompareResult.Equal,
+            Version = 0,
+        };
 
     /// <summary>The distinct tags of a part, usually none.</summary>
     public static IEnumerable<string> GetTags(Part part)
     {
         HashSet<string>? tags = null;
         for (var i = part.From; i < part.To; i++)
-            if (part.Write.Records[i].Tags is { Count: > 0 } some) (tags ??= []).UnionWith(some);
+            if (part.Write.Records[i].Tags is { Count: > 0 } some)
+                (tags ??= []).UnionWith(some);
         return tags ?? (IEnumerable<string>)[];
     }
 
     public static void AddPut(TxnRequest request, ByteString key, ByteString value) =>
-        request.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = key, Value = value } });
+        request.Success.Add(
+            new RequestOp
+            {
+                RequestPut = new PutRequest { Key = key, Value = value },
+            }
+        );
 
     private static (int End, int Operations, long Bytes) MeasureAtomicWrite(Write write, int from)
     {
         var operations = from == 0 && write.RegistersPersistenceId ? 1 : 0;
-var bytes = 0L;
-var end = from;
+        var bytes = 0L;
+        var end = from;
         bool ends;
         do
         {
@@ -109,7 +131,8 @@ var end = from;
             // An index key for each tag, and perhaps a mark.
             operations += 1 + 2 * record.Tags.Count;
             bytes += record.Key.Length + record.Value.Length + Overhead;
-            foreach (var tag in record.Tags) bytes += 2 * (record.Key.Length + tag.Length + Overhead);
+            foreach (var tag in record.Tags)
+                bytes += 2 * (record.Key.Length + tag.Length + Overhead);
         } while (!ends);
         return (end, operations, bytes);
     }

@@ -4,16 +4,24 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Keys;
 
-/// <summary>Builds all etcd keys. Persistence ids, tags and lease names are escaped, so that one name's keys are never a prefix of another's. Sequence numbers have 19 digits, so that keys sort numerically.</summary>
+/// <summary>
+/// Builds all etcd keys. Persistence ids, tags and lease names are escaped, so that one name's keys are never a prefix
+/// of another's. Sequence numbers have 19 digits, so that keys sort numerically.
+/// </summary>
 internal sealed class EtcdKeys(string prefix)
 {
-    /// <summary>The low bits of an offset, which hold an event's index in its transaction. This allows 2^20 events per transaction and 2^43 revisions.</summary>
+    /// <summary>
+    /// The low bits of an offset, which hold an event's index in its transaction. This allows 2^20 events per
+    /// transaction and 2^43 revisions.
+    /// </summary>
     public const int OffsetBits = 20;
 
     private const int Digits = 19;
     private readonly byte[] events = Encoding.UTF8.GetBytes($"{prefix}j/");
 
-    /// <summary>j/{pid}/{sequence number}: one entry per event. A large write has one entry, at its last sequence number.</summary>
+    /// <summary>
+    /// j/{pid}/{sequence number}: one entry per event. A large write has one entry, at its last sequence number.
+    /// </summary>
     public ByteString Event(string persistenceId, long sequenceNr)
     {
         // Runs for every written event, so avoid intermediate strings.
@@ -32,7 +40,9 @@ internal sealed class EtcdKeys(string prefix)
     /// <summary>The exclusive end of a persistence id's event range.</summary>
     public ByteString EndOfEvents(string persistenceId) => Key($"{prefix}j/{Escape(persistenceId)}0");
 
-    /// <summary>p/{pid}: one for each persistence id that ever wrote; written with its first event, and never deleted.</summary>
+    /// <summary>
+    /// p/{pid}: one for each persistence id that ever wrote; written with its first event, and never deleted.
+    /// </summary>
     public ByteString PersistenceId(string persistenceId) => Key($"{prefix}p/{Escape(persistenceId)}");
 
     public ByteString PersistenceIds => Key($"{prefix}p/");
@@ -44,21 +54,26 @@ internal sealed class EtcdKeys(string prefix)
     public ByteString ChunksOfWrite(string persistenceId, long firstSequenceNr, string write) =>
         Key($"{prefix}s/{Escape(persistenceId)}/{FormatSequenceNr(firstSequenceNr)}/{write}/");
 
-    public ByteString Chunks(string persistenceId, long firstSequenceNr) => Key($"{prefix}s/{Escape(persistenceId)}/{FormatSequenceNr(firstSequenceNr)}/");
+    public ByteString Chunks(string persistenceId, long firstSequenceNr) =>
+        Key($"{prefix}s/{Escape(persistenceId)}/{FormatSequenceNr(firstSequenceNr)}/");
 
-    /// <summary>t/{tag}/{pid}/{sequence number}: the tag index. A large write has one key per tag, at its last sequence number.</summary>
+    /// <summary>
+    /// t/{tag}/{pid}/{sequence number}: the tag index. A large write has one key per tag, at its last sequence number.
+    /// </summary>
     public ByteString Tag(string tag, string persistenceId, long sequenceNr) =>
         Key($"{prefix}t/{Escape(tag)}/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}");
 
     public ByteString Tag(string tag) => Key($"{prefix}t/{Escape(tag)}/");
 
     /// <summary>m/{pid}/{tag}: records that the persistence id has used this tag.</summary>
-    public ByteString TagMark(string persistenceId, string tag) => Key($"{prefix}m/{Escape(persistenceId)}/{Escape(tag)}");
+    public ByteString TagMark(string persistenceId, string tag) =>
+        Key($"{prefix}m/{Escape(persistenceId)}/{Escape(tag)}");
 
     public ByteString TagMarks(string persistenceId) => Key($"{prefix}m/{Escape(persistenceId)}/");
 
     /// <summary>n/{pid}/{sequence number}: the index entry of a snapshot.</summary>
-    public ByteString Snapshot(string persistenceId, long sequenceNr) => Key($"{prefix}n/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}");
+    public ByteString Snapshot(string persistenceId, long sequenceNr) =>
+        Key($"{prefix}n/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}");
 
     public ByteString EndOfSnapshots(string persistenceId) => Key($"{prefix}n/{Escape(persistenceId)}0");
 
@@ -66,7 +81,8 @@ internal sealed class EtcdKeys(string prefix)
     public ByteString SnapshotChunk(string persistenceId, long sequenceNr, string write, int number) =>
         Key($"{prefix}c/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}/{write}/{number:D6}");
 
-    public ByteString SnapshotChunks(string persistenceId, long sequenceNr) => Key($"{prefix}c/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}/");
+    public ByteString SnapshotChunks(string persistenceId, long sequenceNr) =>
+        Key($"{prefix}c/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}/");
 
     public ByteString SnapshotChunksOfWrite(string persistenceId, long sequenceNr, string write) =>
         Key($"{prefix}c/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}/{write}/");
@@ -76,7 +92,9 @@ internal sealed class EtcdKeys(string prefix)
     /// <summary>l/{lease name}: holds the owner's name while the lease is alive.</summary>
     public ByteString Lease(string name) => Key($"{prefix}l/{Escape(name)}");
 
-    /// <summary>The end of the range of all keys that begin with <paramref name="start"/>, which ends with '/'.</summary>
+    /// <summary>
+    /// The end of the range of all keys that begin with <paramref name="start"/>, which ends with '/'.
+    /// </summary>
     public static ByteString EndOf(ByteString start)
     {
         var end = start.ToByteArray();
@@ -87,8 +105,12 @@ internal sealed class EtcdKeys(string prefix)
     /// <summary>The smallest key greater than the given one.</summary>
     public static ByteString After(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
 
-    /// <summary>The sequence number in a key of <see cref="Event"/>, <see cref="Tag(string,string,long)"/> or <see cref="Snapshot"/>.</summary>
-    public static long ParseSequenceNr(ByteString key) => long.Parse(key.Span[^Digits..], NumberStyles.None, CultureInfo.InvariantCulture);
+    /// <summary>
+    /// The sequence number in a key of <see cref="Event"/>, <see cref="Tag(string,string,long)"/> or
+    /// <see cref="Snapshot"/>.
+    /// </summary>
+    public static long ParseSequenceNr(ByteString key) =>
+        long.Parse(key.Span[^Digits..], NumberStyles.None, CultureInfo.InvariantCulture);
 
     /// <summary>The persistence id in a key of <see cref="PersistenceId"/>.</summary>
     public string ParsePersistenceId(ByteString key) => Unescape(key.ToStringUtf8()[(prefix.Length + 2)..]);
@@ -109,12 +131,15 @@ internal sealed class EtcdKeys(string prefix)
 
     internal static string Escape(string name)
     {
-        if (name.AsSpan().IndexOfAnyInRange('\0', '\u001f') < 0 && name.AsSpan().IndexOfAny('%', '/', '\u007f') < 0) return name;
+        if (name.AsSpan().IndexOfAnyInRange('\0', '\u001f') < 0 && name.AsSpan().IndexOfAny('%', '/', '\u007f') < 0)
+            return name;
 
         var escaped = new StringBuilder(name.Length + 8);
         foreach (var c in name)
-            if (c is '%' or '/' or '\u007f' || c < ' ') escaped.Append('%').Append(((int)c).ToString("X2", CultureInfo.InvariantCulture));
-            else escaped.Append(c);
+            if (c is '%' or '/' or '\u007f' || c < ' ')
+                escaped.Append('%').Append(((int)c).ToString("X2", CultureInfo.InvariantCulture));
+            else
+                escaped.Append(c);
         return escaped.ToString();
     }
 

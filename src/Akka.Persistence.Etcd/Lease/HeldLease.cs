@@ -13,15 +13,23 @@ internal sealed class HeldLease : IDisposable
     private readonly Action<HeldLease, Exception?> lost;
     private readonly CancellationTokenSource ended = new();
 
-    /// <param name="lost">Called once, with the error that prevented renewal, or with null if etcd reports that the lease expired or has another owner.</param>
-    public HeldLease(long id, LeaseCalls calls, LeaseValidity time, TimeProvider clock, ILoggingAdapter log, Action<HeldLease, Exception?> lost)
+    /// <param name="lost">Called once, with the error that prevented renewal, or with null if etcd reports that the
+    /// lease expired or has another owner.</param>
+    public HeldLease(
+        long id,
+        LeaseCalls calls,
+        LeaseValidity time,
+        TimeProvider clock,
+        ILoggingAdapter log,
+        Action<HeldLease, Exception?> lost
+    )
     {
         Id = id;
-this.calls = calls;
-this.time = time;
-this.clock = clock;
-this.log = log;
-this.lost = lost;
+        this.calls = calls;
+        this.time = time;
+        this.clock = clock;
+        this.log = log;
+        this.lost = lost;
     }
 
     /// <summary>The id of the etcd lease.</summary>
@@ -50,30 +58,36 @@ this.lost = lost;
     private async Task<Exception?> RenewUntilLostAsync(CancellationToken stop)
     {
         var renewalInterval = time.TimeToLive / 3;
-var retryInterval = time.TimeToLive / 15;
+        var retryInterval = time.TimeToLive / 15;
         var pause = renewalInterval;
         Exception? cause = null;
         while (true)
         {
             await Task.Delay(ClampToZero(Min(pause, time.Remaining)), clock, stop);
-            if (time.IsExpired) return cause ?? new TimeoutException("this process was suspended, or the machine slept, for longer than the lease's time-to-live");
+            if (time.IsExpired)
+                return cause
+                    ?? new TimeoutException(
+                        "this process was suspended, or the machine slept, for longer than the lease's time-to-live"
+                    );
 
             var asked = LeaseValidity.Now(clock);
             using var late = new CancellationTokenSource(ClampToZero(Min(renewalInterval / 2, time.Remaining)), clock);
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
             try
             {
-                if (!await calls.KeepAliveAsync(Id, attempt.Token)) return null;
+                if (!await calls.KeepAliveAsync(Id, attempt.Token))
+                    return null;
                 time.Renew(asked);
                 pause = renewalInterval;
-cause = null;
+                cause = null;
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
                 // Catch everything: the owner must be notified of the loss when the time runs out.
-                if (cause is null) log.Warning("{0} Retrying for {1:0.0} s.", e.Message, time.Remaining.TotalSeconds);
+                if (cause is null)
+                    log.Warning("{0} Retrying for {1:0.0} s.", e.Message, time.Remaining.TotalSeconds);
                 pause = retryInterval;
-cause = e;
+                cause = e;
             }
         }
     }

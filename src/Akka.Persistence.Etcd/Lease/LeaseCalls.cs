@@ -15,30 +15,61 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
 
     /// <summary>Reads the lease's key. Null if the lease has no holder.</summary>
     public async Task<KeyValue?> GetHolderAsync(CancellationToken stop) =>
-        (await connection.RangeAsync(DescribeCall("Acquire"), new RangeRequest { Key = key }, stop)).Kvs.FirstOrDefault();
+        (
+            await connection.RangeAsync(DescribeCall("Acquire"), new RangeRequest { Key = key }, stop)
+        ).Kvs.FirstOrDefault();
 
     public bool IsOwn(KeyValue holder) => holder.Value == value;
 
-    public Task<LeaseGrantResponse> GrantAsync(TimeSpan timeToLive, CancellationToken stop) => connection.CallAsync(
-        DescribeCall("Acquire"), (e, o) => e.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) }, o), stop);
+    public Task<LeaseGrantResponse> GrantAsync(TimeSpan timeToLive, CancellationToken stop) =>
+        connection.CallAsync(
+            DescribeCall("Acquire"),
+            (e, o) =>
+                e.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) }, o),
+            stop
+        );
 
-    /// <summary>Writes the owner to the key if it is unchanged since <paramref name="seen"/> (compare-and-swap).</summary>
+    /// <summary>
+    /// Writes the owner to the key if it is unchanged since <paramref name="seen"/> (compare-and-swap).
+    /// </summary>
     /// <param name="seen">The previously read entry, or null if there was none.</param>
     /// <returns>Null on success. Otherwise the current entry, which is empty if the key does not exist.</returns>
     public async Task<KeyValue?> PutAsync(KeyValue? seen, long leaseId, CancellationToken stop)
     {
         var request = new TxnRequest
         {
-            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, Result = Compare.Types.CompareResult.Equal, ModRevision = seen?.ModRevision ?? 0 } },
-            Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Value = value, Lease = leaseId } } },
+            Compare =
+            {
+                new Compare
+                {
+                    Key = key,
+                    Target = Compare.Types.CompareTarget.Mod,
+                    Result = Compare.Types.CompareResult.Equal,
+                    ModRevision = seen?.ModRevision ?? 0,
+                },
+            },
+            Success =
+            {
+                new RequestOp
+                {
+                    RequestPut = new PutRequest
+                    {
+                        Key = key,
+                        Value = value,
+                        Lease = leaseId,
+                    },
+                },
+            },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
         };
         var answer = await connection.TxnAsync(DescribeCall("Acquire"), request, stop);
-        if (answer.Succeeded) return null;
+        if (answer.Succeeded)
+            return null;
         var now = answer.Responses[0].ResponseRange.Kvs.FirstOrDefault();
 
         // A retry finds the key of an earlier attempt whose response was lost.
-        if (now is not null && now.Lease == leaseId) return null;
+        if (now is not null && now.Lease == leaseId)
+            return null;
         return now ?? new KeyValue();
     }
 
@@ -47,7 +78,11 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
     {
         try
         {
-            await connection.CallAsync(DescribeCall(verb), (e, o) => e.Lease.LeaseRevokeAsync(new LeaseRevokeRequest { ID = leaseId }, o), stop);
+            await connection.CallAsync(
+                DescribeCall(verb),
+                (e, o) => e.Lease.LeaseRevokeAsync(new LeaseRevokeRequest { ID = leaseId }, o),
+                stop
+            );
         }
         catch (EtcdException e) when (e.InnerException is RpcException { StatusCode: StatusCode.NotFound })
         {
@@ -55,7 +90,9 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
         }
     }
 
-    /// <summary>Makes one renewal attempt at one endpoint. After a failure, the next attempt uses another endpoint.</summary>
+    /// <summary>
+    /// Makes one renewal attempt at one endpoint. After a failure, the next attempt uses another endpoint.
+    /// </summary>
     /// <returns>False if the lease has expired or the key has another owner.</returns>
     /// <exception cref="EtcdException">The outcome of the renewal is unknown.</exception>
     public async Task<bool> KeepAliveAsync(long leaseId, CancellationToken stop)
@@ -68,8 +105,10 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
             using var call = endpoint.Lease.LeaseKeepAlive(options);
             await call.SendAsync(new LeaseKeepAliveRequest { ID = leaseId }, stop);
             await call.RequestStream.CompleteAsync();
-            if (!await call.ResponseStream.MoveNext(stop)) throw new RpcException(new Status(StatusCode.Unavailable, "the stream ended without a response"));
-            if (call.ResponseStream.Current.TTL <= 0) return false;
+            if (!await call.ResponseStream.MoveNext(stop))
+                throw new RpcException(new Status(StatusCode.Unavailable, "the stream ended without a response"));
+            if (call.ResponseStream.Current.TTL <= 0)
+                return false;
 
             var holder = await endpoint.Kv.RangeAsync(new RangeRequest { Key = key }, options);
             return holder.Kvs.Any(k => k.Lease == leaseId);
@@ -77,14 +116,18 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
         catch (RpcException e)
         {
             connection.Suspect(endpoint);
-            if (EtcdFaults.IsStaleToken(e)) connection.ForgetToken(options.Headers);
+            if (EtcdFaults.IsStaleToken(e))
+                connection.ForgetToken(options.Headers);
             throw connection.Describe(DescribeCall("Keep-alive"), endpoint, e);
         }
         catch (OperationCanceledException e)
         {
             connection.Suspect(endpoint);
-            throw new EtcdException(EtcdFault.TimedOut,
-                $"{DescribeCall("Keep-alive")} failed: etcd at {endpoint} timed out. Check that a majority of the etcd members are running.", e);
+            throw new EtcdException(
+                EtcdFault.TimedOut,
+                $"{DescribeCall("Keep-alive")} failed: etcd at {endpoint} timed out. Check that a majority of the etcd members are running.",
+                e
+            );
         }
     }
 }

@@ -1,6 +1,10 @@
 namespace Akka.Persistence.Etcd.Lease;
 
-/// <summary>Tracks how long a lease is safely held: a fraction of its time-to-live, counted locally from before the granted request was sent. Uses the larger of monotonic and wall-clock elapsed time, because Linux stops the monotonic clock during suspend.</summary>
+/// <summary>
+/// Tracks how long a lease is safely held: a fraction of its time-to-live, counted locally from before the granted
+/// request was sent. Uses the larger of monotonic and wall-clock elapsed time, because Linux stops the monotonic clock
+/// during suspend.
+/// </summary>
 /// <param name="timeToLive">How long etcd keeps the lease without a keep-alive.</param>
 /// <param name="asked">The time just before the grant request was sent.</param>
 internal sealed class LeaseValidity(TimeProvider clock, TimeSpan timeToLive, LeaseValidity.Instant asked)

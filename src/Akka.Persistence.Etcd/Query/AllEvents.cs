@@ -8,9 +8,18 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>Reads the events of all persistence ids in commit order. Events of one transaction are ordered by persistence id.</summary>
+/// <summary>
+/// Reads the events of all persistence ids in commit order. Events of one transaction are ordered by persistence id.
+/// </summary>
 internal sealed class AllEvents(
-    EtcdConnection connection, EtcdKeys keys, EventReader reader, Envelopes envelopes, ReadSettings settings, ILoggingAdapter log, TimeProvider clock)
+    EtcdConnection connection,
+    EtcdKeys keys,
+    EventReader reader,
+    Envelopes envelopes,
+    ReadSettings settings,
+    ILoggingAdapter log,
+    TimeProvider clock
+)
 {
     private const string OperationName = "Reading all events";
 
@@ -18,30 +27,47 @@ internal sealed class AllEvents(
     private readonly EntryValues values = new(connection, keys, settings);
 
     /// <summary>Reads the events that exist when the query starts.</summary>
-    public async IAsyncEnumerable<EventEnvelope> CurrentAsync(Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<EventEnvelope> CurrentAsync(
+        Offset offset,
+        [EnumeratorCancellation] CancellationToken stop = default
+    )
     {
         await foreach (var (envelope, _) in ReadExistingAsync(await ResolveOffsetAsync(offset, stop), stop))
-            if (envelope is not null) yield return envelope;
+            if (envelope is not null)
+                yield return envelope;
     }
 
     /// <summary>Reads the existing events, then each new one.</summary>
-    public async IAsyncEnumerable<EventEnvelope> LiveAsync(Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<EventEnvelope> LiveAsync(
+        Offset offset,
+        [EnumeratorCancellation] CancellationToken stop = default
+    )
     {
-        for (var after = await ResolveOffsetAsync(offset, stop); ;)
+        for (var after = await ResolveOffsetAsync(offset, stop); ; )
         {
             var through = 0L;
             await foreach (var (envelope, revision) in ReadExistingAsync(after, stop))
             {
-                if (envelope is not null) yield return envelope;
+                if (envelope is not null)
+                    yield return envelope;
                 through = revision;
             }
 
             after = Math.Max(after, TagEntry.LastOffsetOf(through));
-            using var watch = new KeyWatch(connection, "Watching all events", keys.Events, EtcdKeys.EndOf(keys.Events), through + 1, log, clock);
+            using var watch = new KeyWatch(
+                connection,
+                "Watching all events",
+                keys.Events,
+                EtcdKeys.EndOf(keys.Events),
+                through + 1,
+                log,
+                clock
+            );
             while (await watch.NextAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
                 foreach (var (entry, value) in JournalEntry.FromPuts(news.Puts).Where(e => e.Entry.Offset > after))
                 {
-                    await foreach (var envelope in ExpandAsync(entry, [value], after, stop)) yield return envelope;
+                    await foreach (var envelope in ExpandAsync(entry, [value], after, stop))
+                        yield return envelope;
                     after = entry.Offset;
                 }
         }
@@ -50,31 +76,51 @@ internal sealed class AllEvents(
     private ValueTask<long> ResolveOffsetAsync(Offset offset, CancellationToken stop) =>
         Offsets.ResolveAsync(offset, count => index.FindOffsetFromEndAsync(count, stop), settings.TagBuffer);
 
-    /// <summary>Yields the existing events with the revision they were read at. The last item has only the revision.</summary>
-    private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> ReadExistingAsync(long after, [EnumeratorCancellation] CancellationToken stop)
+    /// <summary>
+    /// Yields the existing events with the revision they were read at. The last item has only the revision.
+    /// </summary>
+    private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> ReadExistingAsync(
+        long after,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
         var through = 0L;
-var isAll = false;
+        var isAll = false;
         while (!isAll)
         {
             (var entries, through, isAll) = await index.ReadNextAsync(after, through, stop);
-            await foreach (var (i, found) in values.ReadAsync(OperationName, [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))], stop))
-                await foreach (var envelope in ExpandAsync(entries[i], found, after, stop)) yield return (envelope, through);
-            if (entries.Count > 0) after = entries[^1].Offset;
+            await foreach (
+                var (i, found) in values.ReadAsync(
+                    OperationName,
+                    [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))],
+                    stop
+                )
+            )
+            await foreach (var envelope in ExpandAsync(entries[i], found, after, stop))
+                yield return (envelope, through);
+            if (entries.Count > 0)
+                after = entries[^1].Offset;
         }
 
         yield return (null, through);
     }
 
     // A large write's entry is alone in its transaction, and its events' offsets count backwards from it.
-    private async IAsyncEnumerable<EventEnvelope> ExpandAsync(JournalEntry entry, IReadOnlyList<KeyValue> found, long after, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<EventEnvelope> ExpandAsync(
+        JournalEntry entry,
+        IReadOnlyList<KeyValue> found,
+        long after,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
         await foreach (var events in reader.ExpandAsync(entry.PersistenceId, 0, long.MaxValue, found, stop))
-            foreach (var stored in events)
-            {
-                var offset = entry.Offset - (entry.SequenceNr - stored.SequenceNr);
-                if (offset <= after) continue;
-                foreach (var envelope in envelopes.Create(stored, offset)) yield return envelope;
-            }
+        foreach (var stored in events)
+        {
+            var offset = entry.Offset - (entry.SequenceNr - stored.SequenceNr);
+            if (offset <= after)
+                continue;
+            foreach (var envelope in envelopes.Create(stored, offset))
+                yield return envelope;
+        }
     }
 }

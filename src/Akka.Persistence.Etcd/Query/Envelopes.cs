@@ -12,7 +12,19 @@ internal sealed class Envelopes(EventSerializer serializer, EventAdapters adapte
     {
         var representation = serializer.ToRepresentation(stored);
         var tags = stored.Event.Tags.ToArray();
-        foreach (var adapted in adapters.Get(representation.Payload.GetType()).FromJournal(representation.Payload, representation.Manifest).Events)
-            yield return new EventEnvelope(new Sequence(offset), stored.PersistenceId, stored.SequenceNr, adapted, stored.Event.Timestamp, tags);
+        foreach (
+            var adapted in adapters
+                .Get(representation.Payload.GetType())
+                .FromJournal(representation.Payload, representation.Manifest)
+                .Events
+        )
+            yield return new EventEnvelope(
+                new Sequence(offset),
+                stored.PersistenceId,
+                stored.SequenceNr,
+                adapted,
+                stored.Event.Timestamp,
+                tags
+            );
     }
 }

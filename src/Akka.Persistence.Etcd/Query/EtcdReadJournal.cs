@@ -10,11 +10,24 @@ using Akka.Streams.Dsl;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>The read journal <c>akka.persistence.query.journal.etcd</c>. Live streams resume automatically after a lost connection or a compaction, without gaps or duplicates, and apply backpressure.</summary>
-/// <remarks>Offsets for events by tag and for all events are exclusive <see cref="Sequence"/> values. They follow etcd's commit order, are unique across persistence ids and never expire, but are not interchangeable between the two queries. For events by persistence id, the offset is the sequence number.</remarks>
-public sealed class EtcdReadJournal :
-    IPersistenceIdsQuery, ICurrentPersistenceIdsQuery, IEventsByPersistenceIdQuery, ICurrentEventsByPersistenceIdQuery,
-    IEventsByTagQuery, ICurrentEventsByTagQuery, IAllEventsQuery, ICurrentAllEventsQuery
+/// <summary>
+/// The read journal <c>akka.persistence.query.journal.etcd</c>. Live streams resume automatically after a lost
+/// connection or a compaction, without gaps or duplicates, and apply backpressure.
+/// </summary>
+/// <remarks>
+/// Offsets for events by tag and for all events are exclusive <see cref="Sequence"/> values. They follow etcd's commit
+/// order, are unique across persistence ids and never expire, but are not interchangeable between the two queries. For
+/// events by persistence id, the offset is the sequence number.
+/// </remarks>
+public sealed class EtcdReadJournal
+    : IPersistenceIdsQuery,
+        ICurrentPersistenceIdsQuery,
+        IEventsByPersistenceIdQuery,
+        ICurrentEventsByPersistenceIdQuery,
+        IEventsByTagQuery,
+        ICurrentEventsByTagQuery,
+        IAllEventsQuery,
+        ICurrentAllEventsQuery
 {
     /// <summary>The plugin id, to be given to <see cref="PersistenceQuery"/>.</summary>
     public const string Identifier = "akka.persistence.query.journal.etcd";
@@ -36,9 +49,15 @@ public sealed class EtcdReadJournal :
         var etcd = GetAccess(system, config, settings.WritePlugin);
         var log = Logging.GetLogger(system, typeof(EtcdReadJournal));
         var connection = etcd.Connection;
-var keys = etcd.Keys;
-var clock = TimeProvider.System;
-        var reader = new EventReader(connection, keys, new ChunkStore(connection, ChunksInFlight), settings.PageEvents, settings.PageSize);
+        var keys = etcd.Keys;
+        var clock = TimeProvider.System;
+        var reader = new EventReader(
+            connection,
+            keys,
+            new ChunkStore(connection, ChunksInFlight),
+            settings.PageEvents,
+            settings.PageSize
+        );
         var serializer = new EventSerializer(system, keys, defaultSerializer: "", clock);
         var envelopes = new Envelopes(serializer, Persistence.Instance.Apply(system).AdaptersFor(settings.WritePlugin));
         ids = new PersistenceIds(connection, keys, log, clock);
@@ -57,27 +76,38 @@ var clock = TimeProvider.System;
     public Source<string, NotUsed> CurrentPersistenceIds() => CreateFiniteSource(() => ids.CurrentAsync());
 
     /// <inheritdoc/>
-    public Source<EventEnvelope, NotUsed> EventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
-        CreateFiniteSource(() => byId.LiveAsync(persistenceId, fromSequenceNr, toSequenceNr));
+    public Source<EventEnvelope, NotUsed> EventsByPersistenceId(
+        string persistenceId,
+        long fromSequenceNr,
+        long toSequenceNr
+    ) => CreateFiniteSource(() => byId.LiveAsync(persistenceId, fromSequenceNr, toSequenceNr));
 
     /// <inheritdoc/>
-    public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
-        CreateFiniteSource(() => byId.CurrentAsync(persistenceId, fromSequenceNr, toSequenceNr));
+    public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(
+        string persistenceId,
+        long fromSequenceNr,
+        long toSequenceNr
+    ) => CreateFiniteSource(() => byId.CurrentAsync(persistenceId, fromSequenceNr, toSequenceNr));
 
     /// <inheritdoc/>
-    public Source<EventEnvelope, NotUsed> EventsByTag(string tag, Offset offset) => Source.From(() => byTag.LiveAsync(tag, offset));
+    public Source<EventEnvelope, NotUsed> EventsByTag(string tag, Offset offset) =>
+        Source.From(() => byTag.LiveAsync(tag, offset));
 
     /// <inheritdoc/>
-    public Source<EventEnvelope, NotUsed> CurrentEventsByTag(string tag, Offset offset) => CreateFiniteSource(() => byTag.CurrentAsync(tag, offset));
+    public Source<EventEnvelope, NotUsed> CurrentEventsByTag(string tag, Offset offset) =>
+        CreateFiniteSource(() => byTag.CurrentAsync(tag, offset));
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> AllEvents(Offset offset) => Source.From(() => all.LiveAsync(offset));
 
     /// <inheritdoc/>
-    public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) => CreateFiniteSource(() => all.CurrentAsync(offset));
+    public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) =>
+        CreateFiniteSource(() => all.CurrentAsync(offset));
 
-    // An enumerable signals its end only on the next pull. The buffer pulls ahead, so that the stream completes with its last element.
-    private static Source<T, NotUsed> CreateFiniteSource<T>(Func<IAsyncEnumerable<T>> elements) => Source.From(elements).Buffer(1, OverflowStrategy.Backpressure);
+    // An enumerable signals its end only on the next pull. The buffer pulls ahead, so that the stream completes with
+    // its last element.
+    private static Source<T, NotUsed> CreateFiniteSource<T>(Func<IAsyncEnumerable<T>> elements) =>
+        Source.From(elements).Buffer(1, OverflowStrategy.Backpressure);
 
     // Without its own connection, the read journal uses that of its write-plugin.
     private static EtcdAccess GetAccess(ExtendedActorSystem system, Config own, string writePlugin)
@@ -85,7 +115,12 @@ var clock = TimeProvider.System;
         var hasOwn = own.HasPath(PluginConnection.Key) && !own.GetConfig(PluginConnection.Key).IsEmpty;
         return hasOwn
             ? EtcdPersistence.Get(system).GetAccess(Identifier, own)
-            : EtcdPersistence.Get(system).GetAccess(writePlugin, system.Settings.Config.HasPath(writePlugin) ? system.Settings.Config.GetConfig(writePlugin) : null);
+            : EtcdPersistence
+                .Get(system)
+                .GetAccess(
+                    writePlugin,
+                    system.Settings.Config.HasPath(writePlugin) ? system.Settings.Config.GetConfig(writePlugin) : null
+                );
     }
 }
 

@@ -9,37 +9,73 @@ namespace Akka.Persistence.Etcd.Query;
 
 /// <summary>Reads the events of one persistence id. Their offset is their sequence number.</summary>
 internal sealed class EventsById(
-    EtcdConnection connection, EtcdKeys keys, EventReader reader, HighestSequenceNr highest, Envelopes envelopes, ILoggingAdapter log, TimeProvider clock)
+    EtcdConnection connection,
+    EtcdKeys keys,
+    EventReader reader,
+    HighestSequenceNr highest,
+    Envelopes envelopes,
+    ILoggingAdapter log,
+    TimeProvider clock
+)
 {
     /// <summary>Reads the events that exist when the query starts.</summary>
-    public async IAsyncEnumerable<EventEnvelope> CurrentAsync(string persistenceId, long from, long to, [EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<EventEnvelope> CurrentAsync(
+        string persistenceId,
+        long from,
+        long to,
+        [EnumeratorCancellation] CancellationToken stop = default
+    )
     {
-        if (to < from || to < 1) yield break;
+        if (to < from || to < 1)
+            yield break;
         var last = Math.Min(to, await highest.ReadAsync(persistenceId, from, stop));
         await foreach (var page in reader.ReadPagesAsync(persistenceId, from, last, stop))
-            foreach (var stored in page)
-                foreach (var envelope in envelopes.Create(stored, stored.SequenceNr)) yield return envelope;
+        foreach (var stored in page)
+        foreach (var envelope in envelopes.Create(stored, stored.SequenceNr))
+            yield return envelope;
     }
 
-    /// <summary>Reads the existing events, then each new one, up to the bound. The watch is only a signal. Events are always read by sequence number, so a lost connection or a compaction causes no gaps or duplicates.</summary>
-    public async IAsyncEnumerable<EventEnvelope> LiveAsync(string persistenceId, long from, long to, [EnumeratorCancellation] CancellationToken stop = default)
+    /// <summary>
+    /// Reads the existing events, then each new one, up to the bound. The watch is only a signal. Events are always
+    /// read by sequence number, so a lost connection or a compaction causes no gaps or duplicates.
+    /// </summary>
+    public async IAsyncEnumerable<EventEnvelope> LiveAsync(
+        string persistenceId,
+        long from,
+        long to,
+        [EnumeratorCancellation] CancellationToken stop = default
+    )
     {
-        if (to < from || to < 1) yield break;
+        if (to < from || to < 1)
+            yield break;
         var start = keys.Event(persistenceId, 0);
-var end = keys.EndOfEvents(persistenceId);
-        using var watch = new KeyWatch(connection, $"Watching the events of '{persistenceId}'", start, end, from: 0, log, clock);
-        for (var next = Math.Max(1, from); next <= to;)
+        var end = keys.EndOfEvents(persistenceId);
+        using var watch = new KeyWatch(
+            connection,
+            $"Watching the events of '{persistenceId}'",
+            start,
+            end,
+            from: 0,
+            log,
+            clock
+        );
+        for (var next = Math.Max(1, from); next <= to; )
         {
             // A deletion rewrites a key, so the last put may not have the highest sequence number.
             var news = await watch.NextAsync(stop);
-            var written = news.Type == WatchNotification.Kind.Changed ? news.Puts.Max(kv => EtcdKeys.ParseSequenceNr(kv.Key)) : await highest.ReadAsync(persistenceId, next, stop);
+            var written =
+                news.Type == WatchNotification.Kind.Changed
+                    ? news.Puts.Max(kv => EtcdKeys.ParseSequenceNr(kv.Key))
+                    : await highest.ReadAsync(persistenceId, next, stop);
 
             // Later writes trigger their own notification. Deleted events below the bound will never arrive.
             var last = Math.Min(to, written);
-            if (last < next) continue;
+            if (last < next)
+                continue;
             await foreach (var page in reader.ReadPagesAsync(persistenceId, next, last, stop))
-                foreach (var stored in page)
-                    foreach (var envelope in envelopes.Create(stored, stored.SequenceNr)) yield return envelope;
+            foreach (var stored in page)
+            foreach (var envelope in envelopes.Create(stored, stored.SequenceNr))
+                yield return envelope;
             next = last + 1;
         }
     }

@@ -8,42 +8,75 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>Reads the events with a tag, across all persistence ids, in commit order. The offset combines the revision and the index in the transaction, so it is unique and no event can later appear below a returned offset.</summary>
+/// <summary>
+/// Reads the events with a tag, across all persistence ids, in commit order. The offset combines the revision and the
+/// index in the transaction, so it is unique and no event can later appear below a returned offset.
+/// </summary>
 internal sealed class EventsByTag(
-    EtcdConnection connection, EtcdKeys keys, EventReader reader, Envelopes envelopes, ReadSettings settings, ILoggingAdapter log, TimeProvider clock)
+    EtcdConnection connection,
+    EtcdKeys keys,
+    EventReader reader,
+    Envelopes envelopes,
+    ReadSettings settings,
+    ILoggingAdapter log,
+    TimeProvider clock
+)
 {
     private readonly EntryValues values = new(connection, keys, settings);
 
     /// <summary>Reads the events that exist when the query starts.</summary>
-    public async IAsyncEnumerable<EventEnvelope> CurrentAsync(string tag, Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<EventEnvelope> CurrentAsync(
+        string tag,
+        Offset offset,
+        [EnumeratorCancellation] CancellationToken stop = default
+    )
     {
         var index = new TagIndex(connection, keys, tag, settings.TagBuffer);
         var after = await ResolveOffsetAsync(index, offset, stop);
         await foreach (var (envelope, _) in ReadExistingAsync(index, tag, after, stop))
-            if (envelope is not null) yield return envelope;
+            if (envelope is not null)
+                yield return envelope;
     }
 
     /// <summary>Reads the existing events, then each new one.</summary>
-    public async IAsyncEnumerable<EventEnvelope> LiveAsync(string tag, Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<EventEnvelope> LiveAsync(
+        string tag,
+        Offset offset,
+        [EnumeratorCancellation] CancellationToken stop = default
+    )
     {
         var index = new TagIndex(connection, keys, tag, settings.TagBuffer);
-        for (var after = await ResolveOffsetAsync(index, offset, stop); ;)
+        for (var after = await ResolveOffsetAsync(index, offset, stop); ; )
         {
             var through = 0L;
             await foreach (var (envelope, revision) in ReadExistingAsync(index, tag, after, stop))
             {
-                if (envelope is not null) yield return envelope;
+                if (envelope is not null)
+                    yield return envelope;
                 through = revision;
             }
 
             after = Math.Max(after, TagEntry.LastOffsetOf(through));
-            using var watch = new KeyWatch(connection,
-                $"Watching events with tag '{tag}'", keys.Tag(tag), EtcdKeys.EndOf(keys.Tag(tag)), through + 1, log, clock);
+            using var watch = new KeyWatch(
+                connection,
+                $"Watching events with tag '{tag}'",
+                keys.Tag(tag),
+                EtcdKeys.EndOf(keys.Tag(tag)),
+                through + 1,
+                log,
+                clock
+            );
             while (await watch.NextAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
             {
-                var entries = news.Puts.Select(TagEntry.Parse).Where(e => e.LastOffset > after).OrderBy(e => e.Offset).ToList();
-                await foreach (var envelope in ReadEventsAsync(entries, tag, after, stop)) yield return envelope;
-                if (entries.Count > 0) after = entries[^1].LastOffset;
+                var entries = news
+                    .Puts.Select(TagEntry.Parse)
+                    .Where(e => e.LastOffset > after)
+                    .OrderBy(e => e.Offset)
+                    .ToList();
+                await foreach (var envelope in ReadEventsAsync(entries, tag, after, stop))
+                    yield return envelope;
+                if (entries.Count > 0)
+                    after = entries[^1].LastOffset;
             }
         }
     }
@@ -51,44 +84,74 @@ internal sealed class EventsByTag(
     private ValueTask<long> ResolveOffsetAsync(TagIndex index, Offset offset, CancellationToken stop) =>
         Offsets.ResolveAsync(offset, count => index.FindOffsetFromEndAsync(count, stop), settings.TagBuffer);
 
-    /// <summary>Yields the existing events with the revision they were read at. The last item has only the revision.</summary>
-    private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> ReadExistingAsync(TagIndex index, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
+    /// <summary>
+    /// Yields the existing events with the revision they were read at. The last item has only the revision.
+    /// </summary>
+    private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> ReadExistingAsync(
+        TagIndex index,
+        string tag,
+        long after,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
         var through = 0L;
         List<TagEntry> entries;
         do
         {
             (entries, through) = await index.ReadNextAsync(after, through, stop);
-            await foreach (var envelope in ReadEventsAsync(entries, tag, after, stop)) yield return (envelope, through);
-            if (entries.Count > 0) after = entries[^1].LastOffset;
-        }
-        while (entries.Count == settings.TagBuffer);
+            await foreach (var envelope in ReadEventsAsync(entries, tag, after, stop))
+                yield return (envelope, through);
+            if (entries.Count > 0)
+                after = entries[^1].LastOffset;
+        } while (entries.Count == settings.TagBuffer);
 
         yield return (null, through);
     }
 
-    private async IAsyncEnumerable<EventEnvelope> ReadEventsAsync(List<TagEntry> entries, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<EventEnvelope> ReadEventsAsync(
+        List<TagEntry> entries,
+        string tag,
+        long after,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
-        await foreach (var (i, found) in values.ReadAsync($"Reading events with tag '{tag}'", [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))], stop))
-            await foreach (var envelope in ExpandAsync(entries[i], found, tag, after, stop)) yield return envelope;
+        await foreach (
+            var (i, found) in values.ReadAsync(
+                $"Reading events with tag '{tag}'",
+                [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))],
+                stop
+            )
+        )
+        await foreach (var envelope in ExpandAsync(entries[i], found, tag, after, stop))
+            yield return envelope;
     }
 
     // A missing event was deleted after its index entry was read.
-    private async IAsyncEnumerable<EventEnvelope> ExpandAsync(TagEntry entry, IReadOnlyList<KeyValue> found, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<EventEnvelope> ExpandAsync(
+        TagEntry entry,
+        IReadOnlyList<KeyValue> found,
+        string tag,
+        long after,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
         var first = 0L;
         await foreach (var events in reader.ExpandAsync(entry.PersistenceId, 0, long.MaxValue, found, stop))
         {
             foreach (var stored in events)
             {
-                if (first == 0) first = entry.IsLarge ? GetFirstSequenceNr(found) : stored.SequenceNr;
+                if (first == 0)
+                    first = entry.IsLarge ? GetFirstSequenceNr(found) : stored.SequenceNr;
                 var offset = TagEntry.OffsetOf(entry.Revision, entry.Index + stored.SequenceNr - first);
-                if (offset <= after || !stored.Event.Tags.Contains(tag)) continue;
-                foreach (var envelope in envelopes.Create(stored, offset)) yield return envelope;
+                if (offset <= after || !stored.Event.Tags.Contains(tag))
+                    continue;
+                foreach (var envelope in envelopes.Create(stored, offset))
+                    yield return envelope;
             }
         }
     }
 
     // Offsets count from the large write's first event, even if that event has been deleted.
-    private static long GetFirstSequenceNr(IReadOnlyList<KeyValue> found) => Journal.Proto.Entry.Parser.ParseFrom(found[0].Value).Large.First;
+    private static long GetFirstSequenceNr(IReadOnlyList<KeyValue> found) =>
+        Journal.Proto.Entry.Parser.ParseFrom(found[0].Value).Large.First;
 }

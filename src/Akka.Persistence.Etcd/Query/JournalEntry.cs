@@ -10,20 +10,36 @@ internal readonly record struct JournalEntry(long Offset, string PersistenceId, 
 {
     public long Revision => Offset >> EtcdKeys.OffsetBits;
 
-    /// <summary>The entries of one transaction, in key order. An event's index in its transaction is not stored, so indexes count backwards from the last. Deleting events can then only raise the remaining offsets, so none falls below a returned offset.</summary>
+    /// <summary>
+    /// The entries of one transaction, in key order. An event's index in its transaction is not stored, so indexes
+    /// count backwards from the last. Deleting events can then only raise the remaining offsets, so none falls below a
+    /// returned offset.
+    /// </summary>
     /// <param name="keys">All keys that the transaction created, in order.</param>
     public static IEnumerable<JournalEntry> FromTransaction(long revision, IReadOnlyList<ByteString> keys) =>
-        keys.Select((key, i) => new JournalEntry(TagEntry.LastOffsetOf(revision) - (keys.Count - 1 - i), EtcdKeys.ParseEventPersistenceId(key), EtcdKeys.ParseSequenceNr(key)));
+        keys.Select(
+            (key, i) =>
+                new JournalEntry(
+                    TagEntry.LastOffsetOf(revision) - (keys.Count - 1 - i),
+                    EtcdKeys.ParseEventPersistenceId(key),
+                    EtcdKeys.ParseSequenceNr(key)
+                )
+        );
 
-    /// <summary>The entries in a watch notification. Skips rewritten keys, which are tombstones or partly deleted large writes.</summary>
+    /// <summary>
+    /// The entries in a watch notification. Skips rewritten keys, which are tombstones or partly deleted large writes.
+    /// </summary>
     public static IEnumerable<(JournalEntry Entry, KeyValue Value)> FromPuts(IEnumerable<KeyValue> puts)
     {
         foreach (var transaction in puts.Where(kv => kv.Version == 1).GroupBy(kv => kv.ModRevision))
         {
             var sorted = transaction.OrderBy(kv => kv.Key, ByOrdinal).ToList();
-            foreach (var pair in FromTransaction(transaction.Key, [.. sorted.Select(kv => kv.Key)]).Zip(sorted)) yield return pair;
+            foreach (var pair in FromTransaction(transaction.Key, [.. sorted.Select(kv => kv.Key)]).Zip(sorted))
+                yield return pair;
         }
     }
 
-    private static readonly Comparer<ByteString> ByOrdinal = Comparer<ByteString>.Create((a, b) => a.Span.SequenceCompareTo(b.Span));
+    private static readonly Comparer<ByteString> ByOrdinal = Comparer<ByteString>.Create(
+        (a, b) => a.Span.SequenceCompareTo(b.Span)
+    );
 }

@@ -6,7 +6,10 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>Lists all journal events in commit order. Keys are sorted by persistence id, so each pass scans them all and selects the next transactions: as many events as fit in the buffer, and at least one transaction.</summary>
+/// <summary>
+/// Lists all journal events in commit order. Keys are sorted by persistence id, so each pass scans them all and selects
+/// the next transactions: as many events as fit in the buffer, and at least one transaction.
+/// </summary>
 internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int buffer)
 {
     // etcd scans the whole range for each page, so pages are large.
@@ -15,17 +18,27 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
     /// <summary>Selects the next entries after an offset, up to a revision.</summary>
     /// <param name="through">The last revision to include, or 0 for the latest.</param>
     /// <returns>The entries, the last revision included, and whether no entries remain.</returns>
-    public async Task<(List<JournalEntry> Entries, long Through, bool IsAll)> ReadNextAsync(long after, long through, CancellationToken stop)
+    public async Task<(List<JournalEntry> Entries, long Through, bool IsAll)> ReadNextAsync(
+        long after,
+        long through,
+        CancellationToken stop
+    )
     {
         var picked = new SortedDictionary<long, List<ByteString>>();
         var count = 0;
-var bound = long.MaxValue;
+        var bound = long.MaxValue;
         await foreach (var (page, revision) in ReadPagesAsync(stop))
         {
-            if (through == 0) through = revision;
+            if (through == 0)
+                through = revision;
             foreach (var kv in page)
             {
-                if (kv.CreateRevision > through || kv.CreateRevision >= bound || TagEntry.LastOffsetOf(kv.CreateRevision) <= after) continue;
+                if (
+                    kv.CreateRevision > through
+                    || kv.CreateRevision >= bound
+                    || TagEntry.LastOffsetOf(kv.CreateRevision) <= after
+                )
+                    continue;
                 count += Add(picked, kv);
                 while (count > buffer && picked.Count > 1)
                 {
@@ -40,22 +53,25 @@ var bound = long.MaxValue;
         return ([.. ToEntries(picked).Where(e => e.Offset > after)], through, bound == long.MaxValue);
     }
 
-    /// <summary>Finds the offset just before the last <paramref name="count"/> events. A large write counts as one.</summary>
+    /// <summary>
+    /// Finds the offset just before the last <paramref name="count"/> events. A large write counts as one.
+    /// </summary>
     public async Task<long> FindOffsetFromEndAsync(int count, CancellationToken stop)
     {
         var last = new SortedDictionary<long, List<ByteString>>();
         var kept = 0;
         await foreach (var (page, _) in ReadPagesAsync(stop))
-            foreach (var kv in page)
+        foreach (var kv in page)
+        {
+            kept += Add(last, kv);
+            while (kept - last.First().Value.Count is var rest && rest >= count)
             {
-                kept += Add(last, kv);
-                while (kept - last.First().Value.Count is var rest && rest >= count)
-                {
-                    kept = rest;
-                    last.Remove(last.First().Key);
-                    if (last.Count == 0) break;
-                }
+                kept = rest;
+                last.Remove(last.First().Key);
+                if (last.Count == 0)
+                    break;
             }
+        }
 
         var entries = ToEntries(last).ToList();
         return entries.Count == 0 ? 0 : entries[Math.Max(0, entries.Count - count)].Offset - 1;
@@ -63,7 +79,8 @@ var bound = long.MaxValue;
 
     private static int Add(SortedDictionary<long, List<ByteString>> transactions, Mvccpb.KeyValue kv)
     {
-        if (!transactions.TryGetValue(kv.CreateRevision, out var of)) transactions.Add(kv.CreateRevision, of = []);
+        if (!transactions.TryGetValue(kv.CreateRevision, out var of))
+            transactions.Add(kv.CreateRevision, of = []);
         of.Add(kv.Key);
         return 1;
     }
@@ -71,14 +88,23 @@ var bound = long.MaxValue;
     private static IEnumerable<JournalEntry> ToEntries(SortedDictionary<long, List<ByteString>> transactions) =>
         transactions.SelectMany(t => JournalEntry.FromTransaction(t.Key, t.Value));
 
-    private async IAsyncEnumerable<(IEnumerable<Mvccpb.KeyValue> Keys, long Revision)> ReadPagesAsync([EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<(IEnumerable<Mvccpb.KeyValue> Keys, long Revision)> ReadPagesAsync(
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
-        var request = new RangeRequest { Key = keys.Events, RangeEnd = EtcdKeys.EndOf(keys.Events), Limit = PageSize, KeysOnly = true };
+        var request = new RangeRequest
+        {
+            Key = keys.Events,
+            RangeEnd = EtcdKeys.EndOf(keys.Events),
+            Limit = PageSize,
+            KeysOnly = true,
+        };
         while (true)
         {
             var page = await connection.RangeAsync("Reading all events", request, stop);
             yield return (page.Kvs, page.Header.Revision);
-            if (!page.More) yield break;
+            if (!page.More)
+                yield break;
             request.Key = EtcdKeys.After(page.Kvs[^1].Key);
         }
     }

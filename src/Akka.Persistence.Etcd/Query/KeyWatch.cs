@@ -24,14 +24,28 @@ internal readonly record struct WatchNotification(WatchNotification.Kind Type, I
     }
 }
 
-/// <summary>Watches a key range for puts. After an interruption, it resumes on another member from the next unseen revision. It reads only on demand, so a slow consumer causes backpressure instead of buffering.</summary>
+/// <summary>
+/// Watches a key range for puts. After an interruption, it resumes on another member from the next unseen revision. It
+/// reads only on demand, so a slow consumer causes backpressure instead of buffering.
+/// </summary>
 /// <param name="from">The first revision to watch, or 0 to start at the latest on every connection.</param>
-internal sealed class KeyWatch(EtcdConnection connection, string what, ByteString key, ByteString end, long from, ILoggingAdapter log, TimeProvider clock) : IDisposable
+internal sealed class KeyWatch(
+    EtcdConnection connection,
+    string what,
+    ByteString key,
+    ByteString end,
+    long from,
+    ILoggingAdapter log,
+    TimeProvider clock
+) : IDisposable
 {
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(2);
 
-    private static readonly WatchCreateRequest.Types.FilterType[] OnlyPuts = [WatchCreateRequest.Types.FilterType.Nodelete];
+    private static readonly WatchCreateRequest.Types.FilterType[] OnlyPuts =
+    [
+        WatchCreateRequest.Types.FilterType.Nodelete,
+    ];
 
     private long nextRevision = from;
     private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? call;
@@ -42,7 +56,8 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
     private bool isTokenNew;
 
     /// <summary>Waits for the next notification.</summary>
-    /// <exception cref="EtcdException">A permanent TLS, credential or permission failure. Other failures are retried indefinitely.</exception>
+    /// <exception cref="EtcdException">A permanent TLS, credential or permission failure. Other failures are retried
+    /// indefinitely.</exception>
     public async Task<WatchNotification> NextAsync(CancellationToken stop)
     {
         while (true)
@@ -50,8 +65,10 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
             try
             {
                 call ??= await OpenAsync(stop);
-                if (!await call.ResponseStream.MoveNext(stop)) throw new RpcException(new Status(StatusCode.Unavailable, "the stream ended"));
-                if (HandleResponse(call.ResponseStream.Current) is { } news) return news;
+                if (!await call.ResponseStream.MoveNext(stop))
+                    throw new RpcException(new Status(StatusCode.Unavailable, "the stream ended"));
+                if (HandleResponse(call.ResponseStream.Current) is { } news)
+                    return news;
             }
             catch (RpcException e)
             {
@@ -75,11 +92,18 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
 
         // Makes a member without a leader end the stream, so that a partitioned member cannot stall the watch.
         var headers = new Metadata { { "hasleader", "true" } };
-        foreach (var header in token ?? []) headers.Add(header);
+        foreach (var header in token ?? [])
+            headers.Add(header);
         var opened = endpoint.Watch.Watch(options.WithHeaders(headers));
         try
         {
-            var create = new WatchCreateRequest { Key = key, RangeEnd = end, StartRevision = nextRevision, ProgressNotify = true };
+            var create = new WatchCreateRequest
+            {
+                Key = key,
+                RangeEnd = end,
+                StartRevision = nextRevision,
+                ProgressNotify = true,
+            };
             create.Filters.Add(OnlyPuts);
             await opened.SendAsync(new WatchRequest { CreateRequest = create }, stop);
             return opened;
@@ -93,39 +117,53 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
 
     private WatchNotification? HandleResponse(WatchResponse response)
     {
-        if (response.CompactRevision > 0) return new WatchNotification(WatchNotification.Kind.Compacted, []);
-        if (response.Canceled) throw new RpcException(new Status(GetStatusCode(response.CancelReason), response.CancelReason));
+        if (response.CompactRevision > 0)
+            return new WatchNotification(WatchNotification.Kind.Compacted, []);
+        if (response.Canceled)
+            throw new RpcException(new Status(GetStatusCode(response.CancelReason), response.CancelReason));
         LogRecovery();
         backoff = InitialBackoff;
         isInterrupted = false;
         isTokenNew = false;
-        if (response.Created) return new WatchNotification(WatchNotification.Kind.Opened, []);
+        if (response.Created)
+            return new WatchNotification(WatchNotification.Kind.Opened, []);
 
         // A response without events is a progress notification. Tracking it avoids resuming from a compacted revision.
-        if (nextRevision > 0) nextRevision = (response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : response.Header.Revision) + 1;
-        if (response.Events.Count == 0) return null;
+        if (nextRevision > 0)
+            nextRevision =
+                (response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : response.Header.Revision) + 1;
+        if (response.Events.Count == 0)
+            return null;
         return new WatchNotification(WatchNotification.Kind.Changed, [.. response.Events.Select(e => e.Kv)]);
     }
 
     private void LogRecovery()
     {
-        if (isInterrupted) log.Info("{0} resumed on etcd at {1}", what, endpoint);
+        if (isInterrupted)
+            log.Info("{0} resumed on etcd at {1}", what, endpoint);
     }
 
     private async Task HandleFailureAsync(RpcException e, CancellationToken stop)
     {
         Dispose();
-        if (EtcdFaults.Classify(e) == EtcdFault.Tls) throw connection.Describe(what, endpoint, e);
+        if (EtcdFaults.Classify(e) == EtcdFault.Tls)
+            throw connection.Describe(what, endpoint, e);
         if (EtcdFaults.Classify(e) is EtcdFault.Credentials or EtcdFault.Permission)
         {
             // etcd also reports an expired token to a watch as a permission error.
-            if (isTokenNew) throw connection.Describe(what, endpoint, e);
+            if (isTokenNew)
+                throw connection.Describe(what, endpoint, e);
             connection.ForgetToken(token);
             isTokenNew = true;
         }
 
         connection.Suspect(endpoint);
-        if (!isInterrupted) log.Warning("{0} will be retried until it succeeds. {1}", what, connection.Describe(what, endpoint, e).Message);
+        if (!isInterrupted)
+            log.Warning(
+                "{0} will be retried until it succeeds. {1}",
+                what,
+                connection.Describe(what, endpoint, e).Message
+            );
         isInterrupted = true;
         EtcdMetrics.WatchBreaks.Add(1);
         await Task.Delay(backoff, clock, stop);
@@ -134,8 +172,10 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
 
     private static StatusCode GetStatusCode(string reason)
     {
-        if (reason.Contains("permission denied", StringComparison.Ordinal)) return StatusCode.PermissionDenied;
-        if (reason.Contains("auth", StringComparison.Ordinal)) return StatusCode.Unauthenticated;
+        if (reason.Contains("permission denied", StringComparison.Ordinal))
+            return StatusCode.PermissionDenied;
+        if (reason.Contains("auth", StringComparison.Ordinal))
+            return StatusCode.Unauthenticated;
         return StatusCode.Unavailable;
     }
 }

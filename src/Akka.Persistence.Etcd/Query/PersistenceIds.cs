@@ -16,42 +16,73 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
     public async IAsyncEnumerable<string> CurrentAsync([EnumeratorCancellation] CancellationToken stop = default)
     {
         await foreach (var (ids, _) in ReadPagesAsync(0, stop))
-            foreach (var id in ids) yield return id;
+        foreach (var id in ids)
+            yield return id;
     }
 
     /// <summary>Reads the existing ids, then each new one.</summary>
     public async IAsyncEnumerable<string> LiveAsync([EnumeratorCancellation] CancellationToken stop = default)
     {
-        for (var seen = 0L; ;)
+        for (var seen = 0L; ; )
         {
             var through = seen;
             await foreach (var (ids, revision) in ReadPagesAsync(seen, stop))
             {
-                foreach (var id in ids) yield return id;
+                foreach (var id in ids)
+                    yield return id;
                 through = revision;
             }
 
             seen = through;
-            using var watch = new KeyWatch(connection,
-                "Watching persistence ids", keys.PersistenceIds, EtcdKeys.EndOf(keys.PersistenceIds), seen + 1, log, clock);
+            using var watch = new KeyWatch(
+                connection,
+                "Watching persistence ids",
+                keys.PersistenceIds,
+                EtcdKeys.EndOf(keys.PersistenceIds),
+                seen + 1,
+                log,
+                clock
+            );
             while (await watch.NextAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
             {
-                foreach (var kv in news.Puts.Where(kv => kv.Version == 1)) yield return keys.ParsePersistenceId(kv.Key);
-                if (news.Puts.Count > 0) seen = news.Puts[^1].ModRevision;
+                foreach (var kv in news.Puts.Where(kv => kv.Version == 1))
+                    yield return keys.ParsePersistenceId(kv.Key);
+                if (news.Puts.Count > 0)
+                    seen = news.Puts[^1].ModRevision;
             }
         }
     }
 
-    /// <summary>Reads the ids created after a revision and up to the first page's revision, which is returned with each page.</summary>
-    private async IAsyncEnumerable<(List<string> Ids, long Through)> ReadPagesAsync(long after, [EnumeratorCancellation] CancellationToken stop)
+    /// <summary>
+    /// Reads the ids created after a revision and up to the first page's revision, which is returned with each page.
+    /// </summary>
+    private async IAsyncEnumerable<(List<string> Ids, long Through)> ReadPagesAsync(
+        long after,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
-        var request = new RangeRequest { Key = keys.PersistenceIds, RangeEnd = EtcdKeys.EndOf(keys.PersistenceIds), Limit = PageSize, KeysOnly = true };
-        for (var through = 0L; ;)
+        var request = new RangeRequest
+        {
+            Key = keys.PersistenceIds,
+            RangeEnd = EtcdKeys.EndOf(keys.PersistenceIds),
+            Limit = PageSize,
+            KeysOnly = true,
+        };
+        for (var through = 0L; ; )
         {
             var page = await connection.RangeAsync("Reading persistence ids", request, stop);
-            if (through == 0) through = page.Header.Revision;
-            yield return ([.. page.Kvs.Where(kv => kv.CreateRevision > after && kv.CreateRevision <= through).Select(kv => keys.ParsePersistenceId(kv.Key))], through);
-            if (!page.More) yield break;
+            if (through == 0)
+                through = page.Header.Revision;
+            yield return (
+                [
+                    .. page
+                        .Kvs.Where(kv => kv.CreateRevision > after && kv.CreateRevision <= through)
+                        .Select(kv => keys.ParsePersistenceId(kv.Key)),
+                ],
+                through
+            );
+            if (!page.More)
+                yield break;
             request.Key = EtcdKeys.After(page.Kvs[^1].Key);
         }
     }

@@ -28,12 +28,21 @@ internal readonly record struct TagEntry(long Revision, int Index, bool IsLarge,
         try
         {
             var value = Tagged.Parser.ParseFrom(kv.Value);
-            return new TagEntry(kv.ModRevision, value.Index, value.Large, EtcdKeys.ParseEventPersistenceId(kv.Key), EtcdKeys.ParseSequenceNr(kv.Key));
+            return new TagEntry(
+                kv.ModRevision,
+                value.Index,
+                value.Large,
+                EtcdKeys.ParseEventPersistenceId(kv.Key),
+                EtcdKeys.ParseSequenceNr(kv.Key)
+            );
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or FormatException)
         {
-            throw new EtcdException(EtcdFault.Damaged,
-                $"{kv.Key.ToStringUtf8()} is not a valid tag index entry: {e.Message} Check whether another application writes under this key-prefix.", e);
+            throw new EtcdException(
+                EtcdFault.Damaged,
+                $"{kv.Key.ToStringUtf8()} is not a valid tag index entry: {e.Message} Check whether another application writes under this key-prefix.",
+                e
+            );
         }
     }
 }

@@ -8,7 +8,10 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>The snapshot store plugin <c>akka.persistence.snapshot-store.etcd</c>. Snapshots may be of any size. Saving at an existing sequence number replaces that snapshot. Nothing is deleted automatically.</summary>
+/// <summary>
+/// The snapshot store plugin <c>akka.persistence.snapshot-store.etcd</c>. Snapshots may be of any size. Saving at an
+/// existing sequence number replaces that snapshot. Nothing is deleted automatically.
+/// </summary>
 public sealed class EtcdSnapshotStore : SnapshotStore
 {
     private readonly ExtendedActorSystem system = (ExtendedActorSystem)Context.System;
@@ -34,10 +37,15 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     }
 
     /// <inheritdoc/>
-    protected override async Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
+    protected override async Task<SelectedSnapshot?> LoadAsync(
+        string persistenceId,
+        SnapshotSelectionCriteria criteria,
+        CancellationToken cancellationToken
+    )
     {
         var began = TimeProvider.System.GetTimestamp();
-        if (await loader.LoadAsync(persistenceId, criteria, cancellationToken) is not var (found, bytes)) return null;
+        if (await loader.LoadAsync(persistenceId, criteria, cancellationToken) is not var (found, bytes))
+            return null;
 
         var snapshot = system.Serialization.Deserialize(bytes, found.Index.Serializer, found.Index.Manifest);
         RecordMetrics("load", bytes.Length, began);
@@ -49,7 +57,9 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     {
         // Serialize before queuing, because the actor may modify the snapshot object.
         var serializer = system.Serialization.FindSerializerFor(snapshot, settings.Serializer);
-        var bytes = AkkaSerialization.WithTransport(system, (serializer, snapshot), static s => s.serializer.ToBinary(s.snapshot));
+        var bytes = AkkaSerialization.WithTransport(system, (serializer, snapshot), static s =>
+            s.serializer.ToBinary(s.snapshot)
+        );
         var entry = new Proto.Index
         {
             Timestamp = metadata.Timestamp.Ticks,
@@ -69,26 +79,45 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken)
     {
         var id = metadata.PersistenceId;
-var number = metadata.SequenceNr;
+        var number = metadata.SequenceNr;
         if (metadata.Timestamp == DateTime.MinValue)
             return writeQueue.RunAsync(id, () => writer.DeleteRangeAsync(id, number, number, cancellationToken));
 
-        return DeleteAsync(id, new SnapshotSelectionCriteria(number, metadata.Timestamp, number, metadata.Timestamp), cancellationToken);
+        return DeleteAsync(
+            id,
+            new SnapshotSelectionCriteria(number, metadata.Timestamp, number, metadata.Timestamp),
+            cancellationToken
+        );
     }
 
     /// <inheritdoc/>
-    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
-        writeQueue.RunAsync(persistenceId, async () =>
+    protected override Task DeleteAsync(
+        string persistenceId,
+        SnapshotSelectionCriteria criteria,
+        CancellationToken cancellationToken
+    ) => writeQueue.RunAsync(persistenceId, async () =>
         {
-            if (criteria.MaxTimeStamp == DateTime.MaxValue && (criteria.MinTimestamp ?? DateTime.MinValue) == DateTime.MinValue)
-                await writer.DeleteRangeAsync(persistenceId, Math.Max(0, criteria.MinSequenceNr), criteria.MaxSequenceNr, cancellationToken);
+            if (
+                criteria.MaxTimeStamp == DateTime.MaxValue
+                && (criteria.MinTimestamp ?? DateTime.MinValue) == DateTime.MinValue
+            )
+                await writer.DeleteRangeAsync(
+                    persistenceId,
+                    Math.Max(0, criteria.MinSequenceNr),
+                    criteria.MaxSequenceNr,
+                    cancellationToken
+                );
             else
-                await writer.DeleteAsync(await index.FindAllAsync(persistenceId, criteria, cancellationToken), cancellationToken);
+                await writer.DeleteAsync(
+                    await index.FindAllAsync(persistenceId, criteria, cancellationToken),
+                    cancellationToken
+                );
         });
 
     /// <summary>Healthy while a quorum read from etcd succeeds.</summary>
-    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
-        etcd.CheckPluginAsync("snapshot store", cancellationToken);
+    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(
+        CancellationToken cancellationToken = default
+    ) => etcd.CheckPluginAsync("snapshot store", cancellationToken);
 
     private static void RecordMetrics(string operation, int bytes, long began)
     {

@@ -1,6 +1,8 @@
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>Runs tasks with the same name sequentially in arrival order, and tasks with different names concurrently.</summary>
+/// <summary>
+/// Runs tasks with the same name sequentially in arrival order, and tasks with different names concurrently.
+/// </summary>
 internal sealed class KeyedTaskQueue
 {
     private readonly Lock gate = new();
@@ -10,7 +12,8 @@ internal sealed class KeyedTaskQueue
     {
         lock (gate)
         {
-            if (!queues.TryGetValue(name, out var queue)) queues.Add(name, queue = new Queue());
+            if (!queues.TryGetValue(name, out var queue))
+                queues.Add(name, queue = new Queue());
             queue.Waiting++;
             return queue.Last = RunAfterAsync(queue.Last, name, queue, work);
         }
@@ -27,7 +30,8 @@ internal sealed class KeyedTaskQueue
         finally
         {
             lock (gate)
-                if (--queue.Waiting == 0) queues.Remove(name);
+                if (--queue.Waiting == 0)
+                    queues.Remove(name);
         }
     }
 

@@ -6,48 +6,80 @@ using Google.Protobuf;
 namespace Akka.Persistence.Etcd.Snapshot;
 
 /// <summary>One entry of the index of a persistence id's snapshots.</summary>
-/// <param name="Revision">The etcd revision at which the entry was read. Its chunks must be read at the same one.</param>
+/// <param name="Revision">The etcd revision at which the entry was read. Its chunks must be read at the same
+/// one.</param>
 internal sealed record IndexedSnapshot(string PersistenceId, long SequenceNr, Proto.Index Index, long Revision)
 {
     public SnapshotMetadata Metadata => new(PersistenceId, SequenceNr, new DateTime(Index.Timestamp, DateTimeKind.Utc));
 
     public bool Matches(SnapshotSelectionCriteria criteria) =>
-        SequenceNr <= criteria.MaxSequenceNr && SequenceNr >= criteria.MinSequenceNr
-        && Index.Timestamp <= criteria.MaxTimeStamp.Ticks && Index.Timestamp >= (criteria.MinTimestamp?.Ticks ?? 0);
+        SequenceNr <= criteria.MaxSequenceNr
+        && SequenceNr >= criteria.MinSequenceNr
+        && Index.Timestamp <= criteria.MaxTimeStamp.Ticks
+        && Index.Timestamp >= (criteria.MinTimestamp?.Ticks ?? 0);
 }
 
 /// <summary>Finds snapshots by criteria.</summary>
 internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
 {
     /// <returns>The latest matching snapshot, or null.</returns>
-    public async Task<IndexedSnapshot?> FindLatestAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
+    public async Task<IndexedSnapshot?> FindLatestAsync(
+        string persistenceId,
+        SnapshotSelectionCriteria criteria,
+        CancellationToken stop
+    )
     {
         // The last snapshot in the range matches unless a timestamp bound excludes it.
         var request = BuildRangeRequest(persistenceId, criteria);
         request.Limit = 1;
-request.SortOrder = RangeRequest.Types.SortOrder.Descend;
-request.SortTarget = RangeRequest.Types.SortTarget.Key;
+        request.SortOrder = RangeRequest.Types.SortOrder.Descend;
+        request.SortTarget = RangeRequest.Types.SortTarget.Key;
         var last = await ReadAsync(persistenceId, request, stop);
-        if (last.Count == 0 || last[0].Matches(criteria)) return last.FirstOrDefault();
+        if (last.Count == 0 || last[0].Matches(criteria))
+            return last.FirstOrDefault();
 
         return (await FindAllAsync(persistenceId, criteria, stop)).LastOrDefault();
     }
 
     /// <returns>All matching snapshots, in sequence number order.</returns>
-    public async Task<IReadOnlyList<IndexedSnapshot>> FindAllAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop) =>
-        [.. (await ReadAsync(persistenceId, BuildRangeRequest(persistenceId, criteria), stop)).Where(s => s.Matches(criteria))];
+    public async Task<IReadOnlyList<IndexedSnapshot>> FindAllAsync(
+        string persistenceId,
+        SnapshotSelectionCriteria criteria,
+        CancellationToken stop
+    ) =>
+        [
+            .. (await ReadAsync(persistenceId, BuildRangeRequest(persistenceId, criteria), stop)).Where(s =>
+                s.Matches(criteria)
+            ),
+        ];
 
-    private async Task<IReadOnlyList<IndexedSnapshot>> ReadAsync(string persistenceId, RangeRequest request, CancellationToken stop)
+    private async Task<IReadOnlyList<IndexedSnapshot>> ReadAsync(
+        string persistenceId,
+        RangeRequest request,
+        CancellationToken stop
+    )
     {
         var answer = await connection.RangeAsync($"Listing the snapshots of '{persistenceId}'", request, stop);
-        return [.. answer.Kvs.Select(kv => new IndexedSnapshot(persistenceId, EtcdKeys.ParseSequenceNr(kv.Key), Parse(kv), answer.Header.Revision))];
+        return
+        [
+            .. answer.Kvs.Select(kv => new IndexedSnapshot(
+                persistenceId,
+                EtcdKeys.ParseSequenceNr(kv.Key),
+                Parse(kv),
+                answer.Header.Revision
+            )),
+        ];
     }
 
-    private RangeRequest BuildRangeRequest(string persistenceId, SnapshotSelectionCriteria criteria) => new()
-    {
-        Key = keys.Snapshot(persistenceId, Math.Max(0, criteria.MinSequenceNr)),
-        RangeEnd = criteria.MaxSequenceNr == long.MaxValue ? keys.EndOfSnapshots(persistenceId) : keys.Snapshot(persistenceId, Math.Max(0, criteria.MaxSequenceNr + 1)),
-    };
+    private RangeRequest BuildRangeRequest(string persistenceId, SnapshotSelectionCriteria criteria) =>
+        new()
+        {
+            Key = keys.Snapshot(persistenceId, Math.Max(0, criteria.MinSequenceNr)),
+            RangeEnd =
+                criteria.MaxSequenceNr == long.MaxValue
+                    ? keys.EndOfSnapshots(persistenceId)
+                    : keys.Snapshot(persistenceId, Math.Max(0, criteria.MaxSequenceNr + 1)),
+        };
 
     private static Proto.Index Parse(Mvccpb.KeyValue kv)
     {
@@ -57,9 +89,12 @@ request.SortTarget = RangeRequest.Types.SortTarget.Key;
         }
         catch (InvalidProtocolBufferException e)
         {
-            throw new EtcdException(EtcdFault.Damaged,
+            throw new EtcdException(
+                EtcdFault.Damaged,
                 $"The value of {kv.Key.ToStringUtf8()} is not a valid snapshot index entry: {e.Message} Check whether another application "
-                + "writes under this key-prefix.", e);
+                    + "writes under this key-prefix.",
+                e
+            );
         }
     }
 }

@@ -4,18 +4,25 @@ using Akka.Persistence.Etcd.Keys;
 
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>Finds a snapshot and reads its bytes as they were when it was found, even if it is replaced meanwhile.</summary>
+/// <summary>
+/// Finds a snapshot and reads its bytes as they were when it was found, even if it is replaced meanwhile.
+/// </summary>
 internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkStore chunks)
 {
     private const int MaxAttempts = 3;
 
     /// <returns>Null if no snapshot matches.</returns>
-    public async Task<(IndexedSnapshot Snapshot, byte[] Bytes)?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
+    public async Task<(IndexedSnapshot Snapshot, byte[] Bytes)?> LoadAsync(
+        string persistenceId,
+        SnapshotSelectionCriteria criteria,
+        CancellationToken stop
+    )
     {
         for (var attempt = 1; ; attempt++)
         {
             var snapshot = await index.FindLatestAsync(persistenceId, criteria, stop);
-            if (snapshot is null) return null;
+            if (snapshot is null)
+                return null;
 
             try
             {
@@ -31,23 +38,34 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
     private async Task<byte[]> ReadAsync(IndexedSnapshot snapshot, CancellationToken stop)
     {
         var id = snapshot.PersistenceId;
-var sequenceNr = snapshot.SequenceNr;
-var entry = snapshot.Index;
+        var sequenceNr = snapshot.SequenceNr;
+        var entry = snapshot.Index;
         var what = $"Loading the snapshot of '{id}' at {sequenceNr}";
         var bytes = new byte[entry.Size];
         var at = 0;
-        await foreach (var chunk in chunks.ReadAsync(what, n => keys.SnapshotChunk(id, sequenceNr, entry.Write, n), entry.Chunks, snapshot.Revision, stop))
+        await foreach (
+            var chunk in chunks.ReadAsync(
+                what,
+                n => keys.SnapshotChunk(id, sequenceNr, entry.Write, n),
+                entry.Chunks,
+                snapshot.Revision,
+                stop
+            )
+        )
         {
-            if (chunk is null || chunk.Length > bytes.Length - at) throw ChunkMismatchError();
+            if (chunk is null || chunk.Length > bytes.Length - at)
+                throw ChunkMismatchError();
             chunk.CopyTo(bytes, at);
             at += chunk.Length;
         }
         return at == bytes.Length ? bytes : throw ChunkMismatchError();
 
-        EtcdException ChunkMismatchError() => new(
-            EtcdFault.Damaged,
-            $"{what} failed: the chunks under {keys.SnapshotChunks(id, sequenceNr).ToStringUtf8()} do not match its index entry "
-            + $"({entry.Chunks} chunks, {entry.Size} bytes). "
-            + "Delete this snapshot, so that an older one or the journal is used, or restore etcd from a backup.");
+        EtcdException ChunkMismatchError() =>
+            new(
+                EtcdFault.Damaged,
+                $"{what} failed: the chunks under {keys.SnapshotChunks(id, sequenceNr).ToStringUtf8()} do not match its index entry "
+                    + $"({entry.Chunks} chunks, {entry.Size} bytes). "
+                    + "Delete this snapshot, so that an older one or the journal is used, or restore etcd from a backup."
+            );
     }
 }

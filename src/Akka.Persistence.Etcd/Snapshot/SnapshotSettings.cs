@@ -23,6 +23,7 @@ internal sealed record SnapshotSettings(string Serializer, int ChunkSize, int Ma
         return new SnapshotSettings(
             whole.GetString("serializer"),
             ConfigCheck.GetSize(whole, path, "chunk-size", MinChunkSize),
-            ConfigCheck.GetIntInRange(whole, path, "max-in-flight", 1, 64));
+            ConfigCheck.GetIntInRange(whole, path, "max-in-flight", 1, 64)
+        );
     }
 }

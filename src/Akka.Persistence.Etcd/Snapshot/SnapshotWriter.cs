@@ -7,7 +7,9 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>Saves and deletes snapshots. The index entry is written after all chunks, and deleted atomically with them.</summary>
+/// <summary>
+/// Saves and deletes snapshots. The index entry is written after all chunks, and deleted atomically with them.
+/// </summary>
 internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, ChunkStore chunks, int chunkSize)
 {
     // Each snapshot needs two operations, and etcd allows 128 per transaction.
@@ -19,9 +21,16 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
         var what = $"Saving the snapshot of '{metadata.PersistenceId}' at {metadata.SequenceNr}";
         index.Write = Guid.NewGuid().ToString("N");
         var id = metadata.PersistenceId;
-var sequenceNr = metadata.SequenceNr;
+        var sequenceNr = metadata.SequenceNr;
         var small = bytes.Length <= chunkSize;
-        index.Chunks = small ? 1 : await chunks.PutAsync(what, n => keys.SnapshotChunk(id, sequenceNr, index.Write, n), ChunkCutter.Slice(bytes, chunkSize), stop);
+        index.Chunks = small
+            ? 1
+            : await chunks.PutAsync(
+                what,
+                n => keys.SnapshotChunk(id, sequenceNr, index.Write, n),
+                ChunkCutter.Slice(bytes, chunkSize),
+                stop
+            );
         await PutIndexAsync(what, id, sequenceNr, index, small ? UnsafeByteOperations.UnsafeWrap(bytes) : null, stop);
     }
 
@@ -45,53 +54,105 @@ var sequenceNr = metadata.SequenceNr;
     public Task DeleteRangeAsync(string persistenceId, long from, long to, CancellationToken stop)
     {
         var request = new TxnRequest();
-        var (index, chunk) = to == long.MaxValue
-            ? (keys.EndOfSnapshots(persistenceId), keys.EndOfSnapshotChunks(persistenceId))
-            : (keys.Snapshot(persistenceId, to + 1), keys.SnapshotChunks(persistenceId, to + 1));
+        var (index, chunk) =
+            to == long.MaxValue
+                ? (keys.EndOfSnapshots(persistenceId), keys.EndOfSnapshotChunks(persistenceId))
+                : (keys.Snapshot(persistenceId, to + 1), keys.SnapshotChunks(persistenceId, to + 1));
         AddDelete(request, keys.Snapshot(persistenceId, from), index);
         AddDelete(request, keys.SnapshotChunks(persistenceId, from), chunk);
         return connection.TxnAsync($"Deleting the snapshots of '{persistenceId}' up to {to}", request, stop);
     }
 
-    private async Task PutIndexAsync(string what, string id, long sequenceNr, Proto.Index index, ByteString? onlyChunk, CancellationToken stop)
+    private async Task PutIndexAsync(
+        string what,
+        string id,
+        long sequenceNr,
+        Proto.Index index,
+        ByteString? onlyChunk,
+        CancellationToken stop
+    )
     {
         Proto.Index? replaced = null;
         var revision = 0L;
         while (true)
         {
-            var answer = await connection.TxnAsync(what, BuildPutIndexRequest(id, sequenceNr, index, onlyChunk, replaced, revision), stop);
-            if (answer.Succeeded) return;
+            var answer = await connection.TxnAsync(
+                what,
+                BuildPutIndexRequest(id, sequenceNr, index, onlyChunk, replaced, revision),
+                stop
+            );
+            if (answer.Succeeded)
+                return;
 
             var now = answer.Responses[0].ResponseRange.Kvs.FirstOrDefault();
             replaced = now is null ? null : Proto.Index.Parser.ParseFrom(now.Value);
             // An earlier attempt succeeded, but its response was lost.
-            if (replaced?.Write == index.Write) return;
+            if (replaced?.Write == index.Write)
+                return;
             if (onlyChunk is null && answer.Responses[1].ResponseRange.Kvs.Count == 0)
-                throw new EtcdException(EtcdFault.Conflict, $"{what} failed: its chunks were deleted while they were being stored. Save a newer snapshot.");
+                throw new EtcdException(
+                    EtcdFault.Conflict,
+                    $"{what} failed: its chunks were deleted while they were being stored. Save a newer snapshot."
+                );
 
             revision = now?.ModRevision ?? 0;
         }
     }
 
-    private TxnRequest BuildPutIndexRequest(string id, long sequenceNr, Proto.Index index, ByteString? onlyChunk, Proto.Index? replaced, long revision)
+    private TxnRequest BuildPutIndexRequest(
+        string id,
+        long sequenceNr,
+        Proto.Index index,
+        ByteString? onlyChunk,
+        Proto.Index? replaced,
+        long revision
+    )
     {
         var key = keys.Snapshot(id, sequenceNr);
         var firstChunk = keys.SnapshotChunk(id, sequenceNr, index.Write, 0);
         var request = new TxnRequest();
-        request.Compare.Add(new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, Result = Compare.Types.CompareResult.Equal, ModRevision = revision });
+        request.Compare.Add(
+            new Compare
+            {
+                Key = key,
+                Target = Compare.Types.CompareTarget.Mod,
+                Result = Compare.Types.CompareResult.Equal,
+                ModRevision = revision,
+            }
+        );
         Transaction.AddPut(request, key, index.ToByteString());
-        if (onlyChunk is not null) Transaction.AddPut(request, firstChunk, onlyChunk);
-        else request.Compare.Add(new Compare { Key = firstChunk, Target = Compare.Types.CompareTarget.Version, Result = Compare.Types.CompareResult.Greater, Version = 0 });
+        if (onlyChunk is not null)
+            Transaction.AddPut(request, firstChunk, onlyChunk);
+        else
+            request.Compare.Add(
+                new Compare
+                {
+                    Key = firstChunk,
+                    Target = Compare.Types.CompareTarget.Version,
+                    Result = Compare.Types.CompareResult.Greater,
+                    Version = 0,
+                }
+            );
         if (replaced is not null)
         {
             var old = keys.SnapshotChunksOfWrite(id, sequenceNr, replaced.Write);
             AddDelete(request, old, EtcdKeys.EndOf(old));
         }
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
-        request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = firstChunk, KeysOnly = true } });
+        request.Failure.Add(
+            new RequestOp
+            {
+                RequestRange = new RangeRequest { Key = firstChunk, KeysOnly = true },
+            }
+        );
         return request;
     }
 
     private static void AddDelete(TxnRequest request, ByteString from, ByteString end) =>
-        request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end } });
+        request.Success.Add(
+            new RequestOp
+            {
+                RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end },
+            }
+        );
 }

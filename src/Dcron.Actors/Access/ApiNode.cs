@@ -14,10 +14,10 @@ internal sealed record ApiNode(string Name, Address Address, ICanTell Subscriber
         return
         [
             .. from member in cluster.State.Members
-               where member.HasRole(NodeRoles.Api)
-               let address = member.Address == cluster.SelfAddress ? system.DeadLetters.Path.Address : member.Address
-               let subscriber = system.ActorSelection(new RootActorPath(address) / "user" / TokenSubscriber.Name)
-               select new ApiNode(NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(), address, subscriber),
+            where member.HasRole(NodeRoles.Api)
+            let address = member.Address == cluster.SelfAddress ? system.DeadLetters.Path.Address : member.Address
+            let subscriber = system.ActorSelection(new RootActorPath(address) / "user" / TokenSubscriber.Name)
+            select new ApiNode(NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(), address, subscriber),
         ];
     }
 }

@@ -7,9 +7,17 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>Stores API tokens and sessions and replicates them to every API node. A change is answered once the nodes confirm it. The actor starts on its first message, so a cluster without tokens journals nothing for it. A crash loses up to an hour of last-use times.</summary>
-internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyList<ApiNode>> apiNodes, TimeProvider clock)
-    : ClusterStateActor("access", term, clock)
+/// <summary>
+/// Stores API tokens and sessions and replicates them to every API node. A change is answered once the nodes confirm
+/// it. The actor starts on its first message, so a cluster without tokens journals nothing for it. A crash loses up to
+/// an hour of last-use times.
+/// </summary>
+internal sealed class TokenActor(
+    long term,
+    IActorRef scheduler,
+    Func<IReadOnlyList<ApiNode>> apiNodes,
+    TimeProvider clock
+) : ClusterStateActor("access", term, clock)
 {
     public static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(3);
 
@@ -22,18 +30,26 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
     private TokenState tokens = TokenState.Empty;
     private long version;
 
-    public static SchedulerFeature Feature { get; } = new(
-        "tokens",
-        term =>
+    public static SchedulerFeature Feature { get; } =
+        new(
+            "tokens",
+            term =>
+            {
+                Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.ListAll(term.System);
+                return Props
+                    .Create(() => new TokenActor(term.Number, term.Scheduler, apiNodes, term.Clock))
+                    .Supervised();
+            },
+            message => message is TokenCommand or FollowTokens or OnBehalf
+        )
         {
-            Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.ListAll(term.System);
-            return Props.Create(() => new TokenActor(term.Number, term.Scheduler, apiNodes, term.Clock)).Supervised();
-        },
-        message => message is TokenCommand or FollowTokens or OnBehalf) { StartsOnDemand = true };
+            StartsOnDemand = true,
+        };
 
     protected override bool Recover(object entry)
     {
-        if (entry is not TokenEntry recorded) return false;
+        if (entry is not TokenEntry recorded)
+            return false;
         tokens = tokens.Apply(recorded);
         return true;
     }
@@ -48,19 +64,30 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
     {
         switch (message)
         {
-            case TokenCommand m: HandleCommand(m, Sender); return true;
-            case FollowTokens m: HandleSubscriberReport(m); return true;
-            case OnBehalf m: AuthorizeAndForward(m); return true;
-            case Wake: SendDueReplies(); return true;
-            default: return false;
+            case TokenCommand m:
+                HandleCommand(m, Sender);
+                return true;
+            case FollowTokens m:
+                HandleSubscriberReport(m);
+                return true;
+            case OnBehalf m:
+                AuthorizeAndForward(m);
+                return true;
+            case Wake:
+                SendDueReplies();
+                return true;
+            default:
+                return false;
         }
     }
 
     // Validate the caller again: the sending node may have been partitioned when the token was revoked.
     private void AuthorizeAndForward(OnBehalf asked)
     {
-        if (tokens.WhyNotValid(asked.Caller, Clock.Now()) is { } why) Sender.Tell(new JobReply.Refused(why));
-        else scheduler.Forward(asked.Command with { Caller = asked.Caller });
+        if (tokens.WhyNotValid(asked.Caller, Clock.Now()) is { } why)
+            Sender.Tell(new JobReply.Refused(why));
+        else
+            scheduler.Forward(asked.Command with { Caller = asked.Caller });
     }
 
     private void HandleCommand(TokenCommand command, IActorRef asker)
@@ -84,7 +111,12 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
                 version = LastSequenceNr;
                 foreach (var token in entry.Kept.Where(token => token.Use == TokenUse.Api))
                     Log.Info(
-                        "Token {0} ({1}, {2}) was {3}.", token.Holder.Name, token.Id, token.Holder.RoleDescription, token.RevokedAt is null ? "created" : "revoked");
+                        "Token {0} ({1}, {2}) was {3}.",
+                        token.Holder.Name,
+                        token.Id,
+                        token.Holder.RoleDescription,
+                        token.RevokedAt is null ? "created" : "revoked"
+                    );
                 BroadcastThenReply(asker, answer);
             });
         }
@@ -100,40 +132,64 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
 
         var now = Clock.Now();
         var shown = follow.Used.Select(tokens.Find).OfType<AccessToken>().ToList();
-        foreach (var token in shown) lastUses[token.Id] = now;
-        ImmutableArray<AccessToken> due = [.. shown.Where(token => !(now - token.LastUsedAt < LastUseWriteInterval)).Select(WithLastUse)];
-        if (!due.IsEmpty) Persist(new TokenEntry(due, []), Apply);
+        foreach (var token in shown)
+            lastUses[token.Id] = now;
+        ImmutableArray<AccessToken> due =
+        [
+            .. shown.Where(token => !(now - token.LastUsedAt < LastUseWriteInterval)).Select(WithLastUse),
+        ];
+        if (!due.IsEmpty)
+            Persist(new TokenEntry(due, []), Apply);
     }
 
     private void Apply(TokenEntry entry)
     {
         tokens = tokens.Apply(entry);
-        foreach (var id in entry.Forgotten) lastUses.Remove(id);
-        if (LastSequenceNr % SnapshotEvery == 0) SaveState(tokens.Snapshot);
+        foreach (var id in entry.Forgotten)
+            lastUses.Remove(id);
+        if (LastSequenceNr % SnapshotEvery == 0)
+            SaveState(tokens.Snapshot);
     }
 
-    private AccessToken WithLastUse(AccessToken token) => lastUses.TryGetValue(token.Id, out var at) ? token with { LastUsedAt = at } : token;
+    private AccessToken WithLastUse(AccessToken token) =>
+        lastUses.TryGetValue(token.Id, out var at) ? token with { LastUsedAt = at } : token;
 
     // A node that misses this update polls for it within a second.
     private void BroadcastThenReply(IActorRef asker, TokenAnswer answer)
     {
         var nodes = apiNodes();
-var update = new TokensUpdate(version, tokens.Snapshot, sharedKey);
+        var update = new TokensUpdate(version, tokens.Snapshot, sharedKey);
         pendingReplies.Add(new PendingReply(version, [.. nodes], Clock.Now() + ConfirmationTimeout, asker, answer));
-        foreach (var node in nodes) node.Subscriber.Tell(update, Self);
+        foreach (var node in nodes)
+            node.Subscriber.Tell(update, Self);
         SendDueReplies();
     }
 
     private void SendDueReplies()
     {
         var now = Clock.Now();
-        foreach (var over in pendingReplies.FindAll(one => one.Missing.Count == 0 || now.HasReached(one.Until, ConfirmationTimeout)))
+        foreach (
+            var over in pendingReplies.FindAll(one =>
+                one.Missing.Count == 0 || now.HasReached(one.Until, ConfirmationTimeout)
+            )
+        )
         {
             pendingReplies.Remove(over);
-            over.Asker.Tell(over.Answer with { Unreached = [.. over.Missing.Select(node => node.Name).Order(StringComparer.Ordinal)] });
+            over.Asker.Tell(
+                over.Answer with
+                {
+                    Unreached = [.. over.Missing.Select(node => node.Name).Order(StringComparer.Ordinal)],
+                }
+            );
         }
         Timer.WakeAt(pendingReplies.FirstOrDefault()?.Until);
     }
 
-    private sealed record PendingReply(long Version, List<ApiNode> Missing, DateTimeOffset Until, IActorRef Asker, TokenAnswer Answer);
+    private sealed record PendingReply(
+        long Version,
+        List<ApiNode> Missing,
+        DateTimeOffset Until,
+        IActorRef Asker,
+        TokenAnswer Answer
+    );
 }

@@ -3,7 +3,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>The client of the token actor. Every call returns a response or throws <see cref="SchedulerUnavailableException"/>.</summary>
+/// <summary>
+/// The client of the token actor. Every call returns a response or throws <see cref="SchedulerUnavailableException"/>.
+/// </summary>
 public interface ITokenClient
 {
     Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel);
@@ -19,7 +21,13 @@ public sealed class TokenClient(IActorRef scheduler, TokenCopy copy, TimeSpan ti
         AskAsync<TokenAnswer>(command, "The request may or may not have been applied: check the token list.", cancel);
 
     public async Task RefreshAsync(CancellationToken cancel) =>
-        copy.TryApply(await AskAsync<TokensUpdate>(copy.CreateReport(), "This node cannot validate tokens without one. Try again, or use another node.", cancel));
+        copy.TryApply(
+            await AskAsync<TokensUpdate>(
+                copy.CreateReport(),
+                "This node cannot validate tokens without one. Try again, or use another node.",
+                cancel
+            )
+        );
 
     private async Task<T> AskAsync<T>(object message, string advice, CancellationToken cancel)
     {
@@ -29,7 +37,10 @@ public sealed class TokenClient(IActorRef scheduler, TokenCopy copy, TimeSpan ti
         }
         catch (AskTimeoutException e)
         {
-            throw new SchedulerUnavailableException($"No scheduler responded within {timeout.TotalSeconds:0} s. {advice}", e);
+            throw new SchedulerUnavailableException(
+                $"No scheduler responded within {timeout.TotalSeconds:0} s. {advice}",
+                e
+            );
         }
     }
 }

@@ -6,7 +6,9 @@ namespace Dcron.Actors.Access;
 /// <summary>This node's replica of the tokens, so that requests are authenticated locally. Thread-safe.</summary>
 public sealed class TokenCopy(TimeProvider clock)
 {
-    /// <summary>How long the replica stays valid without an update. After that, it may have missed too many revocations.</summary>
+    /// <summary>
+    /// How long the replica stays valid without an update. After that, it may have missed too many revocations.
+    /// </summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
 
     private readonly Lock gate = new();
@@ -26,7 +28,8 @@ public sealed class TokenCopy(TimeProvider clock)
     public void RecordUse(string id) => usedTokenIds.TryAdd(id, true);
 
     /// <summary>Creates the next report for the token actor, and clears the recorded uses.</summary>
-    public FollowTokens CreateReport() => new(replica?.Version ?? 0, [.. usedTokenIds.Keys.Where(id => usedTokenIds.TryRemove(id, out _))]);
+    public FollowTokens CreateReport() =>
+        new(replica?.Version ?? 0, [.. usedTokenIds.Keys.Where(id => usedTokenIds.TryRemove(id, out _))]);
 
     /// <summary>Applies an update. Returns false if it is outdated, such as one from a previous term.</summary>
     public bool TryApply(TokensUpdate update)
@@ -34,10 +37,20 @@ public sealed class TokenCopy(TimeProvider clock)
         lock (gate)
         {
             // Accept an older version once the replica has expired, because the journal must have been restored.
-            if ((update.Version < replica?.Version && IsFresh) || (update.All is null && update.Version != replica?.Version)) return false;
-            replica = new Replica(update.Version, update.All is null ? Tokens : TokenState.Empty.Apply(update.All), update.SharedKey, clock.GetTimestamp());
+            if (
+                (update.Version < replica?.Version && IsFresh)
+                || (update.All is null && update.Version != replica?.Version)
+            )
+                return false;
+            replica = new Replica(
+                update.Version,
+                update.All is null ? Tokens : TokenState.Empty.Apply(update.All),
+                update.SharedKey,
+                clock.GetTimestamp()
+            );
         }
-        if (update.All is not null) Changed?.Invoke(this, EventArgs.Empty);
+        if (update.All is not null)
+            Changed?.Invoke(this, EventArgs.Empty);
         return true;
     }
 

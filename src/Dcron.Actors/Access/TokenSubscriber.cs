@@ -4,7 +4,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>Keeps the node's <see cref="TokenCopy"/> up to date and confirms each change. Stateless, and runs on every API node.</summary>
+/// <summary>
+/// Keeps the node's <see cref="TokenCopy"/> up to date and confirms each change. Stateless, and runs on every API node.
+/// </summary>
 public sealed class TokenSubscriber : UntypedActor
 {
     public const string Name = "tokens";
@@ -24,9 +26,9 @@ public sealed class TokenSubscriber : UntypedActor
     public TokenSubscriber(TokenCopy copy, IActorRef scheduler, bool polls, TimeProvider clock)
     {
         this.copy = copy;
-this.scheduler = scheduler;
-this.polls = polls;
-this.clock = clock;
+        this.scheduler = scheduler;
+        this.polls = polls;
+        this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }
 
@@ -44,7 +46,8 @@ this.clock = clock;
                 break;
             case TokensUpdate told:
                 SchedulePoll(PollInterval);
-                if (copy.TryApply(told) && told.All is not null) scheduler.Tell(copy.CreateReport());
+                if (copy.TryApply(told) && told.All is not null)
+                    scheduler.Tell(copy.CreateReport());
                 break;
             default:
                 Unhandled(message);

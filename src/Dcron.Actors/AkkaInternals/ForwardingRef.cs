@@ -2,15 +2,20 @@ using Akka.Actor;
 
 namespace Dcron.Actors.AkkaInternals;
 
-/// <summary>A local proxy for an actor across a link. It passes each message to a callback on the sender's thread, and never leaves its node.</summary>
-internal sealed class ForwardingRef(ActorSystem system, ActorPath path, Action<object, IActorRef> forward) : MinimalActorRef
+/// <summary>
+/// A local proxy for an actor across a link. It passes each message to a callback on the sender's thread, and never
+/// leaves its node.
+/// </summary>
+internal sealed class ForwardingRef(ActorSystem system, ActorPath path, Action<object, IActorRef> forward)
+    : MinimalActorRef
 {
     public override ActorPath Path => path;
 
     public override IActorRefProvider Provider => ((ExtendedActorSystem)system).Provider;
 
     /// <summary>False for an actor of this process: messages to it are never encoded, and have no size limit.</summary>
-    public static bool IsRemote(IActorRef recipient) => recipient is ForwardingRef || recipient.Path.Address.HasGlobalScope;
+    public static bool IsRemote(IActorRef recipient) =>
+        recipient is ForwardingRef || recipient.Path.Address.HasGlobalScope;
 
     protected override void TellInternal(object message, IActorRef sender) => forward(message, sender);
 }

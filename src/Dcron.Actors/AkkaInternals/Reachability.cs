@@ -4,11 +4,16 @@ using Akka.Cluster;
 
 namespace Dcron.Actors.AkkaInternals;
 
-/// <summary>Reads from gossip which members cannot reach which. Akka publishes this to cluster event subscribers in an internal event type, which only this class reflects on. <c>ReachabilitySpec</c> fails if a newer Akka changes it.</summary>
+/// <summary>
+/// Reads from gossip which members cannot reach which. Akka publishes this to cluster event subscribers in an internal
+/// event type, which only this class reflects on. <c>ReachabilitySpec</c> fails if a newer Akka changes it.
+/// </summary>
 internal static class Reachability
 {
-    private static readonly Type ChangedEventType =
-        typeof(ClusterEvent).GetNestedType("ReachabilityChanged", BindingFlags.NonPublic | BindingFlags.Public) ?? throw MissingMemberError("ClusterEvent.ReachabilityChanged");
+    private static readonly Type ChangedEventType = typeof(ClusterEvent).GetNestedType(
+        "ReachabilityChanged",
+        BindingFlags.NonPublic | BindingFlags.Public
+    ) ?? throw MissingMemberError("ClusterEvent.ReachabilityChanged");
 
     private static readonly PropertyInfo Graph = GetRequiredProperty(ChangedEventType, "Reachability");
     private static readonly PropertyInfo Records = GetRequiredProperty(Graph.PropertyType, "Records");
@@ -20,20 +25,27 @@ internal static class Reachability
     /// <summary>Returns the unreachable pairs in an event, or null for other event types.</summary>
     public static IReadOnlyList<UnreachablePair>? ReadFrom(ClusterEvent.IClusterDomainEvent e)
     {
-        if (!ChangedEventType.IsInstanceOfType(e)) return null;
+        if (!ChangedEventType.IsInstanceOfType(e))
+            return null;
         return
         [
             .. from record in ((IEnumerable)Records.GetValue(Graph.GetValue(e))!).Cast<object>()
-               where Status.GetValue(record)!.ToString() != "Reachable"
-               select new UnreachablePair((UniqueAddress)Observer.GetValue(record)!, (UniqueAddress)Subject.GetValue(record)!),
+            where Status.GetValue(record)!.ToString() != "Reachable"
+            select new UnreachablePair(
+                (UniqueAddress)Observer.GetValue(record)!,
+                (UniqueAddress)Subject.GetValue(record)!
+            ),
         ];
     }
 
-    private static PropertyInfo GetRequiredProperty(Type type, string name) => type.GetProperty(name) ?? throw MissingMemberError($"{type.Name}.{name}");
+    private static PropertyInfo GetRequiredProperty(Type type, string name) =>
+        type.GetProperty(name) ?? throw MissingMemberError($"{type.Name}.{name}");
 
     private static NotSupportedException MissingMemberError(string what) =>
-        new($"This version of Akka.Cluster has no {what}, which dcrond needs to detect asymmetric network partitions. "
-            + "Use the version that dcrond was built with.");
+        new(
+            $"This version of Akka.Cluster has no {what}, which dcrond needs to detect asymmetric network partitions. "
+                + "Use the version that dcrond was built with."
+        );
 }
 
 /// <summary>An observer that gets no response from a subject.</summary>

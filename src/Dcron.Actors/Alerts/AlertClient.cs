@@ -22,7 +22,9 @@ public sealed class AlertClient(IActorRef scheduler, TimeSpan timeout) : IAlertC
         catch (AskTimeoutException e)
         {
             throw new SchedulerUnavailableException(
-                $"No scheduler returned its alerts within {timeout.TotalSeconds:0} s. A failover may be in progress, or the journal may be unavailable.", e);
+                $"No scheduler returned its alerts within {timeout.TotalSeconds:0} s. A failover may be in progress, or the journal may be unavailable.",
+                e
+            );
         }
     }
 }

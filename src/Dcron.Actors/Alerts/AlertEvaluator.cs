@@ -3,12 +3,18 @@ using Dcron.Core.Crontabs;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>Finds alert changes for the alert actor. It evaluates only jobs with new events and, in rotation, jobs with open incidents or SLAs. Not thread-safe. A failed evaluation loses no input.</summary>
+/// <summary>
+/// Finds alert changes for the alert actor. It evaluates only jobs with new events and, in rotation, jobs with open
+/// incidents or SLAs. Not thread-safe. A failed evaluation loses no input.
+/// </summary>
 internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
 {
-    private const int MaxChangedJobsPerEvaluation = 250, MaxPeriodicJobsPerEvaluation = 2000, MaxConcurrentReads = 8;
+    private const int MaxChangedJobsPerEvaluation = 250,
+        MaxPeriodicJobsPerEvaluation = 2000,
+        MaxConcurrentReads = 8;
 
-    private static readonly TimeSpan NodeCheckInterval = TimeSpan.FromSeconds(2), StuckCheckInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan NodeCheckInterval = TimeSpan.FromSeconds(2),
+        StuckCheckInterval = TimeSpan.FromSeconds(5);
 
     // An alert without its output is better than none.
     private static readonly TimeSpan HistoryTimeout = TimeSpan.FromSeconds(8);
@@ -41,61 +47,95 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 
     public void Enqueue(JobId job, RunFailure? setback)
     {
-        if (pendingSetbacks.TryAdd(job, [])) changedJobs.Enqueue(job);
-        if (setback is not null && pendingSetbacks[job].Length < JobState.MaxLastOutcomes) pendingSetbacks[job] = pendingSetbacks[job].Add(setback);
+        if (pendingSetbacks.TryAdd(job, []))
+            changedJobs.Enqueue(job);
+        if (setback is not null && pendingSetbacks[job].Length < JobState.MaxLastOutcomes)
+            pendingSetbacks[job] = pendingSetbacks[job].Add(setback);
     }
 
-    public async Task<AlertEntry> EvaluateAsync(ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, CancellationToken cancel)
+    public async Task<AlertEntry> EvaluateAsync(
+        ImmutableDictionary<string, Watch> watches,
+        DateTimeOffset floor,
+        CancellationToken cancel
+    )
     {
         // A floor set under a wrong clock would hide every result until that time.
         var isSetBack = floor > clock.Now();
-        if (isSetBack) floor = clock.Now() - ClockResets.Tolerance;
+        if (isSetBack)
+            floor = clock.Now() - ClockResets.Tolerance;
         await ScanAsync(floor, cancel);
         if (periodicJobs.Count == 0)
         {
             var firing = watches.Values.Where(w => w.IsOfJob && !w.Open.IsEmpty).Select(w => JobId.Of(w.Key));
-            foreach (var job in firing.Union(expected.Names).Union(catchingUp)) periodicJobs.Enqueue(job);
+            foreach (var job in firing.Union(expected.Names).Union(catchingUp))
+                periodicJobs.Enqueue(job);
         }
 
         var now = clock.Now();
-        var found = await EvaluateJobsAsync([.. changedJobs.Take(MaxChangedJobsPerEvaluation).Union(periodicJobs.Take(MaxPeriodicJobsPerEvaluation))], watches, floor, now, cancel);
+        var found = await EvaluateJobsAsync(
+            [.. changedJobs.Take(MaxChangedJobsPerEvaluation).Union(periodicJobs.Take(MaxPeriodicJobsPerEvaluation))],
+            watches,
+            floor,
+            now,
+            cancel
+        );
         if (now.HasReached(nextNodeCheckAt, NodeCheckInterval))
         {
             nextNodeCheckAt = now + NodeCheckInterval;
-            found.Add(cluster.EvaluateNodes(watches, await alerting.Client().ListNodesAsync(cancel), alerting.Policy.NodeGrace, now));
+            found.Add(
+                cluster.EvaluateNodes(
+                    watches,
+                    await alerting.Client().ListNodesAsync(cancel),
+                    alerting.Policy.NodeGrace,
+                    now
+                )
+            );
         }
 
         var entry = AlertEntry.Merge(found);
         var alerts = entry.Alerts.ToArray();
         await RunHistoryReadsAsync(Enumerable.Range(0, alerts.Length).Select(CreateOutputRead), cancel);
 
-        for (var i = 0; i < MaxChangedJobsPerEvaluation && changedJobs.TryDequeue(out var job); i++) pendingSetbacks.Remove(job);
-        for (var i = 0; i < MaxPeriodicJobsPerEvaluation && periodicJobs.Count > 0; i++) periodicJobs.Dequeue();
+        for (var i = 0; i < MaxChangedJobsPerEvaluation && changedJobs.TryDequeue(out var job); i++)
+            pendingSetbacks.Remove(job);
+        for (var i = 0; i < MaxPeriodicJobsPerEvaluation && periodicJobs.Count > 0; i++)
+            periodicJobs.Dequeue();
         var isCaughtUp = changedJobs.Count == 0 && periodicJobs.Count == 0;
         DateTimeOffset? newFloor = null;
-        if (isSetBack) newFloor = floor;
-        else if (isCaughtUp && now - floor > 2 * FloorLag) newFloor = now - FloorLag;
+        if (isSetBack)
+            newFloor = floor;
+        else if (isCaughtUp && now - floor > 2 * FloorLag)
+            newFloor = now - FloorLag;
         return entry.WithEnrichedAlerts([.. alerts]) with { Floor = newFloor };
 
-        Func<CancellationToken, Task> CreateOutputRead(int i) => async patience => alerts[i] = await WithOutputAsync(alerts[i], patience);
+        Func<CancellationToken, Task> CreateOutputRead(int i) =>
+            async patience => alerts[i] = await WithOutputAsync(alerts[i], patience);
     }
 
     private async Task ScanAsync(DateTimeOffset floor, CancellationToken cancel)
     {
         foreach (var index in unscanned.ToList())
         {
-            foreach (var job in await partitions.ScanAsync(index, floor, cancel)) Enqueue(job, null);
+            foreach (var job in await partitions.ScanAsync(index, floor, cancel))
+                Enqueue(job, null);
             unscanned.Remove(index);
             startsKnownAt = clock.Now() + LedgerGracePeriod;
         }
 
-        if (!clock.Now().HasReached(nextStuckCheckAt, StuckCheckInterval)) return;
-        foreach (var job in await partitions.FindStuckJobsAsync(cancel)) Enqueue(job, null);
+        if (!clock.Now().HasReached(nextStuckCheckAt, StuckCheckInterval))
+            return;
+        foreach (var job in await partitions.FindStuckJobsAsync(cancel))
+            Enqueue(job, null);
         nextStuckCheckAt = clock.Now() + StuckCheckInterval;
     }
 
     private async Task<List<AlertEntry>> EvaluateJobsAsync(
-        List<JobId> names, ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, DateTimeOffset now, CancellationToken cancel)
+        List<JobId> names,
+        ImmutableDictionary<string, Watch> watches,
+        DateTimeOffset floor,
+        DateTimeOffset now,
+        CancellationToken cancel
+    )
     {
         var facts = await partitions.ReadAsync(names, cancel);
         shellJobs = [.. facts.Values.Where(job => job.Definition.Work is ShellWork).Select(job => job.Name)];
@@ -105,15 +145,28 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         gone.ForEach(expected.Forget);
         catchingUp.ExceptWith(gone);
         List<AlertEntry> found =
-            [.. gone.Select(name => watches.GetValueOrDefault(name.Value)).OfType<Watch>().Select(watch => JobIncidents.CloseForDeletedJob(watch, now))];
+        [
+            .. gone.Select(name => watches.GetValueOrDefault(name.Value))
+                .OfType<Watch>()
+                .Select(watch => JobIncidents.CloseForDeletedJob(watch, now)),
+        ];
         foreach (var jobFacts in facts.Values)
         {
-            var job = await expected.AddSlaFactsAsync(jobFacts, now, cancel) with { RecentFailures = pendingSetbacks.GetValueOrDefault(jobFacts.Name, []) };
-            if (shortNames.TryGetValue(job.Name, out var shortName)) job = job with { ShortName = shortName.Value };
-            if (!now.HasReached(startsKnownAt, LedgerGracePeriod) && jobFacts.Runs.Any(run => run.Length is null && run.Delay > TimeSpan.Zero))
+            var job = await expected.AddSlaFactsAsync(jobFacts, now, cancel) with
+            {
+                RecentFailures = pendingSetbacks.GetValueOrDefault(jobFacts.Name, []),
+            };
+            if (shortNames.TryGetValue(job.Name, out var shortName))
+                job = job with { ShortName = shortName.Value };
+            if (
+                !now.HasReached(startsKnownAt, LedgerGracePeriod)
+                && jobFacts.Runs.Any(run => run.Length is null && run.Delay > TimeSpan.Zero)
+            )
                 job = job with { Runs = [] };
-            if (job.IsCatchingUp(now)) catchingUp.Add(job.Name);
-            else catchingUp.Remove(job.Name);
+            if (job.IsCatchingUp(now))
+                catchingUp.Add(job.Name);
+            else
+                catchingUp.Remove(job.Name);
             found.Add(JobIncidents.Evaluate(job, watches.GetValueOrDefault(job.Name.Value), floor, now));
         }
 
@@ -121,20 +174,26 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     }
 
     // A filter that names an existing job means that job, and not a crontab line of the same name.
-    private async Task<Dictionary<JobId, JobId>> ReadShortNamesAsync(IEnumerable<JobAlertFacts> jobs, CancellationToken cancel)
+    private async Task<Dictionary<JobId, JobId>> ReadShortNamesAsync(
+        IEnumerable<JobAlertFacts> jobs,
+        CancellationToken cancel
+    )
     {
         var names = new Dictionary<JobId, JobId>();
         foreach (var job in jobs.Where(job => job.Definition.Crontab is not null))
-            if (JobId.TryOf(WatchedNames.GetShortName(job.Name.Value), out var shortName)) names[job.Name] = shortName;
+            if (JobId.TryOf(WatchedNames.GetShortName(job.Name.Value), out var shortName))
+                names[job.Name] = shortName;
         var taken = await partitions.ReadAsync(names.Values, cancel);
         return names.Where(name => !taken.ContainsKey(name.Value)).ToDictionary();
     }
 
     private async Task<Alert> WithOutputAsync(Alert alert, CancellationToken cancel)
     {
-        if (alert.Kind is not (AlertKind.Failed or AlertKind.Lost or AlertKind.TooLong or AlertKind.TooShort)) return alert;
+        if (alert.Kind is not (AlertKind.Failed or AlertKind.Lost or AlertKind.TooLong or AlertKind.TooShort))
+            return alert;
         var run = await alerting.Client().FindExecutionAsync(ExecutionId.Parse(alert.Execution), cancel);
-        if (run?.Attempts.MaxBy(a => (a.Result?.Outcome == run.Outcome, a.Id.Number)) is not { } attempt) return alert;
+        if (run?.Attempts.MaxBy(a => (a.Result?.Outcome == run.Outcome, a.Id.Number)) is not { } attempt)
+            return alert;
         var output = attempt.Output ?? "";
         if (attempt.State == AttemptState.Running)
         {
@@ -142,21 +201,32 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
             output = string.Concat(written.Select(part => part.Text));
         }
 
-        // Only the output of a command that exited explains the failure. Output cut off by a timeout, or an HTTP response, does not.
+        // Only the output of a command that exited explains the failure. Output cut off by a timeout, or an HTTP
+        // response, does not.
         var hasExited = attempt.Result?.Outcome == Outcome.Failed && shellJobs.Contains(run.Id.Job);
-        return AlertWords.WithOutput(alert with { Node = attempt.Id.Node }, output, alerting.Policy.OutputLines, hasExited);
+        return AlertWords.WithOutput(
+            alert with
+            {
+                Node = attempt.Id.Node,
+            },
+            output,
+            alerting.Policy.OutputLines,
+            hasExited
+        );
     }
 
     private async Task RunHistoryReadsAsync(IEnumerable<Func<CancellationToken, Task>> reads, CancellationToken cancel)
     {
-        if (reads.ToList() is not { Count: > 0 } all) return;
+        if (reads.ToList() is not { Count: > 0 } all)
+            return;
         using var timeout = new CancellationTokenSource(HistoryTimeout, clock);
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentReads, CancellationToken = cancel };
         await Parallel.ForEachAsync(all, options, async (read, _) =>
         {
             try
             {
-                if (!timeout.IsCancellationRequested) await read(timeout.Token);
+                if (!timeout.IsCancellationRequested)
+                    await read(timeout.Token);
             }
             catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
             {

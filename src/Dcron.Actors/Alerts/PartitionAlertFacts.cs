@@ -3,7 +3,9 @@ using Dcron.Actors.Scheduler.Partitions;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>Queries job state from the local scheduler's partitions. They answer between rounds, from persisted state.</summary>
+/// <summary>
+/// Queries job state from the local scheduler's partitions. They answer between rounds, from persisted state.
+/// </summary>
 internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, TimeSpan timeout)
 {
     // Small enough that a scan does not delay due jobs.
@@ -16,10 +18,21 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     /// <summary>Reads the facts of the given jobs, including open runs. Omits jobs that do not exist.</summary>
     public async Task<Dictionary<JobId, JobAlertFacts>> ReadAsync(IEnumerable<JobId> jobs, CancellationToken cancel)
     {
-        var parts = await Task.WhenAll(jobs.Distinct().GroupBy(job => job.PartitionOf(partitions.Count)).Select(part => AskAsync(
-            part.Key,
-            (partition, now) => part.Select(partition.Jobs.Find).Where(job => job is { Deleted: false }).Select(job => CreateFacts(job!, partition, now)).ToList(),
-            cancel)));
+        var parts = await Task.WhenAll(
+            jobs.Distinct()
+                .GroupBy(job => job.PartitionOf(partitions.Count))
+                .Select(part =>
+                    AskAsync(
+                        part.Key,
+                        (partition, now) =>
+                            part.Select(partition.Jobs.Find)
+                                .Where(job => job is { Deleted: false })
+                                .Select(job => CreateFacts(job!, partition, now))
+                                .ToList(),
+                        cancel
+                    )
+                )
+        );
         return parts.SelectMany(part => part).ToDictionary(job => job.Name);
     }
 
@@ -27,45 +40,69 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     public async Task<List<JobId>> ScanAsync(int index, DateTimeOffset since, CancellationToken cancel)
     {
         List<JobId> found = [];
-        for (JobId? after = null; ;)
+        for (JobId? after = null; ; )
         {
-            var jobs = await AskAsync(index, (partition, _) => partition.Jobs.ListAfter(after, ScanBatchSize).ToList(), cancel);
+            var jobs = await AskAsync(
+                index,
+                (partition, _) => partition.Jobs.ListAfter(after, ScanBatchSize).ToList(),
+                cancel
+            );
             found.AddRange(
                 from job in jobs
-                where job.Definition.Expect != Expectations.None || job.Pause is { IsAutomatic: true } || OverlapStreak.Describe(job.Last) is not null
-                    || job.Last.Any(end => Instants.Later(end.At, job.CreatedAt) > since && RunFailure.FromOutcome(end) is not null)
-                select job.Name);
-            if (jobs.Count <= ScanBatchSize) return found;
+                where
+                    job.Definition.Expect != Expectations.None
+                    || job.Pause is { IsAutomatic: true }
+                    || OverlapStreak.Describe(job.Last) is not null
+                    || job.Last.Any(end =>
+                        Instants.Later(end.At, job.CreatedAt) > since && RunFailure.FromOutcome(end) is not null
+                    )
+                select job.Name
+            );
+            if (jobs.Count <= ScanBatchSize)
+                return found;
             after = jobs[^1].Name;
         }
     }
 
-    /// <summary>Finds jobs whose problem raises no event: they are not running, or have an attempt that runs far too long.</summary>
+    /// <summary>
+    /// Finds jobs whose problem raises no event: they are not running, or have an attempt that runs far too long.
+    /// </summary>
     public async Task<IEnumerable<JobId>> FindStuckJobsAsync(CancellationToken cancel)
     {
-        var parts = await Task.WhenAll(Enumerable.Range(0, partitions.Count).Select(index => AskAsync(index, FindStuckJobs, cancel)));
+        var parts = await Task.WhenAll(
+            Enumerable.Range(0, partitions.Count).Select(index => AskAsync(index, FindStuckJobs, cancel))
+        );
         return parts.SelectMany(part => part);
 
         static List<JobId> FindStuckJobs(Partition partition, DateTimeOffset now) =>
-        [
-            .. partition.Outcomes.Jobs,
-            .. from started in partition.Started
-               where now - started.Value > DefaultDurationLimit.MinLimit
-               let job = partition.Jobs.Find(started.Key.Execution.Job)
-               where job is { Deleted: false } && partition.Quarantine.FaultOf(job.Name) is null
-               where DefaultDurationLimit.WhyExceeded(job.Definition, DurationsOf(job, partition), now - started.Value, now) is not null
-               select job.Name,
-        ];
+            [
+                .. partition.Outcomes.Jobs,
+                .. from started in partition.Started
+                where now - started.Value > DefaultDurationLimit.MinLimit
+                let job = partition.Jobs.Find(started.Key.Execution.Job)
+                where job is { Deleted: false } && partition.Quarantine.FaultOf(job.Name) is null
+                where
+                    DefaultDurationLimit.WhyExceeded(
+                        job.Definition,
+                        DurationsOf(job, partition),
+                        now - started.Value,
+                        now
+                    )
+                        is not null
+                select job.Name,
+            ];
     }
 
     /// <summary>Passes a stored change of the firing alerts to the partitions of its jobs.</summary>
     public void Publish(AlertEntry entry, ImmutableDictionary<string, Watch> watches)
     {
         var changed = entry.Watches.Where(watch => watch.IsOfJob).Select(watch => JobId.Of(watch.Key));
-        foreach (var part in changed.GroupBy(job => job.PartitionOf(partitions.Count))) partitions[part.Key].Tell(new FiringAlerts(watches, [.. part]));
+        foreach (var part in changed.GroupBy(job => job.PartitionOf(partitions.Count)))
+            partitions[part.Key].Tell(new FiringAlerts(watches, [.. part]));
     }
 
-    public void PublishAll(int index, ImmutableDictionary<string, Watch> watches) => partitions[index].Tell(new FiringAlerts(watches, null));
+    public void PublishAll(int index, ImmutableDictionary<string, Watch> watches) =>
+        partitions[index].Tell(new FiringAlerts(watches, null));
 
     // A crontab line whose node is not connected may have ended long ago.
     private static Durations? DurationsOf(JobState job, Partition partition) =>
@@ -86,29 +123,47 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             ReachesThreshold = job.ConsecutiveFailures >= (job.Definition.Alerts.AfterFailures ?? 1),
             Open = [.. job.Open.Select(open => open.Id)],
             OpenDueTimes = [.. job.Open.Where(open => open.IsScheduled).Select(open => open.Due)],
-            FirstUnreported = job.Pause is null && !isQuarantined ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt) : null,
+            FirstUnreported =
+                job.Pause is null && !isQuarantined
+                    ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt)
+                    : null,
             Downstream = FindDownstreamJobs(job.Name, partition),
             Durations = durations,
             Problem = partition.Outcomes.ProblemOf(job, now),
             IsSettled = partition.Outcomes.IsSettled,
             Runs = needsRuns
-                ? [.. JobViews.ForOpenExecutions(job, partition, now).Where(open => !job.IsOrphan(open.Id)).Select(open => RunTimes.FromExecution(open, job.Definition, now))]
+                ?
+                [
+                    .. JobViews
+                        .ForOpenExecutions(job, partition, now)
+                        .Where(open => !job.IsOrphan(open.Id))
+                        .Select(open => RunTimes.FromExecution(open, job.Definition, now)),
+                ]
                 : [],
         };
     }
 
     private static ImmutableArray<string> FindDownstreamJobs(JobId job, Partition partition)
     {
-        if (!partition.Dependents.ContainsKey(job)) return [];
+        if (!partition.Dependents.ContainsKey(job))
+            return [];
         List<JobId> found = [job];
         for (var i = 0; i < found.Count; i++)
-            found.AddRange([.. partition.Dependents.GetValueOrDefault(found[i], []).Except(found).Take(MaxDownstream + 1 - found.Count)]);
+            found.AddRange([
+                .. partition
+                    .Dependents.GetValueOrDefault(found[i], [])
+                    .Except(found)
+                    .Take(MaxDownstream + 1 - found.Count),
+            ]);
         return [.. found.Skip(1).Select(name => name.Value)];
     }
 
     private async Task<T> AskAsync<T>(int index, Func<Partition, DateTimeOffset, T> read, CancellationToken cancel)
     {
-        Func<IActorRef, object> query = asker => new PartitionQuery((partition, now) => new Answer<T>(read(partition, now)), asker);
+        Func<IActorRef, object> query = asker => new PartitionQuery(
+            (partition, now) => new Answer<T>(read(partition, now)),
+            asker
+        );
         return (await partitions[index].Ask<Answer<T>>(query, timeout, cancel)).Value;
     }
 

@@ -4,14 +4,18 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>Gives API nodes access to the audit store. It runs on every scheduler node at /user/audit, and does not touch the store until the first request. It is stateless: after a crash, callers resend unanswered requests.</summary>
+/// <summary>
+/// Gives API nodes access to the audit store. It runs on every scheduler node at /user/audit, and does not touch the
+/// store until the first request. It is stateless: after a crash, callers resend unanswered requests.
+/// </summary>
 /// <param name="maxAge">The retention period, or zero to keep entries forever.</param>
 public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider clock) : UntypedActor
 {
     public const string Name = "audit";
 
     // Limits the entries scanned per page, so that a search with few matches still returns in time.
-    private const int ScanBatchSize = 200, MaxScanBatches = 25;
+    private const int ScanBatchSize = 200,
+        MaxScanBatches = 25;
 
     private static readonly TimeSpan TrimInterval = TimeSpan.FromHours(1);
 
@@ -22,16 +26,23 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
     {
         switch (message)
         {
-            case WriteAudit write: ReplyAndTrimIfDue(() => WriteAsync(write)); break;
-            case ReadAudit read: ReplyAndTrimIfDue(() => ReadAsync(read)); break;
-            default: Unhandled(message); break;
+            case WriteAudit write:
+                ReplyAndTrimIfDue(() => WriteAsync(write));
+                break;
+            case ReadAudit read:
+                ReplyAndTrimIfDue(() => ReadAsync(read));
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
     private void ReplyAndTrimIfDue(Func<Task<AuditAnswer>> work)
     {
         _ = Task.Run(work).PipeTo(Sender, Self, failure: fault => new AuditAnswer([], Failure: fault.Message));
-        if (maxAge == TimeSpan.Zero || (trimmedAt is { } last && clock.GetElapsedTime(last) < TrimInterval)) return;
+        if (maxAge == TimeSpan.Zero || (trimmedAt is { } last && clock.GetElapsedTime(last) < TrimInterval))
+            return;
         trimmedAt = clock.GetTimestamp();
         _ = Task.Run(TrimAsync);
     }
@@ -45,14 +56,15 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
     private async Task<AuditAnswer> ReadAsync(ReadAudit read)
     {
         var query = read.Query;
-var found = new List<AuditEntry>();
+        var found = new List<AuditEntry>();
         var next = read.Cursor ?? (query.To is { } to ? AuditEntry.GetIdPrefix(to.AddMilliseconds(1)) : null);
         for (var step = 0; step < MaxScanBatches && found.Count < read.Limit; step++)
         {
             var some = await store.ReadAsync(query.Thing, next, ScanBatchSize, CancellationToken.None);
             found.AddRange(some.Where(query.Matches));
             next = some.Count < ScanBatchSize || some[^1].At < query.From ? null : some[^1].Id;
-            if (next is null) break;
+            if (next is null)
+                break;
         }
 
         var page = AuditSize.SplitIntoBatches(found, read.Limit).FirstOrDefault([]);

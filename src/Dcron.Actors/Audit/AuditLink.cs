@@ -3,7 +3,10 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>Sends audit requests to the first scheduler node that responds. Entries that arrive during a write are batched into the next.</summary>
+/// <summary>
+/// Sends audit requests to the first scheduler node that responds. Entries that arrive during a write are batched into
+/// the next.
+/// </summary>
 public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan timeout)
 {
     private const int MaxBatch = 200;
@@ -19,7 +22,8 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     {
         lock (gate)
         {
-            if (pendingEntries.Count == 0) lastWrite = WriteAfterAsync(lastWrite);
+            if (pendingEntries.Count == 0)
+                lastWrite = WriteAfterAsync(lastWrite);
             pendingEntries[entry.Id] = entry;
             return lastWrite;
         }
@@ -55,10 +59,12 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         Dictionary<string, AuditEntry> taken;
-        lock (gate) {
-taken = pendingEntries;
-pendingEntries = [];
-}
-        foreach (var batch in AuditSize.SplitIntoBatches(taken.Values, MaxBatch)) await AskAsync(new WriteAudit([.. batch]), CancellationToken.None);
+        lock (gate)
+        {
+            taken = pendingEntries;
+            pendingEntries = [];
+        }
+        foreach (var batch in AuditSize.SplitIntoBatches(taken.Values, MaxBatch))
+            await AskAsync(new WriteAudit([.. batch]), CancellationToken.None);
     }
 }

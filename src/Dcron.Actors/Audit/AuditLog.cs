@@ -4,7 +4,10 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>A node's <see cref="IAudit"/>. Outcomes and events that cannot be written are buffered and retried. If the buffer is full, they go to the node's log.</summary>
+/// <summary>
+/// A node's <see cref="IAudit"/>. Outcomes and events that cannot be written are buffered and retried. If the buffer is
+/// full, they go to the node's log.
+/// </summary>
 public sealed class AuditLog : IAudit, IDisposable
 {
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
@@ -25,15 +28,20 @@ public sealed class AuditLog : IAudit, IDisposable
     public AuditLog(AuditLink link, string node, TimeProvider clock, ILoggingAdapter log)
     {
         this.link = link;
-this.node = node;
-this.clock = clock;
-this.log = log;
+        this.node = node;
+        this.clock = clock;
+        this.log = log;
         retryTimer = clock.CreateTimer(state => _ = RetryPendingAsync(), null, RetryInterval, RetryInterval);
     }
 
     public bool IsEnabled => true;
 
-    public async Task<T> RecordAsync<T>(AuditEntry asked, Func<Task<T>> change, Func<AuditEntry, T, AuditEntry> ended, CancellationToken cancel)
+    public async Task<T> RecordAsync<T>(
+        AuditEntry asked,
+        Func<Task<T>> change,
+        Func<AuditEntry, T, AuditEntry> ended,
+        CancellationToken cancel
+    )
     {
         cancel.ThrowIfCancellationRequested();
         var entry = WithIdAndTimestamp(asked with { Outcome = AuditOutcome.Unknown });
@@ -45,7 +53,12 @@ this.log = log;
         {
             BufferEntry(entry.WithOutcome(AuditOutcome.Failed, "the audit log was unavailable"));
             throw new SchedulerUnavailableException(
-                $"Nothing was changed because the request could not be audited; it is safe to retry. {fault.Message}", fault) { ChangedNothing = true };
+                $"Nothing was changed because the request could not be audited; it is safe to retry. {fault.Message}",
+                fault
+            )
+            {
+                ChangedNothing = true,
+            };
         }
 
         try
@@ -66,8 +79,10 @@ this.log = log;
         lock (gate)
         {
             var counted = tally.Add(WithIdAndTimestamp(entry));
-            if (counted.Count == 1) _ = WriteOrBufferAsync(counted);
-            else BufferEntry(counted);
+            if (counted.Count == 1)
+                _ = WriteOrBufferAsync(counted);
+            else
+                BufferEntry(counted);
         }
     }
 
@@ -83,7 +98,8 @@ this.log = log;
         await RetryPendingAsync().WaitAsync(within, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (gate)
         {
-            foreach (var entry in pendingEntries.Values) LogDroppedEntry(entry);
+            foreach (var entry in pendingEntries.Values)
+                LogDroppedEntry(entry);
             pendingEntries.Clear();
         }
     }
@@ -93,12 +109,18 @@ this.log = log;
     private AuditEntry WithIdAndTimestamp(AuditEntry entry)
     {
         var now = clock.Now();
-        return AuditSize.Truncate(entry) with { Id = $"{AuditEntry.GetIdPrefix(now)}-{process}{Interlocked.Increment(ref sequenceNumber):x8}", At = now, Node = node };
+        return AuditSize.Truncate(entry) with
+        {
+            Id = $"{AuditEntry.GetIdPrefix(now)}-{process}{Interlocked.Increment(ref sequenceNumber):x8}",
+            At = now,
+            Node = node,
+        };
     }
 
     private Task RetryPendingAsync()
     {
-        lock (gate) return Task.WhenAll(pendingEntries.Values.ToList().ConvertAll(WriteOrBufferAsync));
+        lock (gate)
+            return Task.WhenAll(pendingEntries.Values.ToList().ConvertAll(WriteOrBufferAsync));
     }
 
     private async Task WriteOrBufferAsync(AuditEntry entry)
@@ -116,7 +138,8 @@ this.log = log;
         lock (gate)
         {
             // The buffered entry may have been replaced by one with a higher count.
-            if (ReferenceEquals(pendingEntries.GetValueOrDefault(entry.Id), entry)) pendingEntries.Remove(entry.Id);
+            if (ReferenceEquals(pendingEntries.GetValueOrDefault(entry.Id), entry))
+                pendingEntries.Remove(entry.Id);
         }
     }
 
@@ -124,11 +147,16 @@ this.log = log;
     {
         lock (gate)
         {
-            if (pendingEntries.Count < MaxPendingEntries || pendingEntries.ContainsKey(entry.Id)) pendingEntries[entry.Id] = entry;
-            else LogDroppedEntry(entry);
+            if (pendingEntries.Count < MaxPendingEntries || pendingEntries.ContainsKey(entry.Id))
+                pendingEntries[entry.Id] = entry;
+            else
+                LogDroppedEntry(entry);
         }
     }
 
     private void LogDroppedEntry(AuditEntry entry) =>
-        log.Warning("This entry or its outcome may be missing from the audit log: {0}", AuditJson.ToText(entry with { Before = null, After = null }));
+        log.Warning(
+            "This entry or its outcome may be missing from the audit log: {0}",
+            AuditJson.ToText(entry with { Before = null, After = null })
+        );
 }

@@ -6,15 +6,28 @@ public interface IAudit
     /// <summary>False if this node has auditing disabled.</summary>
     bool IsEnabled { get; }
 
-    /// <summary>Durably records the request, performs the change, then records its outcome, so that no change goes unaudited.</summary>
+    /// <summary>
+    /// Durably records the request, performs the change, then records its outcome, so that no change goes unaudited.
+    /// </summary>
     /// <param name="ended">Adds the outcome to the entry.</param>
-    /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException">The request could not be recorded, so the change was not made.</exception>
-    Task<T> RecordAsync<T>(AuditEntry asked, Func<Task<T>> change, Func<AuditEntry, T, AuditEntry> ended, CancellationToken cancel);
+    /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException">The request could not be recorded, so the
+    /// change was not made.</exception>
+    Task<T> RecordAsync<T>(
+        AuditEntry asked,
+        Func<Task<T>> change,
+        Func<AuditEntry, T, AuditEntry> ended,
+        CancellationToken cancel
+    );
 
-    /// <summary>Records an event that changes nothing, such as a refusal or a sign-in, without waiting. Repeated events are aggregated into a count.</summary>
+    /// <summary>
+    /// Records an event that changes nothing, such as a refusal or a sign-in, without waiting. Repeated events are
+    /// aggregated into a count.
+    /// </summary>
     void RecordEvent(AuditEntry entry);
 
-    /// <summary>Lists entries, newest first. A page may be shorter than the limit. Only the last page has no next cursor.</summary>
+    /// <summary>
+    /// Lists entries, newest first. A page may be shorter than the limit. Only the last page has no next cursor.
+    /// </summary>
     /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException"/>
     Task<Page<AuditEntry>> ListAsync(AuditQuery query, string? cursor, int limit, CancellationToken cancel);
 }

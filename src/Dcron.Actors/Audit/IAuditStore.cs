@@ -1,10 +1,15 @@
 namespace Dcron.Actors.Audit;
 
-/// <summary>Storage for the audit log, which several nodes may use concurrently. It initializes itself on first use.</summary>
+/// <summary>
+/// Storage for the audit log, which several nodes may use concurrently. It initializes itself on first use.
+/// </summary>
 public interface IAuditStore : IAsyncDisposable
 {
-    /// <summary>Writes entries durably. Idempotent: an entry with an outcome is never replaced by one without.</summary>
-    /// <param name="entries">Entries with distinct ids. An entry that <see cref="AuditEntry.IsVoid"/> is deleted.</param>
+    /// <summary>
+    /// Writes entries durably. Idempotent: an entry with an outcome is never replaced by one without.
+    /// </summary>
+    /// <param name="entries">Entries with distinct ids. An entry that <see cref="AuditEntry.IsVoid"/> is
+    /// deleted.</param>
     Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel);
 
     /// <summary>Newest first; fewer than <paramref name="limit"/> only at the end.</summary>

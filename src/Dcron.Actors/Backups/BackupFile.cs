@@ -6,12 +6,20 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Backups;
 
-/// <summary>The backup file format: one JSON object, independent of the store. Pages stay compressed until they are needed.</summary>
+/// <summary>
+/// The backup file format: one JSON object, independent of the store. Pages stay compressed until they are needed.
+/// </summary>
 /// <param name="Release">The release of the node that created the backup.</param>
 /// <param name="Contents">Informational only. A restore recounts the contents.</param>
 /// <param name="Sha256">The checksum of the release, time and pages.</param>
 public sealed record BackupFile(
-    int DcronBackup, Version Release, DateTimeOffset CreatedAt, BackupContents Contents, string Sha256, IReadOnlyList<ReadOnlyMemory<byte>> Pages)
+    int DcronBackup,
+    Version Release,
+    DateTimeOffset CreatedAt,
+    BackupContents Contents,
+    string Sha256,
+    IReadOnlyList<ReadOnlyMemory<byte>> Pages
+)
 {
     public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -22,20 +30,26 @@ public sealed record BackupFile(
     private const int Format = 1;
     private const int MaxPageBytes = 16 * 1024 * 1024;
 
-    internal static Version ThisRelease { get; } = Version.Parse(typeof(BackupFile).Assembly.GetName().Version!.ToString(fieldCount: 3));
+    internal static Version ThisRelease { get; } =
+        Version.Parse(typeof(BackupFile).Assembly.GetName().Version!.ToString(fieldCount: 3));
 
     // The node has to keep running, and the restored jobs need memory too.
     private static long MaxPagesBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
 
     private static WireType PageWireType => WireTable.ByType[typeof(BackupPage)];
 
-    public static BackupFile Create(DateTimeOffset at, BackupContents contents, IReadOnlyList<ReadOnlyMemory<byte>> pages)
+    public static BackupFile Create(
+        DateTimeOffset at,
+        BackupContents contents,
+        IReadOnlyList<ReadOnlyMemory<byte>> pages
+    )
     {
         var file = new BackupFile(Format, ThisRelease, at, contents, "", pages);
         return file with { Sha256 = file.ComputeChecksum() };
     }
 
-    /// <exception cref="InvalidDataException">The input is not a backup, or is truncated, damaged or from a newer release.</exception>
+    /// <exception cref="InvalidDataException">The input is not a backup, or is truncated, damaged or from a newer
+    /// release.</exception>
     public static BackupFile Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new BackupFileReader(MaxPagesBytes);
@@ -48,8 +62,9 @@ public sealed record BackupFile(
     public static async Task<BackupFile> ReadAsync(Stream stream, CancellationToken cancel)
     {
         var reader = new BackupFileReader(MaxPagesBytes);
-var buffer = new byte[64 * 1024];
-        while (await stream.ReadAsync(buffer, cancel) is > 0 and var count) reader.Append(buffer.AsSpan(0, count));
+        var buffer = new byte[64 * 1024];
+        while (await stream.ReadAsync(buffer, cancel) is > 0 and var count)
+            reader.Append(buffer.AsSpan(0, count));
         return reader.Finish();
     }
 
@@ -59,9 +74,13 @@ var buffer = new byte[64 * 1024];
         try
         {
             // Reject a newer release even in the same format, because unknown job fields would be dropped silently.
-            if (JsonSerializer.Deserialize<Header>(bytes, Json) is { } head && (head.DcronBackup > Format || head.Release > ThisRelease))
+            if (
+                JsonSerializer.Deserialize<Header>(bytes, Json) is { } head
+                && (head.DcronBackup > Format || head.Release > ThisRelease)
+            )
                 throw new InvalidDataException(
-                    $"The backup was created by a newer Dcron ({head.Release}); this node runs {ThisRelease}. Upgrade the cluster first.");
+                    $"The backup was created by a newer Dcron ({head.Release}); this node runs {ThisRelease}. Upgrade the cluster first."
+                );
             var file = JsonSerializer.Deserialize<BackupFile>(bytes, Json)! with { Pages = pages };
             return file.Sha256 == file.ComputeChecksum() ? file : throw DamagedError("its checksum does not match");
         }
@@ -74,7 +93,8 @@ var buffer = new byte[64 * 1024];
     internal static byte[] Compress(BackupPage page)
     {
         var bytes = new MemoryStream();
-        using (var zip = new ZLibStream(bytes, CompressionLevel.Optimal)) zip.Write(PageWireType.Write(page));
+        using (var zip = new ZLibStream(bytes, CompressionLevel.Optimal))
+            zip.Write(PageWireType.Write(page));
         return bytes.ToArray();
     }
 
@@ -82,31 +102,42 @@ var buffer = new byte[64 * 1024];
     internal IEnumerable<BackupPage> ReadPages()
     {
         var plain = GC.AllocateUninitializedArray<byte>(MaxPageBytes);
-        return Pages.Select((page, i) =>
-        {
-            try
+        return Pages.Select(
+            (page, i) =>
             {
-                using var zip = new ZLibStream(new MemoryStream(page.ToArray()), CompressionMode.Decompress);
-                var length = zip.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false);
-                return length < plain.Length ? (BackupPage)PageWireType.Read(plain[..length]) : throw new InvalidDataException("It is too large.");
+                try
+                {
+                    using var zip = new ZLibStream(new MemoryStream(page.ToArray()), CompressionMode.Decompress);
+                    var length = zip.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false);
+                    return length < plain.Length
+                        ? (BackupPage)PageWireType.Read(plain[..length])
+                        : throw new InvalidDataException("It is too large.");
+                }
+                catch (Exception e)
+                {
+                    throw new InvalidDataException(
+                        $"Page {i + 1} of the backup cannot be read on this node: {e.Message}",
+                        e
+                    );
+                }
             }
-            catch (Exception e)
-            {
-                throw new InvalidDataException($"Page {i + 1} of the backup cannot be read on this node: {e.Message}", e);
-            }
-        });
+        );
     }
 
     internal static InvalidDataException NotABackupError() =>
-        new("This is not a Dcron backup. Create one with 'dcron backup create'. To load a file from 'dcron export', use 'dcron import'.");
+        new(
+            "This is not a Dcron backup. Create one with 'dcron backup create'. To load a file from 'dcron export', use 'dcron import'."
+        );
 
-    internal static InvalidDataException DamagedError(string how) => new($"The backup is damaged: {how}. Use another copy.");
+    internal static InvalidDataException DamagedError(string how) =>
+        new($"The backup is damaged: {how}. Use another copy.");
 
     private string ComputeChecksum()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(Encoding.UTF8.GetBytes($"{DcronBackup} {Release} {CreatedAt.ToUnixTimeMilliseconds()}"));
-        foreach (var page in Pages) hash.AppendData(SHA256.HashData(page.Span));
+        foreach (var page in Pages)
+            hash.AppendData(SHA256.HashData(page.Span));
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 

@@ -4,11 +4,16 @@ using System.Text.Json;
 
 namespace Dcron.Actors.Backups;
 
-/// <summary>Parses a backup file incrementally, keeping the decoded pages and the rest of the JSON object. It rejects other input after a bounded number of bytes.</summary>
+/// <summary>
+/// Parses a backup file incrementally, keeping the decoded pages and the rest of the JSON object. It rejects other
+/// input after a bounded number of bytes.
+/// </summary>
 /// <param name="maxPagesBytes">The memory that all pages together may take.</param>
 internal sealed class BackupFileReader(long maxPagesBytes)
 {
-    /// <summary>The limit on all text except complete pages: other members, white space, and a partly received page.</summary>
+    /// <summary>
+    /// The limit on all text except complete pages: other members, white space, and a partly received page.
+    /// </summary>
     private const int MaxOtherBytes = 32 << 20;
 
     private const int ChunkBytes = 64 << 10;
@@ -21,39 +26,52 @@ internal sealed class BackupFileReader(long maxPagesBytes)
     private byte[] pending = new byte[ChunkBytes];
     private int pendingLength;
     private JsonReaderState state;
-    private long received, pagesText, pagesBytes;
-    private bool hasBegun, isPagesMember, isComplete;
+    private long received,
+        pagesText,
+        pagesBytes;
+    private bool hasBegun,
+        isPagesMember,
+        isComplete;
 
     /// <exception cref="InvalidDataException">The bytes so far cannot be the beginning of a backup.</exception>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
         {
-            if (pendingLength == pending.Length) Parse();
+            if (pendingLength == pending.Length)
+                Parse();
             // Doubling keeps the cost linear, although an incomplete token is scanned again each time.
-            if (pendingLength == pending.Length) Array.Resize(ref pending, 2 * pending.Length);
+            if (pendingLength == pending.Length)
+                Array.Resize(ref pending, 2 * pending.Length);
             var count = Math.Min(bytes.Length, pending.Length - pendingLength);
             bytes[..count].CopyTo(pending.AsSpan(pendingLength));
             bytes = bytes[count..];
             pendingLength = pendingLength + count;
-received = received + count;
+            received = received + count;
         }
     }
 
-    /// <exception cref="InvalidDataException">The input is not a backup, or is truncated, damaged or from a newer release.</exception>
+    /// <exception cref="InvalidDataException">The input is not a backup, or is truncated, damaged or from a newer
+    /// release.</exception>
     public BackupFile Finish()
     {
         Parse();
-        if (received == 0) throw new InvalidDataException("The backup is empty. Use another copy.");
-        if (!isComplete) throw ChooseError(new InvalidDataException($"The backup is truncated after {received} bytes. Use another copy."));
+        if (received == 0)
+            throw new InvalidDataException("The backup is empty. Use another copy.");
+        if (!isComplete)
+            throw ChooseError(
+                new InvalidDataException($"The backup is truncated after {received} bytes. Use another copy.")
+            );
         return HasMarker ? BackupFile.Parse(head.WrittenSpan, pages) : throw BackupFile.NotABackupError();
     }
 
-    private bool HasMarker => head.WrittenSpan.IndexOf(Marker) >= 0 || pending.AsSpan(0, pendingLength).IndexOf(Marker) >= 0;
+    private bool HasMarker =>
+        head.WrittenSpan.IndexOf(Marker) >= 0 || pending.AsSpan(0, pendingLength).IndexOf(Marker) >= 0;
 
     private static ReadOnlySpan<byte> Marker => "\"dcronBackup\""u8;
 
-    private InvalidDataException ChooseError(InvalidDataException problem) => HasMarker ? problem : BackupFile.NotABackupError();
+    private InvalidDataException ChooseError(InvalidDataException problem) =>
+        HasMarker ? problem : BackupFile.NotABackupError();
 
     private void Parse()
     {
@@ -68,36 +86,46 @@ received = received + count;
         var reader = new Utf8JsonReader(bytes, isFinalBlock: false, state);
         try
         {
-            for (var from = 0; reader.Read(); from = (int)reader.BytesConsumed) HandleToken(ref reader, bytes[from..(int)reader.BytesConsumed]);
+            for (var from = 0; reader.Read(); from = (int)reader.BytesConsumed)
+                HandleToken(ref reader, bytes[from..(int)reader.BytesConsumed]);
         }
         catch (JsonException e)
         {
-            throw ChooseError(BackupFile.DamagedError($"it cannot be read at byte {e.BytePositionInLine} of line {e.LineNumber + 1}"));
+            throw ChooseError(
+                BackupFile.DamagedError($"it cannot be read at byte {e.BytePositionInLine} of line {e.LineNumber + 1}")
+            );
         }
 
         var rest = bytes[(int)reader.BytesConsumed..];
         rest.CopyTo(pending);
         state = reader.CurrentState;
-pendingLength = rest.Length;
-        if (received - pagesText > MaxOtherBytes) throw ChooseError(BackupFile.DamagedError($"more than {MaxOtherBytes >> 20} MiB of it is not page data"));
+        pendingLength = rest.Length;
+        if (received - pagesText > MaxOtherBytes)
+            throw ChooseError(BackupFile.DamagedError($"more than {MaxOtherBytes >> 20} MiB of it is not page data"));
     }
 
     /// <param name="text">The token, with the separator before it.</param>
     private void HandleToken(ref Utf8JsonReader reader, ReadOnlySpan<byte> text)
     {
-        if (reader is { CurrentDepth: 1, TokenType: JsonTokenType.PropertyName }) isPagesMember = Ascii.EqualsIgnoreCase(reader.ValueSpan, "pages"u8);
+        if (reader is { CurrentDepth: 1, TokenType: JsonTokenType.PropertyName })
+            isPagesMember = Ascii.EqualsIgnoreCase(reader.ValueSpan, "pages"u8);
         isComplete = reader is { CurrentDepth: 0, TokenType: JsonTokenType.EndObject };
-        if (isPagesMember && reader.CurrentDepth == 2) AddPage(ref reader);
-        else head.Write(text);
+        if (isPagesMember && reader.CurrentDepth == 2)
+            AddPage(ref reader);
+        else
+            head.Write(text);
     }
 
     private void AddPage(ref Utf8JsonReader reader)
     {
-        var page = Decode(ref reader) ?? throw ChooseError(BackupFile.DamagedError($"page {pages.Count + 1} is not Base64 text"));
+        var page = Decode(ref reader)
+            ?? throw ChooseError(BackupFile.DamagedError($"page {pages.Count + 1} is not Base64 text"));
         pagesText = pagesText + reader.ValueSpan.Length;
-pagesBytes = pagesBytes + page.Length + PageOverhead;
+        pagesBytes = pagesBytes + page.Length + PageOverhead;
         if (pagesBytes > maxPagesBytes)
-            throw new InvalidDataException($"The backup needs more than {maxPagesBytes >> 20} MiB of memory. Restore it through a node with more memory.");
+            throw new InvalidDataException(
+                $"The backup needs more than {maxPagesBytes >> 20} MiB of memory. Restore it through a node with more memory."
+            );
         pages.Add(page);
     }
 

@@ -5,20 +5,22 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Actors.Backups;
 
-// A restore takes many writes. A cluster-wide pause that names the backup covers all of them, so that nothing runs in a partly restored cluster, users see why, and only the same restore can resume.
+// A restore takes many writes. A cluster-wide pause that names the backup covers all of them, so that nothing runs in a
+// partly restored cluster, users see why, and only the same restore can resume.
 public sealed partial class ClusterBackups
 {
-    private const string IncompleteAdvice = "The restore is incomplete, and all jobs remain paused. Repeat it with the same backup before you resume anything.";
+    private const string IncompleteAdvice =
+        "The restore is incomplete, and all jobs remain paused. Repeat it with the same backup before you resume anything.";
     private const string UnknownOutcomeAdvice =
         "Repeat the restore if 'dcron cluster show' lists its pause or there are no jobs; otherwise it has finished, and jobs may run.";
 
     public async Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel)
     {
         var contents = new BackupContents();
-var underWay = new List<string>();
-var pauseOfAll = (PauseRule?)null;
+        var underWay = new List<string>();
+        var pauseOfAll = (PauseRule?)null;
         var tokens = new List<AccessToken>();
-var channels = new List<ManagedChannel>();
+        var channels = new List<ManagedChannel>();
         foreach (var page in backup.ReadPages())
         {
             contents = contents.AddPage(page);
@@ -29,28 +31,49 @@ var channels = new List<ManagedChannel>();
         }
 
         var createdAt = Instants.Text(backup.CreatedAt);
-        var pauseReason = $"the restore of backup {backup.Sha256[..12]} of {createdAt}, {(wish.CatchUp ? "with" : "without")} catch-up, is not finished";
+        var pauseReason =
+            $"the restore of backup {backup.Sha256[..12]} of {createdAt}, {(wish.CatchUp ? "with" : "without")} catch-up, is not finished";
         await CheckReleasesAsync(cancel);
         var isResuming = await EnsureEmptyOrResumableAsync(pauseReason, cancel);
-        if (tokens.Count > 0) await CheckTokenCapacityAsync(tokens, cancel);
+        if (tokens.Count > 0)
+            await CheckTokenCapacityAsync(tokens, cancel);
 
         SetPause? finalPause = null;
-        if (pauseOfAll is not null && (pauseOfAll.Until is null || !wish.Paused)) finalPause = ToSetPause(pauseOfAll);
-        else if (wish.Paused) finalPause = new SetPause(null, $"restored from the backup of {createdAt}", By: "", Until: null);
-        List<string> notes = [$"Runs due since {createdAt} " + (wish.CatchUp ? "follow each job's misfire policy." : "are recorded as skipped.")];
-        if (isResuming) notes.Add("This continues an incomplete restore.");
-        if (underWay.Count > 0) notes.Add($"In progress at the time of the backup, and not restarted or retried: {NameList.Summarize(underWay)}.");
-        if (tokens.Count > 0) notes.Add("Tokens revoked since the backup are valid again: check 'dcron token list'.");
-        if (channels.Count > 0) notes.AddRange(await CheckChannelsAsync(channels, cancel));
-        if (finalPause is not null) notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
-        if (!wish.DryRun) notes.AddRange(await WriteBackupAsync(backup, wish, pauseReason, finalPause, cancel));
+        if (pauseOfAll is not null && (pauseOfAll.Until is null || !wish.Paused))
+            finalPause = ToSetPause(pauseOfAll);
+        else if (wish.Paused)
+            finalPause = new SetPause(null, $"restored from the backup of {createdAt}", By: "", Until: null);
+        List<string> notes =
+        [
+            $"Runs due since {createdAt} "
+                + (wish.CatchUp ? "follow each job's misfire policy." : "are recorded as skipped."),
+        ];
+        if (isResuming)
+            notes.Add("This continues an incomplete restore.");
+        if (underWay.Count > 0)
+            notes.Add(
+                $"In progress at the time of the backup, and not restarted or retried: {NameList.Summarize(underWay)}."
+            );
+        if (tokens.Count > 0)
+            notes.Add("Tokens revoked since the backup are valid again: check 'dcron token list'.");
+        if (channels.Count > 0)
+            notes.AddRange(await CheckChannelsAsync(channels, cancel));
+        if (finalPause is not null)
+            notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
+        if (!wish.DryRun)
+            notes.AddRange(await WriteBackupAsync(backup, wish, pauseReason, finalPause, cancel));
         return new Restored(contents, notes);
     }
 
-    private static bool IsRestorePause(PauseRule pause) => pause is { Label: null, By: ClusterFindings.RestorePauseAuthor };
+    private static bool IsRestorePause(PauseRule pause) =>
+        pause is { Label: null, By: ClusterFindings.RestorePauseAuthor };
 
     private static SetPause ToSetPause(PauseRule pause) =>
-        new(pause.Label, pause.Reason, pause.By, pause.Until) { At = pause.At, ByAdministrator = pause.ByAdministrator };
+        new(pause.Label, pause.Reason, pause.By, pause.Until)
+        {
+            At = pause.At,
+            ByAdministrator = pause.ByAdministrator,
+        };
 
     private bool IsActive(PauseRule pause) => !(pause.Until <= clock.Now());
 
@@ -59,24 +82,32 @@ var channels = new List<ManagedChannel>();
     {
         var pauses = await ReadPausesAsync(cancel);
         if (pauses.FirstOrDefault(IsRestorePause) is { } begun)
-            return begun.Reason == pauseReason ? true : throw new BackupRefusedException(
-                $"In this cluster, {begun.Reason}. Repeat that restore, or start with a new store.");
+            return begun.Reason == pauseReason
+                ? true
+                : throw new BackupRefusedException(
+                    $"In this cluster, {begun.Reason}. Repeat that restore, or start with a new store."
+                );
 
-        var found = (await FindFirstUnwatchedJobsAsync(cancel)).Select(job => $"the job '{job.Definition.Name}'")
+        var found = (await FindFirstUnwatchedJobsAsync(cancel))
+            .Select(job => $"the job '{job.Definition.Name}'")
             .Concat((await client.ListCalendarsAsync(cancel)).Select(calendar => $"the calendar '{calendar.Name}'"))
             .Concat(pauses.Select(pause => $"a pause of {pause.ScopeDescription}"));
-        return found.FirstOrDefault() is not { } thing ? false : throw new BackupRefusedException(
-            $"The cluster is not empty: it has {thing}. Backups are never merged: restore into a cluster with no jobs, calendars or pauses.");
+        return found.FirstOrDefault() is not { } thing
+            ? false
+            : throw new BackupRefusedException(
+                $"The cluster is not empty: it has {thing}. Backups are never merged: restore into a cluster with no jobs, calendars or pauses."
+            );
     }
 
     // Nodes declare their watched crontabs as soon as a new cluster starts, so those jobs must not prevent a restore.
     private async Task<IEnumerable<JobView>> FindFirstUnwatchedJobsAsync(CancellationToken cancel)
     {
-        for (JobId? after = null; ;)
+        for (JobId? after = null; ; )
         {
             var page = await client.ListJobsAsync(after, limit: 1000, cancel);
             var found = page.Items.RemoveAll(job => job.Definition.Crontab is not null);
-            if (!found.IsEmpty || page.Next is null || page.Items.IsEmpty) return found;
+            if (!found.IsEmpty || page.Next is null || page.Items.IsEmpty)
+                return found;
             after = page.Items[^1].Definition.Name;
         }
     }
@@ -86,17 +117,23 @@ var channels = new List<ManagedChannel>();
     {
         var present = (await AskAsync<BackupPage>(new ReadBackup(BackupPart.Channels), cancel)).Channels;
         var (entry, refusal) = ChannelRules.Decide(present, new ChannelCommand.Restore([.. channels]), version: 0);
-        if (refusal.Length > 0) throw new BackupRefusedException(refusal);
+        if (refusal.Length > 0)
+            throw new BackupRefusedException(refusal);
 
         var notes = new List<string>();
-var keys = channelCopy.ReadKeys();
+        var keys = channelCopy.ReadKeys();
         if (channels.Select(one => one.Name).Except(entry.Saved.Select(one => one.Name)).ToList() is [_, ..] kept)
             notes.Add($"Channels that already exist are left unchanged: {string.Join(", ", kept)}.");
         // All names, because each needs attention.
-        if (entry.ApplyTo(present).Where(one => ChannelKey.Open(one, keys) is null).Select(one => one.Name).ToList() is [_, ..] locked)
+        if (
+            entry.ApplyTo(present).Where(one => ChannelKey.Open(one, keys) is null).Select(one => one.Name).ToList()
+            is [_, ..] locked
+        )
         {
-            notes.Add($"These channels cannot send, because this cluster lacks the key of their credentials: {string.Join(", ", locked)}. "
-                + "Enter their credentials again with 'dcron alert channel set', or copy the source cluster's key files into dcron.alerts.key-dir.");
+            notes.Add(
+                $"These channels cannot send, because this cluster lacks the key of their credentials: {string.Join(", ", locked)}. "
+                    + "Enter their credentials again with 'dcron alert channel set', or copy the source cluster's key files into dcron.alerts.key-dir."
+            );
         }
 
         return notes;
@@ -105,50 +142,86 @@ var keys = channelCopy.ReadKeys();
     private async Task CheckTokenCapacityAsync(List<AccessToken> tokens, CancellationToken cancel)
     {
         var book = TokenState.Empty.Apply(new TokenEntry(await ReadTokensAsync(cancel), []));
-        if (TokenRules.Decide(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why) throw new BackupRefusedException(why);
+        if (TokenRules.Decide(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why)
+            throw new BackupRefusedException(why);
     }
 
     /// <param name="finalPause">The pause that replaces the restore's own, or null to let jobs run.</param>
-    private async Task<IEnumerable<string>> WriteBackupAsync(BackupFile backup, RestoreRequest request, string pauseReason, SetPause? finalPause, CancellationToken cancel)
+    private async Task<IEnumerable<string>> WriteBackupAsync(
+        BackupFile backup,
+        RestoreRequest request,
+        string pauseReason,
+        SetPause? finalPause,
+        CancellationToken cancel
+    )
     {
         var notes = new List<string>();
-var kept = new List<string>();
+        var kept = new List<string>();
         try
         {
-            await RetryAsync(() => client.PauseJobsAsync(new SetPause(null, pauseReason, ClusterFindings.RestorePauseAuthor, Until: null), cancel));
+            await RetryAsync(() =>
+                client.PauseJobsAsync(
+                    new SetPause(null, pauseReason, ClusterFindings.RestorePauseAuthor, Until: null),
+                    cancel
+                )
+            );
             foreach (var page in backup.ReadPages())
             {
                 await WriteClusterStateAsync(page, cancel);
-                kept.AddRange((await Task.WhenAll(page.Jobs.Select(job => RestoreJobAsync(job, request, cancel)))).OfType<string>());
-                if (!page.Troubles.IsEmpty) await AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel);
+                kept.AddRange(
+                    (
+                        await Task.WhenAll(page.Jobs.Select(job => RestoreJobAsync(job, request, cancel)))
+                    ).OfType<string>()
+                );
+                if (!page.Troubles.IsEmpty)
+                    await AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel);
             }
 
             // A user may have replaced the cluster-wide pause meanwhile.
             if ((await ReadPausesAsync(cancel)).Any(pause => pause.Reason == pauseReason))
-                await RetryAsync(() => finalPause is null ? client.LiftPauseAsync(PauseRule.AllJobs, cancel) : client.PauseJobsAsync(finalPause, cancel));
-            else notes.Add("The cluster-wide pause was changed during the restore and was left as it is.");
+                await RetryAsync(() =>
+                    finalPause is null
+                        ? client.LiftPauseAsync(PauseRule.AllJobs, cancel)
+                        : client.PauseJobsAsync(finalPause, cancel)
+                );
+            else
+                notes.Add("The cluster-wide pause was changed during the restore and was left as it is.");
         }
         catch (SchedulerUnavailableException e)
         {
             throw new SchedulerUnavailableException($"{e.Message} {UnknownOutcomeAdvice}", e);
         }
 
-        return kept.Count == 0 ? notes : notes.Append($"Already present and left unchanged: {NameList.Summarize(kept)}.");
+        return kept.Count == 0
+            ? notes
+            : notes.Append($"Already present and left unchanged: {NameList.Summarize(kept)}.");
     }
 
     private async Task WriteClusterStateAsync(BackupPage page, CancellationToken cancel)
     {
-        foreach (var drain in page.Drains) await AskAsync<DrainAnswer>(new DrainNode(drain.Node, drain.Reason, drain.By) { At = drain.At }, cancel);
-        foreach (var pause in page.Pauses.Where(pause => pause.Label is not null && IsActive(pause))) await AskAsync<PauseAnswer>(ToSetPause(pause), cancel);
+        foreach (var drain in page.Drains)
+            await AskAsync<DrainAnswer>(new DrainNode(drain.Node, drain.Reason, drain.By) { At = drain.At }, cancel);
+        foreach (var pause in page.Pauses.Where(pause => pause.Label is not null && IsActive(pause)))
+            await AskAsync<PauseAnswer>(ToSetPause(pause), cancel);
         foreach (var calendar in page.Calendars)
         {
-            if (await AskAsync<CalendarReply>(new CalendarCommand.Put(calendar), cancel) is CalendarReply.Refused refused)
+            if (
+                await AskAsync<CalendarReply>(new CalendarCommand.Put(calendar), cancel)
+                is CalendarReply.Refused refused
+            )
                 throw new BackupRefusedException($"Calendar '{calendar.Name}': {refused.Reason}. {IncompleteAdvice}");
         }
 
-        if (!page.Channels.IsEmpty && await AskAsync<ChannelAnswer>(new ChannelCommand.Restore(page.Channels), cancel) is { Refusal: [_, ..] refusal })
+        if (
+            !page.Channels.IsEmpty
+            && await AskAsync<ChannelAnswer>(new ChannelCommand.Restore(page.Channels), cancel)
+                is { Refusal: [_, ..] refusal }
+        )
             throw new BackupRefusedException($"{refusal} {IncompleteAdvice}");
-        if (!page.Tokens.IsEmpty && (await AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why)
+        if (
+            !page.Tokens.IsEmpty
+            && (await AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why
+        )
             throw new BackupRefusedException($"{why} {IncompleteAdvice}");
     }
 
@@ -156,9 +229,15 @@ var kept = new List<string>();
     /// <returns>The job's name if the pause could not be set, otherwise null.</returns>
     private async Task<string?> RestoreJobPauseAsync(JobState job, CancellationToken cancel)
     {
-        if (job.Pause is not { Rule: null } own || own.Until <= clock.Now()) return null;
+        if (job.Pause is not { Rule: null } own || own.Until <= clock.Now())
+            return null;
         var author = own.ByAdministrator ? new Caller(CallerKind.Person, own.By, Role.Administrator, []) : null;
-        var pause = new JobCommand.Pause(job.Name, own.Reason) { By = own.By, Until = own.Until, Caller = author };
+        var pause = new JobCommand.Pause(job.Name, own.Reason)
+        {
+            By = own.By,
+            Until = own.Until,
+            Caller = author,
+        };
         return await AskAsync<JobReply>(pause, cancel) is JobReply.Accepted ? null : job.Name.Value;
     }
 
@@ -170,8 +249,14 @@ var kept = new List<string>();
         {
             return await AskAsync<JobReply>(put, cancel) switch
             {
-                JobReply.Refused refused => throw new BackupRefusedException($"Job '{job.Name}': {refused.Reason}. {IncompleteAdvice}"),
-                JobReply.Accepted { Change: JobChange.None } when job is { Deleted: false, Definition.Crontab: not null } => await RestoreJobPauseAsync(job, cancel),
+                JobReply.Refused refused => throw new BackupRefusedException(
+                    $"Job '{job.Name}': {refused.Reason}. {IncompleteAdvice}"
+                ),
+                JobReply.Accepted { Change: JobChange.None }
+                    when job is { Deleted: false, Definition.Crontab: not null } => await RestoreJobPauseAsync(
+                    job,
+                    cancel
+                ),
                 JobReply.Accepted { Change: JobChange.None } when !job.Deleted => job.Name.Value,
                 _ => null,
             };
@@ -180,7 +265,8 @@ var kept = new List<string>();
         catch (SchedulerUnavailableException) when (MessageSize.OfMessage(put) > MessageSize.MaxBytes)
         {
             throw new BackupRefusedException(
-                $"Job '{job.Name}' is too large for a message between nodes: send the restore to the node of the active scheduler. {IncompleteAdvice}");
+                $"Job '{job.Name}' is too large for a message between nodes: send the restore to the node of the active scheduler. {IncompleteAdvice}"
+            );
         }
     }
 }

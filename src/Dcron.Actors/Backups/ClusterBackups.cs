@@ -6,9 +6,18 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Actors.Backups;
 
-/// <summary>Reads a backup from the scheduler in pages while jobs keep running. Each job is consistent, but jobs are read at different times.</summary>
+/// <summary>
+/// Reads a backup from the scheduler in pages while jobs keep running. Each job is consistent, but jobs are read at
+/// different times.
+/// </summary>
 /// <param name="scheduler">The singleton's proxy.</param>
-public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient client, ChannelCopy channelCopy, TimeSpan timeout, TimeProvider clock) : IBackups
+public sealed partial class ClusterBackups(
+    IActorRef scheduler,
+    IDcronClient client,
+    ChannelCopy channelCopy,
+    TimeSpan timeout,
+    TimeProvider clock
+) : IBackups
 {
     // Enough to outlast a failover. All requests here are idempotent.
     private const int MaxAttempts = 6;
@@ -17,14 +26,18 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
     {
         var partitions = (await CheckReleasesAsync(cancel)).Partitions;
         var at = clock.Now();
-var contents = new BackupContents();
-var pages = new List<ReadOnlyMemory<byte>>();
+        var contents = new BackupContents();
+        var pages = new List<ReadOnlyMemory<byte>>();
         var pauses = await ReadPausesAsync(cancel);
-        if (pauses.Any(IsRestorePause)) throw new BackupRefusedException("A restore is incomplete, so a backup would be missing jobs. Finish the restore first.");
+        if (pauses.Any(IsRestorePause))
+            throw new BackupRefusedException(
+                "A restore is incomplete, so a backup would be missing jobs. Finish the restore first."
+            );
 
         var calendars = await ReadCalendarsAsync(cancel);
         foreach (var part in (BackupPart[])[BackupPart.Trash, BackupPart.Jobs])
-            for (var partition = 0; partition < partitions; partition++) await AddPagesAsync(new ReadBackup(part, partition));
+            for (var partition = 0; partition < partitions; partition++)
+                await AddPagesAsync(new ReadBackup(part, partition));
         // Before the alerts, which are restored only if there is a channel.
         await AddPagesAsync(new ReadBackup(BackupPart.Channels));
         await AddPagesAsync(new ReadBackup(BackupPart.Troubles));
@@ -43,30 +56,43 @@ var pages = new List<ReadOnlyMemory<byte>>();
             do
             {
                 var page = await AskAsync<BackupPage>(asked, cancel);
-                if (page.Jobs.Length + page.Troubles.Length + page.Channels.Length > 0) pages.Add(BackupFile.Compress(page));
+                if (page.Jobs.Length + page.Troubles.Length + page.Channels.Length > 0)
+                    pages.Add(BackupFile.Compress(page));
                 contents = contents.AddPage(page);
-asked = asked with { After = page.Next };
-            }
-            while (asked.After is not null);
+                asked = asked with { After = page.Next };
+            } while (asked.After is not null);
         }
     }
 
     // Reparent tokens that a session created, so that revoking the session's own token still revokes them.
     private static ImmutableArray<AccessToken> WithoutSessions(ImmutableArray<AccessToken> tokens)
     {
-        var sessions = tokens.Where(token => token.Use != TokenUse.Api).ToDictionary(session => session.Id, session => session.Parent);
-        return [.. tokens.Where(token => token.Use == TokenUse.Api).Select(token => token with { Parent = FindNonSessionAncestor(token.Parent) })];
+        var sessions = tokens
+            .Where(token => token.Use != TokenUse.Api)
+            .ToDictionary(session => session.Id, session => session.Parent);
+        return
+        [
+            .. tokens
+                .Where(token => token.Use == TokenUse.Api)
+                .Select(token => token with { Parent = FindNonSessionAncestor(token.Parent) }),
+        ];
 
-        string? FindNonSessionAncestor(string? id) => id is not null && sessions.TryGetValue(id, out var parent) ? FindNonSessionAncestor(parent) : id;
+        string? FindNonSessionAncestor(string? id) =>
+            id is not null && sessions.TryGetValue(id, out var parent) ? FindNonSessionAncestor(parent) : id;
     }
 
-    // An older scheduler would not respond, or would restore jobs without their state. This node would drop a newer one's job fields.
+    // An older scheduler would not respond, or would restore jobs without their state. This node would drop a newer
+    // one's job fields.
     private async Task<ClusterView> CheckReleasesAsync(CancellationToken cancel)
     {
         var cluster = await client.ShowClusterAsync(cancel);
-var own = BackupFile.ThisRelease.ToString();
-        return cluster.Members.FirstOrDefault(node => node.Roles.Contains(NodeRoles.Scheduler) && node.Version != own) is { } other
-            ? throw new BackupRefusedException($"Scheduler node {other.Name} runs release {other.Version}, but this node runs {own}. Finish the upgrade first.")
+        var own = BackupFile.ThisRelease.ToString();
+        return
+            cluster.Members.FirstOrDefault(node => node.Roles.Contains(NodeRoles.Scheduler) && node.Version != own)
+                is { } other
+            ? throw new BackupRefusedException(
+                $"Scheduler node {other.Name} runs release {other.Version}, but this node runs {own}. Finish the upgrade first."
+            )
             : cluster;
     }
 
@@ -81,7 +107,8 @@ var own = BackupFile.ThisRelease.ToString();
     {
         var all = new List<CalendarDefinition>();
         foreach (var listed in (await AskAsync<CalendarsListed>(new ListCalendars(), cancel)).Items)
-            if ((await AskAsync<CalendarFound>(new FindCalendar(listed.Name), cancel)).Calendar is { } calendar) all.Add(calendar);
+            if ((await AskAsync<CalendarFound>(new FindCalendar(listed.Name), cancel)).Calendar is { } calendar)
+                all.Add(calendar);
         return all;
     }
 
@@ -89,7 +116,9 @@ var own = BackupFile.ThisRelease.ToString();
     {
         var answer = await RetryAsync(() => scheduler.Ask<object>(message, timeout, cancel));
         // A page is refused when one of its jobs is too large for a message.
-        return answer is not T && answer is JobReply.Refused refused ? throw new BackupRefusedException(refused.Reason) : (T)answer;
+        return answer is not T && answer is JobReply.Refused refused
+            ? throw new BackupRefusedException(refused.Reason)
+            : (T)answer;
     }
 
     private async Task<T> RetryAsync<T>(Func<Task<T>> ask)
@@ -102,7 +131,11 @@ var own = BackupFile.ThisRelease.ToString();
             }
             catch (Exception e) when (e is AskTimeoutException or SchedulerUnavailableException)
             {
-                if (tried == MaxAttempts) throw new SchedulerUnavailableException($"No scheduler responded within {MaxAttempts * timeout.TotalSeconds:0} s.", e);
+                if (tried == MaxAttempts)
+                    throw new SchedulerUnavailableException(
+                        $"No scheduler responded within {MaxAttempts * timeout.TotalSeconds:0} s.",
+                        e
+                    );
             }
         }
     }

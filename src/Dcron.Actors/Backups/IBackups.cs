@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Backups;
 
-/// <summary>Backs up and restores a running cluster. Calls throw <see cref="BackupRefusedException"/>, or fail if no scheduler is available.</summary>
+/// <summary>
+/// Backs up and restores a running cluster. Calls throw <see cref="BackupRefusedException"/>, or fail if no scheduler
+/// is available.
+/// </summary>
 public interface IBackups
 {
     Task<BackupFile> CreateAsync(CancellationToken cancel);
@@ -9,7 +12,8 @@ public interface IBackups
     Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel);
 }
 
-/// <param name="CatchUp">Whether runs due since the backup follow each job's misfire policy instead of being skipped.</param>
+/// <param name="CatchUp">Whether runs due since the backup follow each job's misfire policy instead of being
+/// skipped.</param>
 /// <param name="Paused">All jobs stay paused afterwards.</param>
 /// <param name="DryRun">Validates the file and the cluster without changing anything.</param>
 public sealed record RestoreRequest(bool CatchUp, bool Paused, bool DryRun);

@@ -8,13 +8,15 @@ using Dcron.Core.Changes;
 namespace Dcron.Actors.Changes;
 
 /// <summary>
-/// Stores the <see cref="ChangeHistory"/>; a child of the scheduler. Release 0.2.0 never reads its journal, so it needs no storage format.
-/// While it is down, changes still succeed and the API nodes queue their records.
+/// Stores the <see cref="ChangeHistory"/>; a child of the scheduler. Release 0.2.0 never reads its journal, so it needs
+/// no storage format. While it is down, changes still succeed and the API nodes queue their records.
 /// </summary>
 /// <param name="subscribe">Sends the actor the cluster's member events, beginning with the present members.</param>
-internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimeProvider clock) : ClusterStateActor("changes", term, clock)
+internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimeProvider clock)
+    : ClusterStateActor("changes", term, clock)
 {
-    private const int EntryWeight = 2048, MinSnapshotWeight = 1024 * 1024;
+    private const int EntryWeight = 2048,
+        MinSnapshotWeight = 1024 * 1024;
 
     // Members whose API makes changes without recording them.
     private readonly HashSet<UniqueAddress> oldMembers = [];
@@ -22,20 +24,26 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
     private long journalWeight;
 
     // It starts with every term, because a term that is missing from its journal means that changes went unrecorded.
-    public static SchedulerFeature Feature { get; } = new(
-        "changes",
-        term =>
-        {
-            Action<IActorRef> subscribe = actor =>
-                Cluster.Get(term.System).Subscribe(actor, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
-            return Props.Create(() => new ChangeActor(term.Number, subscribe, term.Clock)).Supervised();
-        },
-        message => message is ChangeQuestion);
+    public static SchedulerFeature Feature { get; } =
+        new(
+            "changes",
+            term =>
+            {
+                Action<IActorRef> subscribe = actor =>
+                    Cluster
+                        .Get(term.System)
+                        .Subscribe(actor, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+                return Props.Create(() => new ChangeActor(term.Number, subscribe, term.Clock)).Supervised();
+            },
+            message => message is ChangeQuestion
+        );
 
     protected override bool Recover(object entry)
     {
-        if (entry is ChangeSnapshot snapshot) history = new ChangeHistory(snapshot);
-        else if (entry is ChangeEntry recorded) Apply(recorded);
+        if (entry is ChangeSnapshot snapshot)
+            history = new ChangeHistory(snapshot);
+        else if (entry is ChangeEntry recorded)
+            Apply(recorded);
         return entry is ChangeSnapshot or ChangeEntry;
     }
 
@@ -49,21 +57,40 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
     {
         switch (message)
         {
-            case RecordChanges m: Record(m, Sender); return true;
-            case FindChange m: Sender.Tell(history.Find(m, Clock.Now())); return true;
-            case ListChanges m: Sender.Tell(TruncateToMessageSize(history.List(m, Clock.Now()))); return true;
-            case ClusterEvent.IMemberEvent m: return TryHandleMessage(new MemberSeen(m.Member.UniqueAddress, m.Member.Roles, m is ClusterEvent.MemberRemoved));
-            case MemberSeen m: TrackOldMember(m); return true;
-            default: return false;
+            case RecordChanges m:
+                Record(m, Sender);
+                return true;
+            case FindChange m:
+                Sender.Tell(history.Find(m, Clock.Now()));
+                return true;
+            case ListChanges m:
+                Sender.Tell(TruncateToMessageSize(history.List(m, Clock.Now())));
+                return true;
+            case ClusterEvent.IMemberEvent m:
+                return TryHandleMessage(
+                    new MemberSeen(m.Member.UniqueAddress, m.Member.Roles, m is ClusterEvent.MemberRemoved)
+                );
+            case MemberSeen m:
+                TrackOldMember(m);
+                return true;
+            default:
+                return false;
         }
     }
 
     private static ChangeAnswer TruncateToMessageSize(ChangeAnswer list) =>
-        new(MessageBudget.Take(list.Changes, change => MessageSize.OfMessage(new ChangeAnswer([change])), MessageSize.MaxBytes));
+        new(
+            MessageBudget.Take(
+                list.Changes,
+                change => MessageSize.OfMessage(new ChangeAnswer([change])),
+                MessageSize.MaxBytes
+            )
+        );
 
     private void TrackOldMember(MemberSeen member)
     {
-        if (!member.Roles.Contains(NodeRoles.Api) || NodeRoles.SupportsChangeLog(member.Roles)) return;
+        if (!member.Roles.Contains(NodeRoles.Api) || NodeRoles.SupportsChangeLog(member.Roles))
+            return;
         if (member.IsRemoved ? oldMembers.Remove(member.Address) : oldMembers.Add(member.Address))
             Record(new RecordChanges([], HasGap: true), ActorRefs.Nobody);
     }
@@ -74,7 +101,8 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
             Apply(entry);
             asker.Tell(new ChangeAnswer([]));
             // A snapshot can be megabytes, so wait until the journal that it replaces is at least as large.
-            if (journalWeight < MinSnapshotWeight || journalWeight < history.Bytes) return;
+            if (journalWeight < MinSnapshotWeight || journalWeight < history.Bytes)
+                return;
             journalWeight = 0;
             SaveState(history.Save());
         });
@@ -85,5 +113,6 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
         journalWeight += EntryWeight + entry.Updates.Sum(update => update.Bytes);
     }
 
-    internal sealed record MemberSeen(UniqueAddress Address, IReadOnlySet<string> Roles, bool IsRemoved) : INoSerializationVerificationNeeded;
+    internal sealed record MemberSeen(UniqueAddress Address, IReadOnlySet<string> Roles, bool IsRemoved)
+        : INoSerializationVerificationNeeded;
 }

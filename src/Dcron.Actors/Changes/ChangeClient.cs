@@ -8,7 +8,9 @@ namespace Dcron.Actors.Changes;
 /// <summary>The client of the cluster's change history.</summary>
 public interface IChangeStore
 {
-    /// <summary>False while a scheduler node is of a release that has no change history. Nothing may be sent then.</summary>
+    /// <summary>
+    /// False while a scheduler node is of a release that has no change history. Nothing may be sent then.
+    /// </summary>
     bool IsSupported { get; }
 
     /// <exception cref="SchedulerUnavailableException">The scheduler did not respond in time.</exception>
@@ -23,7 +25,10 @@ public sealed class ChangeClient(ActorSystem system, IActorRef scheduler, TimeSp
 
     private readonly Cluster cluster = Cluster.Get(system);
 
-    public bool IsSupported => cluster.State.Members.All(member => !member.HasRole(NodeRoles.Scheduler) || NodeRoles.SupportsChangeLog(member.Roles));
+    public bool IsSupported =>
+        cluster.State.Members.All(member =>
+            !member.HasRole(NodeRoles.Scheduler) || NodeRoles.SupportsChangeLog(member.Roles)
+        );
 
     public async Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel)
     {
@@ -35,7 +40,9 @@ public sealed class ChangeClient(ActorSystem system, IActorRef scheduler, TimeSp
         catch (AskTimeoutException e)
         {
             throw new SchedulerUnavailableException(
-                $"The change log did not respond within {limit.TotalSeconds:0} s. A failover may be in progress, or the journal may be unavailable.", e);
+                $"The change log did not respond within {limit.TotalSeconds:0} s. A failover may be in progress, or the journal may be unavailable.",
+                e
+            );
         }
     }
 }

@@ -6,14 +6,16 @@ using Microsoft.Extensions.Logging;
 namespace Dcron.Actors.Changes;
 
 /// <summary>
-/// One API node's access to the change history. Updates are sent in order, and those that arrive during a write share the next one.
-/// A write that fails is repeated. If updates have to be discarded, the history records a gap.
+/// One API node's access to the change history. Updates are sent in order, and those that arrive during a write share
+/// the next one. A write that fails is repeated. If updates have to be discarded, the history records a gap.
 /// </summary>
 public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<ChangeLog> log) : IDisposable
 {
     public const int MaxQueuedBytes = 16 * 1024 * 1024;
 
-    /// <summary>The longest that a request waits for its record. After one such wait, none waits until a write succeeds.</summary>
+    /// <summary>
+    /// The longest that a request waits for its record. After one such wait, none waits until a write succeeds.
+    /// </summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     public static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
@@ -33,30 +35,41 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     /// <inheritdoc cref="IChangeStore.IsSupported"/>
     public bool IsSupported => store.IsSupported;
 
-    /// <summary>Completes when the update is durable, or earlier if the store is slow or failing. It never throws.</summary>
+    /// <summary>
+    /// Completes when the update is durable, or earlier if the store is slow or failing. It never throws.
+    /// </summary>
     public async Task AddAsync(ChangeUpdate update)
     {
         var stored = Enqueue(update);
-        if (isFailing) return;
+        if (isFailing)
+            return;
         await stored.WaitAsync(MaxWait, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!stored.IsCompleted) isFailing = true;
+        if (!stored.IsCompleted)
+            isFailing = true;
     }
 
     /// <summary>Reads the history once it has all of this node's updates.</summary>
-    /// <exception cref="SchedulerUnavailableException">The updates are not stored yet, or the scheduler did not respond.</exception>
+    /// <exception cref="SchedulerUnavailableException">The updates are not stored yet, or the scheduler did not
+    /// respond.</exception>
     public async Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel)
     {
         if (!store.IsSupported)
-            throw new SchedulerUnavailableException("Undo is unavailable because a scheduler node runs release 0.2.0 or earlier. Upgrade all scheduler nodes.");
+            throw new SchedulerUnavailableException(
+                "Undo is unavailable because a scheduler node runs release 0.2.0 or earlier. Upgrade all scheduler nodes."
+            );
         try
         {
             Task pending;
-            lock (gate) pending = lastWrite;
+            lock (gate)
+                pending = lastWrite;
             await pending.WaitAsync(FlushTimeout, clock, cancel);
         }
         catch (TimeoutException e)
         {
-            throw new SchedulerUnavailableException("This node's latest changes are not in the change log yet, which is not responding. Try again.", e);
+            throw new SchedulerUnavailableException(
+                "This node's latest changes are not in the change log yet, which is not responding. Try again.",
+                e
+            );
         }
 
         return await store.AskAsync(question, cancel);
@@ -64,24 +77,28 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
 
     public void Dispose() => isDisposed = true;
 
-    private static ChangeUpdate Merge(IEnumerable<ChangeUpdate> updates) => new(updates.Last().Header)
-    {
-        Steps = [.. updates.SelectMany(update => update.Steps)],
-        Withdrawn = [.. updates.SelectMany(update => update.Withdrawn)],
-        Reverted = [.. updates.SelectMany(update => update.Reverted)],
-        Doing = updates.LastOrDefault(update => update.Doing is not null)?.Doing,
-    };
+    private static ChangeUpdate Merge(IEnumerable<ChangeUpdate> updates) =>
+        new(updates.Last().Header)
+        {
+            Steps = [.. updates.SelectMany(update => update.Steps)],
+            Withdrawn = [.. updates.SelectMany(update => update.Withdrawn)],
+            Reverted = [.. updates.SelectMany(update => update.Reverted)],
+            Doing = updates.LastOrDefault(update => update.Doing is not null)?.Doing,
+        };
 
     private Task Enqueue(ChangeUpdate update)
     {
         var bytes = update.Bytes;
-var isSupported = store.IsSupported;
+        var isSupported = store.IsSupported;
         lock (gate)
         {
             var isKept = isSupported && queuedBytes + bytes <= MaxQueuedBytes;
-            if (isKept) Append(update, bytes);
-            else if (!hasGap) MarkGap(isSupported);
-            if (!isSending) _ = Task.Run(SendAllAsync);
+            if (isKept)
+                Append(update, bytes);
+            else if (!hasGap)
+                MarkGap(isSupported);
+            if (!isSending)
+                _ = Task.Run(SendAllAsync);
             isSending = true;
             return isKept ? lastWrite : Task.CompletedTask;
         }
@@ -92,7 +109,7 @@ var isSupported = store.IsSupported;
         var stored = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         queue.Enqueue((update, bytes, stored));
         queuedBytes = queuedBytes + bytes;
-lastWrite = stored.Task;
+        lastWrite = stored.Task;
     }
 
     private void MarkGap(bool isSupported)
@@ -100,7 +117,8 @@ lastWrite = stored.Task;
         hasGap = true;
         log.LogWarning(
             "Changes are not recorded and cannot be undone, because {Reason}.",
-            isSupported ? "the change log is not responding" : "a scheduler node runs release 0.2.0 or earlier");
+            isSupported ? "the change log is not responding" : "a scheduler node runs release 0.2.0 or earlier"
+        );
     }
 
     private async Task SendAllAsync()
@@ -123,7 +141,8 @@ lastWrite = stored.Task;
                 }
 
                 // The gap follows all queued updates, so every batch carries it until the queue is empty.
-                if (batch.HasGap && queue.Count == 0) hasGap = false;
+                if (batch.HasGap && queue.Count == 0)
+                    hasGap = false;
                 isFailing = false;
             }
         }
@@ -134,12 +153,21 @@ lastWrite = stored.Task;
         lock (gate)
         {
             isSending = !isDisposed && (queue.Count > 0 || hasGap);
-            if (!isSending) return null;
+            if (!isSending)
+                return null;
             var taken = MessageBudget.Take(queue.Take(MaxBatch), queued => queued.Bytes, MessageSize.BatchBytes);
             // Undo updates are never merged, because one undo's claim could overwrite another's result.
-            var groups = taken.Select(queued => queued.Update).Index()
+            var groups = taken
+                .Select(queued => queued.Update)
+                .Index()
                 .GroupBy(one => (one.Item.Header.Id, one.Item.Undoing is null ? -1 : one.Index), one => one.Item);
-            return (new RecordChanges([.. groups.Select(group => group.Count() == 1 ? group.First() : Merge(group))], hasGap), taken.Length);
+            return (
+                new RecordChanges(
+                    [.. groups.Select(group => group.Count() == 1 ? group.First() : Merge(group))],
+                    hasGap
+                ),
+                taken.Length
+            );
         }
     }
 
@@ -147,13 +175,15 @@ lastWrite = stored.Task;
     {
         try
         {
-            if (!store.IsSupported) return false;
+            if (!store.IsSupported)
+                return false;
             await store.AskAsync(batch, CancellationToken.None);
             return true;
         }
         catch (Exception e)
         {
-            if (!isDisposed) log.LogWarning("Could not record changes for undo; retrying. {Reason}", e.Message);
+            if (!isDisposed)
+                log.LogWarning("Could not record changes for undo; retrying. {Reason}", e.Message);
             isFailing = true;
             return false;
         }

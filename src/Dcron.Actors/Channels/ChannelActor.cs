@@ -7,18 +7,24 @@ using Dcron.Actors.Upgrades;
 namespace Dcron.Actors.Channels;
 
 /// <summary>
-/// Keeps the managed channels, and sends them with their keys to every scheduler and API node, including its own. A change is answered once these
-/// have confirmed it. Keys are only in its memory: when it dies, its successor collects them from the confirmations.
+/// Keeps the managed channels, and sends them with their keys to every scheduler and API node, including its own. A
+/// change is answered once these have confirmed it. Keys are only in its memory: when it dies, its successor collects
+/// them from the confirmations.
 /// </summary>
-internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> nodes, FormatGate? formats, TimeProvider clock)
-    : ClusterStateActor("channels", term, clock)
+internal sealed class ChannelActor(
+    long term,
+    Func<IReadOnlyList<ChannelNode>> nodes,
+    FormatGate? formats,
+    TimeProvider clock
+) : ClusterStateActor("channels", term, clock)
 {
     public static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(3);
 
     private const int SnapshotEvery = 50;
 
     // Resend even without a change, so that a key file copied to one node reaches the others.
-    private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(10), CheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(10),
+        CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<ChannelKey> keys = [];
     private readonly Dictionary<long, (ChannelsConfirmed State, long At)> confirmed = [];
@@ -27,30 +33,36 @@ internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> n
     private bool hasStored;
     private long version;
 
-    public static SchedulerFeature Feature { get; } = new(
-        "channels",
-        term =>
-        {
-            Func<IReadOnlyList<ChannelNode>> nodes = () => ChannelNode.ListAll(term.System);
-            return Props.Create(() => new ChannelActor(term.Number, nodes, term.Formats, term.Clock)).Supervised();
-        },
-        message => message is ChannelCommand or ReadBackup { Part: BackupPart.Channels });
+    public static SchedulerFeature Feature { get; } =
+        new(
+            "channels",
+            term =>
+            {
+                Func<IReadOnlyList<ChannelNode>> nodes = () => ChannelNode.ListAll(term.System);
+                return Props.Create(() => new ChannelActor(term.Number, nodes, term.Formats, term.Clock)).Supervised();
+            },
+            message => message is ChannelCommand or ReadBackup { Part: BackupPart.Channels }
+        );
 
-    // Nodes of release 0.2.0 cannot read an update. A scheduler node of that release does not start on a store that has channels.
-    private List<ChannelNode> Recipients => [.. nodes().Where(node => node.ReadsUpdates || (hasStored && node.IsScheduler))];
+    // Nodes of release 0.2.0 cannot read an update. A scheduler node of that release does not start on a store that has
+    // channels.
+    private List<ChannelNode> Recipients =>
+        [.. nodes().Where(node => node.ReadsUpdates || (hasStored && node.IsScheduler))];
 
     protected override bool Recover(object entry)
     {
-        if (entry is not ChannelEntry stored) return false;
+        if (entry is not ChannelEntry stored)
+            return false;
         channels = stored.ApplyTo(channels);
-hasStored = true;
+        hasStored = true;
         return true;
     }
 
     protected override void OnTermEntered()
     {
         version = LastSequenceNr;
-        if (hasStored) SaveState(new ChannelEntry(channels, []));
+        if (hasStored)
+            SaveState(new ChannelEntry(channels, []));
         Distribute();
     }
 
@@ -58,13 +70,26 @@ hasStored = true;
     {
         switch (message)
         {
-            case ChannelCommand m: CheckFormat(m, Sender); break;
-            case FormatChecked { Refusal: { } why } m: m.Asker.Tell(new ChannelAnswer(false, why)); break;
-            case FormatChecked m: HandleCommand(m.Command, m.Asker); break;
-            case ChannelsConfirmed m: OnConfirmed(m); break;
-            case ReadBackup: Sender.Tell(new BackupPage { Channels = channels }); break;
-            case Wake: Distribute(); break;
-            default: return false;
+            case ChannelCommand m:
+                CheckFormat(m, Sender);
+                break;
+            case FormatChecked { Refusal: { } why } m:
+                m.Asker.Tell(new ChannelAnswer(false, why));
+                break;
+            case FormatChecked m:
+                HandleCommand(m.Command, m.Asker);
+                break;
+            case ChannelsConfirmed m:
+                OnConfirmed(m);
+                break;
+            case ReadBackup:
+                Sender.Tell(new BackupPage { Channels = channels });
+                break;
+            case Wake:
+                Distribute();
+                break;
+            default:
+                return false;
         }
 
         return true;
@@ -73,27 +98,43 @@ hasStored = true;
     // An invalid request must not upgrade the store, because that rules out a rollback.
     private void CheckFormat(ChannelCommand command, IActorRef asker)
     {
-        if (formats is null || hasStored || ChannelRules.Decide(channels, command, version).Entry.Saved is not [var first, ..]) HandleCommand(command, asker);
-        else _ = formats.EnableAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
-            new FormatChecked(command, asker, passed ? null : ChannelClient.ExplainFormat(first.Name, formats.GetBlockingNodes(StoreFormat.V3))));
+        if (
+            formats is null
+            || hasStored
+            || ChannelRules.Decide(channels, command, version).Entry.Saved is not [var first, ..]
+        )
+            HandleCommand(command, asker);
+        else
+            _ = formats
+                .EnableAsync(StoreFormat.V3)
+                .PipeTo(Self, success: passed => new FormatChecked(
+                    command,
+                    asker,
+                    passed ? null : ChannelClient.ExplainFormat(first.Name, formats.GetBlockingNodes(StoreFormat.V3))
+                ));
     }
 
     private void HandleCommand(ChannelCommand command, IActorRef asker)
     {
         var (entry, refusal) = ChannelRules.Decide(channels, command, LastSequenceNr + 1);
-        if (refusal.Length > 0) asker.Tell(new ChannelAnswer(false, refusal));
-        else if (entry.IsEmpty) Accept();
-        else Persist(entry, _ =>
-        {
-            Recover(entry);
-            version = LastSequenceNr;
-            if (version % SnapshotEvery == 0) SaveState(new ChannelEntry(channels, []));
+        if (refusal.Length > 0)
+            asker.Tell(new ChannelAnswer(false, refusal));
+        else if (entry.IsEmpty)
             Accept();
-        });
+        else
+            Persist(entry, _ =>
+            {
+                Recover(entry);
+                version = LastSequenceNr;
+                if (version % SnapshotEvery == 0)
+                    SaveState(new ChannelEntry(channels, []));
+                Accept();
+            });
 
         void Accept()
         {
-            if (command is ChannelCommand.Put put) keys.UnionWith(put.Keys);
+            if (command is ChannelCommand.Put put)
+                keys.UnionWith(put.Keys);
             pendingReplies.Add((asker, new ChannelAnswer(!entry.IsEmpty, ""), Clock.GetTimestamp()));
             Distribute();
         }
@@ -104,32 +145,49 @@ hasStored = true;
         confirmed[state.Recipient] = (state, Clock.GetTimestamp());
         var known = keys.Count;
         keys.UnionWith(state.Keys);
-        if (keys.Count > known) Distribute();
-        else SendDueReplies(Recipients);
+        if (keys.Count > known)
+            Distribute();
+        else
+            SendDueReplies(Recipients);
     }
 
     private void Distribute()
     {
         var recipients = Recipients;
-        foreach (var gone in confirmed.Keys.Except(recipients.Select(node => node.Id)).ToList()) confirmed.Remove(gone);
-        foreach (var node in recipients.Where(node => !IsCurrent(node) || (hasStored && Clock.GetElapsedTime(confirmed[node.Id].At) >= ResendAfter)))
+        foreach (var gone in confirmed.Keys.Except(recipients.Select(node => node.Id)).ToList())
+            confirmed.Remove(gone);
+        foreach (
+            var node in recipients.Where(node =>
+                !IsCurrent(node) || (hasStored && Clock.GetElapsedTime(confirmed[node.Id].At) >= ResendAfter)
+            )
+        )
             node.Subscriber.Tell(new ChannelsUpdate(node.Id, Term, version, channels, [.. keys]), Self);
         SendDueReplies(recipients);
         Timer.WakeAt(Clock.Now() + CheckInterval);
     }
 
     private bool IsCurrent(ChannelNode node) =>
-        confirmed.TryGetValue(node.Id, out var last) && last.State.Version == version && keys.IsSubsetOf(last.State.Keys);
+        confirmed.TryGetValue(node.Id, out var last)
+        && last.State.Version == version
+        && keys.IsSubsetOf(last.State.Keys);
 
     private void SendDueReplies(List<ChannelNode> recipients)
     {
-        ImmutableArray<string> behind = [.. recipients.Where(node => !IsCurrent(node)).Select(node => node.Name).Order(StringComparer.Ordinal)];
-        foreach (var one in pendingReplies.FindAll(one => behind.IsEmpty || Clock.GetElapsedTime(one.Since) >= ConfirmationTimeout))
+        ImmutableArray<string> behind =
+        [
+            .. recipients.Where(node => !IsCurrent(node)).Select(node => node.Name).Order(StringComparer.Ordinal),
+        ];
+        foreach (
+            var one in pendingReplies.FindAll(one =>
+                behind.IsEmpty || Clock.GetElapsedTime(one.Since) >= ConfirmationTimeout
+            )
+        )
         {
             pendingReplies.Remove(one);
             one.Asker.Tell(one.Answer with { Unreached = behind });
         }
     }
 
-    private sealed record FormatChecked(ChannelCommand Command, IActorRef Asker, string? Refusal) : INoSerializationVerificationNeeded;
+    private sealed record FormatChecked(ChannelCommand Command, IActorRef Asker, string? Refusal)
+        : INoSerializationVerificationNeeded;
 }

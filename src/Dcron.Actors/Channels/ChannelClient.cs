@@ -5,7 +5,10 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Channels;
 
-/// <summary>The client of the <see cref="ChannelActor"/>. Every call returns a response or throws <see cref="SchedulerUnavailableException"/>.</summary>
+/// <summary>
+/// The client of the <see cref="ChannelActor"/>. Every call returns a response or throws
+/// <see cref="SchedulerUnavailableException"/>.
+/// </summary>
 public interface IChannelClient
 {
     /// <summary>Waits until the node's <see cref="ChannelCopy"/> has had its first update.</summary>
@@ -15,27 +18,42 @@ public interface IChannelClient
 }
 
 /// <param name="scheduler">The singleton's proxy.</param>
-public sealed class ChannelClient(ActorSystem system, IActorRef scheduler, ChannelCopy copy, TimeSpan timeout, TimeProvider clock) : IChannelClient
+public sealed class ChannelClient(
+    ActorSystem system,
+    IActorRef scheduler,
+    ChannelCopy copy,
+    TimeSpan timeout,
+    TimeProvider clock
+) : IChannelClient
 {
-    private IReadOnlyList<string> UpgradeBlockers => FormatGate.FindBlockingNodes(Cluster.Get(system).State.Members.Select(member => member.Roles), StoreFormat.V3);
+    private IReadOnlyList<string> UpgradeBlockers =>
+        FormatGate.FindBlockingNodes(Cluster.Get(system).State.Members.Select(member => member.Roles), StoreFormat.V3);
 
     public async Task LoadAsync(CancellationToken cancel)
     {
         try
         {
             // A scheduler of release 0.2.0 sends no updates.
-            if (!copy.Loaded.IsCompleted && UpgradeBlockers.Count == 0) await copy.Loaded.WaitAsync(timeout, clock, cancel);
+            if (!copy.Loaded.IsCompleted && UpgradeBlockers.Count == 0)
+                await copy.Loaded.WaitAsync(timeout, clock, cancel);
         }
         catch (TimeoutException e)
         {
-            throw new SchedulerUnavailableException($"No scheduler sent the notification channels to this node within {timeout.TotalSeconds:0} s.", e);
+            throw new SchedulerUnavailableException(
+                $"No scheduler sent the notification channels to this node within {timeout.TotalSeconds:0} s.",
+                e
+            );
         }
     }
 
     public async Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel)
     {
         // A scheduler of release 0.2.0 cannot deserialize the command.
-        if (command is ChannelCommand.Put put && copy.Current.Value.Channels.IsEmpty && UpgradeBlockers is { Count: > 0 } holders)
+        if (
+            command is ChannelCommand.Put put
+            && copy.Current.Value.Channels.IsEmpty
+            && UpgradeBlockers is { Count: > 0 } holders
+        )
             return new ChannelAnswer(false, ExplainFormat(put.Channel.Name, holders));
         try
         {
@@ -43,7 +61,10 @@ public sealed class ChannelClient(ActorSystem system, IActorRef scheduler, Chann
         }
         catch (AskTimeoutException e)
         {
-            throw new SchedulerUnavailableException("No scheduler responded in time. The change may or may not have been applied: check the channel list.", e);
+            throw new SchedulerUnavailableException(
+                "No scheduler responded in time. The change may or may not have been applied: check the channel list.",
+                e
+            );
         }
     }
 

@@ -5,10 +5,14 @@ namespace Dcron.Actors.Channels;
 /// <summary>The managed channels and the keys that a node has at one moment.</summary>
 public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, ImmutableArray<ChannelKey> Keys);
 
-/// <summary>This node's copy of the managed channels, with which it sends notifications even without a scheduler or store. Thread-safe.</summary>
+/// <summary>
+/// This node's copy of the managed channels, with which it sends notifications even without a scheduler or store.
+/// Thread-safe.
+/// </summary>
 public sealed class ChannelCopy
 {
-    // The active scheduler repeats its update well within this time. If only older ones arrive for longer, the store was restored.
+    // The active scheduler repeats its update well within this time. If only older ones arrive for longer, the store
+    // was restored.
     private static readonly TimeSpan RejectOlderUpdatesFor = TimeSpan.FromSeconds(30);
 
     private readonly Lock gate = new();
@@ -20,16 +24,20 @@ public sealed class ChannelCopy
     public ChannelCopy(ChannelFiles files, TimeProvider clock)
     {
         this.files = files;
-this.clock = clock;
+        this.clock = clock;
         Current = new(new ChannelSet(files.ReadChannels(), files.ReadKeys()));
     }
 
     public Reloadable<ChannelSet> Current { get; }
 
-    /// <summary>Completes with the first update from a scheduler. Until then, the channels are those of the node's last run.</summary>
+    /// <summary>
+    /// Completes with the first update from a scheduler. Until then, the channels are those of the node's last run.
+    /// </summary>
     public Task Loaded => firstUpdate.Task;
 
-    /// <summary>The update that is in effect. It is set after the subscribers of <see cref="Current"/> have run.</summary>
+    /// <summary>
+    /// The update that is in effect. It is set after the subscribers of <see cref="Current"/> have run.
+    /// </summary>
     internal Reloadable<ChannelsUpdate?> Applied { get; } = new(null);
 
     public ChannelsConfirmed Apply(ChannelsUpdate update)
@@ -37,17 +45,23 @@ this.clock = clock;
         lock (gate)
         {
             var last = Applied.Value;
-            var isOutdated = last is not null && (update.Term, update.Version).CompareTo((last.Term, last.Version)) < 0
+            var isOutdated =
+                last is not null
+                && (update.Term, update.Version).CompareTo((last.Term, last.Version)) < 0
                 && clock.GetElapsedTime(acceptedAt) < RejectOlderUpdatesFor;
             var isNew = !isOutdated && (update.Term, update.Version) != (last?.Term, last?.Version);
             var known = Current.Value;
-var onDisk = files.ReadKeys();
+            var onDisk = files.ReadKeys();
             ImmutableArray<ChannelKey> keys = [.. known.Keys.Union(onDisk).Union(update.Keys)];
             files.SaveKeys(keys.Except(onDisk));
-            if (isNew) files.SaveChannels(update.Channels);
-            if (isNew || keys.Length > known.Keys.Length) Current.Set(new ChannelSet(isNew ? update.Channels : known.Channels, keys));
-            if (!isOutdated) acceptedAt = clock.GetTimestamp();
-            if (isNew) Applied.Set(update);
+            if (isNew)
+                files.SaveChannels(update.Channels);
+            if (isNew || keys.Length > known.Keys.Length)
+                Current.Set(new ChannelSet(isNew ? update.Channels : known.Channels, keys));
+            if (!isOutdated)
+                acceptedAt = clock.GetTimestamp();
+            if (isNew)
+                Applied.Set(update);
             firstUpdate.TrySetResult();
             return new ChannelsConfirmed(update.Recipient, Applied.Value!.Version, keys);
         }
@@ -60,6 +74,7 @@ var onDisk = files.ReadKeys();
     /// <exception cref="IOException">There is no key, and none can be saved.</exception>
     public ChannelKey GetOrCreateKey()
     {
-        lock (gate) return files.ReadKeys().Concat(Current.Value.Keys).FirstOrDefault() ?? files.CreateKey();
+        lock (gate)
+            return files.ReadKeys().Concat(Current.Value.Keys).FirstOrDefault() ?? files.CreateKey();
     }
 }

@@ -4,7 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Channels;
 
-/// <summary>A node's key files, and its cache of the managed channels with their credentials encrypted. A file problem is logged, and stops no alert.</summary>
+/// <summary>
+/// A node's key files, and its cache of the managed channels with their credentials encrypted. A file problem is
+/// logged, and stops no alert.
+/// </summary>
 /// <param name="keyDir">Returns the current absolute path of the key directory.</param>
 public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger log)
 {
@@ -17,26 +20,49 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
     private string CachePath => Path.Combine(dataDir, "channels.cache");
 
     internal ImmutableArray<ManagedChannel> ReadChannels() =>
-        TryFileOperation(CachePath, () => File.Exists(CachePath) ? ((ChannelEntry)CacheWireType.Read(File.ReadAllBytes(CachePath))).Saved : [], []);
+        TryFileOperation(
+            CachePath,
+            () => File.Exists(CachePath) ? ((ChannelEntry)CacheWireType.Read(File.ReadAllBytes(CachePath))).Saved : [],
+            []
+        );
 
-    internal void SaveChannels(ImmutableArray<ManagedChannel> channels) => TryFileOperation(CachePath, () =>
-    {
-        if (!channels.IsEmpty) PrivateFile.Write(CachePath, CacheWireType.Write(new ChannelEntry(channels, [])));
-        else if (File.Exists(CachePath)) File.Delete(CachePath);
-        return true;
-    }, false);
+    internal void SaveChannels(ImmutableArray<ManagedChannel> channels) =>
+        TryFileOperation(
+            CachePath,
+            () =>
+            {
+                if (!channels.IsEmpty)
+                    PrivateFile.Write(CachePath, CacheWireType.Write(new ChannelEntry(channels, [])));
+                else if (File.Exists(CachePath))
+                    File.Delete(CachePath);
+                return true;
+            },
+            false
+        );
 
     /// <summary>Reads the keys in file name order.</summary>
     internal ImmutableArray<ChannelKey> ReadKeys()
     {
         var folder = keyDir();
-        var paths = TryFileOperation(folder, () => Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + KeyExtension) : [], []);
-        return [.. paths.Order(StringComparer.Ordinal).Select(path => TryFileOperation(path, () => ReadKey(path), null)).OfType<ChannelKey>().Distinct()];
+        var paths = TryFileOperation(
+            folder,
+            () => Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + KeyExtension) : [],
+            []
+        );
+        return
+        [
+            .. paths
+                .Order(StringComparer.Ordinal)
+                .Select(path => TryFileOperation(path, () => ReadKey(path), null))
+                .OfType<ChannelKey>()
+                .Distinct(),
+        ];
     }
 
     internal void SaveKeys(IEnumerable<ChannelKey> keys)
     {
-        foreach (var key in keys) TryFileOperation(keyDir(), () => Save(key), key);
+        foreach (var key in keys)
+            TryFileOperation(keyDir(), () => Save(key), key);
     }
 
     /// <exception cref="IOException">The key cannot be saved.</exception>
@@ -52,9 +78,12 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
         }
     }
 
-    private static ChannelKey? ReadKey(string path) => File.ReadAllText(path).Trim() is { Length: >= ChannelKey.MinLength and <= ChannelKey.MaxLength } text
-        ? new ChannelKey(text)
-        : throw new InvalidDataException($"A key must have {ChannelKey.MinLength} to {ChannelKey.MaxLength} characters.");
+    private static ChannelKey? ReadKey(string path) =>
+        File.ReadAllText(path).Trim() is { Length: >= ChannelKey.MinLength and <= ChannelKey.MaxLength } text
+            ? new ChannelKey(text)
+            : throw new InvalidDataException(
+                $"A key must have {ChannelKey.MinLength} to {ChannelKey.MaxLength} characters."
+            );
 
     private ChannelKey Save(ChannelKey key)
     {
@@ -69,11 +98,13 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
         {
             return use();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException || WireType.IsMalformed(e))
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or InvalidDataException || WireType.IsMalformed(e))
         {
             // Log each problem once, because the scheduler repeats its updates.
             lock (logged)
-                if (logged.Add(path + e.Message)) log.LogWarning("Cannot use {Path} for managed notification channels: {Reason}", path, e.Message);
+                if (logged.Add(path + e.Message))
+                    log.LogWarning("Cannot use {Path} for managed notification channels: {Reason}", path, e.Message);
             return otherwise;
         }
     }

@@ -6,8 +6,9 @@ using Dcron.Actors.Scheduler.Partitions;
 namespace Dcron.Actors.Channels;
 
 /// <summary>
-/// Starts the alerts feature once this node has the managed channels of the term, and holds its messages until then. Otherwise a new scheduler
-/// would fail the pending deliveries of channels that it does not know yet. It has no stored state.
+/// Starts the alerts feature once this node has the managed channels of the term, and holds its messages until then.
+/// Otherwise a new scheduler would fail the pending deliveries of channels that it does not know yet. It has no stored
+/// state.
 /// </summary>
 internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : UntypedActor
 {
@@ -18,23 +19,26 @@ internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : U
     private IDisposable? subscription;
     private IActorRef? alertActor;
 
-    public static SchedulerFeature Wrap(SchedulerFeature alerts, ChannelCopy copy) => alerts with
-    {
-        Create = term =>
+    public static SchedulerFeature Wrap(SchedulerFeature alerts, ChannelCopy copy) =>
+        alerts with
         {
-            var inner = alerts.Create(term);
-            return Props.Create(() => new ChannelGate(term.Number, inner, copy));
-        },
-        // Before the first update, the feature cannot know whether there is a channel that needs these.
-        Accepts = message => (copy.Applied.Value is null && message is JobsToEvaluate) || alerts.Accepts?.Invoke(message) == true,
-    };
+            Create = term =>
+            {
+                var inner = alerts.Create(term);
+                return Props.Create(() => new ChannelGate(term.Number, inner, copy));
+            },
+            // Before the first update, the feature cannot know whether there is a channel that needs these.
+            Accepts = message =>
+                (copy.Applied.Value is null && message is JobsToEvaluate) || alerts.Accepts?.Invoke(message) == true,
+        };
 
     protected override void PreStart()
     {
         var self = Self;
         subscription = copy.Applied.Subscribe(update =>
         {
-            if (update?.Term == term) self.Tell(new Loaded(), ActorRefs.NoSender);
+            if (update?.Term == term)
+                self.Tell(new Loaded(), ActorRefs.NoSender);
         });
     }
 
@@ -42,10 +46,14 @@ internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : U
 
     protected override void OnReceive(object message)
     {
-        if (message is Loaded) alertActor ??= Context.ActorOf(alerts, "loaded");
-        else held.Enqueue((message, Sender));
-        if (held.Count > MaxHeld) held.Dequeue();
-        while (alertActor is not null && held.TryDequeue(out var next)) alertActor.Tell(next.Message, next.Sender);
+        if (message is Loaded)
+            alertActor ??= Context.ActorOf(alerts, "loaded");
+        else
+            held.Enqueue((message, Sender));
+        if (held.Count > MaxHeld)
+            held.Dequeue();
+        while (alertActor is not null && held.TryDequeue(out var next))
+            alertActor.Tell(next.Message, next.Sender);
     }
 
     private sealed record Loaded : INoSerializationVerificationNeeded, IDeadLetterSuppression;

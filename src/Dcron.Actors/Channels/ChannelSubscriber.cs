@@ -4,7 +4,10 @@ using Akka.Event;
 
 namespace Dcron.Actors.Channels;
 
-/// <summary>Passes updates to the node's <see cref="ChannelCopy"/>, and confirms them. One on every scheduler and API node; it has no state.</summary>
+/// <summary>
+/// Passes updates to the node's <see cref="ChannelCopy"/>, and confirms them. One on every scheduler and API node; it
+/// has no state.
+/// </summary>
 public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
 {
     public const string Name = "channels";
@@ -12,14 +15,22 @@ public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
     protected override void OnReceive(object message)
     {
         var self = Self;
-var scheduler = Sender;
+        var scheduler = Sender;
         switch (message)
         {
             // Run on the thread pool, because applying the update writes files.
-            case ChannelsUpdate m: _ = Task.Run(() => copy.Apply(m)).PipeTo(self, scheduler, failure: e => new Failed(e)); break;
-            case ChannelsConfirmed m: scheduler.Tell(m); break;
-            case Failed m: Context.GetLogger().Error(m.Cause, "Could not apply the managed notification channels; will retry."); break;
-            default: Unhandled(message); break;
+            case ChannelsUpdate m:
+                _ = Task.Run(() => copy.Apply(m)).PipeTo(self, scheduler, failure: e => new Failed(e));
+                break;
+            case ChannelsConfirmed m:
+                scheduler.Tell(m);
+                break;
+            case Failed m:
+                Context.GetLogger().Error(m.Cause, "Could not apply the managed notification channels; will retry.");
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
@@ -35,13 +46,19 @@ internal sealed record ChannelNode(long Id, string Name, bool IsScheduler, bool 
         var cluster = Cluster.Get(system);
         return
         [
-            .. from member in cluster.State.Members.Append(cluster.SelfMember).DistinctBy(member => member.UniqueAddress)
-               where member.HasRole(NodeRoles.Scheduler) || member.HasRole(NodeRoles.Api)
-               let isSelf = member.UniqueAddress == cluster.SelfUniqueAddress
-               let root = new RootActorPath(isSelf ? system.DeadLetters.Path.Address : member.Address)
-               select new ChannelNode(
-                   member.UniqueAddress.Uid, NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(), member.HasRole(NodeRoles.Scheduler),
-                   isSelf || NodeRoles.AllowsFormat(member.Roles, StoreFormat.V3), system.ActorSelection(root / "user" / ChannelSubscriber.Name)),
+            .. from member in cluster
+                .State.Members.Append(cluster.SelfMember)
+                .DistinctBy(member => member.UniqueAddress)
+            where member.HasRole(NodeRoles.Scheduler) || member.HasRole(NodeRoles.Api)
+            let isSelf = member.UniqueAddress == cluster.SelfUniqueAddress
+            let root = new RootActorPath(isSelf ? system.DeadLetters.Path.Address : member.Address)
+            select new ChannelNode(
+                member.UniqueAddress.Uid,
+                NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(),
+                member.HasRole(NodeRoles.Scheduler),
+                isSelf || NodeRoles.AllowsFormat(member.Roles, StoreFormat.V3),
+                system.ActorSelection(root / "user" / ChannelSubscriber.Name)
+            ),
         ];
     }
 }

@@ -6,20 +6,34 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Client;
 
-/// <summary>Streams an attempt's output: from its node while it runs, and from the history afterwards. Parts are pulled on demand, so a slow reader fills no buffer. The scheduler is queried only while neither has the attempt.</summary>
+/// <summary>
+/// Streams an attempt's output: from its node while it runs, and from the history afterwards. Parts are pulled on
+/// demand, so a slow reader fills no buffer. The scheduler is queried only while neither has the attempt.
+/// </summary>
 /// <param name="find">Returns the current state of an execution, including its output.</param>
-internal sealed class AttemptOutput(IPeers peers, Func<ExecutionId, CancellationToken, Task<ExecutionView?>> find, TimeProvider clock)
+internal sealed class AttemptOutput(
+    IPeers peers,
+    Func<ExecutionId, CancellationToken, Task<ExecutionView?>> find,
+    TimeProvider clock
+)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     // Must exceed the time for which the node waits for new output.
     private static readonly TimeSpan ReplyTimeout = LiveOutputActor.LongPollTimeout + TimeSpan.FromSeconds(3);
 
-    /// <summary>How long to wait for a finished attempt's history record before assuming that its output was not kept.</summary>
+    /// <summary>
+    /// How long to wait for a finished attempt's history record before assuming that its output was not kept.
+    /// </summary>
     private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(30);
 
     /// <param name="follow">True to stream until the attempt ends, or false to read only the existing output.</param>
-    public async IAsyncEnumerable<OutputPart> ReadAsync(AttemptId attempt, long offset, bool follow, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<OutputPart> ReadAsync(
+        AttemptId attempt,
+        long offset,
+        bool follow,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
         long? writtenByNow = null;
         DateTimeOffset? endedSince = null;
@@ -32,22 +46,29 @@ internal sealed class AttemptOutput(IPeers peers, Func<ExecutionId, Cancellation
                 offset = part.Next;
             }
 
-            if (read.Here) writtenByNow ??= read.Written;
-            if (read.Ended || (!follow && offset >= writtenByNow)) yield break;
-            if (read.Here) continue;
+            if (read.Here)
+                writtenByNow ??= read.Written;
+            if (read.Ended || (!follow && offset >= writtenByNow))
+                yield break;
+            if (read.Here)
+                continue;
 
             var known = (await find(attempt.Execution, cancel))?.Attempts.FirstOrDefault(a => a.Id == attempt);
             if (known?.Output is { } recorded)
-                foreach (var kept in RecordedOutput.Read(recorded, known.OutputCut, offset)) yield return kept;
-            if (known?.Result is not null) endedSince ??= clock.GetUtcNow();
-            if (!follow || known is null or { Output: not null } || clock.GetUtcNow() - endedSince >= RecordTimeout) yield break;
+                foreach (var kept in RecordedOutput.Read(recorded, known.OutputCut, offset))
+                    yield return kept;
+            if (known?.Result is not null)
+                endedSince ??= clock.GetUtcNow();
+            if (!follow || known is null or { Output: not null } || clock.GetUtcNow() - endedSince >= RecordTimeout)
+                yield break;
             await Task.Delay(PollInterval, clock, cancel);
         }
     }
 
     private async Task<OutputRead> AskNodeAsync(AskOutput asked, CancellationToken cancel)
     {
-        if (peers.OutputReader(asked.Attempt.Node) is not { } service) return OutputRead.Nothing;
+        if (peers.OutputReader(asked.Attempt.Node) is not { } service)
+            return OutputRead.Nothing;
         try
         {
             return await service.Ask<OutputRead>(asked, ReplyTimeout, cancel);

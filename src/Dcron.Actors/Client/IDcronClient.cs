@@ -2,7 +2,10 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Client;
 
-/// <summary>The single entry point to the cluster for the HTTP API, the UI and operations. Every call has a timeout, and returns a response or throws <see cref="SchedulerUnavailableException"/>.</summary>
+/// <summary>
+/// The single entry point to the cluster for the HTTP API, the UI and operations. Every call has a timeout, and returns
+/// a response or throws <see cref="SchedulerUnavailableException"/>.
+/// </summary>
 public interface IDcronClient
 {
     Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel);
@@ -37,38 +40,78 @@ public interface IDcronClient
     /// <summary>Executions of a job, newest due time first, open ones included, without output.</summary>
     Task<Page<ExecutionView>> ListExecutionsAsync(JobId job, string? cursor, int limit, CancellationToken cancel);
 
-    /// <summary>Searches the recorded executions of all jobs, newest due time first, without output. A page may be shorter than the limit. Only the last page has no next cursor.</summary>
-    Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel);
+    /// <summary>
+    /// Searches the recorded executions of all jobs, newest due time first, without output. A page may be shorter than
+    /// the limit. Only the last page has no next cursor.
+    /// </summary>
+    Task<Page<ExecutionView>> FindExecutionsAsync(
+        ExecutionQuery query,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    );
 
     /// <summary>Counts finished executions by due time, in steps of whole seconds. A null job means all jobs.</summary>
-    /// <exception cref="ArgumentException">There would be no step, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
-    Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel);
+    /// <exception cref="ArgumentException">There would be no step, or more than
+    /// <see cref="HistoryChart.MaxSteps"/>.</exception>
+    Task<HistoryChart> ChartAsync(
+        DateTimeOffset from,
+        DateTimeOffset to,
+        TimeSpan step,
+        JobId? job,
+        CancellationToken cancel
+    );
 
     /// <summary>Returns an execution with its recorded output, or null if it is unknown.</summary>
     Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel);
 
-    /// <summary>Deletes a job's history and resets its success and failure counters. False if the job does not exist.</summary>
+    /// <summary>
+    /// Deletes a job's history and resets its success and failure counters. False if the job does not exist.
+    /// </summary>
     Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel);
 
-    /// <summary>Deletes recorded output and its copies in alerts. Null if the job is unknown and there is nothing to delete.</summary>
+    /// <summary>
+    /// Deletes recorded output and its copies in alerts. Null if the job is unknown and there is nothing to delete.
+    /// </summary>
     /// <param name="execution">Null for all executions of the job.</param>
     /// <exception cref="NotSupportedException">A scheduler node runs a release that cannot delete output.</exception>
     Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel);
 
-    /// <summary>Streams an attempt's output from a byte offset, waiting for it to start and until it ends. A slow reader gets a marked gap in the middle.</summary>
+    /// <summary>
+    /// Streams an attempt's output from a byte offset, waiting for it to start and until it ends. A slow reader gets a
+    /// marked gap in the middle.
+    /// </summary>
     IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, CancellationToken cancel);
 
     /// <summary>Reads the output that a running or finished attempt has written so far, from a byte offset.</summary>
     IAsyncEnumerable<OutputPart> ReadOutputAsync(AttemptId attempt, long offset, CancellationToken cancel);
 
-    /// <summary>Lists the outcome of each due time after <paramref name="from"/> and through <paramref name="to"/>, oldest first. Null if the job does not exist.</summary>
+    /// <summary>
+    /// Lists the outcome of each due time after <paramref name="from"/> and through <paramref name="to"/>, oldest
+    /// first. Null if the job does not exist.
+    /// </summary>
     /// <exception cref="TooManyDueTimesException">The range has too many due times or records.</exception>
-    Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel);
+    Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(
+        JobId job,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        CancellationToken cancel
+    );
 
-    /// <summary>Summarizes the recorded executions of all jobs in a time range, in no particular order and without open executions. Null if no history node can answer, in which case jobs must be read one by one.</summary>
-    Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel);
+    /// <summary>
+    /// Summarizes the recorded executions of all jobs in a time range, in no particular order and without open
+    /// executions. Null if no history node can answer, in which case jobs must be read one by one.
+    /// </summary>
+    Task<ImmutableArray<JobSummary>?> SummarizeAsync(
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    );
 
-    /// <summary>Explains why a job did or did not run at its due times, and what would stop it now. Null if the job does not exist.</summary>
+    /// <summary>
+    /// Explains why a job did or did not run at its due times, and what would stop it now. Null if the job does not
+    /// exist.
+    /// </summary>
     /// <exception cref="TooManyDueTimesException">The range has too many due times.</exception>
     Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel);
 
@@ -80,7 +123,10 @@ public interface IDcronClient
     /// <summary>All calendars, in order of name.</summary>
     Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel);
 
-    /// <summary>Previews a backfill of the due times from <paramref name="from"/> through <paramref name="to"/>. Null if the job does not exist.</summary>
+    /// <summary>
+    /// Previews a backfill of the due times from <paramref name="from"/> through <paramref name="to"/>. Null if the job
+    /// does not exist.
+    /// </summary>
     /// <exception cref="TooManyDueTimesException">The range has too many due times.</exception>
     Task<BackfillPlan?> PlanBackfillAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel);
 
@@ -95,13 +141,20 @@ public interface IDcronClient
     /// <summary>Returns each scheduler node's view of the members.</summary>
     Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel);
 
-    /// <summary>Makes a node leave the cluster gracefully. With <paramref name="rejoin"/>, it restarts immediately as the youngest member. False if it does not respond.</summary>
+    /// <summary>
+    /// Makes a node leave the cluster gracefully. With <paramref name="rejoin"/>, it restarts immediately as the
+    /// youngest member. False if it does not respond.
+    /// </summary>
     Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel);
 
-    /// <summary>Downs these nodes. Their running attempts are lost, and their planned ones move to other nodes.</summary>
+    /// <summary>
+    /// Downs these nodes. Their running attempts are lost, and their planned ones move to other nodes.
+    /// </summary>
     Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel);
 
-    /// <summary>Asks a node for its running, queued and armed attempts. Null if it has no executor or does not respond.</summary>
+    /// <summary>
+    /// Asks a node for its running, queued and armed attempts. Null if it has no executor or does not respond.
+    /// </summary>
     Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel);
 
     /// <summary>Drains a node: it finishes its running attempts and gets no new ones, even after a restart.</summary>

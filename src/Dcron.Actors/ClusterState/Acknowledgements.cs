@@ -1,6 +1,9 @@
 namespace Dcron.Actors.ClusterState;
 
-/// <summary>Tracks which partitions have yet to record the latest version of a cluster-wide rule, when to resend it, and which requests wait for all of them.</summary>
+/// <summary>
+/// Tracks which partitions have yet to record the latest version of a cluster-wide rule, when to resend it, and which
+/// requests wait for all of them.
+/// </summary>
 internal sealed class Acknowledgements(int partitions)
 {
     private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(2);
@@ -12,11 +15,15 @@ internal sealed class Acknowledgements(int partitions)
     /// <summary>The time of the next resend, or null if all partitions have recorded the latest version.</summary>
     public DateTimeOffset? NextResendAt => resendAt.Count == 0 ? null : resendAt.Values.Min();
 
-    /// <summary>Requests an acknowledgement of this version from every partition, even those that recorded it, because their revocations may still be unconfirmed.</summary>
+    /// <summary>
+    /// Requests an acknowledgement of this version from every partition, even those that recorded it, because their
+    /// revocations may still be unconfirmed.
+    /// </summary>
     public void RequestFromAll(long latest)
     {
         version = latest;
-        for (var i = 0; i < partitions; i++) RequestFrom(i);
+        for (var i = 0; i < partitions; i++)
+            RequestFrom(i);
     }
 
     /// <summary>Requests an acknowledgement from a restarted partition, which has lost earlier requests.</summary>
@@ -26,26 +33,34 @@ internal sealed class Acknowledgements(int partitions)
     public IReadOnlyList<int> TakeDue(DateTimeOffset now)
     {
         List<int> due = [.. resendAt.Where(t => now.HasReached(t.Value, ResendInterval)).Select(t => t.Key).Order()];
-        foreach (var partition in due) resendAt[partition] = now + ResendInterval;
+        foreach (var partition in due)
+            resendAt[partition] = now + ResendInterval;
         return due;
     }
 
-    /// <summary>Calls back with the unreachable nodes once all partitions have recorded the latest version, possibly immediately.</summary>
+    /// <summary>
+    /// Calls back with the unreachable nodes once all partitions have recorded the latest version, possibly
+    /// immediately.
+    /// </summary>
     public void WhenAllAcknowledged(Action<ImmutableArray<string>> answer)
     {
-        if (resendAt.Count == 0) answer([]);
-        else waiters.Add(new Waiter(version, [.. resendAt.Keys], answer));
+        if (resendAt.Count == 0)
+            answer([]);
+        else
+            waiters.Add(new Waiter(version, [.. resendAt.Keys], answer));
     }
 
     /// <summary>Records a partition's acknowledgement of a version.</summary>
     /// <param name="unreached">Nodes that did not confirm the resulting orders in time.</param>
     public void Acknowledge(int partition, long recorded, IReadOnlyList<string> unreached)
     {
-        if (recorded >= version) resendAt.Remove(partition);
+        if (recorded >= version)
+            resendAt.Remove(partition);
         var over = waiters.Where(w => w.Acknowledge(partition, recorded, unreached)).ToList();
         waiters.RemoveAll(over.Contains);
         // Run the callbacks last, because one may start the next change.
-        foreach (var one in over) one.Complete();
+        foreach (var one in over)
+            one.Complete();
     }
 
     private sealed class Waiter(long version, HashSet<int> missing, Action<ImmutableArray<string>> answer)
@@ -57,7 +72,8 @@ internal sealed class Acknowledgements(int partitions)
         /// <summary>Returns true if this was the last missing acknowledgement.</summary>
         public bool Acknowledge(int partition, long recorded, IReadOnlyList<string> unreached)
         {
-            if (recorded < version || !missing.Remove(partition)) return false;
+            if (recorded < version || !missing.Remove(partition))
+                return false;
             unreachedNodes.UnionWith(unreached);
             return missing.Count == 0;
         }

@@ -6,10 +6,16 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.ClusterState;
 
-/// <summary>Base class for actors that persist cluster-wide state other than jobs, such as calendars and pauses. Each is a child of the scheduler, with a supervisor that restarts it if its journal fails. Its writes are fenced by the term, like a partition's.</summary>
+/// <summary>
+/// Base class for actors that persist cluster-wide state other than jobs, such as calendars and pauses. Each is a child
+/// of the scheduler, with a supervisor that restarts it if its journal fails. Its writes are fenced by the term, like a
+/// partition's.
+/// </summary>
 /// <param name="stateName">The persistence id, which is also used in log messages.</param>
-/// <param name="factsFrom">The scheduler, for an actor that needs <see cref="Facts"/>. It waits for them before <see cref="OnTermEntered"/>.</param>
-internal abstract class ClusterStateActor(string stateName, long term, TimeProvider clock, IActorRef? factsFrom = null) : UntypedPersistentActor
+/// <param name="factsFrom">The scheduler, for an actor that needs <see cref="Facts"/>. It waits for them before
+/// <see cref="OnTermEntered"/>.</param>
+internal abstract class ClusterStateActor(string stateName, long term, TimeProvider clock, IActorRef? factsFrom = null)
+    : UntypedPersistentActor
 {
     private SchedulerFacts? facts;
 
@@ -22,7 +28,11 @@ internal abstract class ClusterStateActor(string stateName, long term, TimeProvi
     /// <summary>Sends <see cref="Wake"/> to <see cref="TryHandleMessage"/>.</summary>
     protected WakeTimer Timer { get; } = new(clock, Context.Self);
 
-    protected SchedulerFacts Facts => facts ?? throw new InvalidOperationException($"The actor of {stateName} has not subscribed to the scheduler's facts.");
+    protected SchedulerFacts Facts =>
+        facts
+        ?? throw new InvalidOperationException(
+            $"The actor of {stateName} has not subscribed to the scheduler's facts."
+        );
 
     /// <summary>Called after recovery, once the actors of earlier terms are fenced off from the journal.</summary>
     protected abstract void OnTermEntered();
@@ -41,7 +51,12 @@ internal abstract class ClusterStateActor(string stateName, long term, TimeProvi
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        Log.Error(cause, "Cluster state ({0}): the journal rejected entry {1}; restarting without it.", stateName, sequenceNr);
+        Log.Error(
+            cause,
+            "Cluster state ({0}): the journal rejected entry {1}; restarting without it.",
+            stateName,
+            sequenceNr
+        );
         Context.Stop(Self);
     }
 
@@ -49,23 +64,32 @@ internal abstract class ClusterStateActor(string stateName, long term, TimeProvi
     {
         switch (message)
         {
-            case TermEntered entered when entered.Term > term: throw TermEndedError(entered.Term);
-            case TermEntered: break;
-            case RecoveryCompleted: Persist(new TermEntered(term), _ => EnterOrAwaitFacts()); break;
-            case SnapshotOffer { Snapshot: ClusterStateSnapshot { Term: var taken } } when taken > term: throw TermEndedError(taken);
-            case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: var state } } when Recover(state): break;
+            case TermEntered entered when entered.Term > term:
+                throw TermEndedError(entered.Term);
+            case TermEntered:
+                break;
+            case RecoveryCompleted:
+                Persist(new TermEntered(term), _ => EnterOrAwaitFacts());
+                break;
+            case SnapshotOffer { Snapshot: ClusterStateSnapshot { Term: var taken } } when taken > term:
+                throw TermEndedError(taken);
+            case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: var state } } when Recover(state):
+                break;
             default:
                 if (!Recover(message))
                     throw new InvalidOperationException(
-                        $"Cluster state ({stateName}): unknown journal entry {message.GetType().FullName}. Was it written by a newer version?");
+                        $"Cluster state ({stateName}): unknown journal entry {message.GetType().FullName}. Was it written by a newer version?"
+                    );
                 break;
         }
     }
 
     private void EnterOrAwaitFacts()
     {
-        if (factsFrom is null) OnTermEntered();
-        else factsFrom.Tell(new SubscribeToFacts());
+        if (factsFrom is null)
+            OnTermEntered();
+        else
+            factsFrom.Tell(new SubscribeToFacts());
     }
 
     /// <summary>Saves the entire state as a snapshot.</summary>
@@ -79,14 +103,33 @@ internal abstract class ClusterStateActor(string stateName, long term, TimeProvi
     {
         switch (message)
         {
-            case SchedulerFacts m when facts is null: facts = m; Stash.UnstashAll(); OnTermEntered(); break;
-            case SchedulerFacts m: facts = m; break;
-            case var _ when factsFrom is not null && facts is null: Stash.Stash(); break;
-            case SaveSnapshotSuccess m: DeleteMessages(m.Metadata.SequenceNr - 1); DeleteSnapshots(new SnapshotSelectionCriteria(m.Metadata.SequenceNr - 1)); break;
-            case SaveSnapshotFailure m: Log.Warning(m.Cause, "Cluster state ({0}): could not save a snapshot; recovery will replay the journal.", stateName); break;
-            case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure: break;
+            case SchedulerFacts m when facts is null:
+                facts = m;
+                Stash.UnstashAll();
+                OnTermEntered();
+                break;
+            case SchedulerFacts m:
+                facts = m;
+                break;
+            case var _ when factsFrom is not null && facts is null:
+                Stash.Stash();
+                break;
+            case SaveSnapshotSuccess m:
+                DeleteMessages(m.Metadata.SequenceNr - 1);
+                DeleteSnapshots(new SnapshotSelectionCriteria(m.Metadata.SequenceNr - 1));
+                break;
+            case SaveSnapshotFailure m:
+                Log.Warning(
+                    m.Cause,
+                    "Cluster state ({0}): could not save a snapshot; recovery will replay the journal.",
+                    stateName
+                );
+                break;
+            case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
+                break;
             default:
-                if (!TryHandleMessage(message)) Unhandled(message);
+                if (!TryHandleMessage(message))
+                    Unhandled(message);
                 break;
         }
     }

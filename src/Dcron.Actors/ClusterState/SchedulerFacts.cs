@@ -9,4 +9,5 @@ internal sealed record SubscribeToFacts;
 /// <summary>The scheduler state that can change during a term.</summary>
 /// <param name="Members">The membership table, or null if the cluster has none.</param>
 /// <param name="InitialPause">The pause that a store rollback asks for, until every partition has recorded it.</param>
-internal sealed record SchedulerFacts(MemberList? Members, ExecutorRegistry Executors, SetPause? InitialPause) : IDeadLetterSuppression;
+internal sealed record SchedulerFacts(MemberList? Members, ExecutorRegistry Executors, SetPause? InitialPause)
+    : IDeadLetterSuppression;

@@ -4,10 +4,16 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.ClusterState;
 
-/// <summary>An actor that the active scheduler starts as its child in each term. The scheduler knows nothing else about it.</summary>
+/// <summary>
+/// An actor that the active scheduler starts as its child in each term. The scheduler knows nothing else about it.
+/// </summary>
 /// <param name="Name">The last part of its actor path.</param>
 /// <param name="Accepts">The messages that the scheduler forwards to it, or null for none.</param>
-internal sealed record SchedulerFeature(string Name, Func<SchedulerTerm, Props> Create, Func<object, bool>? Accepts = null)
+internal sealed record SchedulerFeature(
+    string Name,
+    Func<SchedulerTerm, Props> Create,
+    Func<object, bool>? Accepts = null
+)
 {
     /// <summary>It starts with its first message, and not with the term.</summary>
     public bool StartsOnDemand { get; init; }
@@ -15,7 +21,15 @@ internal sealed record SchedulerFeature(string Name, Func<SchedulerTerm, Props> 
 
 /// <summary>The scheduler state that is constant during a term.</summary>
 /// <param name="Partitions">In order of their index.</param>
-/// <param name="Formats">Decides whether data that an earlier release cannot read may be stored. If null, it always may.</param>
+/// <param name="Formats">Decides whether data that an earlier release cannot read may be stored. If null, it always
+/// may.</param>
 internal sealed record SchedulerTerm(
-    long Number, DateTimeOffset Since, IActorRef Scheduler, IReadOnlyList<IActorRef> Partitions, DcronSettings Settings, ActorSystem System,
-        TimeProvider Clock, FormatGate? Formats);
+    long Number,
+    DateTimeOffset Since,
+    IActorRef Scheduler,
+    IReadOnlyList<IActorRef> Partitions,
+    DcronSettings Settings,
+    ActorSystem System,
+    TimeProvider Clock,
+    FormatGate? Formats
+);

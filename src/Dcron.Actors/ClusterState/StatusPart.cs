@@ -3,6 +3,10 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.ClusterState;
 
-/// <summary>Feature to scheduler: the feature's part of the scheduler status, valid until it sends the next. The scheduler caches it, so that a recovering or stuck feature cannot delay the status.</summary>
+/// <summary>
+/// Feature to scheduler: the feature's part of the scheduler status, valid until it sends the next. The scheduler
+/// caches it, so that a recovering or stuck feature cannot delay the status.
+/// </summary>
 /// <param name="AddTo">It runs in the scheduler, so it must capture only immutable values.</param>
-internal sealed record StatusPart(string Feature, Func<SchedulerShown, SchedulerShown> AddTo) : INoSerializationVerificationNeeded;
+internal sealed record StatusPart(string Feature, Func<SchedulerShown, SchedulerShown> AddTo)
+    : INoSerializationVerificationNeeded;

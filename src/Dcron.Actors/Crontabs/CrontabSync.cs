@@ -5,7 +5,10 @@ using Dcron.Core.Crontabs;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>The node's side of the crontab exchange with the scheduler: decides when and what to report. It uses no clock or I/O, and is not thread-safe.</summary>
+/// <summary>
+/// The node's side of the crontab exchange with the scheduler: decides when and what to report. It uses no clock or
+/// I/O, and is not thread-safe.
+/// </summary>
 /// <param name="firstNumber">Higher than any report of an earlier planner in this process.</param>
 internal sealed class CrontabSync(string host, long firstNumber)
 {
@@ -32,38 +35,55 @@ internal sealed class CrontabSync(string host, long firstNumber)
     /// <summary>The time since which no report has been recorded, or null if the last one was.</summary>
     public DateTimeOffset? FailingSince { get; private set; }
 
-    public void MarkChanged(bool linesChanged = false) 
-{
-hasChanges = true;
-mustDeclare = mustDeclare || linesChanged;
-}
+    public void MarkChanged(bool linesChanged = false)
+    {
+        hasChanges = true;
+        mustDeclare = mustDeclare || linesChanged;
+    }
 
     public bool IsDue(SchedulerSession? current, DateTimeOffset now)
     {
-        if (current is null) return false;
-        if (!ReferenceEquals(current, session)) return true;
+        if (current is null)
+            return false;
+        if (!ReferenceEquals(current, session))
+            return true;
         var delay = hasChanges || inFlight is not null ? wait : Heartbeat;
         return now.HasReached(sentAt + delay, Heartbeat);
     }
 
     /// <param name="head">The oldest results, read after the planner's last round was saved.</param>
     /// <param name="isSaved">The planner's state is on disk.</param>
-    public CrontabReport CreateReport(SchedulerSession current, LocalPlanner planner, OutboxHead head, bool isSaved, DateTimeOffset now)
+    public CrontabReport CreateReport(
+        SchedulerSession current,
+        LocalPlanner planner,
+        OutboxHead head,
+        bool isSaved,
+        DateTimeOffset now
+    )
     {
         var declares = mustDeclare || inFlight is { Declares: true } || !ReferenceEquals(current, session);
         var declaration = declares
-            ? new CrontabDeclaration(host, planner.Declare(GetOldestUnreportedTime(head.Results, planner))) { Inactive = planner.Inactive }
+            ? new CrontabDeclaration(host, planner.Declare(GetOldestUnreportedTime(head.Results, planner)))
+            {
+                Inactive = planner.Inactive,
+            }
             : null;
         // The declaration and the results together might not fit in a message.
-        if (declares && head.Bytes > MessageSize.BatchBytes) head = new OutboxHead(LocalResults.None, RecordedThrough, 0, IsAll: false);
+        if (declares && head.Bytes > MessageSize.BatchBytes)
+            head = new OutboxHead(LocalResults.None, RecordedThrough, 0, IsAll: false);
         session = current;
-inFlight = new PendingReport(++number, head.Through, declares);
-sentAt = now;
-wait = ResendTimeout;
+        inFlight = new PendingReport(++number, head.Through, declares);
+        sentAt = now;
+        wait = ResendTimeout;
         hasChanges = !head.IsAll;
-mustDeclare = false;
+        mustDeclare = false;
         FailingSince ??= now;
-        var results = head.IsAll ? head.Results with { Runs = head.Results.Runs.AddRange(planner.Unfinished) } : head.Results;
+        var results = head.IsAll
+            ? head.Results with
+            {
+                Runs = head.Results.Runs.AddRange(planner.Unfinished),
+            }
+            : head.Results;
         return new CrontabReport(current.Term, current.Process, current.Number, number, planner.Now, results)
         {
             Declaration = declaration,
@@ -73,33 +93,45 @@ mustDeclare = false;
         };
     }
 
-    /// <summary>Inspects each message before the planner's round. Returns false if the planner must ignore it.</summary>
+    /// <summary>
+    /// Inspects each message before the planner's round. Returns false if the planner must ignore it.
+    /// </summary>
     public bool FilterMessage(object message)
     {
-        if (message is CrontabOrders orders) return AcceptOrders(orders);
+        if (message is CrontabOrders orders)
+            return AcceptOrders(orders);
         MarkChanged(linesChanged: message is WatchedCrontabs);
         return message is not Order.SyncCrontabs;
     }
 
     private bool AcceptOrders(CrontabOrders orders)
     {
-        if (inFlight is not { } flight || flight.Number != orders.Number) return false;
+        if (inFlight is not { } flight || flight.Number != orders.Number)
+            return false;
         var mustRetry = !orders.IsRecorded || orders.IsProvisional;
         inFlight = null;
-Problems = orders.Problems;
-wait = mustRetry ? RetryAfter : TimeSpan.Zero;
-        if (mustRetry) MarkChanged(linesChanged: orders.IsRejected);
-        if (orders.IsRecorded) {
-RecordedThrough = Math.Max(RecordedThrough, flight.Through);
-FailingSince = null;
-}
+        Problems = orders.Problems;
+        wait = mustRetry ? RetryAfter : TimeSpan.Zero;
+        if (mustRetry)
+            MarkChanged(linesChanged: orders.IsRejected);
+        if (orders.IsRecorded)
+        {
+            RecordedThrough = Math.Max(RecordedThrough, flight.Through);
+            FailingSince = null;
+        }
         HasSynced |= orders is { IsRejected: false, IsProvisional: false };
         return !orders.IsRejected;
     }
 
     private static DateTimeOffset GetOldestUnreportedTime(LocalResults results, LocalPlanner planner) =>
-        results.Runs.Concat(planner.Unfinished).Select(run => run.Execution.Id).Concat(results.Records.Select(record => record.Id.Execution))
-            .Select(id => id.Due.AddSeconds(-1)).Concat(results.Skips.Select(skip => skip.After)).Append(planner.Now).Min();
+        results
+            .Runs.Concat(planner.Unfinished)
+            .Select(run => run.Execution.Id)
+            .Concat(results.Records.Select(record => record.Id.Execution))
+            .Select(id => id.Due.AddSeconds(-1))
+            .Concat(results.Skips.Select(skip => skip.After))
+            .Append(planner.Now)
+            .Min();
 
     private sealed record PendingReport(long Number, long Through, bool Declares);
 }

@@ -4,7 +4,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>Results that the scheduler has not recorded yet, in numbered files. Entries that cannot be written stay in memory. Over the size limit, the oldest output is dropped first, then the oldest results. Not thread-safe.</summary>
+/// <summary>
+/// Results that the scheduler has not recorded yet, in numbered files. Entries that cannot be written stay in memory.
+/// Over the size limit, the oldest output is dropped first, then the oldest results. Not thread-safe.
+/// </summary>
 internal sealed class LocalOutbox
 {
     public const long DefaultMaxBytes = 256L * 1024 * 1024;
@@ -24,9 +27,10 @@ internal sealed class LocalOutbox
     public LocalOutbox(string folder, Action<string> warn, long bound = DefaultMaxBytes)
     {
         this.folder = folder;
-this.warn = warn;
-this.bound = bound;
-        if (LocalStore.Try(() => PrivateFile.CreateFolder(folder)) is not null) return;
+        this.warn = warn;
+        this.bound = bound;
+        if (LocalStore.Try(() => PrivateFile.CreateFolder(folder)) is not null)
+            return;
         foreach (var file in new DirectoryInfo(folder).GetFiles().OrderBy(file => file.Name, StringComparer.Ordinal))
             if (long.TryParse(file.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
                 Enqueue(new Entry(lastNumber = number) { Bytes = (int)file.Length });
@@ -36,14 +40,19 @@ this.bound = bound;
 
     public void MoveTo(LocalOutbox other, bool onlyUnwritten = false)
     {
-        foreach (var entry in entries.Where(entry => !onlyUnwritten || entry.Unwritten is not null)) other.Add(Read(entry));
-        if (!onlyUnwritten) RemoveThrough(lastNumber);
+        foreach (var entry in entries.Where(entry => !onlyUnwritten || entry.Unwritten is not null))
+            other.Add(Read(entry));
+        if (!onlyUnwritten)
+            RemoveThrough(lastNumber);
     }
 
     public void Add(LocalResults results)
     {
         var entry = new Entry(++lastNumber);
-        Write(entry, LocalFiles.SizeOf(results) > MaxEntryBytes ? WithoutOutput(results, "it was too large to send") : results);
+        Write(
+            entry,
+            LocalFiles.SizeOf(results) > MaxEntryBytes ? WithoutOutput(results, "it was too large to send") : results
+        );
         Enqueue(entry);
         while (usedBytes > bound && mayHaveOutput.TryDequeue(out var oldest))
         {
@@ -52,15 +61,21 @@ this.bound = bound;
             usedBytes += oldest.DiskBytes;
         }
 
-        if (usedBytes <= bound) return;
-        if (!isOverflowing) warn($"No scheduler has taken the results in {folder} for too long. The oldest are dropped until this node reaches one.");
-        while (usedBytes > bound) RemoveThrough(entries.Peek().Number);
+        if (usedBytes <= bound)
+            return;
+        if (!isOverflowing)
+            warn(
+                $"No scheduler has taken the results in {folder} for too long. The oldest are dropped until this node reaches one."
+            );
+        while (usedBytes > bound)
+            RemoveThrough(entries.Peek().Number);
         isOverflowing = true;
     }
 
     public void RemoveThrough(long number)
     {
-        while (mayHaveOutput.TryPeek(out var entry) && entry.Number <= number) mayHaveOutput.Dequeue();
+        while (mayHaveOutput.TryPeek(out var entry) && entry.Number <= number)
+            mayHaveOutput.Dequeue();
         while (entries.TryPeek(out var entry) && entry.Number <= number)
         {
             usedBytes -= entries.Dequeue().DiskBytes;
@@ -73,35 +88,52 @@ this.bound = bound;
     public OutboxHead ReadHead()
     {
         var head = MessageBudget.Take(entries.Take(500), entry => entry.Bytes, MessageSize.BatchBytes);
-        return new OutboxHead(LocalResults.Concat([.. head.Select(Read)]), head.LastOrDefault()?.Number ?? 0,
-            head.Sum(entry => entry.Bytes), head.Length == entries.Count);
+        return new OutboxHead(
+            LocalResults.Concat([.. head.Select(Read)]),
+            head.LastOrDefault()?.Number ?? 0,
+            head.Sum(entry => entry.Bytes),
+            head.Length == entries.Count
+        );
     }
 
     private static LocalResults WithoutOutput(LocalResults results, string why) =>
-        results with { Records = [.. results.Records.Select(record => record.WithoutOutput($"output dropped: {why}"))] };
+        results with
+        {
+            Records = [.. results.Records.Select(record => record.WithoutOutput($"output dropped: {why}"))],
+        };
 
     private void Enqueue(Entry entry)
     {
         entries.Enqueue(entry);
-        if (entry.Bytes > BlockBytes) mayHaveOutput.Enqueue(entry);
+        if (entry.Bytes > BlockBytes)
+            mayHaveOutput.Enqueue(entry);
         usedBytes += entry.DiskBytes;
     }
 
     private void Write(Entry entry, LocalResults results)
     {
         var bytes = LocalFiles.Encode(results);
-        (entry.Bytes, entry.Unwritten) = (bytes.Length, LocalStore.Try(() => PrivateFile.Write(PathOf(entry), bytes)) is null ? null : bytes);
+        (entry.Bytes, entry.Unwritten) = (
+            bytes.Length,
+            LocalStore.Try(() => PrivateFile.Write(PathOf(entry), bytes)) is null ? null : bytes
+        );
     }
 
     private LocalResults Read(Entry entry)
     {
         var results = LocalResults.None;
-        if (LocalStore.Try(() => results = LocalFiles.DecodeResults(entry.Unwritten ?? File.ReadAllBytes(PathOf(entry)))) is { } cause)
+        if (
+            LocalStore.Try(() =>
+                results = LocalFiles.DecodeResults(entry.Unwritten ?? File.ReadAllBytes(PathOf(entry)))
+            ) is
+            { } cause
+        )
             warn($"Cannot read {PathOf(entry)}, so its results will be missing from the history: {cause}");
         return results;
     }
 
-    private string PathOf(Entry entry) => Path.Combine(folder, entry.Number.ToString("D19", CultureInfo.InvariantCulture));
+    private string PathOf(Entry entry) =>
+        Path.Combine(folder, entry.Number.ToString("D19", CultureInfo.InvariantCulture));
 
     private sealed class Entry(long number)
     {

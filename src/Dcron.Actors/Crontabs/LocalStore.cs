@@ -6,8 +6,8 @@ using Dcron.Runners.Platform;
 namespace Dcron.Actors.Crontabs;
 
 /// <summary>
-/// The local planner's files. A failing disk never stops the lines, because one of them may be the cleanup that frees it. The state then
-/// passes to the next process through the <see cref="FallbackFolder"/>. Thread-safe.
+/// The local planner's files. A failing disk never stops the lines, because one of them may be the cleanup that frees
+/// it. The state then passes to the next process through the <see cref="FallbackFolder"/>. Thread-safe.
 /// </summary>
 internal sealed class LocalStore : IDisposable
 {
@@ -24,21 +24,27 @@ internal sealed class LocalStore : IDisposable
     private LocalState? state;
     private string? problem;
 
-    /// <exception cref="IOException">Another process of this node is running, or the directory cannot be created.</exception>
+    /// <exception cref="IOException">Another process of this node is running, or the directory cannot be
+    /// created.</exception>
     public LocalStore(string folder, FallbackFolder fallback, Action<string> warn)
     {
         StateFile = Path.Combine(folder, "state");
-this.fallback = fallback;
-this.warn = warn;
+        this.fallback = fallback;
+        this.warn = warn;
         PrivateFile.CreateFolder(folder);
         ownership = AcquireLock(folder);
         outbox = new LocalOutbox(Path.Combine(folder, OutboxName), warn);
-        if (fallback.Find() is { } kept) new LocalOutbox(Path.Combine(kept, OutboxName), warn).MoveTo(outbox);
+        if (fallback.Find() is { } kept)
+            new LocalOutbox(Path.Combine(kept, OutboxName), warn).MoveTo(outbox);
         var file = fallback.GetLatestPath(StateFile) is var latest && File.Exists(latest) ? latest : OutdatedFile;
         if (File.Exists(file) && Try(() => state = LocalFiles.DecodeState(File.ReadAllBytes(file))) is { } cause)
-            warn($"Cannot read {file}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}");
-        // The fallback copy is gone, as in a new container. On a read-only disk, the last process could not even rename the outdated file.
-        if (state is not null && (file == OutdatedFile || (file == StateFile && !ownership.CanWrite))) state = state with { Boot = LocalState.Outdated };
+            warn(
+                $"Cannot read {file}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}"
+            );
+        // The fallback copy is gone, as in a new container. On a read-only disk, the last process could not even rename
+        // the outdated file.
+        if (state is not null && (file == OutdatedFile || (file == StateFile && !ownership.CanWrite)))
+            state = state with { Boot = LocalState.Outdated };
     }
 
     public string StateFile { get; }
@@ -46,7 +52,11 @@ this.warn = warn;
     /// <summary>Null if there is no saved state or it was unreadable.</summary>
     public LocalState? State
     {
-        get { lock (gate) return state; }
+        get
+        {
+            lock (gate)
+                return state;
+        }
     }
 
     private string OutdatedFile => StateFile + ".outdated";
@@ -62,7 +72,14 @@ this.warn = warn;
             operation();
             return null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SerializationException or FormatException or ArgumentException)
+        catch (Exception e)
+            when (e
+                    is IOException
+                        or UnauthorizedAccessException
+                        or SerializationException
+                        or FormatException
+                        or ArgumentException
+            )
         {
             return e.Message;
         }
@@ -70,13 +87,20 @@ this.warn = warn;
 
     /// <summary>Results are written first: after a crash they may then be reported twice, but never lost.</summary>
     /// <param name="next">The new state, or null if it is unchanged.</param>
-    public CommitResult Commit(LocalState? next, IEnumerable<LocalResults> results, long recordedThrough, bool readsHead)
+    public CommitResult Commit(
+        LocalState? next,
+        IEnumerable<LocalResults> results,
+        long recordedThrough,
+        bool readsHead
+    )
     {
         lock (gate)
         {
             outbox.RemoveThrough(recordedThrough);
-            foreach (var part in results) outbox.Add(part);
-            if ((next ?? (problem is null ? null : state)) is { } unsaved) Save(state = unsaved);
+            foreach (var part in results)
+                outbox.Add(part);
+            if ((next ?? (problem is null ? null : state)) is { } unsaved)
+                Save(state = unsaved);
             return new CommitResult(readsHead ? outbox.ReadHead() : null, problem);
         }
     }
@@ -85,7 +109,13 @@ this.warn = warn;
     {
         lock (gate)
         {
-            if (outbox.HasUnwritten) Try(() => outbox.MoveTo(new(Path.Combine(fallback.Open(), OutboxName), warn, MaxResultsInFallback), onlyUnwritten: true));
+            if (outbox.HasUnwritten)
+                Try(() =>
+                    outbox.MoveTo(
+                        new(Path.Combine(fallback.Open(), OutboxName), warn, MaxResultsInFallback),
+                        onlyUnwritten: true
+                    )
+                );
             ownership.Dispose();
         }
     }
@@ -93,7 +123,7 @@ this.warn = warn;
     private void Save(LocalState next)
     {
         var bytes = LocalFiles.Encode(next);
-var cause = (string?)null;
+        var cause = (string?)null;
         var failure = Try(() => cause = fallback.Write(StateFile, path => PrivateFile.Write(path, bytes)));
         if ((failure ?? cause) is null)
         {
@@ -102,9 +132,12 @@ var cause = (string?)null;
             return;
         }
 
-        // Under its own name, an outdated file would let a process without the copy repeat a due time. A rename needs no free space.
-        if (File.Exists(StateFile) && Try(() => File.Move(StateFile, OutdatedFile, overwrite: true)) is not null) Try(() => File.Delete(StateFile));
-        var effect = failure is null ? "Lines still run, but a reboot would lose new pauses and unreported results"
+        // Under its own name, an outdated file would let a process without the copy repeat a due time. A rename needs
+        // no free space.
+        if (File.Exists(StateFile) && Try(() => File.Move(StateFile, OutdatedFile, overwrite: true)) is not null)
+            Try(() => File.Delete(StateFile));
+        var effect =
+            failure is null ? "Lines still run, but a reboot would lose new pauses and unreported results"
             : File.Exists(StateFile) ? "Lines may not start"
             : "Lines still run, but a restart would lose new pauses and unreported results";
         problem = $"Cannot write {StateFile}. {effect}. Free or repair the disk: {failure ?? cause}";

@@ -6,7 +6,13 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>Drains the executor before the node leaves the cluster, so that every result still reaches the scheduler. Armed attempts move to other nodes. Running ones get <c>dcron.node.drain-timeout</c> to finish, are then asked to stop, and are killed <see cref="KillAfter"/> later, regardless of the job's grace period. A downed node stops its attempts immediately, because they may already be running elsewhere. Adoptable commands are exempt, unless the node stops permanently.</summary>
+/// <summary>
+/// Drains the executor before the node leaves the cluster, so that every result still reaches the scheduler. Armed
+/// attempts move to other nodes. Running ones get <c>dcron.node.drain-timeout</c> to finish, are then asked to stop,
+/// and are killed <see cref="KillAfter"/> later, regardless of the job's grace period. A downed node stops its attempts
+/// immediately, because they may already be running elsewhere. Adoptable commands are exempt, unless the node stops
+/// permanently.
+/// </summary>
 internal static class Draining
 {
     private static readonly TimeSpan KillAfter = TimeSpan.FromSeconds(10);
@@ -14,49 +20,71 @@ internal static class Draining
     private static readonly TimeSpan FinalReportTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The maximum duration of a drain.</summary>
-    public static TimeSpan GetMaxDuration(DcronSettings settings) => settings.DrainTimeout + KillAfter + FinalReportTimeout + TimeSpan.FromSeconds(5);
+    public static TimeSpan GetMaxDuration(DcronSettings settings) =>
+        settings.DrainTimeout + KillAfter + FinalReportTimeout + TimeSpan.FromSeconds(5);
 
     /// <summary>Raises the timeout of the shutdown phase to cover the drain.</summary>
-    public static Config Config(DcronSettings settings) => ConfigurationFactory.ParseString(
-        $"akka.coordinated-shutdown.phases.{CoordinatedShutdown.PhaseBeforeServiceUnbind}.timeout = {(long)GetMaxDuration(settings).TotalMilliseconds} ms");
+    public static Config Config(DcronSettings settings) =>
+        ConfigurationFactory.ParseString(
+            $"akka.coordinated-shutdown.phases.{CoordinatedShutdown.PhaseBeforeServiceUnbind}.timeout = {(long)GetMaxDuration(settings).TotalMilliseconds} ms"
+        );
 
     public static void Register(ActorSystem system, IActorRef executor, DcronSettings settings, TimeProvider clock) =>
-        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () =>
-        {
-            if (NodeRemoval.IsRemoved(system)) return DrainAsync(executor, StopWork.AfterDowning, TimeSpan.Zero, clock);
-            var stop = WillRestart(system) ? StopWork.ForRestart : StopWork.Instance;
-            return DrainAsync(executor, stop, settings.DrainTimeout, clock);
-        });
+        CoordinatedShutdown
+            .Get(system)
+            .AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () =>
+            {
+                if (NodeRemoval.IsRemoved(system))
+                    return DrainAsync(executor, StopWork.AfterDowning, TimeSpan.Zero, clock);
+                var stop = WillRestart(system) ? StopWork.ForRestart : StopWork.Instance;
+                return DrainAsync(executor, stop, settings.DrainTimeout, clock);
+            });
 
     /// <summary>
-    /// Reports the executor's stop time as the node leaves. A slow scheduler may not have revoked the armed attempts by then; with the stop
-    /// time it moves the later ones to other nodes instead of recording them as lost.
+    /// Reports the executor's stop time as the node leaves. A slow scheduler may not have revoked the armed attempts by
+    /// then; with the stop time it moves the later ones to other nodes instead of recording them as lost.
     /// </summary>
-    public static void RegisterStopTimeReport(ActorSystem system, IActorRef executor, Func<DateTimeOffset, Task> report) =>
-        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterLeave, "farewell", async () =>
-        {
-            await report(await executor.Ask<DateTimeOffset>(AskStopTime.Instance));
-            return Done.Instance;
-        });
+    public static void RegisterStopTimeReport(
+        ActorSystem system,
+        IActorRef executor,
+        Func<DateTimeOffset, Task> report
+    ) =>
+        CoordinatedShutdown
+            .Get(system)
+            .AddTask(CoordinatedShutdown.PhaseClusterLeave, "farewell", async () =>
+            {
+                await report(await executor.Ask<DateTimeOffset>(AskStopTime.Instance));
+                return Done.Instance;
+            });
 
-    /// <summary>Sends a member's stop time to every scheduler node, because the active scheduler may be the one that is stopping.</summary>
+    /// <summary>
+    /// Sends a member's stop time to every scheduler node, because the active scheduler may be the one that is
+    /// stopping.
+    /// </summary>
     public static Task ReportStopAsync(ActorSystem system, Incarnation self, DateTimeOffset stoppedBy)
     {
-        if (NodeRemoval.IsRemoved(system)) return Task.CompletedTask;
+        if (NodeRemoval.IsRemoved(system))
+            return Task.CompletedTask;
         var notice = new DrainNotice(Term: 0, self) { StoppedBy = stoppedBy };
-        foreach (var watch in new ClusterPeers(system).CrashDetectors()) watch.Tell(notice, ActorRefs.NoSender);
+        foreach (var watch in new ClusterPeers(system).CrashDetectors())
+            watch.Tell(notice, ActorRefs.NoSender);
         return Task.CompletedTask;
     }
 
     private static bool WillRestart(ActorSystem system) =>
-        CoordinatedShutdown.Get(system).ShutdownReason is Restarting or Rejoining or CoordinatedShutdown.ClusterJoinUnsuccessfulReason;
+        CoordinatedShutdown.Get(system).ShutdownReason
+            is Restarting
+                or Rejoining
+                or CoordinatedShutdown.ClusterJoinUnsuccessfulReason;
 
     private static async Task<Done> DrainAsync(IActorRef executor, StopWork stop, TimeSpan timeout, TimeProvider clock)
     {
         Task drained = executor.Ask<WorkStopped>(stop);
-        if (await WaitForDrainAsync(timeout)) return Done.Instance;
+        if (await WaitForDrainAsync(timeout))
+            return Done.Instance;
         executor.Tell(EndAll.Instance);
-        if (await WaitForDrainAsync(KillAfter)) return Done.Instance;
+        if (await WaitForDrainAsync(KillAfter))
+            return Done.Instance;
         executor.Tell(KillAll.Instance);
         await WaitForDrainAsync(FinalReportTimeout);
         return Done.Instance;

@@ -3,7 +3,14 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>Permission to start armed attempts, valid for a short time after scheduler nodes confirm that this node is a member. With a membership table, it needs either one scheduler node that has just read both nodes in the table, or all of them confirming that they have not downed this node. Either way, its work cannot have been reassigned. Without a table, it needs the side that would survive a split: a majority, or half including the lowest address. The lease counts from the request, on a clock that includes suspend, so a response that was buffered while this process was frozen grants nothing.</summary>
+/// <summary>
+/// Permission to start armed attempts, valid for a short time after scheduler nodes confirm that this node is a member.
+/// With a membership table, it needs either one scheduler node that has just read both nodes in the table, or all of
+/// them confirming that they have not downed this node. Either way, its work cannot have been reassigned. Without a
+/// table, it needs the side that would survive a split: a majority, or half including the lowest address. The lease
+/// counts from the request, on a clock that includes suspend, so a response that was buffered while this process was
+/// frozen grants nothing.
+/// </summary>
 internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
 {
     private readonly long length = (long)length.TotalMilliseconds;
@@ -14,12 +21,17 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     private long? firstRequestAt;
 
     /// <summary>Updates the set of scheduler nodes and returns the timestamp for the next request.</summary>
-    /// <param name="schedulers">All scheduler-role members as this node sees them, reachable or not, the lowest address first.</param>
+    /// <param name="schedulers">All scheduler-role members as this node sees them, reachable or not, the lowest address
+    /// first.</param>
     /// <param name="joining">Scheduler nodes that are joining.</param>
     public long BeginRequest(IReadOnlyList<Address> schedulers, IReadOnlyList<Address>? joining = null)
     {
-        (this.schedulers, schedulersIncludingJoining) = (schedulers, joining is { Count: > 0 } ? [.. schedulers, .. joining] : schedulers);
-        foreach (var gone in confirmed.Keys.Except(schedulersIncludingJoining).ToList()) confirmed.Remove(gone);
+        (this.schedulers, schedulersIncludingJoining) = (
+            schedulers,
+            joining is { Count: > 0 } ? [.. schedulers, .. joining] : schedulers
+        );
+        foreach (var gone in confirmed.Keys.Except(schedulersIncludingJoining).ToList())
+            confirmed.Remove(gone);
         validFrom = ComputeValidFrom();
         var now = clock.Milliseconds;
         firstRequestAt ??= now;
@@ -35,19 +47,30 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     public void Confirm(Address by, long stamp, MembershipVerdict verdict = default)
     {
         var known = confirmed.GetValueOrDefault(by);
-        if (stamp > clock.Milliseconds || (known is not null && stamp <= known.Stamp)) return;
+        if (stamp > clock.Milliseconds || (known is not null && stamp <= known.Stamp))
+            return;
         // Subtract the read's age from the request time, which gives a safe lower bound for when the table was read.
-        var readAt = verdict.ObservationAge is { } age ? stamp - (long)Math.Ceiling(age.TotalMilliseconds) : known?.ReadAt;
-        confirmed[by] = new Confirmation(stamp, verdict.HasList, verdict.KeepsExecutor, verdict.HasList && !verdict.KeepsExecutor ? null : readAt);
+        var readAt = verdict.ObservationAge is { } age
+            ? stamp - (long)Math.Ceiling(age.TotalMilliseconds)
+            : known?.ReadAt;
+        confirmed[by] = new Confirmation(
+            stamp,
+            verdict.HasList,
+            verdict.KeepsExecutor,
+            verdict.HasList && !verdict.KeepsExecutor ? null : readAt
+        );
         validFrom = ComputeValidFrom();
     }
 
-    private long? ComputeValidFrom() => confirmed.Values.Any(c => c.HasTable) ? ComputeValidFromTable() : ComputeValidFromMajority();
+    private long? ComputeValidFrom() =>
+        confirmed.Values.Any(c => c.HasTable) ? ComputeValidFromTable() : ComputeValidFromMajority();
 
     private long? ComputeValidFromTable()
     {
         var read = confirmed.Values.Max(c => c.ReadAt);
-        var isSpared = schedulersIncludingJoining.Count > 0 && schedulersIncludingJoining.All(a => confirmed.TryGetValue(a, out var c) && c.HasNotDowned);
+        var isSpared =
+            schedulersIncludingJoining.Count > 0
+            && schedulersIncludingJoining.All(a => confirmed.TryGetValue(a, out var c) && c.HasNotDowned);
         var spared = isSpared ? schedulersIncludingJoining.Min(a => confirmed[a].Stamp) : (long?)null;
         return read > spared || spared is null ? read : spared;
     }
@@ -56,12 +79,18 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     private long? ComputeValidFromMajority()
     {
         var count = 0;
-var lowest = false;
-        foreach (var (by, stamp) in confirmed.Where(c => schedulers.Contains(c.Key)).Select(c => (c.Key, c.Value.Stamp)).OrderByDescending(c => c.Stamp))
+        var lowest = false;
+        foreach (
+            var (by, stamp) in confirmed
+                .Where(c => schedulers.Contains(c.Key))
+                .Select(c => (c.Key, c.Value.Stamp))
+                .OrderByDescending(c => c.Stamp)
+        )
         {
             count++;
             lowest |= by == schedulers[0];
-            if (2 * count > schedulers.Count || (lowest && 2 * count == schedulers.Count)) return stamp;
+            if (2 * count > schedulers.Count || (lowest && 2 * count == schedulers.Count))
+                return stamp;
         }
 
         return null;

@@ -21,11 +21,15 @@ internal sealed partial class ExecutorActor
     private void CheckSchedulerSupportsAdoption(Hello hello)
     {
         if (settings.IsAdoptionEnabled && schedulerAwaitsRestart && !hello.AwaitsReturn)
-            log.Warning("The active scheduler runs an earlier release, so commands will not survive a restart of this node. Upgrade the scheduler nodes.");
+            log.Warning(
+                "The active scheduler runs an earlier release, so commands will not survive a restart of this node. Upgrade the scheduler nodes."
+            );
         schedulerAwaitsRestart = hello.AwaitsReturn;
-        if (schedulerAwaitsRestart) return;
+        if (schedulerAwaitsRestart)
+            return;
         // An older scheduler may already have restarted these attempts elsewhere, and would not terminate them here.
-        foreach (var id in unconfirmedExclusive) TerminateAfterLateReturn(id);
+        foreach (var id in unconfirmedExclusive)
+            TerminateAfterLateReturn(id);
     }
 
     // The first order batch proves that the scheduler has the ledger.
@@ -35,11 +39,13 @@ internal sealed partial class ExecutorActor
         runners.Shims?.Confirm();
     }
 
-    private void TerminateAfterLateReturn(AttemptId id) => running.Stop(id, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late");
+    private void TerminateAfterLateReturn(AttemptId id) =>
+        running.Stop(id, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late");
 
     private Handover? CreateHandover(ArmedAttempt attempt, DateTimeOffset startedAt)
     {
-        if (!CanHandOverCommands || attempt.Work is not ShellWork) return null;
+        if (!CanHandOverCommands || attempt.Work is not ShellWork)
+            return null;
         TimeSpan? fence = attempt.Exclusive && !settings.IsOnlyScheduler ? settings.ReturnGrace : null;
         return new Handover(AttemptContext.Encode(attempt), startedAt, fence);
     }
@@ -49,23 +55,32 @@ internal sealed partial class ExecutorActor
     {
         var held = (runners.Shims?.TakeAdopted() ?? []).ToDictionary(command => command.Id);
         var recorded = starts.Unsettled.ToDictionary(before => before.Id);
-        // The start ledger remembers only the latest processes, but an entry proves that it is complete since that attempt's owner.
-        // A shim alone proves nothing: its owner's other work would be taken as never started, and run again.
+        // The start ledger remembers only the latest processes, but an entry proves that it is complete since that
+        // attempt's owner. A shim alone proves nothing: its owner's other work would be taken as never started, and run
+        // again.
         var owners = held.Values.Where(command => recorded.ContainsKey(command.Id)).Select(command => command.Owner);
         predecessors = [.. owners.Except(starts.Predecessors), .. starts.Predecessors];
         foreach (var command in held.Values)
         {
-            if (recorded.Remove(command.Id, out var before)) AdoptCommand(command, before.Result);
-            else if (command.HasEnded && starts.Predecessors.Contains(command.Owner)) runners.Shims!.Settle(command.Id); // Settled before the crash.
-            else AdoptCommand(command, recorded: null);
+            if (recorded.Remove(command.Id, out var before))
+                AdoptCommand(command, before.Result);
+            else if (command.HasEnded && starts.Predecessors.Contains(command.Owner))
+                runners.Shims!.Settle(command.Id); // Settled before the crash.
+            else
+                AdoptCommand(command, recorded: null);
         }
 
         var adopted = ledger.RunningCount;
-        if (adopted > 0) log.Info("Commands adopted from a previous process of this node: {0}.", adopted);
-        foreach (var before in recorded.Values) AdoptOrphan(before);
+        if (adopted > 0)
+            log.Info("Commands adopted from a previous process of this node: {0}.", adopted);
+        foreach (var before in recorded.Values)
+            AdoptOrphan(before);
         if (recorded.Count > 0)
             log.Warning(
-                "A previous process of this node left {0} unacknowledged attempts; {1} of them are still running.", recorded.Count, ledger.RunningCount - adopted);
+                "A previous process of this node left {0} unacknowledged attempts; {1} of them are still running.",
+                recorded.Count,
+                ledger.RunningCount - adopted
+            );
     }
 
     private void AdoptCommand(ShimCommand command, AttemptResult? recorded)
@@ -74,8 +89,10 @@ internal sealed partial class ExecutorActor
         ledger.Adopt(attempt, command.StartedAt, supervised: true);
         if (recorded is null)
         {
-            if (command.Process is { } process) starts.RecordProcess(attempt.Id, process.Pid);
-            if (attempt.Exclusive) unconfirmedExclusive.Add(attempt.Id);
+            if (command.Process is { } process)
+                starts.RecordProcess(attempt.Id, process.Pid);
+            if (attempt.Exclusive)
+                unconfirmedExclusive.Add(attempt.Id);
             TrackRunningLine(attempt);
             running.Adopt(attempt, command);
         }
@@ -89,8 +106,10 @@ internal sealed partial class ExecutorActor
     private void AdoptOrphan(StartedAttempt before)
     {
         ledger.Adopt(before.ToArmed(), before.StartedAt);
-        if (before.Result is { } result) FinishAttempt(before.ToArmed(), CutOff.UpgradeLegacyResult(before.Id, result), "", 0);
-        else if (orphans.Watch(before) is { } gone) RecordOrphanResult(gone);
+        if (before.Result is { } result)
+            FinishAttempt(before.ToArmed(), CutOff.UpgradeLegacyResult(before.Id, result), "", 0);
+        else if (orphans.Watch(before) is { } gone)
+            RecordOrphanResult(gone);
     }
 
     private void OnOrphanEnded(OrphanEnded ended)
@@ -101,5 +120,10 @@ internal sealed partial class ExecutorActor
     }
 
     private void RecordOrphanResult(OrphanEnded ended) =>
-        FinishAttempt(ended.Attempt.ToArmed(), new AttemptResult(Outcome.Lost, null, ended.Reason, ended.Attempt.StartedAt, clock.Now()), "", 0);
+        FinishAttempt(
+            ended.Attempt.ToArmed(),
+            new AttemptResult(Outcome.Lost, null, ended.Reason, ended.Attempt.StartedAt, clock.Now()),
+            "",
+            0
+        );
 }

@@ -8,7 +8,9 @@ internal sealed partial class ExecutorActor
 {
     private static readonly TimeSpan RevocationTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>The final part of a drain, in which no per-node line starts. A restart still catches up on a gap of this length.</summary>
+    /// <summary>
+    /// The final part of a drain, in which no per-node line starts. A restart still catches up on a gap of this length.
+    /// </summary>
     private static readonly TimeSpan LineStopWindow = TimeSpan.FromSeconds(30);
 
     private PendingDrain? pendingDrain;
@@ -26,9 +28,16 @@ internal sealed partial class ExecutorActor
     private void OnStop(StopWork stop)
     {
         handsOverCommands = stop != StopWork.Instance && CanHandOverCommands;
-        List<AttemptId> awaited = peers.AreLocal && settings.DrainTimeout > LineStopWindow
-            ? [.. ledger.Entries().Select(entry => entry.Id).Where(id => ledger.IsRunning(id) && !IsLeftToSuccessor(id))]
-            : [];
+        List<AttemptId> awaited =
+            peers.AreLocal && settings.DrainTimeout > LineStopWindow
+                ?
+                [
+                    .. ledger
+                        .Entries()
+                        .Select(entry => entry.Id)
+                        .Where(id => ledger.IsRunning(id) && !IsLeftToSuccessor(id)),
+                ]
+                : [];
         if (awaited.Count == 0)
         {
             Drain(stop, Sender);
@@ -42,23 +51,33 @@ internal sealed partial class ExecutorActor
     private void Drain(StopWork stop, IActorRef asker)
     {
         pendingDrain = null;
-drainRequester = asker;
-isDowned = stop == StopWork.AfterDowning;
+        drainRequester = asker;
+        isDowned = stop == StopWork.AfterDowning;
         giveUpArmedAt = clock.Now() + RevocationTimeout;
         var left = LeftToSuccessor;
         var others = ledger.RunningCount - left;
-        if (left > 0) log.Info("Running commands left for the next process of this node to adopt: {0}.", left);
-        if (isDowned) log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", others);
-        else if (peers.AreLocal) log.Info("Waiting for {0} running crontab lines to finish.", others);
-        else log.Info("Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.", others, ledger.ArmedCount);
+        if (left > 0)
+            log.Info("Running commands left for the next process of this node to adopt: {0}.", left);
+        if (isDowned)
+            log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", others);
+        else if (peers.AreLocal)
+            log.Info("Waiting for {0} running crontab lines to finish.", others);
+        else
+            log.Info(
+                "Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.",
+                others,
+                ledger.ArmedCount
+            );
         scheduler.Tell(new DrainNotice(ledger.Term, self));
         CheckDrainProgress();
     }
 
-    // Also sent if the start ledger is unwritable and nothing can start. Otherwise attempts placed here would wait forever.
+    // Also sent if the start ledger is unwritable and nothing can start. Otherwise attempts placed here would wait
+    // forever.
     private void SendDrainNoticeIfNeeded(IActorRef to)
     {
-        if (drainRequester is not null || !starts.MayStart) to.Tell(new DrainNotice(ledger.Term, self));
+        if (drainRequester is not null || !starts.MayStart)
+            to.Tell(new DrainNotice(ledger.Term, self));
     }
 
     private void CheckDrainProgress()
@@ -69,23 +88,28 @@ isDowned = stop == StopWork.AfterDowning;
             return;
         }
 
-        if (drainRequester is null || ledger.RunningCount > LeftToSuccessor) return;
+        if (drainRequester is null || ledger.RunningCount > LeftToSuccessor)
+            return;
         // Wait for the scheduler to revoke the armed attempts, but not indefinitely, because there may be no scheduler.
         if (!isDowned)
         {
             var isDoneWithArmed = ledger.ArmedCount == 0 || clock.Now() >= giveUpArmedAt;
-            if (!isDoneWithArmed || !AreResultsSettled()) return;
+            if (!isDoneWithArmed || !AreResultsSettled())
+                return;
         }
         HandOverCommands();
         drainRequester.Tell(WorkStopped.Instance);
     }
 
     private bool IsDue(PendingDrain drain) =>
-        !drain.Awaited.Exists(ledger.IsRunning) || clock.GetElapsedTime(drain.Since) >= settings.DrainTimeout - LineStopWindow;
+        !drain.Awaited.Exists(ledger.IsRunning)
+        || clock.GetElapsedTime(drain.Since) >= settings.DrainTimeout - LineStopWindow;
 
-    private bool AreResultsSettled() => ledger.RunningCount == 0 ? ledger.IsIdle : ledger.Entries().All(entry => entry.Phase != LedgerPhase.Finished);
+    private bool AreResultsSettled() =>
+        ledger.RunningCount == 0 ? ledger.IsIdle : ledger.Entries().All(entry => entry.Phase != LedgerPhase.Finished);
 
-    // Reports the last start, not the current time, because attempts that became due during the drain have not started either.
+    // Reports the last start, not the current time, because attempts that became due during the drain have not started
+    // either.
     private void ReplyWithStopTime()
     {
         drainRequester ??= ActorRefs.Nobody;
@@ -96,7 +120,8 @@ isDowned = stop == StopWork.AfterDowning;
     {
         running.StopAllAsLost(except: IsLeftToSuccessor);
         orphans.EndAll();
-        if (ledger.RunningCount <= LeftToSuccessor) HandOverCommands();
+        if (ledger.RunningCount <= LeftToSuccessor)
+            HandOverCommands();
     }
 
     private void KillAllWork()
@@ -105,10 +130,12 @@ isDowned = stop == StopWork.AfterDowning;
         HandOverCommands();
     }
 
-    // Runs before the node leaves the cluster, so that the shims' fence timers start before the scheduler's return grace.
+    // Runs before the node leaves the cluster, so that the shims' fence timers start before the scheduler's return
+    // grace.
     private void HandOverCommands()
     {
-        if (!handsOverCommands) return;
+        if (!handsOverCommands)
+            return;
         reports.FlushSettled();
         _ = runners.Shims!.DetachAsync();
     }

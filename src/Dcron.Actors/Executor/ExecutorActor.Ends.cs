@@ -10,14 +10,17 @@ internal sealed partial class ExecutorActor
 
     private void ApplyOverlapPolicy()
     {
-        if (!CanStartAttempts) return;
-        foreach (var overlapped in ledger.DecideOverlaps(clock.Now())) StopAttempt(overlapped.Attempt.Id, overlapped.Outcome, overlapped.Reason);
+        if (!CanStartAttempts)
+            return;
+        foreach (var overlapped in ledger.DecideOverlaps(clock.Now()))
+            StopAttempt(overlapped.Attempt.Id, overlapped.Outcome, overlapped.Reason);
     }
 
     private void StopAttempt(AttemptId id, Outcome outcome, string reason)
     {
         orphans.End(id);
-        if (ledger.IsRunning(id)) running.Stop(id, Outcome.Cancelled, reason);
+        if (ledger.IsRunning(id))
+            running.Stop(id, Outcome.Cancelled, reason);
         else if (ledger.FindArmed(id) is { } armed)
             FinishAttempt(armed, new AttemptResult(outcome, null, reason, null, clock.Now()), "", 0);
     }

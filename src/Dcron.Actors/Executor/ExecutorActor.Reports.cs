@@ -16,13 +16,15 @@ internal sealed partial class ExecutorActor
 
     private void FinishAttempt(ArmedAttempt attempt, AttemptResult result, string output, long cut)
     {
-        if (reports.AddResult(attempt, result, output, cut)) Self.Tell(Flush.Instance);
+        if (reports.AddResult(attempt, result, output, cut))
+            Self.Tell(Flush.Instance);
     }
 
     private void QueueReport(Report report)
     {
         // Flush through the mailbox, so that reports from already queued messages join the same batch.
-        if (reports.Add(report)) Self.Tell(Flush.Instance);
+        if (reports.Add(report))
+            Self.Tell(Flush.Instance);
     }
 
     private void SendOrDelayReports()
@@ -31,7 +33,8 @@ internal sealed partial class ExecutorActor
         var until = batchDeadline ?? now + MaxBatchDelay;
         if (ledger.AwaitingSlot >= BatchingThreshold && !reports.HasAnswer && !now.HasReached(until, MaxBatchDelay))
         {
-            if (batchDeadline is not null) return;
+            if (batchDeadline is not null)
+                return;
 
             // The next round of starts sets the timer.
             batchDeadline = until;
@@ -51,12 +54,14 @@ internal sealed partial class ExecutorActor
 
     private void SendHistory()
     {
-        if (batchDeadline is null) reports.SendHistory(peers.Histories(), clock.Now(), Self);
+        if (batchDeadline is null)
+            reports.SendHistory(peers.Histories(), clock.Now(), Self);
     }
 
     private void OnRecorded(long number)
     {
-        if (!reports.HandleHistoryAcknowledgement(number)) return;
+        if (!reports.HandleHistoryAcknowledgement(number))
+            return;
         SendHistory();
         CheckDrainProgress();
     }

@@ -3,17 +3,24 @@ namespace Dcron.Actors.Executor;
 // Starting attempts and recording their results.
 internal sealed partial class ExecutorActor
 {
-    /// <summary>The maximum starts per round, so that heartbeats and revocations in the mailbox are not starved.</summary>
+    /// <summary>
+    /// The maximum starts per round, so that heartbeats and revocations in the mailbox are not starved.
+    /// </summary>
     private const int MaxStarts = 10_000;
 
-    /// <summary>The maximum number of immediate results that may wait to be recorded while more attempts are due.</summary>
+    /// <summary>
+    /// The maximum number of immediate results that may wait to be recorded while more attempts are due.
+    /// </summary>
     private const int MaxImmediateResults = 100_000;
 
     // Reused across rounds to avoid allocations.
     private readonly List<DueStart> due = [];
     private readonly List<(WorkEnded Ended, DateTimeOffset StartedAt)> immediateResults = [];
 
-    /// <summary>Neither this process nor an earlier one has started an attempt with a later start time, even if the clock was set back since.</summary>
+    /// <summary>
+    /// Neither this process nor an earlier one has started an attempt with a later start time, even if the clock was
+    /// set back since.
+    /// </summary>
     private DateTimeOffset lastStart;
 
     private void StartDue()
@@ -21,10 +28,16 @@ internal sealed partial class ExecutorActor
         running.StopOverdue();
         SkipMissed();
         // A finished attempt must not count as running in its job's next overlap decision.
-        if (NextOverlapDecisionAt <= clock.Now()) RecordImmediateResults();
+        if (NextOverlapDecisionAt <= clock.Now())
+            RecordImmediateResults();
         ApplyOverlapPolicy();
-        // Start everything before recording immediate results, because thousands of attempts may be due in the same second.
-        for (var left = MaxStarts; left > 0 && CanStartAttempts && TakeDue(Math.Min(left, ledger.Capacity.Limit)); left -= due.Count)
+        // Start everything before recording immediate results, because thousands of attempts may be due in the same
+        // second.
+        for (
+            var left = MaxStarts;
+            left > 0 && CanStartAttempts && TakeDue(Math.Min(left, ledger.Capacity.Limit));
+            left -= due.Count
+        )
         {
             if (!starts.TryRecordStarts(due))
             {
@@ -34,17 +47,22 @@ internal sealed partial class ExecutorActor
 
             foreach (var (attempt, at) in due)
             {
-                if (attempt.LineDigest is not null) StartLine(attempt, at);
-                else if (running.Start(attempt, CreateHandover(attempt, at)) is { } ended) immediateResults.Add((ended, at));
-                else RecordStarted(attempt, at);
+                if (attempt.LineDigest is not null)
+                    StartLine(attempt, at);
+                else if (running.Start(attempt, CreateHandover(attempt, at)) is { } ended)
+                    immediateResults.Add((ended, at));
+                else
+                    RecordStarted(attempt, at);
             }
         }
 
         FinishSkippedAttempts();
         // Without a lease, due attempts wait for a renewal instead of the timer.
         var next = CanStartAttempts ? ledger.NextStart : null;
-        if (immediateResults.Count >= MaxImmediateResults || !(next <= clock.Now())) RecordImmediateResults();
-        if (batchDeadline is not null) SendOrDelayReports();
+        if (immediateResults.Count >= MaxImmediateResults || !(next <= clock.Now()))
+            RecordImmediateResults();
+        if (batchDeadline is not null)
+            SendOrDelayReports();
         timer.WakeAt(Instants.Earliest(next, NextOverlapDecisionAt, clock.Now() + running.NextDeadline, batchDeadline));
     }
 
@@ -77,18 +95,31 @@ internal sealed partial class ExecutorActor
     private void SkipMissed()
     {
         DetectClockGap();
-        if (missedSince is not { } since || !CanStartAttempts) return;
+        if (missedSince is not { } since || !CanStartAttempts)
+            return;
         missedSince = null;
         var now = clock.Now();
         foreach (var missed in ledger.FindMissed(since, now))
-            FinishAttempt(missed, new AttemptResult(Outcome.Skipped, null, $"misfire: its time passed unseen on node {settings.NodeName}, which slept from {Instants.Text(since)} to {Instants.Text(now)} or had its clock put forward", null, now), "", 0);
+            FinishAttempt(
+                missed,
+                new AttemptResult(
+                    Outcome.Skipped,
+                    null,
+                    $"misfire: its time passed unseen on node {settings.NodeName}, which slept from {Instants.Text(since)} to {Instants.Text(now)} or had its clock put forward",
+                    null,
+                    now
+                ),
+                "",
+                0
+            );
     }
 
     // This runs every second, so a longer gap means that the process was suspended or the clock jumped.
     private void DetectClockGap()
     {
         var now = clock.Now();
-        if (now - clockCheckedAt > MisfirePolicy.Threshold) missedSince ??= clockCheckedAt;
+        if (now - clockCheckedAt > MisfirePolicy.Threshold)
+            missedSince ??= clockCheckedAt;
         clockCheckedAt = now;
     }
 
@@ -110,7 +141,18 @@ internal sealed partial class ExecutorActor
     private void FailDueAttempts()
     {
         foreach (var (attempt, at) in due)
-            FinishAttempt(attempt, new AttemptResult(Outcome.Failed, null, "not started: the node can neither write nor remove its file of starts; its log says why", null, at), "", 0);
+            FinishAttempt(
+                attempt,
+                new AttemptResult(
+                    Outcome.Failed,
+                    null,
+                    "not started: the node can neither write nor remove its file of starts; its log says why",
+                    null,
+                    at
+                ),
+                "",
+                0
+            );
     }
 
     private void OnEnded(WorkEnded ended)
@@ -125,7 +167,10 @@ internal sealed partial class ExecutorActor
 
     private void RecordResult(WorkEnded ended, DateTimeOffset startedAt)
     {
-        var result = new AttemptResult(ended.Outcome, ended.ExitCode, ended.Reason, startedAt, ended.At) { Usage = ended.Usage };
+        var result = new AttemptResult(ended.Outcome, ended.ExitCode, ended.Reason, startedAt, ended.At)
+        {
+            Usage = ended.Usage,
+        };
         meters.RecordEnded(ended.Attempt, result);
         FinishAttempt(ended.Attempt, result, ended.Output.ToText(), ended.Output.OmittedBytes);
     }

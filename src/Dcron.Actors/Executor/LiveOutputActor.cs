@@ -7,7 +7,11 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>Serves the output of this node's running attempts. It is a child of the executor, with its own mailbox. Readers pull one part at a time, so a slow one blocks nothing and sees a gap instead. It retains only buffers that are being read, briefly beyond their attempt's end. After a crash, readers retry.</summary>
+/// <summary>
+/// Serves the output of this node's running attempts. It is a child of the executor, with its own mailbox. Readers pull
+/// one part at a time, so a slow one blocks nothing and sees a gap instead. It retains only buffers that are being
+/// read, briefly beyond their attempt's end. After a crash, readers retry.
+/// </summary>
 internal sealed class LiveOutputActor : UntypedActor
 {
     public const string Name = ClusterPeers.OutputName;
@@ -32,7 +36,7 @@ internal sealed class LiveOutputActor : UntypedActor
     public LiveOutputActor(ConcurrentDictionary<AttemptId, OutputBuffer> running, TimeProvider clock)
     {
         this.running = running;
-this.clock = clock;
+        this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }
 
@@ -42,9 +46,15 @@ this.clock = clock;
     {
         switch (message)
         {
-            case AskOutput m: HandleRequest(m); break;
-            case Wake: PollWaitingReaders(); break;
-            default: Unhandled(message); break;
+            case AskOutput m:
+                HandleRequest(m);
+                break;
+            case Wake:
+                PollWaitingReaders();
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
@@ -52,11 +62,15 @@ this.clock = clock;
     {
         var now = clock.GetUtcNow();
         var isRunning = running.TryGetValue(asked.Attempt, out var output);
-        if (isRunning) retainedBuffers[asked.Attempt] = (output!, now);
-        // An ended attempt's buffer is only for readers that have begun. Others use the history, where the output may have been deleted.
+        if (isRunning)
+            retainedBuffers[asked.Attempt] = (output!, now);
+        // An ended attempt's buffer is only for readers that have begun. Others use the history, where the output may
+        // have been deleted.
         var answer = isRunning || asked.Offset > 0 ? Read(asked) : OutputRead.Nothing;
-        if (asked.Wait && answer is { Here: true, Ended: false, Part: null }) waiting.Add(new Reader(asked, Sender, now + LongPollTimeout));
-        else Sender.Tell(answer);
+        if (asked.Wait && answer is { Here: true, Ended: false, Part: null })
+            waiting.Add(new Reader(asked, Sender, now + LongPollTimeout));
+        else
+            Sender.Tell(answer);
         SetTimer(now);
     }
 
@@ -66,18 +80,21 @@ this.clock = clock;
         waiting.RemoveAll(reader =>
         {
             var answer = Read(reader.Asked);
-            if (answer is { Here: true, Ended: false, Part: null } && now < reader.Until) return false;
+            if (answer is { Here: true, Ended: false, Part: null } && now < reader.Until)
+                return false;
             reader.Asker.Tell(answer);
             return true;
         });
         foreach (var (attempt, (_, askedAt)) in retainedBuffers)
-            if (now - askedAt >= ReaderIdleTimeout) retainedBuffers.Remove(attempt);
+            if (now - askedAt >= ReaderIdleTimeout)
+                retainedBuffers.Remove(attempt);
         SetTimer(now);
     }
 
     private OutputRead Read(AskOutput asked)
     {
-        if (!retainedBuffers.TryGetValue(asked.Attempt, out var known)) return OutputRead.Nothing;
+        if (!retainedBuffers.TryGetValue(asked.Attempt, out var known))
+            return OutputRead.Nothing;
         // Check before reading, because nothing is written after the attempt ends.
         var ended = !running.ContainsKey(asked.Attempt);
         var part = known.Output.Read(asked.Offset, MaxBytes, ended);
@@ -88,8 +105,10 @@ this.clock = clock;
     private void SetTimer(DateTimeOffset now)
     {
         DateTimeOffset? wakeAt = null;
-        if (waiting.Count > 0) wakeAt = now + PollInterval;
-        else if (retainedBuffers.Count > 0) wakeAt = now + ReaderIdleTimeout;
+        if (waiting.Count > 0)
+            wakeAt = now + PollInterval;
+        else if (retainedBuffers.Count > 0)
+            wakeAt = now + ReaderIdleTimeout;
         timer.WakeAt(wakeAt);
     }
 

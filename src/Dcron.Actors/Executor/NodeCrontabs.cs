@@ -9,15 +9,23 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>State shared by a node's two actor systems for watched crontabs. The local system plans and runs per-node lines for the life of the process. The cluster's executor exists only while the node is a member, runs <c>once</c> lines, and relays the local system's reports. Thread-safe.</summary>
+/// <summary>
+/// State shared by a node's two actor systems for watched crontabs. The local system plans and runs per-node lines for
+/// the life of the process. The cluster's executor exists only while the node is a member, runs <c>once</c> lines, and
+/// relays the local system's reports. Thread-safe.
+/// </summary>
 public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 {
     private volatile Dictionary<JobId, WatchedLine> lines = [];
 
     public CrontabSettings Settings { get; init; } = new();
 
-    /// <summary>The first problem of a <c>dcrond --crontab</c> file without any valid line. Null if it has a valid line or is empty.</summary>
-    public string? WhyNoLineRuns => Settings.File is not null && Scan is { Lines: [], Problems: [var first, ..] } ? first : null;
+    /// <summary>
+    /// The first problem of a <c>dcrond --crontab</c> file without any valid line. Null if it has a valid line or is
+    /// empty.
+    /// </summary>
+    public string? WhyNoLineRuns =>
+        Settings.File is not null && Scan is { Lines: [], Problems: [var first, ..] } ? first : null;
 
     /// <inheritdoc cref="WatchedCrontabs.MisnamedFiles"/>
     public ImmutableArray<string> Misnamed => Scan?.MisnamedFiles ?? [];
@@ -59,28 +67,38 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
     internal void Publish(WatchedCrontabs scan)
     {
         lines = scan.Lines.ToDictionary(line => line.Job.Name);
-Scan = scan;
+        Scan = scan;
         Planner.Tell(scan, ActorRefs.NoSender);
     }
 
-    /// <summary>Finds the line that an order refers to in this node's own files. Returns null if the attempt must be skipped.</summary>
+    /// <summary>
+    /// Finds the line that an order refers to in this node's own files. Returns null if the attempt must be skipped.
+    /// </summary>
     internal WatchedLine? Resolve(ArmedAttempt attempt, out string whySkipped)
     {
         var job = attempt.Id.Execution.Job;
-var node = attempt.Id.Node;
+        var node = attempt.Id.Node;
         var line = lines.GetValueOrDefault(job);
         var duplicate = attempt.Trigger == Trigger.Manual ? null : Duplicates.FirstOrDefault(one => one.Job == job);
-        if (line is null || line.Job.Crontab!.Digest != attempt.LineDigest) whySkipped = StoredReason.Declined(node);
-        else if (duplicate is not null) whySkipped = StoredReason.Duplicate(duplicate.Of);
-        else if (FindRunUnderEarlierName(attempt) is { } earlier) whySkipped = StoredReason.Overlap(earlier);
-        else whySkipped = "";
+        if (line is null || line.Job.Crontab!.Digest != attempt.LineDigest)
+            whySkipped = StoredReason.Declined(node);
+        else if (duplicate is not null)
+            whySkipped = StoredReason.Duplicate(duplicate.Of);
+        else if (FindRunUnderEarlierName(attempt) is { } earlier)
+            whySkipped = StoredReason.Overlap(earlier);
+        else
+            whySkipped = "";
         return whySkipped.Length == 0 ? line : null;
     }
 
     // The overlap policy knows only the attempts of one job, and a renamed line is another job.
-    private ExecutionId? FindRunUnderEarlierName(ArmedAttempt attempt) => attempt.Overlap == OverlapPolicy.Allow ? null
-        : Running.Where(run => run.Value == attempt.LineDigest && !lines.ContainsKey(run.Key.Execution.Job))
-            .Select(run => (ExecutionId?)run.Key.Execution).FirstOrDefault();
+    private ExecutionId? FindRunUnderEarlierName(ArmedAttempt attempt) =>
+        attempt.Overlap == OverlapPolicy.Allow
+            ? null
+            : Running
+                .Where(run => run.Value == attempt.LineDigest && !lines.ContainsKey(run.Key.Execution.Job))
+                .Select(run => (ExecutionId?)run.Key.Execution)
+                .FirstOrDefault();
 }
 
 /// <param name="Relay">Passes a <see cref="CrontabReport"/> on to the scheduler.</param>

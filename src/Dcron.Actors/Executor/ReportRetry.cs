@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Executor;
 
-/// <summary>Exponential backoff for resending unacknowledged results, so that a lagging scheduler is not flooded. It resets when there is nothing to resend.</summary>
+/// <summary>
+/// Exponential backoff for resending unacknowledged results, so that a lagging scheduler is not flooded. It resets when
+/// there is nothing to resend.
+/// </summary>
 internal sealed class ReportRetry
 {
     public static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(2);
@@ -10,11 +13,11 @@ internal sealed class ReportRetry
     private DateTimeOffset nextRetryAt;
 
     /// <summary>Resets the backoff after everything has been sent.</summary>
-    public void Restart(DateTimeOffset now) 
-{
-wait = InitialBackoff;
-nextRetryAt = now + InitialBackoff;
-}
+    public void Restart(DateTimeOffset now)
+    {
+        wait = InitialBackoff;
+        nextRetryAt = now + InitialBackoff;
+    }
 
     /// <summary>Results that ended before the returned time must be resent. Null if no retry is due yet.</summary>
     public DateTimeOffset? GetResendCutoff(DateTimeOffset now) => now.HasReached(nextRetryAt, wait) ? now - wait : null;
@@ -22,8 +25,10 @@ nextRetryAt = now + InitialBackoff;
     /// <param name="any">Whether anything was resent.</param>
     public void ScheduleNext(bool any, DateTimeOffset now)
     {
-        if (!any) wait = InitialBackoff;
-        else wait = wait * 2 < MaxBackoff ? wait * 2 : MaxBackoff;
+        if (!any)
+            wait = InitialBackoff;
+        else
+            wait = wait * 2 < MaxBackoff ? wait * 2 : MaxBackoff;
         nextRetryAt = now + wait;
     }
 }

@@ -3,7 +3,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>Recent heartbeat round-trip times per scheduler node. They bound the error when a scheduler node measures this node's clock skew from a heartbeat.</summary>
+/// <summary>
+/// Recent heartbeat round-trip times per scheduler node. They bound the error when a scheduler node measures this
+/// node's clock skew from a heartbeat.
+/// </summary>
 internal sealed class RoundTrips(IBootClock clock)
 {
     // The receiver uses the last five heartbeats, one per second, so older samples are irrelevant.
@@ -14,8 +17,10 @@ internal sealed class RoundTrips(IBootClock clock)
     public void Record(Address from, long asked)
     {
         var took = clock.Milliseconds - asked;
-        if (took is < 0 or >= SampleLifetimeMs) return;
-        if (!measured.TryGetValue(from, out var last)) measured[from] = last = new Queue<(long, long)>();
+        if (took is < 0 or >= SampleLifetimeMs)
+            return;
+        if (!measured.TryGetValue(from, out var last))
+            measured[from] = last = new Queue<(long, long)>();
         DropOld(last);
         // Both readings are rounded down.
         last.Enqueue((asked, took + 1));
@@ -24,15 +29,18 @@ internal sealed class RoundTrips(IBootClock clock)
     /// <summary>The shortest recent round trip, or null if there is none.</summary>
     public TimeSpan? ShortestTo(Address node)
     {
-        if (!measured.TryGetValue(node, out var last)) return null;
+        if (!measured.TryGetValue(node, out var last))
+            return null;
         DropOld(last);
-        if (last.Count > 0) return TimeSpan.FromMilliseconds(last.Min(r => r.Took));
+        if (last.Count > 0)
+            return TimeSpan.FromMilliseconds(last.Min(r => r.Took));
         measured.Remove(node);
         return null;
     }
 
     private void DropOld(Queue<(long Asked, long Took)> last)
     {
-        while (last.TryPeek(out var oldest) && clock.Milliseconds - oldest.Asked >= SampleLifetimeMs) last.Dequeue();
+        while (last.TryPeek(out var oldest) && clock.Milliseconds - oldest.Asked >= SampleLifetimeMs)
+            last.Dequeue();
     }
 }

@@ -8,38 +8,57 @@ namespace Dcron.Actors.Executor;
 public static class RunnerSettings
 {
     private const string Section = "dcron.executor";
-    private const string TrustFolder = "trust", OwnCertificate = "dcron.trust.certificate";
+    private const string TrustFolder = "trust",
+        OwnCertificate = "dcron.trust.certificate";
 
     // Not the whole data directory, because under systemd jobs start in it.
     private static readonly string[] PathsWithKeys = [TrustFolder, "keys", "store", "node.conf"];
 
     // Closing a second descriptor of a database would also release SQLite's locks on it.
-    private static readonly string[] Databases = ["journal.db", "journal.db-wal", "journal.db-shm", "history.db", "history.db-wal", "history.db-shm"];
+    private static readonly string[] Databases =
+    [
+        "journal.db",
+        "journal.db-wal",
+        "journal.db-shm",
+        "history.db",
+        "history.db-wal",
+        "history.db-shm",
+    ];
 
     // A certificate's file may hold its key, too.
     private static readonly string[] KeySettings =
     [
-        OwnCertificate, "dcron.trust.key", "dcron.http.tls.certificate", "dcron.http.tls.key",
-        "akka.persistence.etcd.tls.certificate-file", "akka.persistence.etcd.tls.key-file",
+        OwnCertificate,
+        "dcron.trust.key",
+        "dcron.http.tls.certificate",
+        "dcron.http.tls.key",
+        "akka.persistence.etcd.tls.certificate-file",
+        "akka.persistence.etcd.tls.key-file",
     ];
 
     private static readonly string[] Signals = ["traces", "metrics", "logs"];
 
     private static readonly string[] ConnectionStrings =
     [
-        "dcron.postgresql.connection-string", "akka.persistence.journal.sql.connection-string", "akka.persistence.snapshot-store.sql.connection-string",
+        "dcron.postgresql.connection-string",
+        "akka.persistence.journal.sql.connection-string",
+        "akka.persistence.snapshot-store.sql.connection-string",
         "dcron.history.connection-string",
     ];
 
     public static RunnerOptions Read(Config config)
     {
         var own = config.GetConfig(Section);
-var data = config.GetString("dcron.data-dir", "");
+        var data = config.GetString("dcron.data-dir", "");
         var limits = own.GetConfig("limits");
         return new RunnerOptions
         {
-            Allow = GetEntries(own, "allow").ToDictionary(list => list.Key, list => own.GetStringList($"allow.{list.Key}").ToArray()),
-            AllowByLabel = [.. GetEntries(own, "allow-by-label").Select(label => (label.Key.Trim('"'), ReadLists(label.Value)))],
+            Allow = GetEntries(own, "allow")
+                .ToDictionary(list => list.Key, list => own.GetStringList($"allow.{list.Key}").ToArray()),
+            AllowByLabel =
+            [
+                .. GetEntries(own, "allow-by-label").Select(label => (label.Key.Trim('"'), ReadLists(label.Value))),
+            ],
             ProtectedPaths = [.. ProtectedPaths(config, data)],
             PrivateOutputFiles = own.GetBoolean("private-output-files"),
             CompleteOutputFiles = own.GetBoolean("complete-output-files"),
@@ -47,9 +66,17 @@ var data = config.GetString("dcron.data-dir", "");
             InheritEnvironment = [.. own.GetStringList("inherit-environment")],
             CredentialVariables = [.. CredentialVariables(config)],
             SecretsFolder = Path.Combine(data, own.GetString("secrets-dir")),
-            SecretRules = [.. GetEntries(own, "secrets").Select(rule => (rule.Key, rule.Value.GetStringList().ToArray()))],
+            SecretRules =
+            [
+                .. GetEntries(own, "secrets").Select(rule => (rule.Key, rule.Value.GetStringList().ToArray())),
+            ],
             SecretsRequireRule = own.GetBoolean("secrets-require-rule"),
-            Limits = new(limits.GetByteSize("memory") ?? 0, limits.GetInt("cpu-percent"), limits.GetTimeSpan("cpu-time"), limits.GetInt("processes")),
+            Limits = new(
+                limits.GetByteSize("memory") ?? 0,
+                limits.GetInt("cpu-percent"),
+                limits.GetTimeSpan("cpu-time"),
+                limits.GetInt("processes")
+            ),
             Cgroup = limits.GetString("cgroup"),
         };
     }
@@ -62,10 +89,16 @@ var data = config.GetString("dcron.data-dir", "");
 
     private static IEnumerable<string> ProtectedPaths(Config config, string data)
     {
-        var hasKeys = config.GetString(OwnCertificate, "").Length > 0 || (data.Length > 0 && Directory.Exists(Path.Combine(data, TrustFolder)));
+        var hasKeys =
+            config.GetString(OwnCertificate, "").Length > 0
+            || (data.Length > 0 && Directory.Exists(Path.Combine(data, TrustFolder)));
         var named = KeySettings.Select(key => config.GetString(key, "")).Where(file => file.Length > 0);
         string[] channelKeys = config.GetString("dcron.alerts.key-dir", "") is { Length: > 0 } keyDir ? [keyDir] : [];
-        return (hasKeys ? PathsWithKeys : []).Concat(Databases).Concat(channelKeys).Select(name => Path.Combine(data, name)).Concat(named);
+        return (hasKeys ? PathsWithKeys : [])
+            .Concat(Databases)
+            .Concat(channelKeys)
+            .Select(name => Path.Combine(data, name))
+            .Concat(named);
     }
 
     private static List<string> CredentialVariables(Config config)
@@ -74,7 +107,8 @@ var data = config.GetString("dcron.data-dir", "");
         // With all signals off, these variables are meant for the jobs.
         if (Signals.Any(signal => config.GetBoolean($"dcron.telemetry.{signal}", true)))
             credentials.AddRange(["OTEL_EXPORTER_OTLP_*HEADERS", "OTEL_EXPORTER_OTLP_*CLIENT_KEY"]);
-        if (ConnectionStrings.Any(key => IsPostgreSqlWithoutPassword(config.GetString(key, "")))) credentials.AddRange(["PGPASSWORD", "PGPASSFILE"]);
+        if (ConnectionStrings.Any(key => IsPostgreSqlWithoutPassword(config.GetString(key, ""))))
+            credentials.AddRange(["PGPASSWORD", "PGPASSFILE"]);
         return credentials;
     }
 
@@ -82,6 +116,7 @@ var data = config.GetString("dcron.data-dir", "");
     private static bool IsPostgreSqlWithoutPassword(string connectionString)
     {
         var keys = connectionString.Split(';').Select(part => part.Split('=')[0].Trim().ToUpperInvariant()).ToList();
-        return keys.Exists(key => key is "HOST" or "SERVER") && !keys.Exists(key => key is "PASSWORD" or "PWD" or "PSW");
+        return keys.Exists(key => key is "HOST" or "SERVER")
+            && !keys.Exists(key => key is "PASSWORD" or "PWD" or "PSW");
     }
 }

@@ -11,14 +11,22 @@ namespace Dcron.Actors.Executor;
 
 /// <summary>Starts this node's attempts, enforces their timeouts and reports their results.</summary>
 /// <param name="began">Called with an attempt's process id, on any thread.</param>
-internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronSettings settings, ExecutionTraces? traces, TimeProvider clock,
-    Action<WorkEnded> ended, Action<AttemptId, int> began)
+internal sealed class RunningWork(
+    RunnerSet runners,
+    OutputCopier copier,
+    DcronSettings settings,
+    ExecutionTraces? traces,
+    TimeProvider clock,
+    Action<WorkEnded> ended,
+    Action<AttemptId, int> began
+)
 {
     private const int MaxStaleDeadlines = 1000;
 
     private static readonly OutputBuffer NoOutput = new(capacity: 0);
 
     private readonly Dictionary<AttemptId, AttemptStop> running = [];
+
     // Monotonic timestamps, which clock adjustments do not affect.
     private readonly PriorityQueue<AttemptId, long> deadlines = new();
 
@@ -36,7 +44,8 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         {
             while (deadlines.TryPeek(out var id, out var at))
             {
-                if (running.TryGetValue(id, out var work) && work.Reason is null) return clock.GetElapsedTime(clock.GetTimestamp(), at);
+                if (running.TryGetValue(id, out var work) && work.Reason is null)
+                    return clock.GetElapsedTime(clock.GetTimestamp(), at);
                 deadlines.Dequeue();
             }
 
@@ -44,7 +53,10 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         }
     }
 
-    /// <summary>Starts an attempt. Returns its result if it finishes immediately. Otherwise <c>ended</c> is called later, on any thread.</summary>
+    /// <summary>
+    /// Starts an attempt. Returns its result if it finishes immediately. Otherwise <c>ended</c> is called later, on any
+    /// thread.
+    /// </summary>
     public WorkEnded? Start(ArmedAttempt attempt, Handover? handover = null, CronLaunch? cron = null)
     {
         // A no-op ends immediately, so it needs no tracking and cannot be stopped.
@@ -63,17 +75,30 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
 
     /// <summary>Takes over a command that an earlier process started. Its shim keeps enforcing the timeout.</summary>
     public void Adopt(ArmedAttempt attempt, ShimCommand command) =>
-        RunInBackground(new Run(attempt, settings.NodeName, command.Output, clock), (run, stop) => new(command.WaitAsync(run, stop)));
+        RunInBackground(new Run(attempt, settings.NodeName, command.Output, clock), (run, stop) =>
+            new(command.WaitAsync(run, stop))
+        );
 
-    private void Launch(ArmedAttempt attempt, Handover? handover, CronLaunch? cron, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
+    private void Launch(
+        ArmedAttempt attempt,
+        Handover? handover,
+        CronLaunch? cron,
+        Func<Run, CancellationToken, ValueTask<RunEnd>> perform
+    )
     {
-        var run = new Run(attempt, settings.NodeName, new OutputBuffer(settings.OutputLimit), clock, pid => began(attempt.Id, pid))
+        var run = new Run(attempt, settings.NodeName, new OutputBuffer(settings.OutputLimit), clock, pid =>
+            began(attempt.Id, pid)
+        )
         {
             TraceParent = traces?.TraceParentOf(attempt.Id),
             Handover = handover,
             Cron = cron,
         };
-        if (attempt.Timeout is { } timeout) deadlines.Enqueue(attempt.Id, clock.GetTimestamp() + (long)(timeout.TotalSeconds * clock.TimestampFrequency));
+        if (attempt.Timeout is { } timeout)
+            deadlines.Enqueue(
+                attempt.Id,
+                clock.GetTimestamp() + (long)(timeout.TotalSeconds * clock.TimestampFrequency)
+            );
         RunInBackground(run, perform);
     }
 
@@ -89,14 +114,32 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         {
             ResourceUsage? usage = null;
             var logging = Lines?.Begin(run);
-            var end = stop.ApplyStopReason(await perform(run with { Kill = stop.Killed, StopReason = () => stop.Reason, OnResourceUsage = used => usage = used }, stop.Requested));
-            var over = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, end.At ?? clock.Now(), run.Output)
+            var end = stop.ApplyStopReason(
+                await perform(
+                    run with
+                    {
+                        Kill = stop.Killed,
+                        StopReason = () => stop.Reason,
+                        OnResourceUsage = used => usage = used,
+                    },
+                    stop.Requested
+                )
+            );
+            var over = new WorkEnded(
+                run.Attempt,
+                end.Outcome,
+                end.ExitCode,
+                end.Reason,
+                end.At ?? clock.Now(),
+                run.Output
+            )
             {
                 Usage = usage,
                 Files = end.Files,
             };
             // A line that is logged live has no other output destination.
-            if (logging is not null) await logging(end);
+            if (logging is not null)
+                await logging(end);
             ended(logging is null ? await copier.CopyAsync(over, policy, stop.Killed) : over);
         });
     }
@@ -104,33 +147,38 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     /// <summary>Asks the attempts that exceeded their timeout to stop.</summary>
     public void StopOverdue()
     {
-        while (NextDeadline <= TimeSpan.Zero) running[deadlines.Dequeue()].TimeOut();
+        while (NextDeadline <= TimeSpan.Zero)
+            running[deadlines.Dequeue()].TimeOut();
     }
 
     public void Stop(AttemptId id, Outcome outcome, string reason)
     {
-        if (running.TryGetValue(id, out var work)) work.Request(outcome, reason);
+        if (running.TryGetValue(id, out var work))
+            work.Request(outcome, reason);
     }
 
     /// <summary>Stops the running attempts as lost, because the node is shutting down.</summary>
     public void StopAllAsLost(Func<AttemptId, bool> except)
     {
         foreach (var (id, work) in running)
-            if (!except(id)) work.Request(Outcome.Lost, CutOff.FormatReason(settings.NodeName));
+            if (!except(id))
+                work.Request(Outcome.Lost, CutOff.FormatReason(settings.NodeName));
     }
 
     /// <summary>Kills the running attempts immediately, and cancels their output copies.</summary>
     public void KillAll(Func<AttemptId, bool> except)
     {
         foreach (var (id, work) in running)
-            if (!except(id)) work.Kill();
+            if (!except(id))
+                work.Kill();
     }
 
     public void Forget(AttemptId id)
     {
         Outputs.TryRemove(id, out _);
         running.Remove(id);
-        if (deadlines.Count > MaxStaleDeadlines && deadlines.Count > 4 * running.Count) PruneDeadlines();
+        if (deadlines.Count > MaxStaleDeadlines && deadlines.Count > 4 * running.Count)
+            PruneDeadlines();
     }
 
     // Otherwise an attempt with a one-day timeout that ends in a second would stay queued for a day.
@@ -143,7 +191,14 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
 }
 
 /// <summary>The result of an attempt's work.</summary>
-internal readonly record struct WorkEnded(ArmedAttempt Attempt, Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset At, OutputBuffer Output)
+internal readonly record struct WorkEnded(
+    ArmedAttempt Attempt,
+    Outcome Outcome,
+    int? ExitCode,
+    string Reason,
+    DateTimeOffset At,
+    OutputBuffer Output
+)
 {
     public ResourceUsage? Usage { get; init; }
 

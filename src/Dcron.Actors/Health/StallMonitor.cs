@@ -10,7 +10,11 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Health;
 
-/// <summary>Feeds the <see cref="StallDetector"/>, as a child of each term's scheduler. It never waits for a response, because a missing one is evidence too. Reports go to the log, the metrics and the scheduler, which serves them to clients and alerts. It persists nothing: its successor detects a continuing stall again.</summary>
+/// <summary>
+/// Feeds the <see cref="StallDetector"/>, as a child of each term's scheduler. It never waits for a response, because a
+/// missing one is evidence too. Reports go to the log, the metrics and the scheduler, which serves them to clients and
+/// alerts. It persists nothing: its successor detects a continuing stall again.
+/// </summary>
 internal sealed class StallMonitor : UntypedActor
 {
     /// <summary>Stalls must fit in one message with the rest of the scheduler's status.</summary>
@@ -31,16 +35,20 @@ internal sealed class StallMonitor : UntypedActor
     public StallMonitor(DcronSettings settings, IReadOnlyList<IActorRef> partitions, IPeers peers, TimeProvider clock)
     {
         times = new StallTimes(settings.StallAfter);
-this.partitions = partitions;
-this.peers = peers;
-this.clock = clock;
+        this.partitions = partitions;
+        this.peers = peers;
+        this.clock = clock;
         detector = new StallDetector(times, settings.NodeName, partitions.Count, clock.Now());
         meters = new StallMeters(settings.NodeName);
         timer = new WakeTimer(clock, Self);
     }
 
     public static SchedulerFeature Feature { get; } =
-        new("stalls", term => Props.Create(() => new StallMonitor(term.Settings, term.Partitions, new ClusterPeers(term.System), term.Clock)));
+        new("stalls", term =>
+            Props.Create(() =>
+                new StallMonitor(term.Settings, term.Partitions, new ClusterPeers(term.System), term.Clock)
+            )
+        );
 
     protected override void PreStart() => timer.WakeAt(clock.Now() + times.SampleInterval);
 
@@ -54,12 +62,23 @@ this.clock = clock;
     {
         switch (message)
         {
-            case Wake: OnWake(); break;
-            case Sampled { Sample: { } sample } m: detector.RecordSample(m.Partition, sample); break;
-            case Sampled: break;
-            case NodesShown m: detector.RecordNodes(m.Nodes); break;
-            case Probed m: detector.RecordProbe(m.Node, m.Probe); break;
-            default: Unhandled(message); break;
+            case Wake:
+                OnWake();
+                break;
+            case Sampled { Sample: { } sample } m:
+                detector.RecordSample(m.Partition, sample);
+                break;
+            case Sampled:
+                break;
+            case NodesShown m:
+                detector.RecordNodes(m.Nodes);
+                break;
+            case Probed m:
+                detector.RecordProbe(m.Node, m.Probe);
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
@@ -70,15 +89,23 @@ this.clock = clock;
         var report = detector.Evaluate(now);
         LogChanges(report);
         meters.UpdateGauges(report.Stalls);
-        Context.Parent.Tell(new StatusPart(Feature.Name, status => status with { Stalls = [.. report.Stalls.Take(MaxStallsShown)] }));
+        Context.Parent.Tell(
+            new StatusPart(Feature.Name, status => status with { Stalls = [.. report.Stalls.Take(MaxStallsShown)] })
+        );
         Context.Parent.Tell(new StallsEvaluated(report));
 
         Context.ActorSelection($"/user/{ClusterPeers.DirectoryName}").Tell(new AskNodes(), Self);
-        foreach (var node in detector.NodesToProbe) Probe(node, now);
+        foreach (var node in detector.NodesToProbe)
+            Probe(node, now);
         // Queries expire, so that a partition that was stuck does not compute a sample for each queued one.
         var expiresAt = now + times.StallAfter;
         foreach (var (index, partition) in partitions.Index())
-            partition.Tell(new PartitionQuery((state, at) => new Sampled(index, at > expiresAt ? null : state.SampleWork(at)), Self));
+            partition.Tell(
+                new PartitionQuery(
+                    (state, at) => new Sampled(index, at > expiresAt ? null : state.SampleWork(at)),
+                    Self
+                )
+            );
     }
 
     private void Probe(string node, DateTimeOffset now)
@@ -90,8 +117,14 @@ this.clock = clock;
         }
 
         var timeout = times.SampleInterval > MinProbeTimeout ? times.SampleInterval : MinProbeTimeout;
-        _ = executor.Ask<NodeAttempts>(new AskAttempts(0), timeout, CancellationToken.None).PipeTo(
-            Self, Self, success: answer => new Probed(node, new ExecutorProbe(now, answer)), failure: _ => new Probed(node, new ExecutorProbe(now, null)));
+        _ = executor
+            .Ask<NodeAttempts>(new AskAttempts(0), timeout, CancellationToken.None)
+            .PipeTo(
+                Self,
+                Self,
+                success: answer => new Probed(node, new ExecutorProbe(now, answer)),
+                failure: _ => new Probed(node, new ExecutorProbe(now, null))
+            );
     }
 
     private void LogChanges(StallReport report)
@@ -99,12 +132,17 @@ this.clock = clock;
         foreach (var stall in report.Stalls.Where(stall => loggedCauses.GetValueOrDefault(stall.Node) != stall.Cause))
             log.Warning("{0}. {1}", stall.Summary, stall.Remedy);
         var causes = report.Stalls.ToDictionary(stall => stall.Node, stall => stall.Cause);
-        foreach (var node in loggedCauses.Keys.Except(causes.Keys)) log.Info("The stall on node {0} is resolved.", node);
+        foreach (var node in loggedCauses.Keys.Except(causes.Keys))
+            log.Info("The stall on node {0} is resolved.", node);
         loggedCauses = causes;
     }
 
     /// <param name="Sample">Null if the query had expired.</param>
-    private sealed record Sampled(int Partition, WorkSample? Sample) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record Sampled(int Partition, WorkSample? Sample)
+        : INoSerializationVerificationNeeded,
+            IDeadLetterSuppression;
 
-    private sealed record Probed(string Node, ExecutorProbe Probe) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record Probed(string Node, ExecutorProbe Probe)
+        : INoSerializationVerificationNeeded,
+            IDeadLetterSuppression;
 }

@@ -9,7 +9,8 @@ internal sealed class BatchCoalescer
     public List<AttemptRecord> MergeAttempts(List<WriteQueue.Batch> batches)
     {
         foreach (var attempt in batches.SelectMany(b => b.Attempts))
-            if (!best.TryAdd(attempt.Id, attempt)) best[attempt.Id] = Evidence.ChooseBetter(best[attempt.Id], attempt);
+            if (!best.TryAdd(attempt.Id, attempt))
+                best[attempt.Id] = Evidence.ChooseBetter(best[attempt.Id], attempt);
         List<AttemptRecord> records = [.. best.Values];
         best.Clear();
         return records;
@@ -18,7 +19,8 @@ internal sealed class BatchCoalescer
     public static List<SkipRecord> MergeSkips(List<WriteQueue.Batch> batches)
     {
         var latest = new Dictionary<(JobId, DateTimeOffset, DateTimeOffset, string), SkipRecord>();
-        foreach (var skip in batches.SelectMany(b => b.Skips)) latest[(skip.Job, skip.After, skip.Through, skip.Suffix)] = skip;
+        foreach (var skip in batches.SelectMany(b => b.Skips))
+            latest[(skip.Job, skip.After, skip.Through, skip.Suffix)] = skip;
         return [.. latest.Values];
     }
 }

@@ -8,16 +8,19 @@ internal enum CleanupTask
     TrimByAge,
 }
 
-/// <summary>Remembers each failing cleanup task until that same task succeeds, so that the health check does not flap.</summary>
+/// <summary>
+/// Remembers each failing cleanup task until that same task succeeds, so that the health check does not flap.
+/// </summary>
 internal sealed class CleanupFailures
 {
     private readonly Dictionary<CleanupTask, (DateTimeOffset Since, string Reason)> failing = [];
     private readonly HashSet<JobId> untrimmed = [];
 
     /// <summary>Describes the oldest failure, or is empty.</summary>
-    public string Warning => failing.Count > 0 && failing.Values.MinBy(failure => failure.Since) is var (since, reason)
-        ? $"History cleanup has been failing since {since:u}, so the history may keep growing. {reason}"
-        : "";
+    public string Warning =>
+        failing.Count > 0 && failing.Values.MinBy(failure => failure.Since) is var (since, reason)
+            ? $"History cleanup has been failing since {since:u}, so the history may keep growing. {reason}"
+            : "";
 
     /// <param name="jobs">The jobs that were being trimmed. The failure lasts until all of them have been.</param>
     public void RecordFailure(CleanupTask task, string reason, DateTimeOffset now, IEnumerable<JobId> jobs)
@@ -29,6 +32,7 @@ internal sealed class CleanupFailures
     public void RecordSuccess(CleanupTask task, IEnumerable<JobId> jobs)
     {
         untrimmed.ExceptWith(jobs);
-        if (task != CleanupTask.TrimJobs || untrimmed.Count == 0) failing.Remove(task);
+        if (task != CleanupTask.TrimJobs || untrimmed.Count == 0)
+            failing.Remove(task);
     }
 }

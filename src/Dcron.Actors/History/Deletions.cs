@@ -29,7 +29,9 @@ internal sealed class Deletions
     public void Complete(JobId job, object answer)
     {
         jobs.Remove(job);
-        if (!askers.Remove(job, out var waiting)) return;
-        foreach (var asker in waiting) asker.Tell(answer);
+        if (!askers.Remove(job, out var waiting))
+            return;
+        foreach (var asker in waiting)
+            asker.Tell(answer);
     }
 }

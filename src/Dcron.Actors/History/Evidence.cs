@@ -1,10 +1,24 @@
 namespace Dcron.Actors.History;
 
-/// <summary>Ranks records of the same attempt by reliability. Records can arrive late, twice and out of order: a node that was presumed lost may report after all, or a sender may resend a record after dropping its output.</summary>
+/// <summary>
+/// Ranks records of the same attempt by reliability. Records can arrive late, twice and out of order: a node that was
+/// presumed lost may report after all, or a sender may resend a record after dropping its output.
+/// </summary>
 public static class Evidence
 {
-    /// <summary>Scores a record. The higher score wins, and the later record wins a tie. An observed result beats an inferred one (Lost), then a known start time beats none, then output beats none. Deleted output beats output, so that a resent record cannot restore it.</summary>
-    public static int Score(AttemptRecord record) => Score(record.Result) + record.Output switch { "" => 0, OutputNotes.Deleted => 2, _ => 1 };
+    /// <summary>
+    /// Scores a record. The higher score wins, and the later record wins a tie. An observed result beats an inferred
+    /// one (Lost), then a known start time beats none, then output beats none. Deleted output beats output, so that a
+    /// resent record cannot restore it.
+    /// </summary>
+    public static int Score(AttemptRecord record) =>
+        Score(record.Result)
+        + record.Output switch
+        {
+            "" => 0,
+            OutputNotes.Deleted => 2,
+            _ => 1,
+        };
 
     /// <summary>Scores a result without its output.</summary>
     public static int Score(AttemptResult result)
@@ -15,5 +29,6 @@ public static class Evidence
     }
 
     /// <summary>Chooses which of two records of the same attempt to keep.</summary>
-    public static AttemptRecord ChooseBetter(AttemptRecord earlier, AttemptRecord later) => Score(later) >= Score(earlier) ? later : earlier;
+    public static AttemptRecord ChooseBetter(AttemptRecord earlier, AttemptRecord later) =>
+        Score(later) >= Score(earlier) ? later : earlier;
 }

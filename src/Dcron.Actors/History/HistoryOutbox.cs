@@ -3,8 +3,16 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.History;
 
-/// <summary>A sender's unacknowledged history records: an executor's finished attempts, or a partition's attempts and skips. It batches them in order, resends them until they are acknowledged, and fails over to the next history node on a timeout. Over its size limit, it drops the oldest output first and notes that in the record. Records are dropped last. Not thread-safe.</summary>
-/// <remarks>A batch has at most 1,000 records that need a row, and at most 1 MiB (about 5,000 packable results). A record that exceeds <see cref="MessageSize.MaxBytes"/> is sent without its output.</remarks>
+/// <summary>
+/// A sender's unacknowledged history records: an executor's finished attempts, or a partition's attempts and skips. It
+/// batches them in order, resends them until they are acknowledged, and fails over to the next history node on a
+/// timeout. Over its size limit, it drops the oldest output first and notes that in the record. Records are dropped
+/// last. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// A batch has at most 1,000 records that need a row, and at most 1 MiB (about 5,000 packable results). A record that
+/// exceeds <see cref="MessageSize.MaxBytes"/> is sent without its output.
+/// </remarks>
 public sealed class HistoryOutbox
 {
     public const int MaxBatchRecords = 1_000;
@@ -27,12 +35,13 @@ public sealed class HistoryOutbox
     private int target;
 
     /// <param name="outputBound">The total size in bytes above which output is dropped.</param>
-    /// <param name="recordBound">The total size in bytes above which the oldest records are dropped, once no output is left.</param>
-    public HistoryOutbox(long outputBound = 64L * 1024 * 1024, long recordBound = 256L * 1024 * 1024) 
-{
-this.outputBound = outputBound;
-this.recordBound = recordBound;
-}
+    /// <param name="recordBound">The total size in bytes above which the oldest records are dropped, once no output is
+    /// left.</param>
+    public HistoryOutbox(long outputBound = 64L * 1024 * 1024, long recordBound = 256L * 1024 * 1024)
+    {
+        this.outputBound = outputBound;
+        this.recordBound = recordBound;
+    }
 
     /// <summary>The number of records, including those in flight.</summary>
     public int Count => waiting.Count + inFlight.Sum(f => f.Entries.Count);
@@ -40,18 +49,22 @@ this.recordBound = recordBound;
     public long Bytes { get; private set; }
 
     /// <summary>All unacknowledged records, oldest first. The sender's snapshot must include them.</summary>
-    public OutboxBatch Unacknowledged => CreateBatch(0, [.. inFlight.OrderBy(f => f.Batch.Number).SelectMany(f => f.Entries), .. waiting]);
+    public OutboxBatch Unacknowledged =>
+        CreateBatch(0, [.. inFlight.OrderBy(f => f.Batch.Number).SelectMany(f => f.Entries), .. waiting]);
 
     /// <summary>The number of records whose output was dropped.</summary>
     public long OutputsDropped { get; private set; }
 
     /// <summary>Queues a record.</summary>
-    /// <returns>Attempts that were dropped to stay within the limit and will never be recorded. Empty except after a very long history outage.</returns>
+    /// <returns>Attempts that were dropped to stay within the limit and will never be recorded. Empty except after a
+    /// very long history outage.</returns>
     public IReadOnlyList<AttemptId> Add(AttemptRecord record)
     {
         var entry = new Entry(record);
-        if (entry.Bytes > MessageSize.MaxBytes) Drop(entry, TooLargeNote);
-        if (record.Output.Length > 0) waitingWithOutput.Enqueue(entry);
+        if (entry.Bytes > MessageSize.MaxBytes)
+            Drop(entry, TooLargeNote);
+        if (record.Output.Length > 0)
+            waitingWithOutput.Enqueue(entry);
         return Add(entry);
     }
 
@@ -63,19 +76,24 @@ this.recordBound = recordBound;
     public OutboxBatch? Acknowledge(long number)
     {
         var index = inFlight.FindIndex(f => f.Batch.Number == number);
-        if (index < 0) return null;
+        if (index < 0)
+            return null;
         var flight = inFlight[index];
         inFlight.RemoveAt(index);
         Bytes -= flight.Entries.Sum(e => (long)e.Bytes);
         return flight.Batch;
     }
 
-    /// <summary>Returns the new batches, and those unacknowledged for <see cref="AcknowledgementTimeout"/>. Call it at least once a second.</summary>
+    /// <summary>
+    /// Returns the new batches, and those unacknowledged for <see cref="AcknowledgementTimeout"/>. Call it at least
+    /// once a second.
+    /// </summary>
     public IReadOnlyList<OutboxSend> TakeDue(DateTimeOffset now)
     {
         // A clock that was set back must not stop the resends.
         var unanswered = inFlight.Where(f => now - f.SentAt >= AcknowledgementTimeout || now < f.SentAt).ToList();
-        if (unanswered.Count > 0) target++;
+        if (unanswered.Count > 0)
+            target++;
         while (inFlight.Count < MaxInFlight && waiting.Count > 0)
         {
             var flight = FormBatch();
@@ -83,7 +101,8 @@ this.recordBound = recordBound;
             unanswered.Add(flight);
         }
 
-        foreach (var flight in unanswered) flight.SentAt = now;
+        foreach (var flight in unanswered)
+            flight.SentAt = now;
         return unanswered.ConvertAll(f => new OutboxSend(target, f.Batch));
     }
 
@@ -93,19 +112,22 @@ this.recordBound = recordBound;
         Bytes += entry.Bytes;
         while (Bytes > outputBound && waitingWithOutput.TryDequeue(out var oldest))
         {
-            if (oldest.Sent) continue;
+            if (oldest.Sent)
+                continue;
             Bytes -= oldest.Bytes;
             Drop(oldest, HistoryUnavailableNote);
             Bytes += oldest.Bytes;
         }
 
-        if (Bytes <= recordBound) return [];
+        if (Bytes <= recordBound)
+            return [];
         var givenUp = new List<AttemptId>();
         while (Bytes > recordBound && waiting.TryDequeue(out var oldest))
         {
             oldest.Sent = true;
             Bytes -= oldest.Bytes;
-            if (oldest.Attempt is { } attempt) givenUp.Add(attempt.Id);
+            if (oldest.Attempt is { } attempt)
+                givenUp.Add(attempt.Id);
         }
 
         return givenUp;
@@ -113,7 +135,8 @@ this.recordBound = recordBound;
 
     private void Drop(Entry entry, string why)
     {
-        if (entry.Attempt is not { Output.Length: > 0 }) return;
+        if (entry.Attempt is not { Output.Length: > 0 })
+            return;
         entry.DropOutput(why);
         OutputsDropped++;
     }
@@ -122,38 +145,42 @@ this.recordBound = recordBound;
     {
         var entries = new List<Entry>(Math.Min(waiting.Count, MaxBatchRecords));
         var budget = new MessageBudget(MaxBatchBytes);
-var rows = 0;
+        var rows = 0;
         while (rows < MaxBatchRecords && waiting.TryPeek(out var next) && budget.TryAdd(next.Bytes))
         {
             waiting.Dequeue().Sent = true;
             entries.Add(next);
-            if (next.Attempt is null || PackEntry.NeedsRow(next.Attempt)) rows++;
+            if (next.Attempt is null || PackEntry.NeedsRow(next.Attempt))
+                rows++;
         }
 
         // Both queues have the same order, so the sent entries are at the front.
-        while (waitingWithOutput.TryPeek(out var front) && front.Sent) waitingWithOutput.Dequeue();
+        while (waitingWithOutput.TryPeek(out var front) && front.Sent)
+            waitingWithOutput.Dequeue();
 
         return new InFlightBatch(entries, CreateBatch(++lastNumber, entries));
     }
 
-    private static OutboxBatch CreateBatch(long number, List<Entry> entries) => new(
-        number,
-        entries.Where(e => e.Attempt is not null).Select(e => e.Attempt!).ToImmutableArray(),
-        entries.Where(e => e.Skip is not null).Select(e => e.Skip!).ToImmutableArray());
+    private static OutboxBatch CreateBatch(long number, List<Entry> entries) =>
+        new(
+            number,
+            entries.Where(e => e.Attempt is not null).Select(e => e.Attempt!).ToImmutableArray(),
+            entries.Where(e => e.Skip is not null).Select(e => e.Skip!).ToImmutableArray()
+        );
 
     private sealed class Entry
     {
-        public Entry(AttemptRecord attempt) 
-{
-Attempt = attempt;
-Bytes = RecordOverhead + MessageSize.Of(attempt);
-}
+        public Entry(AttemptRecord attempt)
+        {
+            Attempt = attempt;
+            Bytes = RecordOverhead + MessageSize.Of(attempt);
+        }
 
-        public Entry(SkipRecord skip) 
-{
-Skip = skip;
-Bytes = RecordOverhead + MessageSize.Of(skip);
-}
+        public Entry(SkipRecord skip)
+        {
+            Skip = skip;
+            Bytes = RecordOverhead + MessageSize.Of(skip);
+        }
 
         public AttemptRecord? Attempt { get; private set; }
         public SkipRecord? Skip { get; }

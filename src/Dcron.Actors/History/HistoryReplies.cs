@@ -14,11 +14,14 @@ internal static class HistoryReplies
     public static ExecutionsListed ForPage(Page<RecordedExecution> page, Func<ExecutionId, string> cursorAfter)
     {
         var fit = MessageBudget.Take(page.Items.Select(ShrinkToFit), MessageSize.Of, MessageSize.MaxBytes);
-        return new ExecutionsListed(new Page<RecordedExecution>(fit, fit.Length == page.Items.Length ? page.Next : cursorAfter(fit[^1].Id)));
+        return new ExecutionsListed(
+            new Page<RecordedExecution>(fit, fit.Length == page.Items.Length ? page.Next : cursorAfter(fit[^1].Id))
+        );
     }
 
     /// <summary>If not all output fits, keeps that of the latest attempts and counts the rest as truncated.</summary>
-    public static ExecutionFound ForExecution(RecordedExecution? execution) => new(execution is null ? null : ShrinkToFit(execution));
+    public static ExecutionFound ForExecution(RecordedExecution? execution) =>
+        new(execution is null ? null : ShrinkToFit(execution));
 
     public static object ForRange(ReadRange asked, RecordedRange range)
     {
@@ -26,52 +29,79 @@ internal static class HistoryReplies
         return bytes <= MessageSize.MaxBytes
             ? new RangeRead(range)
             : new HistoryFailed(
-                $"The history of {asked.Job} from {asked.After:u} to {asked.Through:u} is too large for one response: request a shorter time range.")
+                $"The history of {asked.Job} from {asked.After:u} to {asked.Through:u} is too large for one response: request a shorter time range."
+            )
             {
                 TooMuch = true,
             };
     }
 
-    /// <summary>Returns the summaries after the cursor. A remote caller gets only as many as fit, in name order.</summary>
+    /// <summary>
+    /// Returns the summaries after the cursor. A remote caller gets only as many as fit, in name order.
+    /// </summary>
     public static SummaryRead ForSummaries(ReadSummary asked, ImmutableArray<JobSummary> all, bool isRemote)
     {
         var jobs = asked.Behind is { } behind ? all.RemoveAll(summary => summary.Job <= behind) : all;
-        if (!isRemote) return new SummaryRead(jobs, null);
-        var sized = jobs.OrderBy(summary => summary.Job).Select(summary => WithSize(summary) is { Bytes: <= MessageSize.MaxBytes } whole
-            ? whole
-            : WithSize(JobSummary.Omitted(summary.Job)));
+        if (!isRemote)
+            return new SummaryRead(jobs, null);
+        var sized = jobs.OrderBy(summary => summary.Job)
+            .Select(summary =>
+                WithSize(summary) is { Bytes: <= MessageSize.MaxBytes } whole
+                    ? whole
+                    : WithSize(JobSummary.Omitted(summary.Job))
+            );
         var fit = MessageBudget.Take(sized, one => one.Bytes, MessageSize.MaxBytes);
-        return new SummaryRead([.. fit.Select(one => one.Summary)], fit.Length < jobs.Length ? fit[^1].Summary.Job : null);
+        return new SummaryRead(
+            [.. fit.Select(one => one.Summary)],
+            fit.Length < jobs.Length ? fit[^1].Summary.Job : null
+        );
 
         static (JobSummary Summary, int Bytes) WithSize(JobSummary summary) => (summary, MessageSize.Of(summary));
     }
 
     private static RecordedExecution ShrinkToFit(RecordedExecution execution)
     {
-        if (Fits(execution)) return execution;
+        if (Fits(execution))
+            return execution;
 
         // Every attempt repeats the request of its run, and views read only the first.
         var first = execution.Attempts.FirstOrDefault(a => a.Request is not null);
-        var attempts = execution.Attempts.Select(a => ReferenceEquals(a, first) ? a : a with { Request = null }).ToList();
+        var attempts = execution
+            .Attempts.Select(a => ReferenceEquals(a, first) ? a : a with { Request = null })
+            .ToList();
         if (!Fits(execution with { Attempts = [.. attempts.Select(WithoutOutput)] }))
-            attempts = attempts.ConvertAll(a => a with { Result = a.Result with { Reason = Excerpt.Head(a.Result.Reason, MaxReasonLength) } });
+            attempts = attempts.ConvertAll(a =>
+                a with
+                {
+                    Result = a.Result with { Reason = Excerpt.Head(a.Result.Reason, MaxReasonLength) },
+                }
+            );
 
         var shown = attempts.ConvertAll(WithoutOutput);
         var room = MessageSize.MaxBytes - shown.Sum(MessageSize.Of);
         foreach (var (i, attempt) in attempts.Index().OrderByDescending(x => x.Item.Result.FinishedAt))
         {
             var output = MessageSize.Of(attempt) - MessageSize.Of(shown[i]);
-            if (output <= room) {
-shown[i] = attempt;
-room = room - output;
-}
+            if (output <= room)
+            {
+                shown[i] = attempt;
+                room = room - output;
+            }
         }
 
-        return execution with { Attempts = [.. shown] };
+        return execution with
+        {
+            Attempts = [.. shown],
+        };
     }
 
-    private static bool Fits(RecordedExecution execution) => execution.Attempts.Sum(a => (long)MessageSize.Of(a)) <= MessageSize.MaxBytes;
+    private static bool Fits(RecordedExecution execution) =>
+        execution.Attempts.Sum(a => (long)MessageSize.Of(a)) <= MessageSize.MaxBytes;
 
     private static AttemptRecord WithoutOutput(AttemptRecord attempt) =>
-        attempt with { Output = "", OutputCut = attempt.OutputCut + Encoding.UTF8.GetByteCount(attempt.Output) };
+        attempt with
+        {
+            Output = "",
+            OutputCut = attempt.OutputCut + Encoding.UTF8.GetByteCount(attempt.Output),
+        };
 }

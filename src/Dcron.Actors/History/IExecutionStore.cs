@@ -2,25 +2,50 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.History;
 
-/// <summary>Stores finished attempts with their output, and skipped due times. Only <see cref="HistoryActor"/> calls it, with at most one write and one trim at a time. Every method throws if the store is unavailable. Records are written atomically.</summary>
+/// <summary>
+/// Stores finished attempts with their output, and skipped due times. Only <see cref="HistoryActor"/> calls it, with at
+/// most one write and one trim at a time. Every method throws if the store is unavailable. Records are written
+/// atomically.
+/// </summary>
 public interface IExecutionStore
 {
     /// <summary>Creates any missing schema. Called before anything else, and again after a failure.</summary>
     Task InitializeAsync(CancellationToken cancel);
 
-    /// <summary>Upserts attempts by <see cref="AttemptId"/>, and skips by job and range. An existing attempt is replaced only by a record with at least the same <see cref="Evidence"/> score.</summary>
-    /// <exception cref="RecordRefusedException">The store is available but rejects a record. Nothing was written.</exception>
-    Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel);
+    /// <summary>
+    /// Upserts attempts by <see cref="AttemptId"/>, and skips by job and range. An existing attempt is replaced only by
+    /// a record with at least the same <see cref="Evidence"/> score.
+    /// </summary>
+    /// <exception cref="RecordRefusedException">The store is available but rejects a record. Nothing was
+    /// written.</exception>
+    Task WriteAsync(
+        IReadOnlyCollection<AttemptRecord> attempts,
+        IReadOnlyCollection<SkipRecord> skips,
+        CancellationToken cancel
+    );
 
-    /// <summary>Lists a job's executions, newest due time first, with attempts but without output. <see cref="AttemptRecord.Keep"/> is not stored, so results have the default.</summary>
-    /// <param name="cursor">A <see cref="Page{T}.Next"/> value, or null to start at the newest. Stable under concurrent writes.</param>
+    /// <summary>
+    /// Lists a job's executions, newest due time first, with attempts but without output.
+    /// <see cref="AttemptRecord.Keep"/> is not stored, so results have the default.
+    /// </summary>
+    /// <param name="cursor">A <see cref="Page{T}.Next"/> value, or null to start at the newest. Stable under concurrent
+    /// writes.</param>
     /// <exception cref="FormatException">The cursor is invalid.</exception>
     Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel);
 
-    /// <summary>Searches the executions of all jobs, newest due time first, with attempts but without output. If matches are sparse, a page may be short or empty. Only the last page has no <see cref="Page{T}.Next"/>.</summary>
-    /// <param name="cursor">A <see cref="Page{T}.Next"/> value, which is the preceding execution's id, or null to start at the newest. Stable under concurrent writes.</param>
+    /// <summary>
+    /// Searches the executions of all jobs, newest due time first, with attempts but without output. If matches are
+    /// sparse, a page may be short or empty. Only the last page has no <see cref="Page{T}.Next"/>.
+    /// </summary>
+    /// <param name="cursor">A <see cref="Page{T}.Next"/> value, which is the preceding execution's id, or null to start
+    /// at the newest. Stable under concurrent writes.</param>
     /// <exception cref="FormatException">The cursor is invalid.</exception>
-    Task<Page<RecordedExecution>> SearchAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel);
+    Task<Page<RecordedExecution>> SearchAsync(
+        ExecutionQuery query,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    );
 
     /// <summary>Executions counted by due time. The bounds are as for <see cref="ChartBuilder"/>.</summary>
     /// <exception cref="ArgumentException">There would be no step, or too many.</exception>
@@ -29,25 +54,58 @@ public interface IExecutionStore
     /// <summary>Returns an execution with its output, or null if it is not recorded.</summary>
     Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel);
 
-    /// <summary>Reads a job's executions, without output, and overlapping skips, for due times after <paramref name="after"/> and through <paramref name="through"/>. Returns at most the oldest <see cref="Accounting.MaxEntries"/> plus one of each. The extra one signals that the range is too wide.</summary>
-    Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel);
+    /// <summary>
+    /// Reads a job's executions, without output, and overlapping skips, for due times after <paramref name="after"/>
+    /// and through <paramref name="through"/>. Returns at most the oldest <see cref="Accounting.MaxEntries"/> plus one
+    /// of each. The extra one signals that the range is too wide.
+    /// </summary>
+    Task<RecordedRange> ReadRangeAsync(
+        JobId job,
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    );
 
-    /// <summary>Summarizes a range for all jobs with records in it, in no particular order. Successes are reduced to their due times.</summary>
-    Task<ImmutableArray<JobSummary>> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel);
+    /// <summary>
+    /// Summarizes a range for all jobs with records in it, in no particular order. Successes are reduced to their due
+    /// times.
+    /// </summary>
+    Task<ImmutableArray<JobSummary>> SummarizeAsync(
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    );
 
-    /// <summary>Deletes records beyond each job's retention policy, oldest first: at most <paramref name="most"/> rows per job, and any number of packed results. Returns the jobs with more to delete. Skips have the same count and age limits as executions. The trimmed range is recorded in <see cref="RecordedRange.TrimmedThrough"/>.</summary>
-    Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel);
+    /// <summary>
+    /// Deletes records beyond each job's retention policy, oldest first: at most <paramref name="most"/> rows per job,
+    /// and any number of packed results. Returns the jobs with more to delete. Skips have the same count and age limits
+    /// as executions. The trimmed range is recorded in <see cref="RecordedRange.TrimmedThrough"/>.
+    /// </summary>
+    Task<IReadOnlyCollection<JobId>> TrimAsync(
+        IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
+        DateTimeOffset now,
+        int most,
+        CancellationToken cancel
+    );
 
-    /// <summary>Deletes up to <paramref name="most"/> rows of any job that ended before <paramref name="before"/>. Returns the number deleted.</summary>
+    /// <summary>
+    /// Deletes up to <paramref name="most"/> rows of any job that ended before <paramref name="before"/>. Returns the
+    /// number deleted.
+    /// </summary>
     Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel);
 
     /// <summary>The last time this node evicted history to stay within the size limit, or null.</summary>
     HistoryEviction? LastEviction => null;
 
-    /// <summary>A warning if the disk was nearly full at the last <see cref="RunMaintenanceAsync"/>. Empty otherwise, or if unknown.</summary>
+    /// <summary>
+    /// A warning if the disk was nearly full at the last <see cref="RunMaintenanceAsync"/>. Empty otherwise, or if
+    /// unknown.
+    /// </summary>
     string LowSpaceWarning => "";
 
-    /// <summary>Whether results may be in packs, as far as this node has seen. It only decides the order of trimming.</summary>
+    /// <summary>
+    /// Whether results may be in packs, as far as this node has seen. It only decides the order of trimming.
+    /// </summary>
     bool HasPacks => false;
 
     /// <summary>Whether trimming this job is expensive enough to postpone. Checked every minute.</summary>

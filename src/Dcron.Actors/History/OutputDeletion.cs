@@ -2,25 +2,37 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.History;
 
-/// <summary>Replaces recorded output by a note, in any store. The records stay, so every due time is still accounted for.</summary>
+/// <summary>
+/// Replaces recorded output by a note, in any store. The records stay, so every due time is still accounted for.
+/// </summary>
 internal static class OutputDeletion
 {
     // Small, because writes of new results wait for each step.
     private const int ExecutionsPerStep = 25;
 
-    public static async Task<OutputDeleted> StepAsync(IExecutionStore store, DeleteOutput asked, CancellationToken cancel)
+    public static async Task<OutputDeleted> StepAsync(
+        IExecutionStore store,
+        DeleteOutput asked,
+        CancellationToken cancel
+    )
     {
-        var page = asked.Execution is null ? await store.ListAsync(asked.Job, asked.Cursor, ExecutionsPerStep, cancel) : null;
+        var page = asked.Execution is null
+            ? await store.ListAsync(asked.Job, asked.Cursor, ExecutionsPerStep, cancel)
+            : null;
         var changed = 0;
-var records = new List<AttemptRecord>();
+        var records = new List<AttemptRecord>();
         foreach (var id in page?.Items.Select(execution => execution.Id) ?? [asked.Execution!.Value])
         {
-            var attempts = ((await store.FindAsync(id, cancel))?.Attempts ?? []).Where(attempt => attempt.Output is not ("" or OutputNotes.Deleted)).ToList();
-            if (attempts.Count > 0) changed++;
+            var attempts = ((await store.FindAsync(id, cancel))?.Attempts ?? [])
+                .Where(attempt => attempt.Output is not ("" or OutputNotes.Deleted))
+                .ToList();
+            if (attempts.Count > 0)
+                changed++;
             records.AddRange(attempts.Select(attempt => attempt with { Output = OutputNotes.Deleted, OutputCut = 0 }));
         }
 
-        if (records.Count > 0) await store.WriteAsync(records, [], cancel);
+        if (records.Count > 0)
+            await store.WriteAsync(records, [], cancel);
         return new OutputDeleted(changed, page?.Next);
     }
 }

@@ -6,7 +6,11 @@ namespace Dcron.Actors.History;
 /// <summary>From the scheduler to its local history: trim these jobs even if they have no new records.</summary>
 internal sealed record TrimJobs(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs) : INoSerializationVerificationNeeded;
 
-/// <summary>Schedules history trimming for jobs with new records. A job is queued after writing a tenth of its retention count, or an hour after writing, so that a job due every second is not trimmed every minute. A short maximum age shortens the hour.</summary>
+/// <summary>
+/// Schedules history trimming for jobs with new records. A job is queued after writing a tenth of its retention count,
+/// or an hour after writing, so that a job due every second is not trimmed every minute. A short maximum age shortens
+/// the hour.
+/// </summary>
 internal sealed class TrimPlan
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
@@ -21,18 +25,23 @@ internal sealed class TrimPlan
     public void RecordAttempt(AttemptRecord attempt, DateTimeOffset now)
     {
         var job = attempt.Id.Execution.Job;
-        if (!jobWrites.TryGetValue(job, out var entry)) jobWrites[job] = entry = new JobWrites();
+        if (!jobWrites.TryGetValue(job, out var entry))
+            jobWrites[job] = entry = new JobWrites();
         entry.Keep = attempt.Keep;
-entry.Due = attempt.Id.Execution.Due.UtcTicks;
+        entry.Due = attempt.Id.Execution.Due.UtcTicks;
         entry.CountWrite(now);
     }
 
-    /// <summary>A skip that an upstream job wrote for its dependent has no retention policy, so it counts only once another record has supplied one.</summary>
+    /// <summary>
+    /// A skip that an upstream job wrote for its dependent has no retention policy, so it counts only once another
+    /// record has supplied one.
+    /// </summary>
     public void RecordSkip(SkipRecord skip, DateTimeOffset now)
     {
         if (!jobWrites.TryGetValue(skip.Job, out var entry))
         {
-            if (skip.Keep is null) return;
+            if (skip.Keep is null)
+                return;
             jobWrites[skip.Job] = entry = new JobWrites();
         }
 
@@ -45,33 +54,48 @@ entry.Due = attempt.Id.Execution.Due.UtcTicks;
     {
         foreach (var (job, keep) in jobs)
         {
-            if (!jobWrites.TryGetValue(job, out var entry)) jobWrites[job] = entry = new JobWrites();
+            if (!jobWrites.TryGetValue(job, out var entry))
+                jobWrites[job] = entry = new JobWrites();
             (entry.Keep, entry.Rows) = (keep, Math.Max(entry.Rows, Math.Max(1, keep.Keep / 10)));
         }
     }
 
     /// <summary>Queues the jobs that are due for trimming, and forgets long-idle ones.</summary>
     /// <param name="shouldPostpone">Which jobs have to wait for a later plan.</param>
-    /// <param name="hasPacks">Orders jobs by bucket. Without packs, jobs that are due together are trimmed together, since their rows share pages.</param>
+    /// <param name="hasPacks">Orders jobs by bucket. Without packs, jobs that are due together are trimmed together,
+    /// since their rows share pages.</param>
     public void Plan(DateTimeOffset now, Func<JobId, bool>? shouldPostpone = null, bool hasPacks = false)
     {
         isByBucket = hasPacks;
         var due = new List<JobId>();
         foreach (var (job, entry) in jobWrites)
         {
-            if (entry.IsQueued) continue;
-            if (entry.Rows == 0 && now - entry.Since > IdleExpiry) jobWrites.Remove(job);
-            else if (entry.Rows > 0 && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= GetMaxWait(entry.Keep))) due.Add(job);
+            if (entry.IsQueued)
+                continue;
+            if (entry.Rows == 0 && now - entry.Since > IdleExpiry)
+                jobWrites.Remove(job);
+            else if (
+                entry.Rows > 0
+                && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= GetMaxWait(entry.Keep))
+            )
+                due.Add(job);
         }
 
         var ready = due.Where(job => shouldPostpone?.Invoke(job) != true);
-        foreach (var job in hasPacks ? ready.OrderBy(Shelves.BucketOf) : ready.OrderBy(job => (jobWrites[job].Due, job))) Enqueue(job, jobWrites[job]);
+        foreach (
+            var job in hasPacks ? ready.OrderBy(Shelves.BucketOf) : ready.OrderBy(job => (jobWrites[job].Due, job))
+        )
+            Enqueue(job, jobWrites[job]);
     }
 
-    /// <summary>Dequeues this many jobs. With packs, it adds the rest of the last job's bucket, so that the bucket is read only once.</summary>
+    /// <summary>
+    /// Dequeues this many jobs. With packs, it adds the rest of the last job's bucket, so that the bucket is read only
+    /// once.
+    /// </summary>
     public Dictionary<JobId, HistoryPolicy> TakeStep(int jobs)
     {
-        if (!isByBucket) return Dequeue(jobs);
+        if (!isByBucket)
+            return Dequeue(jobs);
         var bucket = Shelves.BucketOf(queue.Take(jobs).Last());
         return Dequeue(jobs + queue.Skip(jobs).TakeWhile(job => Shelves.BucketOf(job) == bucket).Count());
     }
@@ -83,7 +107,7 @@ entry.Due = attempt.Id.Execution.Due.UtcTicks;
         {
             var entry = jobWrites[job];
             entry.IsQueued = false;
-entry.Rows = 0;
+            entry.Rows = 0;
             taken[job] = entry.Keep;
         }
 
@@ -94,7 +118,8 @@ entry.Rows = 0;
     public void Requeue(IEnumerable<JobId> jobs)
     {
         foreach (var job in jobs)
-            if (jobWrites.TryGetValue(job, out var entry) && !entry.IsQueued) Enqueue(job, entry);
+            if (jobWrites.TryGetValue(job, out var entry) && !entry.IsQueued)
+                Enqueue(job, entry);
     }
 
     /// <summary>Defers these jobs and all queued ones to the next <see cref="Plan"/>.</summary>
@@ -102,7 +127,8 @@ entry.Rows = 0;
     {
         foreach (var job in jobs.Concat(queue))
         {
-            if (!jobWrites.TryGetValue(job, out var entry)) continue;
+            if (!jobWrites.TryGetValue(job, out var entry))
+                continue;
             entry.IsQueued = false;
             entry.Rows = Math.Max(entry.Rows, Math.Max(1, entry.Keep.Keep / 10));
         }
@@ -110,7 +136,8 @@ entry.Rows = 0;
         queue.Clear();
     }
 
-    private static TimeSpan GetMaxWait(HistoryPolicy keep) => keep.MaxAge / 10 is { } tenth && tenth < MaxWait ? tenth : MaxWait;
+    private static TimeSpan GetMaxWait(HistoryPolicy keep) =>
+        keep.MaxAge / 10 is { } tenth && tenth < MaxWait ? tenth : MaxWait;
 
     private void Enqueue(JobId job, JobWrites entry)
     {
@@ -135,7 +162,8 @@ entry.Rows = 0;
 
         public void CountWrite(DateTimeOffset now)
         {
-            if (Rows++ == 0) Since = now;
+            if (Rows++ == 0)
+                Since = now;
         }
     }
 }

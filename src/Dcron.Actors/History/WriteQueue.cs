@@ -4,7 +4,10 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.History;
 
-/// <summary>A bounded queue of batches for the store. Batches that arrive during a write share the next one (group commit). When it is full, it rejects batches, and their senders retry later or on another node.</summary>
+/// <summary>
+/// A bounded queue of batches for the store. Batches that arrive during a write share the next one (group commit). When
+/// it is full, it rejects batches, and their senders retry later or on another node.
+/// </summary>
 internal sealed class WriteQueue(long maxBytes)
 {
     private const int MaxRows = 4_000;
@@ -22,25 +25,41 @@ internal sealed class WriteQueue(long maxBytes)
     public bool IsEmpty => waiting.Count == 0;
 
     /// <summary>Returns false if the queue is full. A duplicate batch is ignored.</summary>
-    public bool TryEnqueue(IActorRef sender, long number, object ack, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips)
+    public bool TryEnqueue(
+        IActorRef sender,
+        long number,
+        object ack,
+        IReadOnlyList<AttemptRecord> attempts,
+        IReadOnlyList<SkipRecord> skips
+    )
     {
-        if (known.Contains((sender, number))) return true;
-        var size = attempts.Sum(a => (long)MessageSize.Of(a)) + skips.Sum(MessageSize.Of) + ((attempts.Count + skips.Count) * HistoryOutbox.RecordOverhead);
-        if (bytes > 0 && bytes + size > maxBytes) return false;
+        if (known.Contains((sender, number)))
+            return true;
+        var size =
+            attempts.Sum(a => (long)MessageSize.Of(a))
+            + skips.Sum(MessageSize.Of)
+            + ((attempts.Count + skips.Count) * HistoryOutbox.RecordOverhead);
+        if (bytes > 0 && bytes + size > maxBytes)
+            return false;
         known.Add((sender, number));
         waiting.Enqueue(new Batch(sender, number, ack, attempts, skips, size));
         bytes += size;
         return true;
     }
 
-    /// <summary>Dequeues the batches of the next write, at least one. They count towards the limit until <see cref="Release"/>.</summary>
+    /// <summary>
+    /// Dequeues the batches of the next write, at least one. They count towards the limit until <see cref="Release"/>.
+    /// </summary>
     public List<Batch> DequeueForWrite()
     {
         var taken = new List<Batch>();
         var rows = 0;
-var records = 0;
-var size = 0L;
-        bool Fits(Batch next) => rows + next.Rows <= MaxRows && records + next.Attempts.Count <= MaxRecords && size + next.Bytes <= MaxWriteBytes;
+        var records = 0;
+        var size = 0L;
+        bool Fits(Batch next) =>
+            rows + next.Rows <= MaxRows
+            && records + next.Attempts.Count <= MaxRecords
+            && size + next.Bytes <= MaxWriteBytes;
         while (waiting.TryPeek(out var next) && (taken.Count == 0 || Fits(next)))
         {
             taken.Add(waiting.Dequeue());
@@ -62,7 +81,14 @@ var size = 0L;
     }
 
     /// <param name="Ack">The reply to send once the batch is durable.</param>
-    internal sealed record Batch(IActorRef Sender, long Number, object Ack, IReadOnlyList<AttemptRecord> Attempts, IReadOnlyList<SkipRecord> Skips, long Bytes)
+    internal sealed record Batch(
+        IActorRef Sender,
+        long Number,
+        object Ack,
+        IReadOnlyList<AttemptRecord> Attempts,
+        IReadOnlyList<SkipRecord> Skips,
+        long Bytes
+    )
     {
         public int Rows { get; } = Attempts.Count(PackEntry.NeedsRow) + Skips.Count;
     }

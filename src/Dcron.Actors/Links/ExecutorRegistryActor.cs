@@ -10,7 +10,11 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Links;
 
-/// <summary>Persists the executor registry, as a child of the scheduler. It polls the gateways every second, lets <see cref="ExecutorRegistration"/> decide, and sends persisted changes to the gateways and the scheduler. After a restart, all timeouts and lease periods count from zero.</summary>
+/// <summary>
+/// Persists the executor registry, as a child of the scheduler. It polls the gateways every second, lets
+/// <see cref="ExecutorRegistration"/> decide, and sends persisted changes to the gateways and the scheduler. After a
+/// restart, all timeouts and lease periods count from zero.
+/// </summary>
 internal sealed class ExecutorRegistryActor : ClusterStateActor
 {
     private const int SnapshotEvery = 50;
@@ -26,18 +30,28 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         : base("links", term, clock, factsFrom: scheduler)
     {
         this.scheduler = scheduler;
-        registration = new ExecutorRegistration(new Incarnation(cluster.SelfUniqueAddress.Uid), term, lease, LinkDefaults.GetTimeouts(Context.System));
+        registration = new ExecutorRegistration(
+            new Incarnation(cluster.SelfUniqueAddress.Uid),
+            term,
+            lease,
+            LinkDefaults.GetTimeouts(Context.System)
+        );
         began = clock.GetTimestamp();
     }
 
     public static SchedulerFeature Feature { get; } =
-        new("roll", term => Props.Create(() => new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.Lease, term.Clock)).Supervised());
+        new("roll", term =>
+            Props
+                .Create(() => new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.Lease, term.Clock))
+                .Supervised()
+        );
 
     private IEnumerable<Member> SchedulerNodes => cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler));
 
     protected override bool Recover(object entry)
     {
-        if (entry is not RegistryChange change) return false;
+        if (entry is not RegistryChange change)
+            return false;
         registration.Apply(change);
         return true;
     }
@@ -53,9 +67,15 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     {
         switch (message)
         {
-            case Wake: registration.Tick(); PollGateways(); return true;
-            case ConnectionsReport m: HandleConnectionsReport(m); return true;
-            default: return false;
+            case Wake:
+                registration.Tick();
+                PollGateways();
+                return true;
+            case ConnectionsReport m:
+                HandleConnectionsReport(m);
+                return true;
+            default:
+                return false;
         }
     }
 
@@ -78,13 +98,21 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     private void HandleConnectionsReport(ConnectionsReport report)
     {
         gateways[report.From] = Sender;
-        if (report.Version == 0 && registration.Registry.Version > 0 && sentFullRegistry.Add(report.From)) Sender.Tell(new RegistryUpdate(report.From, Term, registration.Registry.ToFullChange()));
+        if (report.Version == 0 && registration.Registry.Version > 0 && sentFullRegistry.Add(report.From))
+            Sender.Tell(new RegistryUpdate(report.From, Term, registration.Registry.ToFullChange()));
         // A node that gossip has dropped still confirms leases while it finds itself in the membership table.
         var withoutHub = SchedulerNodes.Where(m => !NodeRoles.SupportsLinks(m.Roles)).Select(ProcessOf);
-        registration.SetGateways(SchedulerNodes.Select(ProcessOf).Concat(Facts.Members?.Members.Select(m => m.Process) ?? []).Except(withoutHub));
+        registration.SetGateways(
+            SchedulerNodes
+                .Select(ProcessOf)
+                .Concat(Facts.Members?.Members.Select(m => m.Process) ?? [])
+                .Except(withoutHub)
+        );
         registration.RecordReport(report);
-        foreach (var (node, hub) in registration.TakeChangedRoutes()) scheduler.Tell(new LinkRouted(node, hub is { } by ? gateways[by] : null));
-        if (registration.DecideNextChange(Clock.GetElapsedTime(began), Facts.Members?.Number ?? 0) is not { } step) return;
+        foreach (var (node, hub) in registration.TakeChangedRoutes())
+            scheduler.Tell(new LinkRouted(node, hub is { } by ? gateways[by] : null));
+        if (registration.DecideNextChange(Clock.GetElapsedTime(began), Facts.Members?.Number ?? 0) is not { } step)
+            return;
         Persist(step.Change, change =>
         {
             var before = registration.Registry;
@@ -100,12 +128,15 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     {
         List<Update> updates = [];
         var ends = step.Removals.ToDictionary(end => end.Process);
-var bars = step.Change.Barred.ToDictionary(bar => bar.Process, bar => bar.Why);
+        var bars = step.Change.Barred.ToDictionary(bar => bar.Process, bar => bar.Why);
         foreach (var process in bars.Keys.Union(ends.Keys))
         {
-            if (before.Barred.ContainsKey(process) || !before.Nodes.TryGetValue(process, out var node)) continue;
-            if (ends.GetValueOrDefault(process) is { HasLeft: true }) Log.Info("Node {0} ({1}) left the cluster.", node.Name, node.Address);
-            else Log.Warning("Node {0} was downed: {1}.", node.Name, bars.GetValueOrDefault(process, "it has crashed"));
+            if (before.Barred.ContainsKey(process) || !before.Nodes.TryGetValue(process, out var node))
+                continue;
+            if (ends.GetValueOrDefault(process) is { HasLeft: true })
+                Log.Info("Node {0} ({1}) left the cluster.", node.Name, node.Address);
+            else
+                Log.Warning("Node {0} was downed: {1}.", node.Name, bars.GetValueOrDefault(process, "it has crashed"));
             updates.Add(new Update.NodeGone(Clock.Now(), node.Name, node.Address));
         }
 
@@ -115,11 +146,15 @@ var bars = step.Change.Barred.ToDictionary(bar => bar.Process, bar => bar.Why);
             updates.Add(new Update.NodeUp(Clock.Now(), node.Name, node.Address));
         }
 
-        if (updates.Count > 0) DistributedPubSub.Get(Context.System).Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([.. updates])));
+        if (updates.Count > 0)
+            DistributedPubSub
+                .Get(Context.System)
+                .Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([.. updates])));
     }
 
     private void SaveIfDue()
     {
-        if (LastSequenceNr % SnapshotEvery == 0 && registration.Registry.Version > 0) SaveState(registration.Registry.ToFullChange());
+        if (LastSequenceNr % SnapshotEvery == 0 && registration.Registry.Version > 0)
+            SaveState(registration.Registry.ToFullChange());
     }
 }

@@ -5,14 +5,19 @@ namespace Dcron.Actors.Links;
 public static class LinkDefaults
 {
     /// <summary>An executor learns new addresses only from a scheduler node that it still reaches.</summary>
-    public const string MovedAdvice = "If every scheduler node has a new address, add one to akka.cluster.seed-nodes and restart this node.";
+    public const string MovedAdvice =
+        "If every scheduler node has a new address, add one to akka.cluster.seed-nodes and restart this node.";
 
     /// <summary>Derives the link timeouts from those for cluster members.</summary>
     internal static LinkTimeouts GetTimeouts(ActorSystem system)
     {
         // At least 3 s, because a connection without lease renewals sends a heartbeat only every other second.
-        return new LinkTimeouts(Math.Max(3, 1 + Seconds("failure-detector.acceptable-heartbeat-pause")), Seconds("split-brain-resolver.stable-after"));
+        return new LinkTimeouts(
+            Math.Max(3, 1 + Seconds("failure-detector.acceptable-heartbeat-pause")),
+            Seconds("split-brain-resolver.stable-after")
+        );
 
-        int Seconds(string key) => (int)Math.Ceiling(system.Settings.Config.GetTimeSpan($"akka.cluster.{key}").TotalSeconds);
+        int Seconds(string key) =>
+            (int)Math.Ceiling(system.Settings.Config.GetTimeSpan($"akka.cluster.{key}").TotalSeconds);
     }
 }

@@ -8,7 +8,10 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>Shuts down a non-scheduler node that has been removed from the cluster, so that it can rejoin. It polls the scheduler nodes every second, and <see cref="EvictionRule"/> evaluates their answers.</summary>
+/// <summary>
+/// Shuts down a non-scheduler node that has been removed from the cluster, so that it can rejoin. It polls the
+/// scheduler nodes every second, and <see cref="EvictionRule"/> evaluates their answers.
+/// </summary>
 /// <param name="seeds">Possible scheduler node addresses in addition to those in gossip, each as host:port.</param>
 internal sealed class EvictionDetector : UntypedActor
 {
@@ -29,7 +32,7 @@ internal sealed class EvictionDetector : UntypedActor
     public EvictionDetector(Func<IEnumerable<string>> seeds, TimeProvider clock)
     {
         this.seeds = seeds;
-this.clock = clock;
+        this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }
 
@@ -49,10 +52,18 @@ this.clock = clock;
     {
         switch (message)
         {
-            case Wake: CheckMembership(); break;
-            case MembershipSaid m: OnAnswer(m); break;
-            case ThisActorSystemQuarantinedEvent m: OnQuarantined(m.RemoteAddress); break;
-            default: Unhandled(message); break;
+            case Wake:
+                CheckMembership();
+                break;
+            case MembershipSaid m:
+                OnAnswer(m);
+                break;
+            case ThisActorSystemQuarantinedEvent m:
+                OnQuarantined(m.RemoteAddress);
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
@@ -61,16 +72,21 @@ this.clock = clock;
     private void OnAnswer(MembershipSaid answer)
     {
         answers.Add(new MembershipAnswer(ClusterMembers.AddressOf(Sender.Path.Address), answer.IsMember));
-        if (answer.IsMember) isRefused = false;
+        if (answer.IsMember)
+            isRefused = false;
     }
 
     private void OnQuarantined(Address by)
     {
         // A node that has quarantined this one no longer answers its requests.
         isRefused |= cluster.State.Members.Any(m => m.Address == by && m.HasRole(NodeRoles.Scheduler));
-        if (IsMember) return;
+        if (IsMember)
+            return;
         // The node was downed before its welcome arrived, so this process can never become a member.
-        log.Error("This node is shutting down: {0} considers it down because it was cut off while joining. Restart it to rejoin.", by);
+        log.Error(
+            "This node is shutting down: {0} considers it down because it was cut off while joining. Restart it to rejoin.",
+            by
+        );
         _ = NodeRemoval.ShutDownAsync(Context.System);
     }
 
@@ -78,27 +94,37 @@ this.clock = clock;
     {
         var state = cluster.State;
         var schedulers = state.Members.Where(m => m.HasRole(NodeRoles.Scheduler)).ToList();
-        var known = schedulers.ConvertAll(m =>
-            new KnownScheduler(ClusterMembers.AddressOf(m.Address), m.Status == MemberStatus.Down, !state.Unreachable.Contains(m)));
+        var known = schedulers.ConvertAll(m => new KnownScheduler(
+            ClusterMembers.AddressOf(m.Address),
+            m.Status == MemberStatus.Down,
+            !state.Unreachable.Contains(m)
+        ));
         var verdict = EvictionRule.Decide(known, answers, isRefused);
         answers.Clear();
         var isMember = IsMember;
-        evictedRounds = isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded ? evictedRounds + 1 : 0;
+        evictedRounds =
+            isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded ? evictedRounds + 1 : 0;
         // Seed discovery can be expensive, so skip it while membership is confirmed.
         var others = verdict == EvictionVerdict.Member ? [] : seeds();
         if (evictedRounds == RequiredEvictedRounds)
         {
-            log.Error("This node is shutting down: {0}. Restart it to rejoin.", verdict == EvictionVerdict.Removed
-                ? "it was removed from the cluster, and no scheduler node recognizes it"
-                : "the scheduler nodes that it knows are gone, and the new ones joined while it was out of contact");
+            log.Error(
+                "This node is shutting down: {0}. Restart it to rejoin.",
+                verdict == EvictionVerdict.Removed
+                    ? "it was removed from the cluster, and no scheduler node recognizes it"
+                    : "the scheduler nodes that it knows are gone, and the new ones joined while it was out of contact"
+            );
             NodeRemoval.RemoveSelf(cluster);
             return;
         }
 
         timer.WakeAt(clock.Now() + PollInterval);
-        if (!isMember) return;
+        if (!isMember)
+            return;
         var asked = new AskMembership(new Incarnation(cluster.SelfUniqueAddress.Uid));
-        var addresses = schedulers.Select(m => m.Address).Union(others.Select(s => ClusterPeers.AddressAt(cluster.SelfAddress, s)));
+        var addresses = schedulers
+            .Select(m => m.Address)
+            .Union(others.Select(s => ClusterPeers.AddressAt(cluster.SelfAddress, s)));
         foreach (var address in addresses.Where(a => a != cluster.SelfAddress))
             Context.ActorSelection(new RootActorPath(address) / "user" / ClusterPeers.MembershipName).Tell(asked);
     }

@@ -18,39 +18,63 @@ internal sealed class GossipReader
     public GossipReader(Cluster cluster, TimeSpan stableAfter)
     {
         this.cluster = cluster;
-this.stableAfter = stableAfter;
-        unreachable = new UnreachableTracker(cluster.SelfUniqueAddress, reachability, stableAfter, cluster.Settings.MonitoredByNrOfMembers);
+        this.stableAfter = stableAfter;
+        unreachable = new UnreachableTracker(
+            cluster.SelfUniqueAddress,
+            reachability,
+            stableAfter,
+            cluster.Settings.MonitoredByNrOfMembers
+        );
     }
 
     public void HandleEvent(ClusterEvent.IClusterDomainEvent happened, TimeSpan now)
     {
-        if (Reachability.ReadFrom(happened) is { } unheard) reachability.Update(unheard, now);
+        if (Reachability.ReadFrom(happened) is { } unheard)
+            reachability.Update(unheard, now);
     }
 
     public GossipView Read(TimeSpan now)
     {
         var members = cluster.State.Members;
-        if (!members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress)) return GossipView.None;
+        if (!members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress))
+            return GossipView.None;
         // Members that were present before this node joined count as long-time observers.
         var metOthers = firstSeenAt.Count == 0 ? TimeSpan.MinValue / 2 : now;
-        foreach (var member in members) firstSeenAt.TryAdd(member.UniqueAddress, member.UniqueAddress == cluster.SelfUniqueAddress ? now : metOthers);
-        var voters = ReachabilityTracker.GetRelevantMembers(cluster).ConvertAll(m => ReachabilityTracker.ToVoter(m) with { IsWarmedUp = HasObservedLongEnough(m, now) });
+        foreach (var member in members)
+            firstSeenAt.TryAdd(
+                member.UniqueAddress,
+                member.UniqueAddress == cluster.SelfUniqueAddress ? now : metOthers
+            );
+        var voters = ReachabilityTracker
+            .GetRelevantMembers(cluster)
+            .ConvertAll(m => ReachabilityTracker.ToVoter(m) with { IsWarmedUp = HasObservedLongEnough(m, now) });
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).Order(Member.AgeOrdering).ToList();
-        var oldest = schedulers.Find(m => m.Status is not (MemberStatus.Down or MemberStatus.Joining or MemberStatus.WeaklyUp)) ?? schedulers.FirstOrDefault();
-        return new GossipView([.. members.Select(ToSeenNode)], unreachable.FindLostMembers(voters, oldest?.UniqueAddress, now)) { Unreachable = unreachable.Unreachable };
+        var oldest = schedulers.Find(m =>
+            m.Status is not (MemberStatus.Down or MemberStatus.Joining or MemberStatus.WeaklyUp)
+        ) ?? schedulers.FirstOrDefault();
+        return new GossipView(
+            [.. members.Select(ToSeenNode)],
+            unreachable.FindLostMembers(voters, oldest?.UniqueAddress, now)
+        )
+        {
+            Unreachable = unreachable.Unreachable,
+        };
     }
 
-    private bool HasObservedLongEnough(Member member, TimeSpan now) => now - firstSeenAt.GetValueOrDefault(member.UniqueAddress, now) > 2 * stableAfter;
+    private bool HasObservedLongEnough(Member member, TimeSpan now) =>
+        now - firstSeenAt.GetValueOrDefault(member.UniqueAddress, now) > 2 * stableAfter;
 
-    private static SeenNode ToSeenNode(Member member) => new(
-        new ListedNode(ProcessOf(member), NameOf(member), AddressOf(member.Address)),
-        member.HasRole(NodeRoles.Scheduler),
-        NodeRoles.SupportsMembershipTable(member.Roles),
-        member.Status switch
-        {
-            MemberStatus.Joining or MemberStatus.WeaklyUp => SeenStatus.Joining,
-            MemberStatus.Up => SeenStatus.Up,
-            MemberStatus.Leaving or MemberStatus.Exiting => SeenStatus.Leaving,
-            _ => SeenStatus.Down,
-        });
+    private static SeenNode ToSeenNode(Member member) =>
+        new(
+            new ListedNode(ProcessOf(member), NameOf(member), AddressOf(member.Address)),
+            member.HasRole(NodeRoles.Scheduler),
+            NodeRoles.SupportsMembershipTable(member.Roles),
+            member.Status switch
+            {
+                MemberStatus.Joining or MemberStatus.WeaklyUp => SeenStatus.Joining,
+                MemberStatus.Up => SeenStatus.Up,
+                MemberStatus.Leaving or MemberStatus.Exiting => SeenStatus.Leaving,
+                _ => SeenStatus.Down,
+            }
+        );
 }

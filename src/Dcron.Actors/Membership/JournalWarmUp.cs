@@ -5,10 +5,16 @@ using Dcron.Actors.Primitives;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>Reads a few journal entries once on a standby scheduler node, to speed up failover. The first use of a store starts plugins, connects and compiles queries, which takes up to two seconds on PostgreSQL. It receives each <see cref="MemberList"/>, and stops when done.</summary>
+/// <summary>
+/// Reads a few journal entries once on a standby scheduler node, to speed up failover. The first use of a store starts
+/// plugins, connects and compiles queries, which takes up to two seconds on PostgreSQL. It receives each
+/// <see cref="MemberList"/>, and stops when done.
+/// </summary>
 internal sealed class JournalWarmUp : UntypedActor
 {
-    /// <summary>How long a new store is left to the founding node, because concurrent schema creation would conflict.</summary>
+    /// <summary>
+    /// How long a new store is left to the founding node, because concurrent schema creation would conflict.
+    /// </summary>
     public static readonly TimeSpan DelayAfterFounding = TimeSpan.FromSeconds(15);
 
     private readonly TimeProvider clock;
@@ -23,16 +29,25 @@ internal sealed class JournalWarmUp : UntypedActor
     {
         switch (message)
         {
-            case MemberList m: ScheduleWarmUp(m); break;
-            case Wake: Context.Watch(Context.ActorOf(Props.Create(() => new Reader()))); break;
-            case Terminated: Context.Stop(Self); break;
-            default: Unhandled(message); break;
+            case MemberList m:
+                ScheduleWarmUp(m);
+                break;
+            case Wake:
+                Context.Watch(Context.ActorOf(Props.Create(() => new Reader())));
+                break;
+            case Terminated:
+                Context.Stop(Self);
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
     private void ScheduleWarmUp(MemberList list)
     {
-        if (isPlanned) return;
+        if (isPlanned)
+            return;
         isPlanned = true;
         var now = clock.Now();
         timer.WakeAt(list.Founding is { } founding ? Instants.Earlier(founding.At, now) + DelayAfterFounding : now);
@@ -46,15 +61,20 @@ internal sealed class JournalWarmUp : UntypedActor
         public override string PersistenceId => "partition-0";
 
         // Asks for a snapshot too old to exist, because a real one may hold 100,000 jobs.
-        public override Recovery Recovery { get; } = new(new SnapshotSelectionCriteria(maxSequenceNr: 1), long.MaxValue, Entries);
+        public override Recovery Recovery { get; } =
+            new(new SnapshotSelectionCriteria(maxSequenceNr: 1), long.MaxValue, Entries);
 
         protected override void OnRecover(object message)
         {
-            if (message is RecoveryCompleted) Context.Stop(Self);
+            if (message is RecoveryCompleted)
+                Context.Stop(Self);
         }
 
         protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
-            Log.Info("Could not preload the journal, so failover to this node will be slightly slower: {0}", reason.Message);
+            Log.Info(
+                "Could not preload the journal, so failover to this node will be slightly slower: {0}",
+                reason.Message
+            );
 
         protected override void OnCommand(object message) => Unhandled(message);
     }

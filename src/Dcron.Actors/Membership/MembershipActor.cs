@@ -9,7 +9,11 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>Maintains the membership table of scheduler nodes. Runs at /user/membership on each scheduler node with a shared store. It polls the store every second, lets <see cref="MembershipCoordinator"/> decide from the table and gossip, and executes the decision: write the next table, down members, join or form a cluster, or shut this node down.</summary>
+/// <summary>
+/// Maintains the membership table of scheduler nodes. Runs at /user/membership on each scheduler node with a shared
+/// store. It polls the store every second, lets <see cref="MembershipCoordinator"/> decide from the table and gossip,
+/// and executes the decision: write the next table, down members, join or form a cluster, or shut this node down.
+/// </summary>
 internal sealed class MembershipActor : UntypedActor
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -20,7 +24,8 @@ internal sealed class MembershipActor : UntypedActor
     private static readonly TimeSpan StoreTimeout = MembershipCoordinator.StoreTimeout;
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(10);
 
-    // A refused port is not enough: a live process behind a rejecting firewall still confirms its own executor's lease. Its heartbeats must also stop for this long.
+    // A refused port is not enough: a live process behind a rejecting firewall still confirms its own executor's lease.
+    // Its heartbeats must also stop for this long.
     private static readonly TimeSpan DeadAfter = TimeSpan.FromSeconds(1.5);
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
@@ -50,14 +55,21 @@ internal sealed class MembershipActor : UntypedActor
     /// <param name="coordinator">Passed in, so that its state survives a restart of this actor.</param>
     /// <param name="stableAfter">How long a member must be unreachable before it counts as lost.</param>
     public MembershipActor(
-        ListedNode self, MembershipCoordinator coordinator, IMemberStore store, MembershipEffects effects, TimeSpan stableAfter, TimeProvider clock, IBootClock boot)
+        ListedNode self,
+        MembershipCoordinator coordinator,
+        IMemberStore store,
+        MembershipEffects effects,
+        TimeSpan stableAfter,
+        TimeProvider clock,
+        IBootClock boot
+    )
     {
         this.self = self;
-this.coordinator = coordinator;
-this.store = store;
-this.effects = effects;
-this.clock = clock;
-this.boot = boot;
+        this.coordinator = coordinator;
+        this.store = store;
+        this.effects = effects;
+        this.clock = clock;
+        this.boot = boot;
         gossip = new GossipReader(cluster, stableAfter);
         timer = new WakeTimer(clock, Self);
         searchLoggedAt = Now;
@@ -67,7 +79,11 @@ this.boot = boot;
 
     protected override void PreStart()
     {
-        cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IClusterDomainEvent));
+        cluster.Subscribe(
+            Self,
+            ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
+            typeof(ClusterEvent.IClusterDomainEvent)
+        );
         Context.System.EventStream.Subscribe(Self, typeof(SchedulerPortClosed));
         timer.WakeAt(clock.Now());
     }
@@ -83,19 +99,48 @@ this.boot = boot;
     {
         switch (message)
         {
-            case Wake: Poll(); break;
-            case PollCompleted m: OnPollCompleted(m); break;
-            case WriteCompleted m: OnWritten(m); break;
-            case RevocationsRead m: coordinator.RecordRevocations(m.Revoked, Now); DecideAndExecute(); break;
-            case ClusterEvent.IMemberEvent: DecideAndExecute(); break;
-            case ClusterEvent.IClusterDomainEvent m: gossip.HandleEvent(m, Now); break;
-            case SchedulerPortClosed m: OnRefusal(m); break;
-            case CompleteLeaseConfirmation m: Sender.Tell(m.Pulse with { Verdict = coordinator.GetLeaseVerdict(m.Pulse.To, Now) }); break;
-            case AskMembership m: AnswerMembershipQuery(m); break;
-            case VerifyMembership: pendingChecks.Add((Sender, Now)); RequestPoll(); break;
-            case RemovalRequested m: coordinator.RemoveMembers(m.Nodes, m.Why); RequestPoll(); break;
-            case Deregister: OnDeregister(); break;
-            default: Unhandled(message); break;
+            case Wake:
+                Poll();
+                break;
+            case PollCompleted m:
+                OnPollCompleted(m);
+                break;
+            case WriteCompleted m:
+                OnWritten(m);
+                break;
+            case RevocationsRead m:
+                coordinator.RecordRevocations(m.Revoked, Now);
+                DecideAndExecute();
+                break;
+            case ClusterEvent.IMemberEvent:
+                DecideAndExecute();
+                break;
+            case ClusterEvent.IClusterDomainEvent m:
+                gossip.HandleEvent(m, Now);
+                break;
+            case SchedulerPortClosed m:
+                OnRefusal(m);
+                break;
+            case CompleteLeaseConfirmation m:
+                Sender.Tell(m.Pulse with { Verdict = coordinator.GetLeaseVerdict(m.Pulse.To, Now) });
+                break;
+            case AskMembership m:
+                AnswerMembershipQuery(m);
+                break;
+            case VerifyMembership:
+                pendingChecks.Add((Sender, Now));
+                RequestPoll();
+                break;
+            case RemovalRequested m:
+                coordinator.RemoveMembers(m.Nodes, m.Why);
+                RequestPoll();
+                break;
+            case Deregister:
+                OnDeregister();
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
@@ -104,14 +149,16 @@ this.boot = boot;
     private void RequestPoll()
     {
         pollAgain = true;
-        if (!isPolling) Poll();
+        if (!isPolling)
+            Poll();
     }
 
     private void Poll()
     {
-        if (isPolling || isShuttingDown) return;
+        if (isPolling || isShuttingDown)
+            return;
         isPolling = true;
-pollAgain = false;
+        pollAgain = false;
         var own = new StoreHeartbeat(self, ++heartbeatCount, coordinator.IsMember);
         _ = AskAsync(own).PipeTo(Self);
 
@@ -122,7 +169,17 @@ pollAgain = false;
             {
                 using var timeout = new CancellationTokenSource(StoreTimeout, clock);
                 var stored = await store.HeartbeatAndReadAsync(beat, timeout.Token).WaitAsync(StoreTimeout, clock);
-                return new PollCompleted(new MembershipObservation(stored.List, stored.Beats, asked, Now - asked, stored.IsNew, stored.OwnBeats), null);
+                return new PollCompleted(
+                    new MembershipObservation(
+                        stored.List,
+                        stored.Beats,
+                        asked,
+                        Now - asked,
+                        stored.IsNew,
+                        stored.OwnBeats
+                    ),
+                    null
+                );
             }
             catch (Exception e)
             {
@@ -140,7 +197,8 @@ pollAgain = false;
         }
         else if (looked.Observation is { } look)
         {
-            if (isStoreUnavailable) log.Info("The membership table in {0} is readable again.", store.Description);
+            if (isStoreUnavailable)
+                log.Info("The membership table in {0} is readable again.", store.Description);
             isStoreUnavailable = false;
             coordinator.RecordObservation(look);
             DecideAndExecute();
@@ -150,11 +208,24 @@ pollAgain = false;
         else if (!isStoreUnavailable)
         {
             isStoreUnavailable = true;
-            log.Warning("Cannot read the membership table in {0}, so no nodes will be downed: {1}", store.Description, looked.Cause!.Message);
+            log.Warning(
+                "Cannot read the membership table in {0}, so no nodes will be downed: {1}",
+                store.Description,
+                looked.Cause!.Message
+            );
         }
 
-        if (pollAgain) Poll();
-        else timer.WakeAt(clock.Now() + (coordinator.IsBusy || portRefusals.Count > 0 || cluster.State.Unreachable.Count > 0 ? BusyPollInterval : PollInterval));
+        if (pollAgain)
+            Poll();
+        else
+            timer.WakeAt(
+                clock.Now()
+                    + (
+                        coordinator.IsBusy || portRefusals.Count > 0 || cluster.State.Unreachable.Count > 0
+                            ? BusyPollInterval
+                            : PollInterval
+                    )
+            );
     }
 
     private void WriteTable(MembershipStep.Write step)
@@ -166,7 +237,11 @@ pollAgain = false;
             try
             {
                 using var timeout = new CancellationTokenSource(StoreTimeout, clock);
-                return new WriteCompleted(await store.TryReplaceAsync(step.Next, step.ExpiredHeartbeats, timeout.Token).WaitAsync(StoreTimeout, clock));
+                return new WriteCompleted(
+                    await store
+                        .TryReplaceAsync(step.Next, step.ExpiredHeartbeats, timeout.Token)
+                        .WaitAsync(StoreTimeout, clock)
+                );
             }
             catch (Exception)
             {
@@ -186,19 +261,33 @@ pollAgain = false;
 
     private void DecideAndExecute()
     {
-        if (isShuttingDown) return;
+        if (isShuttingDown)
+            return;
         coordinator.RecordGossip(deregisterReplyTo is null ? gossip.Read(Now) : GossipView.None, Now);
         foreach (var step in coordinator.Decide(Now, clock.Now()))
         {
             switch (step)
             {
-                case MembershipStep.Write x: WriteTable(x); break;
-                case MembershipStep.RemoveMembers x: RemoveMembers(x); break;
-                case MembershipStep.Join x: Join(x); break;
-                case MembershipStep.FoundCluster x: FormCluster(x.Why); break;
-                case MembershipStep.ReadRevocations: _ = effects.ReadRevocationsAsync().PipeTo(Self, success: read => new RevocationsRead(read)); break;
-                case MembershipStep.StopProcess x: ShutDownNode(x); break;
-                default: throw new InvalidOperationException($"Unknown step {step.GetType().Name}.");
+                case MembershipStep.Write x:
+                    WriteTable(x);
+                    break;
+                case MembershipStep.RemoveMembers x:
+                    RemoveMembers(x);
+                    break;
+                case MembershipStep.Join x:
+                    Join(x);
+                    break;
+                case MembershipStep.FoundCluster x:
+                    FormCluster(x.Why);
+                    break;
+                case MembershipStep.ReadRevocations:
+                    _ = effects.ReadRevocationsAsync().PipeTo(Self, success: read => new RevocationsRead(read));
+                    break;
+                case MembershipStep.StopProcess x:
+                    ShutDownNode(x);
+                    break;
+                default:
+                    throw new InvalidOperationException($"Unknown step {step.GetType().Name}.");
             }
         }
 
@@ -208,9 +297,14 @@ pollAgain = false;
 
     private void RemoveMembers(MembershipStep.RemoveMembers step)
     {
-        foreach (var member in cluster.State.Members.Where(m => m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == ProcessOf(m))))
+        foreach (
+            var member in cluster.State.Members.Where(m =>
+                m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == ProcessOf(m))
+            )
+        )
         {
-            if (downed.Add(ProcessOf(member))) log.Warning("Node {0} was downed: {1}.", NameOf(member), step.Why);
+            if (downed.Add(ProcessOf(member)))
+                log.Warning("Node {0} was downed: {1}.", NameOf(member), step.Why);
             NodeRemoval.Remove(cluster, member, hasCrashed: portRefusals.ContainsKey(ProcessOf(member)));
         }
     }
@@ -224,7 +318,8 @@ pollAgain = false;
     // The coordinator repeats this step until gossip shows the new cluster.
     private void FormCluster(string why)
     {
-        if (hasFormedCluster) return;
+        if (hasFormedCluster)
+            return;
         hasFormedCluster = true;
         log.Info("Forming a new cluster because {0}.", why);
         cluster.Join(cluster.SelfAddress);
@@ -234,27 +329,36 @@ pollAgain = false;
     {
         isShuttingDown = true;
         log.Error("This node is shutting down: {0}.", step.Why);
-        if (step.StoreRolledBack) effects.RecordRollback();
+        if (step.StoreRolledBack)
+            effects.RecordRollback();
         ShutdownCause.For(Context.System).Reason = step.Why;
         // A member downs itself through gossip, which informs any reachable members.
-        if (coordinator.IsMember) NodeRemoval.RemoveSelf(cluster);
-        else _ = NodeRemoval.ShutDownAsync(Context.System);
+        if (coordinator.IsMember)
+            NodeRemoval.RemoveSelf(cluster);
+        else
+            _ = NodeRemoval.ShutDownAsync(Context.System);
     }
 
     // ---- Other actors on this node
 
     private void PublishChanges()
     {
-        if (publishedMode != coordinator.IsTableAuthoritative) Context.System.EventStream.Publish(new MembershipMode((publishedMode = coordinator.IsTableAuthoritative).Value));
-        if (coordinator.List is not { } list || list.Number == publishedTableNumber) return;
+        if (publishedMode != coordinator.IsTableAuthoritative)
+            Context.System.EventStream.Publish(
+                new MembershipMode((publishedMode = coordinator.IsTableAuthoritative).Value)
+            );
+        if (coordinator.List is not { } list || list.Number == publishedTableNumber)
+            return;
         publishedTableNumber = list.Number;
         Context.System.EventStream.Publish(list);
     }
 
     private void AnswerPendingChecks(MembershipObservation look)
     {
-        if (isShuttingDown || (coordinator.List is { } list && !list.Contains(self.Process))) return;
-        foreach (var (asker, _) in pendingChecks.Where(a => a.At <= look.StartedAt)) asker.Tell(new MembershipVerified(coordinator.List));
+        if (isShuttingDown || (coordinator.List is { } list && !list.Contains(self.Process)))
+            return;
+        foreach (var (asker, _) in pendingChecks.Where(a => a.At <= look.StartedAt))
+            asker.Tell(new MembershipVerified(coordinator.List));
         pendingChecks.RemoveAll(a => a.At <= look.StartedAt);
     }
 
@@ -269,15 +373,18 @@ pollAgain = false;
     {
         foreach (var (process, refusal) in portRefusals)
         {
-            if (coordinator.IsHeartbeatStalled(process, refusal.Since, DeadAfter)) CrashDetector.Tell(new NodeDied(process, refusal.StoppedBy));
-            else if (Now - refusal.Since < RepeatInterval) continue;
+            if (coordinator.IsHeartbeatStalled(process, refusal.Since, DeadAfter))
+                CrashDetector.Tell(new NodeDied(process, refusal.StoppedBy));
+            else if (Now - refusal.Since < RepeatInterval)
+                continue;
             portRefusals.Remove(process);
         }
     }
 
     private void AnswerMembershipQuery(AskMembership asked)
     {
-        if (!coordinator.IsMember || isShuttingDown || coordinator.List is not { } list || !list.Contains(self.Process)) return;
+        if (!coordinator.IsMember || isShuttingDown || coordinator.List is not { } list || !list.Contains(self.Process))
+            return;
         Sender.Tell(new MembershipSaid(cluster.State.Members.Any(m => ProcessOf(m) == asked.From)));
     }
 
@@ -290,11 +397,17 @@ pollAgain = false;
 
     private void ReportIfNotMember()
     {
-        if (deregisterReplyTo is not null && coordinator.List?.Contains(self.Process) != true) deregisterReplyTo.Tell(new Deregistered());
-        if (coordinator.IsMember || deregisterReplyTo is not null || Now - searchLoggedAt < RepeatInterval) return;
+        if (deregisterReplyTo is not null && coordinator.List?.Contains(self.Process) != true)
+            deregisterReplyTo.Tell(new Deregistered());
+        if (coordinator.IsMember || deregisterReplyTo is not null || Now - searchLoggedAt < RepeatInterval)
+            return;
         searchLoggedAt = Now;
         var listed = string.Join(", ", (coordinator.List?.Members ?? []).Select(m => m.Name));
-        log.Info("Looking for the cluster in the membership table in {0}, which lists {1}.", store.Description, listed.Length == 0 ? "no nodes" : listed);
+        log.Info(
+            "Looking for the cluster in the membership table in {0}, which lists {1}.",
+            store.Description,
+            listed.Length == 0 ? "no nodes" : listed
+        );
     }
 
     private static ActorSelection CrashDetector => Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}");

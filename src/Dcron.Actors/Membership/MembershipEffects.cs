@@ -5,27 +5,40 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>The steps of the <see cref="MembershipActor"/> that involve the node's certificate and data directory.</summary>
-internal sealed class MembershipEffects(ActorSystem system, NodeTrust? trust, RollbackFile? rollbackFile, TimeProvider clock)
+/// <summary>
+/// The steps of the <see cref="MembershipActor"/> that involve the node's certificate and data directory.
+/// </summary>
+internal sealed class MembershipEffects(
+    ActorSystem system,
+    NodeTrust? trust,
+    RollbackFile? rollbackFile,
+    TimeProvider clock
+)
 {
     private bool hasWarned;
 
     /// <summary>Returns null if the read fails. The caller runs one read at a time.</summary>
     public async Task<RevokedNodes?> ReadRevocationsAsync()
     {
-        if (trust is null) return RevokedNodes.None;
+        if (trust is null)
+            return RevokedNodes.None;
         try
         {
             var stored = await StoredTrust.ReadAsync(system);
             var revoked = RevokedNodes.FromTrust(trust.Current, stored);
             // The process then exits as a revoked node, which its service manager does not restart.
-            if (revoked.IncludesSelf) trust.Replace(trust.Current with { Cluster = RevokedNodes.Latest(trust.Current.Cluster, stored) });
+            if (revoked.IncludesSelf)
+                trust.Replace(trust.Current with { Cluster = RevokedNodes.Latest(trust.Current.Cluster, stored) });
             hasWarned = false;
             return revoked;
         }
         catch (Exception e)
         {
-            if (!hasWarned) system.Log.Warning("Cannot read the revocations from the store. This node retries before it joins a cluster: {0}", e.Message);
+            if (!hasWarned)
+                system.Log.Warning(
+                    "Cannot read the revocations from the store. This node retries before it joins a cluster: {0}",
+                    e.Message
+                );
             hasWarned = true;
             return null;
         }
@@ -34,14 +47,18 @@ internal sealed class MembershipEffects(ActorSystem system, NodeTrust? trust, Ro
     /// <summary>Must finish before the shutdown begins: only this process knows of the rollback.</summary>
     public void RecordRollback()
     {
-        if (rollbackFile is not { } file) return;
+        if (rollbackFile is not { } file)
+            return;
         try
         {
             file.Write(new RollbackNotice(clock.Now(), CatchUp: false, Paused: file.Read() is { Paused: true }));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            system.Log.Error("Cannot record the store rollback, so jobs may run again. Run 'dcrond store mark-restored' before the next start: {0}", e.Message);
+            system.Log.Error(
+                "Cannot record the store rollback, so jobs may run again. Run 'dcrond store mark-restored' before the next start: {0}",
+                e.Message
+            );
         }
     }
 }

@@ -4,37 +4,67 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>Determines which members have been unreachable long enough to be removed from the membership table. A joining node can take over the scheduler only when all members are reachable, so overlapping outages would leave the cluster without one. Once the scheduler has been missing for <paramref name="stableAfter"/>, a further outage therefore counts as soon as most other members confirm it.</summary>
+/// <summary>
+/// Determines which members have been unreachable long enough to be removed from the membership table. A joining node
+/// can take over the scheduler only when all members are reachable, so overlapping outages would leave the cluster
+/// without one. Once the scheduler has been missing for <paramref name="stableAfter"/>, a further outage therefore
+/// counts as soon as most other members confirm it.
+/// </summary>
 /// <param name="stableAfter">How long a member must be unreachable before it counts as lost.</param>
 /// <param name="watchers">Number of members that monitor each member.</param>
-internal sealed class UnreachableTracker(UniqueAddress self, ReachabilityTracker reachability, TimeSpan stableAfter, int watchers)
+internal sealed class UnreachableTracker(
+    UniqueAddress self,
+    ReachabilityTracker reachability,
+    TimeSpan stableAfter,
+    int watchers
+)
 {
     private TimeSpan? schedulerMissingSince;
 
     /// <summary>Members that this node cannot reach.</summary>
-    public ImmutableHashSet<Incarnation> Unreachable => [.. reachability.All.Where(c => c.Observer == self).Select(c => new Incarnation(c.Subject.Uid))];
+    public ImmutableHashSet<Incarnation> Unreachable =>
+        [.. reachability.All.Where(c => c.Observer == self).Select(c => new Incarnation(c.Subject.Uid))];
 
     /// <param name="voters">All members that are not down or exiting, lowest address first.</param>
-    /// <param name="oldest">The oldest scheduler node, which runs or last ran the scheduler. A downed one only if it has no successor yet.</param>
+    /// <param name="oldest">The oldest scheduler node, which runs or last ran the scheduler. A downed one only if it
+    /// has no successor yet.</param>
     /// <returns>Null if this node itself has the connectivity problem.</returns>
-    public ImmutableHashSet<Incarnation>? FindLostMembers(IReadOnlyList<Voter> voters, UniqueAddress? oldest, TimeSpan now)
+    public ImmutableHashSet<Incarnation>? FindLostMembers(
+        IReadOnlyList<Voter> voters,
+        UniqueAddress? oldest,
+        TimeSpan now
+    )
     {
         var ids = voters.Select(v => v.Id).ToHashSet();
-        var complaints = reachability.All.Where(c => ids.Contains(c.Observer) && ids.Contains(c.Subject)).ToLookup(c => c.Subject);
+        var complaints = reachability
+            .All.Where(c => ids.Contains(c.Observer) && ids.Contains(c.Subject))
+            .ToLookup(c => c.Subject);
         var isSchedulerMissing = oldest is not null && (!ids.Contains(oldest) || complaints.Contains(oldest));
         schedulerMissingSince = isSchedulerMissing ? schedulerMissingSince ?? now : null;
-        if (reachability.AllReachable) return [];
+        if (reachability.AllReachable)
+            return [];
 
         var counted = reachability.GetPersistent(stableAfter, now);
-        // The report from the other end of a broken link arrives later. Count it too, or the end that was never cut off would be blamed.
-        counted = [.. counted.Union(counted.Select(c => new UnreachablePair(c.Subject, c.Observer)).Where(reachability.All.Contains))];
+        // The report from the other end of a broken link arrives later. Count it too, or the end that was never cut off
+        // would be blamed.
+        counted =
+        [
+            .. counted.Union(
+                counted.Select(c => new UnreachablePair(c.Subject, c.Observer)).Where(reachability.All.Contains)
+            ),
+        ];
         if (now - schedulerMissingSince >= stableAfter)
         {
             var reachable = ids.Where(id => !complaints.Contains(id)).ToHashSet();
-            var confirmed = complaints.Where(of => 2 * of.Count(c => reachable.Contains(c.Observer)) > Math.Min(reachable.Count, watchers));
+            var confirmed = complaints.Where(of =>
+                2 * of.Count(c => reachable.Contains(c.Observer)) > Math.Min(reachable.Count, watchers)
+            );
             counted = [.. counted.Union(confirmed.SelectMany(of => of).Where(c => reachable.Contains(c.Observer)))];
         }
 
-        return Survivors.FindUnreachableFrom(self, voters, counted, reachability.All, watchers)?.Select(s => new Incarnation(s.Uid)).ToImmutableHashSet();
+        return Survivors
+            .FindUnreachableFrom(self, voters, counted, reachability.All, watchers)
+            ?.Select(s => new Incarnation(s.Uid))
+            .ToImmutableHashSet();
     }
 }

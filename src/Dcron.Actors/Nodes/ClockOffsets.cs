@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Estimates how far each executor's clock is ahead of this node's, from lease pulses. Network delay makes the sender's clock look slow, never fast, so the highest recent sample is the most accurate.</summary>
+/// <summary>
+/// Estimates how far each executor's clock is ahead of this node's, from lease pulses. Network delay makes the sender's
+/// clock look slow, never fast, so the highest recent sample is the most accurate.
+/// </summary>
 internal sealed class ClockOffsets
 {
     private const int MaxSamples = 5;
@@ -11,8 +14,10 @@ internal sealed class ClockOffsets
     /// <summary>Adds a sample and returns the best estimate.</summary>
     public TimeSpan Add(Incarnation node, TimeSpan offset)
     {
-        if (!measured.TryGetValue(node, out var last)) measured[node] = last = new Queue<TimeSpan>(MaxSamples);
-        if (last.Count == MaxSamples) last.Dequeue();
+        if (!measured.TryGetValue(node, out var last))
+            measured[node] = last = new Queue<TimeSpan>(MaxSamples);
+        if (last.Count == MaxSamples)
+            last.Dequeue();
         last.Enqueue(offset);
         return last.Max();
     }
@@ -26,7 +31,8 @@ internal sealed class ClockOffsets
             return false;
         }
 
-        // After this node was frozen, queued pulses arrive together, each a second less late than the previous one. Ignore such scattered samples.
+        // After this node was frozen, queued pulses arrive together, each a second less late than the previous one.
+        // Ignore such scattered samples.
         var last = measured[node];
         return last.Count == MaxSamples && last.Max() - last.Min() <= NodeView.MaxClockOffset && warned.Add(node);
     }

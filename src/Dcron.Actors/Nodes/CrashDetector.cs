@@ -7,10 +7,18 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Distinguishes crashed nodes from unreachable ones. Runs on every node at /user/crashes. When a connection to a member breaks, it probes the member's port. If a majority of the scheduler nodes, or of all nodes, are refused, the process is certainly dead, and the scheduler nodes quarantine and down it without waiting for the failure detector. A timeout proves nothing and is left to the split-brain resolver. If there is a membership table, it decides about scheduler nodes. This actor also keeps the stop times that leaving members report, for the active scheduler and the next one.</summary>
+/// <summary>
+/// Distinguishes crashed nodes from unreachable ones. Runs on every node at /user/crashes. When a connection to a
+/// member breaks, it probes the member's port. If a majority of the scheduler nodes, or of all nodes, are refused, the
+/// process is certainly dead, and the scheduler nodes quarantine and down it without waiting for the failure detector.
+/// A timeout proves nothing and is left to the split-brain resolver. If there is a membership table, it decides about
+/// scheduler nodes. This actor also keeps the stop times that leaving members report, for the active scheduler and the
+/// next one.
+/// </summary>
 internal sealed class CrashDetector : UntypedActor
 {
-    // Error margins of a clock offset, in order: drift since the measurement plus rounding to milliseconds, an unknown round-trip time, and no measurement at all.
+    // Error margins of a clock offset, in order: drift since the measurement plus rounding to milliseconds, an unknown
+    // round-trip time, and no measurement at all.
     private static readonly TimeSpan DriftMargin = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan UnknownLatencyMargin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan UnmeasuredMargin = TimeSpan.FromSeconds(1);
@@ -25,11 +33,12 @@ internal sealed class CrashDetector : UntypedActor
     private readonly ILoggingAdapter log = Context.GetLogger();
     private bool tableDecides;
 
-    /// <param name="probe">Null if a closed port proves nothing in this network. Only reported stops count then.</param>
+    /// <param name="probe">Null if a closed port proves nothing in this network. Only reported stops count
+    /// then.</param>
     public CrashDetector(IPortProbe? probe, TimeProvider clock)
     {
         this.probe = probe;
-this.clock = clock;
+        this.clock = clock;
         self = new Incarnation(cluster.SelfUniqueAddress.Uid);
     }
 
@@ -47,59 +56,105 @@ this.clock = clock;
     {
         switch (message)
         {
-            case AssociationEvent m: ProbeMember(m.RemoteAddress); break;
-            case Probed m: OnProbed(m); break;
-            case PortRefused when probe is null: break;
-            case PortRefused m: CountVote(m); break;
-            case DrainNotice { StoppedBy: { } stoppedBy } m: OnStopReported(m.From, stoppedBy); break;
-            case AskDead: foreach (var dead in votes.Dead) Sender.Tell(dead); break;
-            case NodeClock m: RecordClock(m); break;
-            case MembershipMode m: tableDecides = m.TableDecides; break;
-            case NodeDied m: DeclareDead(m); break;
-            default: Unhandled(message); break;
+            case AssociationEvent m:
+                ProbeMember(m.RemoteAddress);
+                break;
+            case Probed m:
+                OnProbed(m);
+                break;
+            case PortRefused when probe is null:
+                break;
+            case PortRefused m:
+                CountVote(m);
+                break;
+            case DrainNotice { StoppedBy: { } stoppedBy } m:
+                OnStopReported(m.From, stoppedBy);
+                break;
+            case AskDead:
+                foreach (var dead in votes.Dead)
+                    Sender.Tell(dead);
+                break;
+            case NodeClock m:
+                RecordClock(m);
+                break;
+            case MembershipMode m:
+                tableDecides = m.TableDecides;
+                break;
+            case NodeDied m:
+                DeclareDead(m);
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
     // Former members leave entries behind, so clear the map when it far outgrows the cluster.
     private void RecordClock(NodeClock measured)
     {
-        if (clocks.Count > 2 * cluster.State.Members.Count + 20) clocks.Clear();
+        if (clocks.Count > 2 * cluster.State.Members.Count + 20)
+            clocks.Clear();
         clocks[measured.Node] = measured;
     }
 
     private void ProbeMember(Address address)
     {
         // Ignore leaving members: a graceful shutdown closes the port before the member is removed.
-        var member = cluster.State.Members.FirstOrDefault(m => m.Address == address && m.Status is MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Joining);
-        if (member is null || member.UniqueAddress == cluster.SelfUniqueAddress || address.Host is not { } host || address.Port is not { } port) return;
-        if (probe is null || !probing.Add(member.UniqueAddress)) return;
-        _ = probe.RefusedSinceAsync(host, port).PipeTo(Self, success: since => new Probed(member.UniqueAddress, since), failure: _ => new Probed(member.UniqueAddress, null));
+        var member = cluster.State.Members.FirstOrDefault(m =>
+            m.Address == address && m.Status is MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Joining
+        );
+        if (
+            member is null
+            || member.UniqueAddress == cluster.SelfUniqueAddress
+            || address.Host is not { } host
+            || address.Port is not { } port
+        )
+            return;
+        if (probe is null || !probing.Add(member.UniqueAddress))
+            return;
+        _ = probe
+            .RefusedSinceAsync(host, port)
+            .PipeTo(
+                Self,
+                success: since => new Probed(member.UniqueAddress, since),
+                failure: _ => new Probed(member.UniqueAddress, null)
+            );
     }
 
     private void OnProbed(Probed probed)
     {
         probing.Remove(probed.Member);
-        if (probed.RefusedSince is not { } since) return;
+        if (probed.RefusedSince is not { } since)
+            return;
         var of = new Incarnation(probed.Member.Uid);
         var stoppedBy = EstimateStopTime(since, clocks.GetValueOrDefault(of));
-        if (tableDecides && IsScheduler(of)) Context.System.EventStream.Publish(new SchedulerPortClosed(of, IsCertain: false, stoppedBy));
+        if (tableDecides && IsScheduler(of))
+            Context.System.EventStream.Publish(new SchedulerPortClosed(of, IsCertain: false, stoppedBy));
         foreach (var scheduler in Schedulers().Where(m => m.UniqueAddress != probed.Member))
-            Context.ActorSelection(new RootActorPath(scheduler.Address) / "user" / ClusterPeers.CrashDetectorName).Tell(new PortRefused(of, self, stoppedBy));
+            Context
+                .ActorSelection(new RootActorPath(scheduler.Address) / "user" / ClusterPeers.CrashDetectorName)
+                .Tell(new PortRefused(of, self, stoppedBy));
     }
 
     /// <summary>Upper bound of the node's own clock at the moment its port was first found closed.</summary>
     internal static DateTimeOffset EstimateStopTime(DateTimeOffset since, NodeClock? measured) =>
         since + (measured is null ? UnmeasuredMargin : MaxClockLead(measured) + DriftMargin);
 
-    // Without a round-trip time, a pulse's delay is unknown. Mistaking it for a slow clock would date the crash before the node's last starts.
+    // Without a round-trip time, a pulse's delay is unknown. Mistaking it for a slow clock would date the crash before
+    // the node's last starts.
     private static TimeSpan MaxClockLead(NodeClock measured) =>
-        measured.Offset + measured.RoundTrip ?? (measured.Offset > TimeSpan.Zero ? measured.Offset : TimeSpan.Zero) + UnknownLatencyMargin;
+        measured.Offset + measured.RoundTrip
+        ?? (measured.Offset > TimeSpan.Zero ? measured.Offset : TimeSpan.Zero) + UnknownLatencyMargin;
 
     private void CountVote(PortRefused vote)
     {
         var members = ActiveMembers().ToList();
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler));
-        if (votes.Add(vote, [.. schedulers.Select(ProcessOf)], [.. members.Select(ProcessOf)], clock.Now()) is not { } died) return;
+        if (
+            votes.Add(vote, [.. schedulers.Select(ProcessOf)], [.. members.Select(ProcessOf)], clock.Now())
+            is not { } died
+        )
+            return;
         if (tableDecides && IsScheduler(died.Node))
         {
             Context.System.EventStream.Publish(new SchedulerPortClosed(died.Node, IsCertain: true, died.StoppedBy));
@@ -107,9 +162,15 @@ this.clock = clock;
         }
 
         DeclareDead(died);
-        if (cluster.State.Members.FirstOrDefault(m => m.UniqueAddress.Uid == vote.Of.Value) is not { } member || member.Status == MemberStatus.Down) return;
+        if (
+            cluster.State.Members.FirstOrDefault(m => m.UniqueAddress.Uid == vote.Of.Value) is not { } member
+            || member.Status == MemberStatus.Down
+        )
+            return;
         log.Warning(
-            "Node {0} has crashed: its connections were lost, and a majority of scheduler nodes find its port closed. Downing it.", NameOf(member));
+            "Node {0} has crashed: its connections were lost, and a majority of scheduler nodes find its port closed. Downing it.",
+            NameOf(member)
+        );
         NodeRemoval.Remove(cluster, member, hasCrashed: true);
     }
 
@@ -129,18 +190,26 @@ this.clock = clock;
 
     private IEnumerable<Member> Schedulers() => ActiveMembers().Where(m => m.HasRole(NodeRoles.Scheduler));
 
-    private IEnumerable<Member> ActiveMembers() => cluster.State.Members.Where(m => m.Status is MemberStatus.Up or MemberStatus.Leaving);
+    private IEnumerable<Member> ActiveMembers() =>
+        cluster.State.Members.Where(m => m.Status is MemberStatus.Up or MemberStatus.Leaving);
 
     private sealed record Probed(UniqueAddress Member, DateTimeOffset? RefusedSince);
 }
 
-/// <summary>Asks the local crash detector for processes that are certainly dead. Answered by one <see cref="NodeDied"/> each.</summary>
+/// <summary>
+/// Asks the local crash detector for processes that are certainly dead. Answered by one <see cref="NodeDied"/> each.
+/// </summary>
 internal sealed record AskDead;
 
-/// <summary>A process has certainly died or has reported its stop, so it starts nothing more, even with a valid lease. Also published on the event stream.</summary>
+/// <summary>
+/// A process has certainly died or has reported its stop, so it starts nothing more, even with a valid lease. Also
+/// published on the event stream.
+/// </summary>
 /// <param name="StoppedBy">The process started nothing after this time, by its own clock. Null if unknown.</param>
 internal sealed record NodeDied(Incarnation Node, DateTimeOffset? StoppedBy);
 
-/// <summary>On the event stream of a scheduler-role node, with each pulse: how far an executor's clock is ahead of this node's.</summary>
+/// <summary>
+/// On the event stream of a scheduler-role node, with each pulse: how far an executor's clock is ahead of this node's.
+/// </summary>
 /// <param name="RoundTrip">Upper bound of the amount by which the offset may be too low. Null if unknown.</param>
 internal sealed record NodeClock(Incarnation Node, TimeSpan Offset, TimeSpan? RoundTrip);

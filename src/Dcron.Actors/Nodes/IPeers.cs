@@ -18,7 +18,10 @@ public interface IPeers
     /// <summary>Node directories of the reachable scheduler-role members, the oldest first.</summary>
     IReadOnlyList<ICanTell> Directories();
 
-    /// <summary>Node directories that confirm execution leases: those of all scheduler nodes, reachable or not, lowest address first.</summary>
+    /// <summary>
+    /// Node directories that confirm execution leases: those of all scheduler nodes, reachable or not, lowest address
+    /// first.
+    /// </summary>
     IReadOnlyList<ICanTell> LeaseConfirmers();
 
     /// <summary>Node directories of scheduler nodes that are still joining.</summary>
@@ -61,37 +64,72 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public IEnumerable<IReadOnlySet<string>> MemberRoles() => cluster.State.Members.Select(member => member.Roles);
 
     public IReadOnlyList<ICanTell> LeaseConfirmers() =>
-        [.. cluster.State.Members.Where(IsScheduler).OrderBy(m => m.Address, Member.AddressOrdering).Select(m => SelectActor(m, DirectoryName))];
+        [
+            .. cluster
+                .State.Members.Where(IsScheduler)
+                .OrderBy(m => m.Address, Member.AddressOrdering)
+                .Select(m => SelectActor(m, DirectoryName)),
+        ];
 
     public IReadOnlyList<ICanTell> JoiningConfirmers() =>
-        [.. cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status is MemberStatus.Joining or MemberStatus.WeaklyUp).Select(m => SelectActor(m, DirectoryName))];
+        [
+            .. cluster
+                .State.Members.Where(m =>
+                    m.HasRole(NodeRoles.Scheduler) && m.Status is MemberStatus.Joining or MemberStatus.WeaklyUp
+                )
+                .Select(m => SelectActor(m, DirectoryName)),
+        ];
 
     public IReadOnlyList<ICanTell> Histories() =>
-        [.. Schedulers().OrderByDescending(m => m.Address == cluster.SelfAddress).ThenBy(m => m, Member.AgeOrdering).Select(m => SelectActor(m, HistoryName))];
+        [
+            .. Schedulers()
+                .OrderByDescending(m => m.Address == cluster.SelfAddress)
+                .ThenBy(m => m, Member.AgeOrdering)
+                .Select(m => SelectActor(m, HistoryName)),
+        ];
 
     public ICanTell? Directory(string node) =>
-        cluster.State.Members.Where(m => NodeRoles.NameOf(m.Roles) == node).Select(m => SelectActor(m, DirectoryName)).FirstOrDefault() ?? RouteViaGateway(node);
+        cluster
+            .State.Members.Where(m => NodeRoles.NameOf(m.Roles) == node)
+            .Select(m => SelectActor(m, DirectoryName))
+            .FirstOrDefault()
+        ?? RouteViaGateway(node);
 
     public ICanTell? Executor(string node) => FindExecutorActor(node, ExecutorName);
 
     public ICanTell? OutputReader(string node) => FindExecutorActor(node, $"{ExecutorName}/{OutputName}");
 
-    private ICanTell? FindExecutorActor(string node, string name) => cluster.State.Members
-        .Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.NameOf(m.Roles) == node)
-        .Select(m => SelectActor(m, name)).FirstOrDefault() ?? RouteViaGateway(node);
+    private ICanTell? FindExecutorActor(string node, string name) =>
+        cluster
+            .State.Members.Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.NameOf(m.Roles) == node)
+            .Select(m => SelectActor(m, name))
+            .FirstOrDefault()
+        ?? RouteViaGateway(node);
 
     // Only a gateway knows whether a linked executor with this name exists.
-    private ICanTell? RouteViaGateway(string node) => cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Gateways() is [var hub, ..]
-        ? new ForwardingRef(system, new RootActorPath(cluster.SelfAddress) / "linked", (question, asker) => hub.Tell(new AskLinked(node, question), asker))
-        : null;
+    private ICanTell? RouteViaGateway(string node) =>
+        cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Gateways() is [var hub, ..]
+            ? new ForwardingRef(system, new RootActorPath(cluster.SelfAddress) / "linked", (question, asker) =>
+                hub.Tell(new AskLinked(node, question), asker)
+            )
+            : null;
 
     /// <summary>Gateways of the reachable scheduler-role members, this node's own first.</summary>
     public IReadOnlyList<ICanTell> Gateways() =>
-        [.. Schedulers().Where(m => NodeRoles.SupportsLinks(m.Roles)).OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => SelectActor(m, GatewayName))];
+        [
+            .. Schedulers()
+                .Where(m => NodeRoles.SupportsLinks(m.Roles))
+                .OrderByDescending(m => m.Address == cluster.SelfAddress)
+                .Select(m => SelectActor(m, GatewayName)),
+        ];
 
     /// <summary>Audit actors of the reachable scheduler-role members, this node's own first.</summary>
     public IReadOnlyList<ICanTell> Audits() =>
-        [.. Schedulers().OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => SelectActor(m, Audit.AuditActor.Name))];
+        [
+            .. Schedulers()
+                .OrderByDescending(m => m.Address == cluster.SelfAddress)
+                .Select(m => SelectActor(m, Audit.AuditActor.Name)),
+        ];
 
     /// <summary>Watchdogs of all scheduler-role members.</summary>
     public IReadOnlyList<ICanTell> Watchdogs() => [.. Schedulers().Select(m => SelectActor(m, WatchdogName))];
@@ -110,7 +148,12 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public static Address AddressAt(Address self, string hostAndPort)
     {
         var colon = hostAndPort.LastIndexOf(':');
-        return new Address(self.Protocol, self.System, hostAndPort[..colon], int.Parse(hostAndPort.AsSpan(colon + 1), CultureInfo.InvariantCulture));
+        return new Address(
+            self.Protocol,
+            self.System,
+            hostAndPort[..colon],
+            int.Parse(hostAndPort.AsSpan(colon + 1), CultureInfo.InvariantCulture)
+        );
     }
 
     private IEnumerable<Member> Schedulers()
@@ -119,7 +162,9 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
         return state.Members.Where(m => IsScheduler(m) && !state.Unreachable.Contains(m));
     }
 
-    private static bool IsScheduler(Member member) => member.HasRole(NodeRoles.Scheduler) && member.Status is MemberStatus.Up or MemberStatus.Leaving;
+    private static bool IsScheduler(Member member) =>
+        member.HasRole(NodeRoles.Scheduler) && member.Status is MemberStatus.Up or MemberStatus.Leaving;
 
-    private ActorSelection SelectActor(Member member, string name) => system.ActorSelection($"{new RootActorPath(member.Address)}user/{name}");
+    private ActorSelection SelectActor(Member member, string name) =>
+        system.ActorSelection($"{new RootActorPath(member.Address)}user/{name}");
 }

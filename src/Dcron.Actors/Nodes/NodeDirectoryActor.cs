@@ -9,12 +9,20 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Tracks the nodes known from gossip and the gateway, and serves the node list. Runs on every node at /user/nodes. On a scheduler node it also confirms execution leases: it answers an executor's pulses until that member is downed or removed. All of its state comes from gossip or is resent every second, so a restart loses nothing.</summary>
+/// <summary>
+/// Tracks the nodes known from gossip and the gateway, and serves the node list. Runs on every node at /user/nodes. On
+/// a scheduler node it also confirms execution leases: it answers an executor's pulses until that member is downed or
+/// removed. All of its state comes from gossip or is resent every second, so a restart loses nothing.
+/// </summary>
 public sealed class NodeDirectoryActor : UntypedActor
 {
-    private static readonly Comparer<NodeView> ByName = Comparer<NodeView>.Create((a, b) => string.CompareOrdinal(a.Name, b.Name));
+    private static readonly Comparer<NodeView> ByName = Comparer<NodeView>.Create(
+        (a, b) => string.CompareOrdinal(a.Name, b.Name)
+    );
 
-    /// <summary>A node that joins sees the roles of a reloaded member before its profile, and must not warn about them.</summary>
+    /// <summary>
+    /// A node that joins sees the roles of a reloaded member before its profile, and must not warn about them.
+    /// </summary>
     private static readonly TimeSpan MismatchGrace = TimeSpan.FromSeconds(3);
 
     private readonly TimeProvider clock;
@@ -41,9 +49,15 @@ public sealed class NodeDirectoryActor : UntypedActor
 
     protected override void PreStart()
     {
-        cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        cluster.Subscribe(
+            Self,
+            ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
+            typeof(ClusterEvent.IMemberEvent),
+            typeof(ClusterEvent.IReachabilityEvent)
+        );
         Context.System.EventStream.Subscribe(Self, typeof(MembershipMode));
-        if (cluster.SelfRoles.Contains(NodeRoles.Scheduler)) DistributedPubSub.Get(Context.System).Mediator.Tell(new Subscribe(UpdatesTopic.Name, Self));
+        if (cluster.SelfRoles.Contains(NodeRoles.Scheduler))
+            DistributedPubSub.Get(Context.System).Mediator.Tell(new Subscribe(UpdatesTopic.Name, Self));
     }
 
     protected override void PostStop()
@@ -57,40 +71,94 @@ public sealed class NodeDirectoryActor : UntypedActor
     {
         switch (message)
         {
-            case PulseRequest m: ConfirmLease(m); break;
-            case ClusterEvent.IMemberEvent m: OnMemberEvent(m); break;
-            case ClusterEvent.UnreachableMember m: OnUnreachable(m.Member); break;
-            case ClusterEvent.ReachableMember m: OnReachable(m.Member); break;
-            case TermKnown m: term = Math.Max(term, m.Term); break;
-            case MembershipMode m: tableDecides = m.TableDecides; break;
-            case AskTerm: Sender.Tell(new TermKnown(term)); break;
-            case Drains m when m.Term >= drains.Term: drains = m;
-cachedLinkedViews = null; break;
-            case Drains: break; // from an earlier term
-            case AskNodes: Sender.Tell(new NodesShown(BuildNodeViews())); break;
-            case UpdateBatch m: UpdateTerm(m); break;
-            case LeaveCluster m: Leave(m); break;
-            case DownNodes m: Down(m); break;
-            case LinkedNodes m: OnLinkedNodes(m); break;
-            case MemberReloaded m: OnMemberReloaded(m); break;
-            case Wake: WarnOfMismatches(); break;
-            case SubscribeAck or UnsubscribeAck: break;
-            default: Unhandled(message); break;
+            case PulseRequest m:
+                ConfirmLease(m);
+                break;
+            case ClusterEvent.IMemberEvent m:
+                OnMemberEvent(m);
+                break;
+            case ClusterEvent.UnreachableMember m:
+                OnUnreachable(m.Member);
+                break;
+            case ClusterEvent.ReachableMember m:
+                OnReachable(m.Member);
+                break;
+            case TermKnown m:
+                term = Math.Max(term, m.Term);
+                break;
+            case MembershipMode m:
+                tableDecides = m.TableDecides;
+                break;
+            case AskTerm:
+                Sender.Tell(new TermKnown(term));
+                break;
+            case Drains m when m.Term >= drains.Term:
+                drains = m;
+                cachedLinkedViews = null;
+                break;
+            case Drains:
+                break; // from an earlier term
+            case AskNodes:
+                Sender.Tell(new NodesShown(BuildNodeViews()));
+                break;
+            case UpdateBatch m:
+                UpdateTerm(m);
+                break;
+            case LeaveCluster m:
+                Leave(m);
+                break;
+            case DownNodes m:
+                Down(m);
+                break;
+            case LinkedNodes m:
+                OnLinkedNodes(m);
+                break;
+            case MemberReloaded m:
+                OnMemberReloaded(m);
+                break;
+            case Wake:
+                WarnOfMismatches();
+                break;
+            case SubscribeAck or UnsubscribeAck:
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
     private void ConfirmLease(PulseRequest m)
     {
-        if (!members.Values.Any(x => x.UniqueAddress.Uid == m.From.Value && x.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.WeaklyUp)) return;
+        if (
+            !members.Values.Any(x =>
+                x.UniqueAddress.Uid == m.From.Value
+                && x.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.WeaklyUp
+            )
+        )
+            return;
         var offset = clocks.Add(m.From, m.Clock - clock.Now());
-        if (clocks.ShouldWarn(m.From, offset)) log.Warning("Node {0}: {1}.", m.Node, NodeView.ClockWarning(offset));
+        if (clocks.ShouldWarn(m.From, offset))
+            log.Warning("Node {0}: {1}.", m.Node, NodeView.ClockWarning(offset));
         loads[m.From] = new Load(
-            m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables, m.CouldAdopt, m.Adoptable, m.ShimProblem, m.CrontabProblem,
-            m.MaxRequests, m.RunningRequests);
+            m.Armed,
+            m.Running,
+            m.Queued,
+            offset,
+            m.Capacity,
+            m.InheritsAllVariables,
+            m.CouldAdopt,
+            m.Adoptable,
+            m.ShimProblem,
+            m.CrontabProblem,
+            m.MaxRequests,
+            m.RunningRequests
+        );
         Context.System.EventStream.Publish(new NodeClock(m.From, offset, m.RoundTrip));
         var pulse = new Pulse(term, m.From, m.Stamp);
-        if (membership is null) Sender.Tell(pulse);
-        else membership.Forward(new CompleteLeaseConfirmation(pulse));
+        if (membership is null)
+            Sender.Tell(pulse);
+        else
+            membership.Forward(new CompleteLeaseConfirmation(pulse));
     }
 
     private void OnMemberEvent(ClusterEvent.IMemberEvent e)
@@ -107,7 +175,8 @@ cachedLinkedViews = null; break;
             loads.Remove(ProcessOf(e.Member));
             profiles.Remove(ProcessOf(e.Member));
             clocks.Forget(ProcessOf(e.Member));
-            if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) left the cluster.", NameOf(e.Member), AddressOf(e.Member.Address));
+            if (!IsSelf(e.Member))
+                log.Info("Node {0} ({1}) left the cluster.", NameOf(e.Member), AddressOf(e.Member.Address));
             Publish(new Update.NodeGone(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
             CompareSettings();
             return;
@@ -115,23 +184,30 @@ cachedLinkedViews = null; break;
 
         members[e.Member.Address] = e.Member;
         CompareSettings();
-        if (e is not ClusterEvent.MemberUp) return;
-        if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) is up.", NameOf(e.Member), AddressOf(e.Member.Address));
+        if (e is not ClusterEvent.MemberUp)
+            return;
+        if (!IsSelf(e.Member))
+            log.Info("Node {0} ({1}) is up.", NameOf(e.Member), AddressOf(e.Member.Address));
         Publish(new Update.NodeUp(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
     }
 
     private void OnLinkedNodes(LinkedNodes update)
     {
         // The gateway reports terms, so the subscription to all job updates is unnecessary.
-        if (linked.Term == 0 && update.Term > 0) DistributedPubSub.Get(Context.System).Mediator.Tell(new Unsubscribe(UpdatesTopic.Name, Self));
+        if (linked.Term == 0 && update.Term > 0)
+            DistributedPubSub.Get(Context.System).Mediator.Tell(new Unsubscribe(UpdatesTopic.Name, Self));
         linked = update;
-cachedLinkedViews = null;
-term = Math.Max(term, update.Term);
+        cachedLinkedViews = null;
+        term = Math.Max(term, update.Term);
     }
 
     private void OnMemberReloaded(MemberReloaded news)
     {
-        if (news.Profile.Revision <= profiles.GetValueOrDefault(news.From)?.Revision || members.Values.All(m => ProcessOf(m) != news.From)) return;
+        if (
+            news.Profile.Revision <= profiles.GetValueOrDefault(news.From)?.Revision
+            || members.Values.All(m => ProcessOf(m) != news.From)
+        )
+            return;
         profiles[news.From] = news.Profile;
         CompareSettings();
     }
@@ -140,7 +216,9 @@ term = Math.Max(term, update.Term);
 
     private void CompareSettings()
     {
-        disagreements = AgreedSettings.Find(members.Values.Select(m => (NameOf(m), ProfileOf(m)?.Settings ?? NodeRoles.SettingsOf(m.Roles))));
+        disagreements = AgreedSettings.Find(
+            members.Values.Select(m => (NameOf(m), ProfileOf(m)?.Settings ?? NodeRoles.SettingsOf(m.Roles)))
+        );
         mismatchTimer.WakeAt(clock.Now() + MismatchGrace);
     }
 
@@ -150,24 +228,28 @@ term = Math.Max(term, update.Term);
         var now = disagreements.Select(d => d.Text).ToHashSet(StringComparer.Ordinal);
         loggedDisagreements.IntersectWith(now);
         foreach (var text in now)
-            if (loggedDisagreements.Add(text)) log.Warning("Configuration mismatch between nodes: {0}.", text);
+            if (loggedDisagreements.Add(text))
+                log.Warning("Configuration mismatch between nodes: {0}.", text);
     }
 
     private void OnUnreachable(Member member)
     {
-        if (unreachable.Add(member.Address)) log.Warning("Node {0} ({1}) is unreachable.", NameOf(member), AddressOf(member.Address));
+        if (unreachable.Add(member.Address))
+            log.Warning("Node {0} ({1}) is unreachable.", NameOf(member), AddressOf(member.Address));
     }
 
     private void OnReachable(Member member)
     {
-        if (unreachable.Remove(member.Address)) log.Info("Node {0} ({1}) is reachable again.", NameOf(member), AddressOf(member.Address));
+        if (unreachable.Remove(member.Address))
+            log.Info("Node {0} ({1}) is reachable again.", NameOf(member), AddressOf(member.Address));
     }
 
     private bool IsSelf(Member member) => member.UniqueAddress == cluster.SelfUniqueAddress;
 
     private void UpdateTerm(UpdateBatch batch)
     {
-        foreach (var began in batch.Updates.OfType<Update.TermBegan>()) term = Math.Max(term, began.Term);
+        foreach (var began in batch.Updates.OfType<Update.TermBegan>())
+            term = Math.Max(term, began.Term);
     }
 
     private void Leave(LeaveCluster asked)
@@ -175,40 +257,65 @@ term = Math.Max(term, update.Term);
         log.Info(asked.Rejoin ? "Leaving and rejoining the cluster: {0}." : "Leaving the cluster: {0}.", asked.Why);
         Sender.Tell(new Departing());
         // Not awaited, because the shutdown stops this actor too.
-        _ = CoordinatedShutdown.Get(Context.System).Run(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
+        _ = CoordinatedShutdown
+            .Get(Context.System)
+            .Run(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 
     private void Down(DownNodes asked)
     {
-        // Downing through gossip alone would leave the nodes in the membership table, which lets them keep starting work.
+        // Downing through gossip alone would leave the nodes in the membership table, which lets them keep starting
+        // work.
         if (membership is null && FindTableWriter(asked.Nodes) is { } keeper)
         {
-            Context.ActorSelection(new RootActorPath(keeper.Address) / "user" / ClusterPeers.DirectoryName).Tell(asked, Sender);
+            Context
+                .ActorSelection(new RootActorPath(keeper.Address) / "user" / ClusterPeers.DirectoryName)
+                .Tell(asked, Sender);
             return;
         }
 
-        foreach (var hub in new ClusterPeers(Context.System).Gateways()) hub.Tell(asked, Self);
+        foreach (var hub in new ClusterPeers(Context.System).Gateways())
+            hub.Tell(asked, Self);
         var dead = members.Values.Where(m => asked.Nodes.Contains(NameOf(m))).ToList();
         foreach (var member in dead)
         {
-            log.Warning("Node {0} ({1}) is now considered down: {2}.", NameOf(member), AddressOf(member.Address), asked.Why);
-            if (!tableDecides) NodeRemoval.Remove(cluster, member);
+            log.Warning(
+                "Node {0} ({1}) is now considered down: {2}.",
+                NameOf(member),
+                AddressOf(member.Address),
+                asked.Why
+            );
+            if (!tableDecides)
+                NodeRemoval.Remove(cluster, member);
         }
 
-        if (tableDecides) membership.Tell(new RemovalRequested([.. dead.Select(ProcessOf)], asked.Why));
+        if (tableDecides)
+            membership.Tell(new RemovalRequested([.. dead.Select(ProcessOf)], asked.Why));
         Sender.Tell(new Departing());
     }
 
-    private Member? FindTableWriter(IReadOnlyCollection<string> excluded) => members.Values
-        .Where(m => m.Status == MemberStatus.Up && NodeRoles.SupportsMembershipTable(m.Roles) && !unreachable.Contains(m.Address) && !excluded.Contains(NameOf(m)))
-        .OrderBy(m => m, Member.AgeOrdering).FirstOrDefault();
+    private Member? FindTableWriter(IReadOnlyCollection<string> excluded) =>
+        members
+            .Values.Where(m =>
+                m.Status == MemberStatus.Up
+                && NodeRoles.SupportsMembershipTable(m.Roles)
+                && !unreachable.Contains(m.Address)
+                && !excluded.Contains(NameOf(m))
+            )
+            .OrderBy(m => m, Member.AgeOrdering)
+            .FirstOrDefault();
 
     // Only the oldest scheduler node publishes, so that subscribers get each update once.
     private void Publish(Update update)
     {
-        var publisher = members.Values.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status == MemberStatus.Up).OrderBy(m => m, Member.AgeOrdering).FirstOrDefault();
+        var publisher = members
+            .Values.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status == MemberStatus.Up)
+            .OrderBy(m => m, Member.AgeOrdering)
+            .FirstOrDefault();
         if (publisher is not null && IsSelf(publisher))
-            DistributedPubSub.Get(Context.System).Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
+            DistributedPubSub
+                .Get(Context.System)
+                .Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
     }
 
     private ImmutableArray<NodeView> BuildNodeViews()
@@ -217,20 +324,34 @@ term = Math.Max(term, update.Term);
         foreach (var member in members.Values.Select(BuildMemberView))
         {
             var place = shown.BinarySearch(member, ByName);
-            if (place >= 0 && shown[place].IsLinked) shown[place] = member;
-            else shown.Insert(place < 0 ? ~place : place, member);
+            if (place >= 0 && shown[place].IsLinked)
+                shown[place] = member;
+            else
+                shown.Insert(place < 0 ? ~place : place, member);
         }
 
         return linked.Clashes.IsEmpty ? [.. shown] : [.. shown.Select(WithClash)];
     }
 
     private NodeView WithClash(NodeView node) =>
-        linked.Clashes.TryGetValue(node.Name, out var clash) ? node with { Problems = node.Problems.SetItem(NodeProblems.NameClash, clash) } : node;
+        linked.Clashes.TryGetValue(node.Name, out var clash)
+            ? node with
+            {
+                Problems = node.Problems.SetItem(NodeProblems.NameClash, clash),
+            }
+            : node;
 
     private ImmutableArray<NodeView> BuildLinkedViews()
     {
         var drained = drains.Nodes.ToDictionary(drain => drain.Node);
-        return [.. linked.Nodes.Select(node => drained.TryGetValue(node.Name, out var drain) ? node with { Drain = drain } : node).Order(ByName)];
+        return
+        [
+            .. linked
+                .Nodes.Select(node =>
+                    drained.TryGetValue(node.Name, out var drain) ? node with { Drain = drain } : node
+                )
+                .Order(ByName),
+        ];
     }
 
     private NodeView BuildMemberView(Member member)
@@ -240,8 +361,16 @@ term = Math.Max(term, update.Term);
         var name = NameOf(member);
         var differs = disagreements.Where(d => d.Concerns(name)).Select(d => d.DescribeForNode(name)).ToList();
         return new NodeView(
-            name, AddressOf(member.Address), NodeRoles.RolesOf(member.Roles), ProfileOf(member)?.Tags ?? NodeRoles.TagsOf(member.Roles), status,
-            load?.Armed, load?.Running, load?.Queued, load?.ClockOffset) 
+            name,
+            AddressOf(member.Address),
+            NodeRoles.RolesOf(member.Roles),
+            ProfileOf(member)?.Tags ?? NodeRoles.TagsOf(member.Roles),
+            status,
+            load?.Armed,
+            load?.Running,
+            load?.Queued,
+            load?.ClockOffset
+        )
         {
             MaxRunning = load?.Capacity is > 0 and var most ? most : null,
             MaxRequests = load?.MaxRequests ?? 0,
@@ -257,6 +386,17 @@ term = Math.Max(term, update.Term);
     }
 
     private sealed record Load(
-        int Armed, int Running, int Queued, TimeSpan ClockOffset, int Capacity, bool InheritsAllVariables, bool CouldAdopt, int Adoptable,
-        string? ShimProblem, string? CrontabProblem, int MaxRequests, int RunningRequests);
+        int Armed,
+        int Running,
+        int Queued,
+        TimeSpan ClockOffset,
+        int Capacity,
+        bool InheritsAllVariables,
+        bool CouldAdopt,
+        int Adoptable,
+        string? ShimProblem,
+        string? CrontabProblem,
+        int MaxRequests,
+        int RunningRequests
+    );
 }

@@ -7,8 +7,9 @@ using Dcron.Actors.Settings;
 namespace Dcron.Actors.Nodes;
 
 /// <summary>
-/// Publishes this member's <see cref="NodeProfile"/>, because its roles cannot change. It repeats it each second, so that a lost message or a
-/// member that joins later needs no handling. It sends nothing until a reload fails, or changes tags or agreed settings.
+/// Publishes this member's <see cref="NodeProfile"/>, because its roles cannot change. It repeats it each second, so
+/// that a lost message or a member that joins later needs no handling. It sends nothing until a reload fails, or
+/// changes tags or agreed settings.
 /// </summary>
 internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
 {
@@ -31,15 +32,21 @@ internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
 
     protected override void OnReceive(object message)
     {
-        if (profile.Value is not { } current) return;
+        if (profile.Value is not { } current)
+            return;
         var news = new MemberReloaded(new Incarnation(cluster.SelfUniqueAddress.Uid), current);
-var state = cluster.State;
+        var state = cluster.State;
         foreach (var member in state.Members.Except(state.Unreachable).Where(IsRecipient))
             Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName).Tell(news);
         timer.WakeAt(clock.Now().AddSeconds(1));
     }
 
     // Scheduler nodes serve the node list, and every member compares the scheduler nodes' settings.
-    private bool IsRecipient(Member member) => NodeRoles.SupportsProfiles(member.Roles)
-        && (member.HasRole(NodeRoles.Scheduler) || cluster.SelfRoles.Contains(NodeRoles.Scheduler) || member.Address == cluster.SelfAddress);
+    private bool IsRecipient(Member member) =>
+        NodeRoles.SupportsProfiles(member.Roles)
+        && (
+            member.HasRole(NodeRoles.Scheduler)
+            || cluster.SelfRoles.Contains(NodeRoles.Scheduler)
+            || member.Address == cluster.SelfAddress
+        );
 }

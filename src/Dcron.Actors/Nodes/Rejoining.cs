@@ -2,14 +2,14 @@ using Akka.Actor;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Shutdown reason for a node that rejoins at once. A cluster singleton moves only when its node leaves the cluster.</summary>
+/// <summary>
+/// Shutdown reason for a node that rejoins at once. A cluster singleton moves only when its node leaves the cluster.
+/// </summary>
 public sealed class Rejoining : CoordinatedShutdown.Reason
 {
     public static readonly Rejoining Instance = new();
 
-    private Rejoining()
-    {
-    }
+    private Rejoining() { }
 
     /// <summary>Unused, because the process keeps running.</summary>
     public override int ExitCode => 0;

@@ -7,15 +7,22 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Dcron's split-brain resolver, which <see cref="SplitWatchProvider"/> starts on every node. It acts only if no membership table decides (see <see cref="MembershipActor"/>). All nodes compute the same <see cref="Survivors"/> from gossip. A losing node downs only itself, and the surviving scheduler nodes down the losers. All of its state comes from gossip.</summary>
-/// <param name="cluster">Passed in, because the cluster extension is still being created when this actor starts.</param>
+/// <summary>
+/// Dcron's split-brain resolver, which <see cref="SplitWatchProvider"/> starts on every node. It acts only if no
+/// membership table decides (see <see cref="MembershipActor"/>). All nodes compute the same <see cref="Survivors"/>
+/// from gossip. A losing node downs only itself, and the surviving scheduler nodes down the losers. All of its state
+/// comes from gossip.
+/// </summary>
+/// <param name="cluster">Passed in, because the cluster extension is still being created when this actor
+/// starts.</param>
 /// <param name="stableAfter">How long reachability must stay unchanged before a decision.</param>
 internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : UntypedActor, IWithTimers
 {
     private const string StableTimerKey = "stable";
     private const string OverdueTimerKey = "overdue";
 
-    // If reachability keeps changing, decide after this many stable-after periods, from the reports that have persisted.
+    // If reachability keeps changing, decide after this many stable-after periods, from the reports that have
+    // persisted.
     private const int MaxWaits = 3;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -28,7 +35,11 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(MembershipMode));
-        cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IClusterDomainEvent));
+        cluster.Subscribe(
+            Self,
+            ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
+            typeof(ClusterEvent.IClusterDomainEvent)
+        );
     }
 
     protected override void PostStop()
@@ -41,12 +52,23 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
     {
         switch (message)
         {
-            case ClusterEvent.IMemberEvent: ScheduleDecision(); break;
-            case ClusterEvent.IClusterDomainEvent m when Reachability.ReadFrom(m) is { } now: OnReachabilityChanged(now); break;
-            case ClusterEvent.IClusterDomainEvent: break;
-            case DecisionDue: Decide(); break;
-            case MembershipMode m: tableDecides = m.TableDecides; break;
-            default: Unhandled(message); break;
+            case ClusterEvent.IMemberEvent:
+                ScheduleDecision();
+                break;
+            case ClusterEvent.IClusterDomainEvent m when Reachability.ReadFrom(m) is { } now:
+                OnReachabilityChanged(now);
+                break;
+            case ClusterEvent.IClusterDomainEvent:
+                break;
+            case DecisionDue:
+                Decide();
+                break;
+            case MembershipMode m:
+                tableDecides = m.TableDecides;
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
@@ -65,7 +87,8 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
         }
 
         Timers.StartSingleTimer(StableTimerKey, DecisionDue.Instance, stableAfter);
-        if (!Timers.IsTimerActive(OverdueTimerKey)) Timers.StartSingleTimer(OverdueTimerKey, DecisionDue.Instance, MaxWaits * stableAfter);
+        if (!Timers.IsTimerActive(OverdueTimerKey))
+            Timers.StartSingleTimer(OverdueTimerKey, DecisionDue.Instance, MaxWaits * stableAfter);
     }
 
     private void Decide()
@@ -73,22 +96,37 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
         Timers.CancelAll();
         ScheduleDecision();
         var members = ReachabilityTracker.GetRelevantMembers(cluster);
-        if (members.Find(m => m.UniqueAddress == cluster.SelfUniqueAddress) is not { } self || DefersToMembershipTable(self, members)) return;
+        if (
+            members.Find(m => m.UniqueAddress == cluster.SelfUniqueAddress) is not { } self
+            || DefersToMembershipTable(self, members)
+        )
+            return;
         var lasting = reachability.GetPersistent(stableAfter, clock.MonotonicClock);
-        var survivors = Survivors.Find(members.ConvertAll(ReachabilityTracker.ToVoter), lasting, cluster.Settings.MonitoredByNrOfMembers);
+        var survivors = Survivors.Find(
+            members.ConvertAll(ReachabilityTracker.ToVoter),
+            lasting,
+            cluster.Settings.MonitoredByNrOfMembers
+        );
         if (!survivors.Contains(self.UniqueAddress))
         {
-            log.Warning("This node is shutting down because {0}. Connectivity: {1}.",
-                survivors.IsEmpty ? "no side of the network partition has a quorum" : "a quorum of scheduler nodes is continuing without it",
-                DescribeConnectivity(members, lasting));
+            log.Warning(
+                "This node is shutting down because {0}. Connectivity: {1}.",
+                survivors.IsEmpty
+                    ? "no side of the network partition has a quorum"
+                    : "a quorum of scheduler nodes is continuing without it",
+                DescribeConnectivity(members, lasting)
+            );
             NodeRemoval.RemoveSelf(cluster);
         }
         else if (self.HasRole(NodeRoles.Scheduler))
         {
             foreach (var member in members.Where(m => !survivors.Contains(m.UniqueAddress)))
             {
-                log.Warning("Node {0} was downed because of a network partition between it and other nodes. Connectivity: {1}.",
-                    NameOf(member), DescribeConnectivity(members, lasting));
+                log.Warning(
+                    "Node {0} was downed because of a network partition between it and other nodes. Connectivity: {1}.",
+                    NameOf(member),
+                    DescribeConnectivity(members, lasting)
+                );
                 NodeRemoval.Remove(cluster, member);
             }
         }
@@ -97,17 +135,24 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
     // Other nodes cannot read the membership table, but can tell from the roles whether the scheduler nodes use it.
     private bool DefersToMembershipTable(Member self, List<Member> members)
     {
-        if (self.HasRole(NodeRoles.Scheduler)) return tableDecides;
+        if (self.HasRole(NodeRoles.Scheduler))
+            return tableDecides;
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).ToList();
-        if (schedulers.Count > 0) tableDecides = schedulers.TrueForAll(m => NodeRoles.SupportsMembershipTable(m.Roles));
+        if (schedulers.Count > 0)
+            tableDecides = schedulers.TrueForAll(m => NodeRoles.SupportsMembershipTable(m.Roles));
         return tableDecides;
     }
 
     private static string DescribeConnectivity(List<Member> members, List<UnreachablePair> unheard)
     {
         var names = members.ToDictionary(m => m.UniqueAddress, NameOf);
-        return string.Join("; ", unheard.Where(u => names.ContainsKey(u.Observer) && names.ContainsKey(u.Subject)).GroupBy(u => names[u.Observer], u => names[u.Subject])
-            .Select(g => $"{g.Key} cannot reach {string.Join(", ", g)}"));
+        return string.Join(
+            "; ",
+            unheard
+                .Where(u => names.ContainsKey(u.Observer) && names.ContainsKey(u.Subject))
+                .GroupBy(u => names[u.Observer], u => names[u.Subject])
+                .Select(g => $"{g.Key} cannot reach {string.Join(", ", g)}")
+        );
     }
 
     private sealed class DecisionDue : INoSerializationVerificationNeeded

@@ -8,6 +8,9 @@ internal static class Batches
     public static IEnumerable<ImmutableArray<T>> InBatches<T>(this List<T> items, int maxSize)
     {
         for (var from = 0; from < items.Count; from += maxSize)
-            yield return CollectionsMarshal.AsSpan(items).Slice(from, Math.Min(maxSize, items.Count - from)).ToImmutableArray();
+            yield return CollectionsMarshal
+                .AsSpan(items)
+                .Slice(from, Math.Min(maxSize, items.Count - from))
+                .ToImmutableArray();
     }
 }

@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Primitives;
 
-/// <summary>A timer with a dedicated thread. The runtime's timers use the kernel's coarse clock, and so are up to 4 ms late on Linux.</summary>
+/// <summary>
+/// A timer with a dedicated thread. The runtime's timers use the kernel's coarse clock, and so are up to 4 ms late on
+/// Linux.
+/// </summary>
 internal sealed class PunctualTimer : ITimer
 {
     private readonly object gate = new();
@@ -12,7 +15,7 @@ internal sealed class PunctualTimer : ITimer
     public PunctualTimer(TimeProvider clock, Action callback)
     {
         this.clock = clock;
-this.callback = callback;
+        this.callback = callback;
         new Thread(Run) { IsBackground = true, Name = "dcron-starts" }.UnsafeStart();
     }
 
@@ -23,9 +26,13 @@ this.callback = callback;
         lock (gate)
         {
             var before = due;
-            due = dueTime == Timeout.InfiniteTimeSpan ? long.MaxValue : clock.GetTimestamp() + (long)(dueTime.TotalSeconds * clock.TimestampFrequency);
+            due =
+                dueTime == Timeout.InfiniteTimeSpan
+                    ? long.MaxValue
+                    : clock.GetTimestamp() + (long)(dueTime.TotalSeconds * clock.TimestampFrequency);
             // A later due time needs no signal: the thread checks again when it wakes.
-            if (due < before) Monitor.Pulse(gate);
+            if (due < before)
+                Monitor.Pulse(gate);
             return !disposed;
         }
     }
@@ -47,7 +54,8 @@ this.callback = callback;
 
     private void Run()
     {
-        while (WaitUntilDue()) callback();
+        while (WaitUntilDue())
+            callback();
     }
 
     private bool WaitUntilDue()
@@ -55,7 +63,12 @@ this.callback = callback;
         lock (gate)
         {
             while (!disposed && clock.GetTimestamp() is var now && now < due)
-                Monitor.Wait(gate, due == long.MaxValue ? Timeout.Infinite : (int)Math.Ceiling(clock.GetElapsedTime(now, due).TotalMilliseconds));
+                Monitor.Wait(
+                    gate,
+                    due == long.MaxValue
+                        ? Timeout.Infinite
+                        : (int)Math.Ceiling(clock.GetElapsedTime(now, due).TotalMilliseconds)
+                );
             due = long.MaxValue;
             return !disposed;
         }

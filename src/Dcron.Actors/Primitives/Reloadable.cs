@@ -15,11 +15,14 @@ public sealed class Reloadable<T>(T initial)
         lock (gate)
         {
             current = value;
-            foreach (var subscription in subscriptions) subscription.OnValue(value);
+            foreach (var subscription in subscriptions)
+                subscription.OnValue(value);
         }
     }
 
-    /// <summary>Calls <paramref name="onValue"/> with the current value, and then with each new one, in order.</summary>
+    /// <summary>
+    /// Calls <paramref name="onValue"/> with the current value, and then with each new one, in order.
+    /// </summary>
     public IDisposable Subscribe(Action<T> onValue)
     {
         lock (gate)
@@ -36,7 +39,8 @@ public sealed class Reloadable<T>(T initial)
 
         public void Dispose()
         {
-            lock (source.gate) source.subscriptions.Remove(this);
+            lock (source.gate)
+                source.subscriptions.Remove(this);
         }
     }
 }

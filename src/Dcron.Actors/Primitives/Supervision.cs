@@ -11,5 +11,7 @@ internal static class Supervision
 
     /// <summary>Wraps the actor in a supervisor that restarts it with exponential backoff whenever it stops.</summary>
     public static Props Supervised(this Props props) =>
-        BackoffSupervisor.Props(Backoff.OnStop(props, "actor", MinBackoff, MaxBackoff, randomFactor: 0.2, maxNrOfRetries: -1));
+        BackoffSupervisor.Props(
+            Backoff.OnStop(props, "actor", MinBackoff, MaxBackoff, randomFactor: 0.2, maxNrOfRetries: -1)
+        );
 }

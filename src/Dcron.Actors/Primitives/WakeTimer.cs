@@ -2,7 +2,10 @@ using Akka.Actor;
 
 namespace Dcron.Actors.Primitives;
 
-/// <summary>Sends <see cref="Wake"/> to an actor at a wall-clock time. A wake-up is only a hint: the wait is monotonic and capped, so that the actor notices a clock step within the cap and sets the timer again.</summary>
+/// <summary>
+/// Sends <see cref="Wake"/> to an actor at a wall-clock time. A wake-up is only a hint: the wait is monotonic and
+/// capped, so that the actor notices a clock step within the cap and sets the timer again.
+/// </summary>
 internal sealed class WakeTimer : IDisposable
 {
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
@@ -11,19 +14,30 @@ internal sealed class WakeTimer : IDisposable
     private readonly ITimer timer;
 
     public WakeTimer(TimeProvider clock, IActorRef actor)
-        : this(clock, clock.CreateTimer(_ => actor.Tell(Wake.Instance, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan))
+        : this(
+            clock,
+            clock.CreateTimer(
+                _ => actor.Tell(Wake.Instance, ActorRefs.NoSender),
+                null,
+                Timeout.InfiniteTimeSpan,
+                Timeout.InfiniteTimeSpan
+            )
+        ) { }
+
+    private WakeTimer(TimeProvider clock, ITimer timer)
     {
+        this.clock = clock;
+        this.timer = timer;
     }
 
-    private WakeTimer(TimeProvider clock, ITimer timer) 
-{
-this.clock = clock;
-this.timer = timer;
-}
-
-    /// <summary>Creates a timer that uses a dedicated thread and is less than 1 ms late. Clocks other than the system clock need no thread.</summary>
+    /// <summary>
+    /// Creates a timer that uses a dedicated thread and is less than 1 ms late. Clocks other than the system clock need
+    /// no thread.
+    /// </summary>
     public static WakeTimer Punctual(TimeProvider clock, IActorRef actor) =>
-        clock == TimeProvider.System ? new(clock, new PunctualTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender))) : new(clock, actor);
+        clock == TimeProvider.System
+            ? new(clock, new PunctualTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender)))
+            : new(clock, actor);
 
     /// <summary>Replaces the pending wake-up. A past time fires at once, and null cancels it.</summary>
     public void WakeAt(DateTimeOffset? when)
@@ -35,10 +49,15 @@ this.timer = timer;
         }
 
         var wait = instant - clock.GetUtcNow();
-        if (wait < TimeSpan.Zero) wait = TimeSpan.Zero;
-        if (wait > LongestWait) wait = LongestWait;
+        if (wait < TimeSpan.Zero)
+            wait = TimeSpan.Zero;
+        if (wait > LongestWait)
+            wait = LongestWait;
         // Timers truncate to whole milliseconds. Rounding up avoids a wake-up just before the time.
-        timer.Change(timer is PunctualTimer ? wait : TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
+        timer.Change(
+            timer is PunctualTimer ? wait : TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)),
+            Timeout.InfiniteTimeSpan
+        );
     }
 
     public void Dispose() => timer.Dispose();
@@ -49,7 +68,5 @@ internal sealed class Wake : INotInfluenceReceiveTimeout
 {
     public static readonly Wake Instance = new();
 
-    private Wake()
-    {
-    }
+    private Wake() { }
 }

@@ -39,7 +39,8 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
         Interlocked.Increment(ref watchers);
         try
         {
-            for (var shown = latest; shown.ReadModel.Version <= seen.Version; shown = latest) await shown.Replaced.Task.WaitAsync(cancel);
+            for (var shown = latest; shown.ReadModel.Version <= seen.Version; shown = latest)
+                await shown.Replaced.Task.WaitAsync(cancel);
             return latest.ReadModel;
         }
         finally
@@ -52,19 +53,26 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
     {
         CatchUp();
         var change = LastChange;
-        if (latest.Includes(change)) return Current;
+        if (latest.Includes(change))
+            return Current;
         OnChangeAwaited(change);
         try
         {
-            using var late = new CancellationTokenSource(Current.Complete ? OwnChangesTimeout : firstLoadTimeout, clock);
+            using var late = new CancellationTokenSource(
+                Current.Complete ? OwnChangesTimeout : firstLoadTimeout,
+                clock
+            );
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
-            for (var shown = latest; !shown.Includes(change); shown = latest) await shown.Replaced.Task.WaitAsync(either.Token);
+            for (var shown = latest; !shown.Includes(change); shown = latest)
+                await shown.Replaced.Task.WaitAsync(either.Token);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             if (!Current.Complete)
-                throw new SchedulerUnavailableException($"No scheduler sent this node the job list within {firstLoadTimeout.TotalSeconds:0} s. "
-                    + "A failover may be in progress, the journal may be unavailable, or no scheduler node is up.");
+                throw new SchedulerUnavailableException(
+                    $"No scheduler sent this node the job list within {firstLoadTimeout.TotalSeconds:0} s. "
+                        + "A failover may be in progress, the journal may be unavailable, or no scheduler node is up."
+                );
         }
 
         return Current;
@@ -92,16 +100,19 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
     internal void SetWithheldCount(int jobs)
     {
         withheld = jobs;
-        if (Volatile.Read(ref watchers) > 0) CatchUp();
+        if (Volatile.Read(ref watchers) > 0)
+            CatchUp();
     }
 
     private void CatchUp()
     {
-        if (withheld == 0) return;
+        if (withheld == 0)
+            return;
         var now = clock.GetTimestamp();
-var at = Interlocked.Read(ref catchUpAt);
+        var at = Interlocked.Read(ref catchUpAt);
         var next = now + (long)(Math.Max(1, withheld / ViewsPerSecond) * clock.TimestampFrequency);
-        if (now >= at && Interlocked.CompareExchange(ref catchUpAt, next, at) == at) OnChangeAwaited(Interlocked.Increment(ref lastChange));
+        if (now >= at && Interlocked.CompareExchange(ref catchUpAt, next, at) == at)
+            OnChangeAwaited(Interlocked.Increment(ref lastChange));
     }
 
     private sealed record PublishedModel(JobReadModel ReadModel, long Change)
@@ -109,6 +120,7 @@ var at = Interlocked.Read(ref catchUpAt);
         public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         // Without a scheduler there is nothing to wait for.
-        public bool Includes(long change) => ReadModel.Complete && (Change >= change || ReadModel.StaleSince is not null);
+        public bool Includes(long change) =>
+            ReadModel.Complete && (Change >= change || ReadModel.StaleSince is not null);
     }
 }

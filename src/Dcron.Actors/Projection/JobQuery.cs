@@ -1,11 +1,21 @@
 namespace Dcron.Actors.Projection;
 
 /// <summary>Filter and sort order for a job list. Null filters are ignored.</summary>
-/// <param name="Text">Words that must all occur in the name, the description, the labels or the command, whatever their case.</param>
+/// <param name="Text">Words that must all occur in the name, the description, the labels or the command, whatever their
+/// case.</param>
 /// <param name="State">One of <see cref="JobView.States"/>.</param>
-/// <param name="Outcome">How the latest execution ended: the name of an <see cref="Dcron.Core.Primitives.Outcome"/>.</param>
+/// <param name="Outcome">How the latest execution ended: the name of an
+/// <see cref="Dcron.Core.Primitives.Outcome"/>.</param>
 /// <param name="Node">Matches jobs with an attempt that is armed or running on this node.</param>
-public sealed record JobQuery(string? Text, JobLabel? Label, string? State, string? Outcome, string? Node, JobSort Sort, bool Descending)
+public sealed record JobQuery(
+    string? Text,
+    JobLabel? Label,
+    string? State,
+    string? Outcome,
+    string? Node,
+    JobSort Sort,
+    bool Descending
+)
 {
     /// <summary>All jobs by name.</summary>
     public static readonly JobQuery All = new(null, null, null, null, null, JobSort.Name, Descending: false);
@@ -17,7 +27,9 @@ public sealed record JobQuery(string? Text, JobLabel? Label, string? State, stri
     public IReadOnlySet<JobId>? First { get; init; }
 }
 
-/// <summary>Sort key for job lists. Ties sort by name, and jobs without the time come last in either direction.</summary>
+/// <summary>
+/// Sort key for job lists. Ties sort by name, and jobs without the time come last in either direction.
+/// </summary>
 public enum JobSort
 {
     Name = 0,
@@ -40,7 +52,9 @@ public sealed record JobSelection(IReadOnlyList<JobView> Items, int Total)
     public JobPlace? Next { get; init; }
 }
 
-/// <summary>A pagination cursor: a job's position in a sort order. It stays valid when other jobs are added or removed.</summary>
+/// <summary>
+/// A pagination cursor: a job's position in a sort order. It stays valid when other jobs are added or removed.
+/// </summary>
 /// <param name="Key">The sort key. 0 when sorting by name.</param>
 public readonly record struct JobPlace(long Key, JobId Job);
 
@@ -48,27 +62,39 @@ public readonly record struct JobPlace(long Key, JobId Job);
 internal sealed class JobFilter(JobQuery query)
 {
     private readonly int state = query.State is null ? -1 : JobView.States.IndexOf(query.State);
-    private readonly string[] words = query.Text?.ToLowerInvariant().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) ?? [];
+    private readonly string[] words = query
+        .Text?.ToLowerInvariant()
+        .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
+        ?? [];
     private readonly string label = query.Label is { } wanted ? JobRow.FormatLabelLine(wanted) : "";
-    private readonly Outcome? outcome = Enum.TryParse<Outcome>(query.Outcome, ignoreCase: true, out var word) ? word : null;
+    private readonly Outcome? outcome = Enum.TryParse<Outcome>(query.Outcome, ignoreCase: true, out var word)
+        ? word
+        : null;
 
     public bool Matches(JobRow row)
     {
-        if (query.State is not null && row.State != state) return false;
-        if (query.Outcome is not null && (outcome is null || row.Outcome != outcome)) return false;
-        if (query.Node is { } node && !HasActiveAttemptOn(row.Job, node)) return false;
-        if (query.Where?.Invoke(row.Job) == false) return false;
+        if (query.State is not null && row.State != state)
+            return false;
+        if (query.Outcome is not null && (outcome is null || row.Outcome != outcome))
+            return false;
+        if (query.Node is { } node && !HasActiveAttemptOn(row.Job, node))
+            return false;
+        if (query.Where?.Invoke(row.Job) == false)
+            return false;
         foreach (var word in words)
-            if (!row.Text.Contains(word, StringComparison.Ordinal)) return false;
+            if (!row.Text.Contains(word, StringComparison.Ordinal))
+                return false;
         // The lowercase text is a fast prefilter for the exact label check.
-        return query.Label is not { } exact || (row.Text.Contains(label, StringComparison.Ordinal) && exact.IsSetOn(row.Job.Definition));
+        return query.Label is not { } exact
+            || (row.Text.Contains(label, StringComparison.Ordinal) && exact.IsSetOn(row.Job.Definition));
     }
 
     private static bool HasActiveAttemptOn(JobView job, string node)
     {
         foreach (var execution in job.Open)
-            foreach (var attempt in execution.Attempts)
-                if (attempt.State != AttemptState.Ended && attempt.Id.Node == node) return true;
+        foreach (var attempt in execution.Attempts)
+            if (attempt.State != AttemptState.Ended && attempt.Id.Node == node)
+                return true;
         return false;
     }
 }

@@ -17,12 +17,17 @@ public sealed class JobReadModel
     private IReadOnlyList<JobView>? running;
 
     private JobReadModel(
-        JobRows rows, ImmutableDictionary<JobId, JobRemains> remains, long version, bool complete, DateTimeOffset? staleSince)
+        JobRows rows,
+        ImmutableDictionary<JobId, JobRemains> remains,
+        long version,
+        bool complete,
+        DateTimeOffset? staleSince
+    )
     {
         (this.rows, Jobs, Remains) = (rows, new JobViewList(rows), remains);
         Version = version;
-Complete = complete;
-StaleSince = staleSince;
+        Complete = complete;
+        StaleSince = staleSince;
     }
 
     /// <summary>Increases with each read model that this process builds.</summary>
@@ -50,9 +55,21 @@ StaleSince = staleSince;
 
     /// <param name="left">Executions of deleted jobs that are still running, if any.</param>
     public static JobReadModel Create(
-        IEnumerable<JobView> jobs, long version, bool complete, DateTimeOffset? staleSince, IEnumerable<ExecutionView>? left = null) => new(
-        JobRows.Empty.With(jobs.Select(j => KeyValuePair.Create<JobId, JobView?>(j.Definition.Name, j))),
-        (left ?? []).GroupBy(open => open.Id.Job).ToImmutableDictionary(job => job.Key, job => new JobRemains([.. job], [])), version, complete, staleSince);
+        IEnumerable<JobView> jobs,
+        long version,
+        bool complete,
+        DateTimeOffset? staleSince,
+        IEnumerable<ExecutionView>? left = null
+    ) =>
+        new(
+            JobRows.Empty.With(jobs.Select(j => KeyValuePair.Create<JobId, JobView?>(j.Definition.Name, j))),
+            (left ?? [])
+                .GroupBy(open => open.Id.Job)
+                .ToImmutableDictionary(job => job.Key, job => new JobRemains([.. job], [])),
+            version,
+            complete,
+            staleSince
+        );
 
     /// <summary>Builds the next version.</summary>
     /// <param name="changes">The new state of each changed job. Null for a deleted job.</param>
@@ -60,8 +77,8 @@ StaleSince = staleSince;
         IReadOnlyDictionary<JobId, JobView?> changes,
         ImmutableDictionary<JobId, JobRemains> remains,
         bool complete,
-        DateTimeOffset? staleSince) =>
-        new(rows.With(changes), remains, Version + 1, complete, staleSince);
+        DateTimeOffset? staleSince
+    ) => new(rows.With(changes), remains, Version + 1, complete, staleSince);
 
     /// <summary>Builds a filtered copy of this version by mapping each block of rows.</summary>
     internal JobReadModel MapBlocks(Func<JobRow[], JobRow[]> map, ImmutableDictionary<JobId, JobRemains> remains) =>
@@ -70,22 +87,37 @@ StaleSince = staleSince;
     public JobView? Find(JobId job) => rows.IndexOf(job) is >= 0 and var index ? rows[index].Job : null;
 
     /// <summary>The open executions of the named job, even if it is deleted.</summary>
-    public ImmutableArray<ExecutionView> GetOpenExecutions(JobId job) => Find(job)?.Open ?? Remains.GetValueOrDefault(job, JobRemains.None).Left;
+    public ImmutableArray<ExecutionView> GetOpenExecutions(JobId job) =>
+        Find(job)?.Open ?? Remains.GetValueOrDefault(job, JobRemains.None).Left;
 
     public bool IsOpen(ExecutionId execution) => GetOpenExecutions(execution.Job).Any(open => open.Id == execution);
 
-    /// <summary>Whether the history's record of the execution may be incomplete, and so does not show its outcome.</summary>
+    /// <summary>
+    /// Whether the history's record of the execution may be incomplete, and so does not show its outcome.
+    /// </summary>
     public bool IsUnsettled(ExecutionId execution) =>
-        IsOpen(execution) || (Remains.TryGetValue(execution.Job, out var remains) && remains.Unrecorded.Contains(execution));
+        IsOpen(execution)
+        || (Remains.TryGetValue(execution.Job, out var remains) && remains.Unrecorded.Contains(execution));
 
     /// <summary>Unsettled executions due in [from, to), latest first, of one job or (if null) of all jobs.</summary>
     /// <inheritdoc cref="IsUnsettled"/>
     public ImmutableArray<ExecutionId> FindUnsettled(JobId? job, DateTimeOffset from, DateTimeOffset to, int limit)
     {
         // The history has no record of an execution that no node has received yet.
-        var open = (job is { } one ? GetOpenExecutions(one) : Open).Where(o => o.Attempts.Any(a => a.State != AttemptState.Unplaced)).Select(o => o.Id);
-        var remains = job is null ? Remains.Values : Remains.TryGetValue(job.Value, out var its) ? [its] : [];
-        return [.. open.Concat(remains.SelectMany(r => r.Unrecorded)).Where(id => id.Due >= from && id.Due < to).OrderByDescending(id => id.Due).Take(limit)];
+        var open = (job is { } one ? GetOpenExecutions(one) : Open)
+            .Where(o => o.Attempts.Any(a => a.State != AttemptState.Unplaced))
+            .Select(o => o.Id);
+        var remains =
+            job is null ? Remains.Values
+            : Remains.TryGetValue(job.Value, out var its) ? [its]
+            : [];
+        return
+        [
+            .. open.Concat(remains.SelectMany(r => r.Unrecorded))
+                .Where(id => id.Due >= from && id.Due < to)
+                .OrderByDescending(id => id.Due)
+                .Take(limit),
+        ];
     }
 
     /// <summary>All open executions, including those of deleted jobs.</summary>
@@ -103,9 +135,11 @@ StaleSince = staleSince;
     private JobSelection Select(JobQuery query, JobPlace? after, int offset, int limit)
     {
         var key = (query, after, offset, limit);
-        if (selections.TryGetValue(key, out var known)) return known;
+        if (selections.TryGetValue(key, out var known))
+            return known;
         var selection = ComputeSelection(query, after, offset, limit);
-        if (query.Where is null && selections.Count < MaxCachedSelections) selections.TryAdd(key, selection);
+        if (query.Where is null && selections.Count < MaxCachedSelections)
+            selections.TryAdd(key, selection);
         return selection;
     }
 
@@ -115,55 +149,70 @@ StaleSince = staleSince;
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
         var filter = new JobFilter(query);
         var backwards = query is { Sort: JobSort.Name, Descending: true };
-        Position? cursor = after is { } place ? new Position(place.Key, InSortDirection(GetDoubledIndex(place.Job))) : null;
-        // A bounded heap of the first matches, with the last of them on top. Most jobs of a long list need only one comparison.
+        Position? cursor = after is { } place
+            ? new Position(place.Key, InSortDirection(GetDoubledIndex(place.Job)))
+            : null;
+        // A bounded heap of the first matches, with the last of them on top. Most jobs of a long list need only one
+        // comparison.
         var first = new PriorityQueue<JobView, Position>();
         var wanted = (int)Math.Min((long)offset + limit, rows.Count);
         var total = 0;
-var remaining = 0;
-var index = -1;
+        var remaining = 0;
+        var index = -1;
         foreach (var block in rows.Blocks)
         {
             foreach (var row in block)
             {
                 index++;
-                if (!filter.Matches(row)) continue;
+                if (!filter.Matches(row))
+                    continue;
                 total++;
-                var key = query.First?.Contains(row.Name) == true ? long.MinValue : row.GetSortKey(query.Sort, query.Descending);
+                var key =
+                    query.First?.Contains(row.Name) == true
+                        ? long.MinValue
+                        : row.GetSortKey(query.Sort, query.Descending);
                 var position = new Position(key, InSortDirection(2 * index));
-                if (cursor is { } b && position.CompareTo(b) >= 0) continue;
+                if (cursor is { } b && position.CompareTo(b) >= 0)
+                    continue;
                 remaining++;
-                if (first.Count < wanted) first.Enqueue(row.Job, position);
-                else first.EnqueueDequeue(row.Job, position);
+                if (first.Count < wanted)
+                    first.Enqueue(row.Job, position);
+                else
+                    first.EnqueueDequeue(row.Job, position);
             }
         }
 
         var items = new JobView[Math.Max(0, first.Count - offset)];
-        for (var i = items.Length - 1; i >= 0; i--) items[i] = first.Dequeue();
+        for (var i = items.Length - 1; i >= 0; i--)
+            items[i] = first.Dequeue();
         var more = items.Length > 0 && remaining > offset + items.Length;
         return new JobSelection(items, total) { Next = more ? GetCursor(items[^1], query) : null };
 
         int InSortDirection(int index) => backwards ? -index : index;
     }
 
-    private static JobPlace GetCursor(JobView job, JobQuery query) => new(JobRow.Create(job).GetSortKey(query.Sort, query.Descending), job.Definition.Name);
+    private static JobPlace GetCursor(JobView job, JobQuery query) =>
+        new(JobRow.Create(job).GetSortKey(query.Sort, query.Descending), job.Definition.Name);
 
     // Twice the job's index, so that a missing job gets an odd position between its neighbours.
-    private int GetDoubledIndex(JobId job) => rows.IndexOf(job) is >= 0 and var index ? 2 * index : 2 * ~rows.IndexOf(job) - 1;
+    private int GetDoubledIndex(JobId job) =>
+        rows.IndexOf(job) is >= 0 and var index ? 2 * index : 2 * ~rows.IndexOf(job) - 1;
 
     private List<JobView> FindRunning()
     {
         var found = new List<JobView>();
         foreach (var block in rows.Blocks)
-            foreach (var row in block)
-                if (row.IsRunning) found.Add(row.Job);
+        foreach (var row in block)
+            if (row.IsRunning)
+                found.Add(row.Job);
         return found;
     }
 
     /// <summary>Compares in reverse order, because the priority queue is a min-heap.</summary>
     private readonly record struct Position(long Key, int Index) : IComparable<Position>
     {
-        public int CompareTo(Position other) => Key != other.Key ? other.Key.CompareTo(Key) : other.Index.CompareTo(Index);
+        public int CompareTo(Position other) =>
+            Key != other.Key ? other.Key.CompareTo(Key) : other.Index.CompareTo(Index);
     }
 
     private sealed class JobViewList(JobRows rows) : IReadOnlyList<JobView>
@@ -175,7 +224,8 @@ var index = -1;
         public IEnumerator<JobView> GetEnumerator()
         {
             for (var block = 0; block < rows.Blocks.Length; block++)
-                foreach (var row in rows.Blocks[block]) yield return row.Job;
+                foreach (var row in rows.Blocks[block])
+                    yield return row.Job;
         }
 
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();

@@ -8,50 +8,85 @@ namespace Dcron.Actors.Projection;
 /// <param name="State">Index in <see cref="JobView.States"/>.</param>
 /// <param name="Next">Ticks of the next due time, or 0 if there is none.</param>
 /// <param name="Last">Ticks of the end of the latest execution, or 0 if there is none.</param>
-internal sealed record JobRow(JobId Name, JobView Job, string Text, long Next, long Last, Outcome? Outcome, byte State, bool IsRunning)
+internal sealed record JobRow(
+    JobId Name,
+    JobView Job,
+    string Text,
+    long Next,
+    long Last,
+    Outcome? Outcome,
+    byte State,
+    bool IsRunning
+)
 {
     /// <param name="before">The job's previous row, whose text is reused if the version is unchanged.</param>
     public static JobRow Create(JobView job, JobRow? before = null)
     {
-        var text = before?.Job is { } known && JobVersion.FromView(known) == JobVersion.FromView(job) ? before.Text : BuildSearchText(job.Definition);
+        var text =
+            before?.Job is { } known && JobVersion.FromView(known) == JobVersion.FromView(job)
+                ? before.Text
+                : BuildSearchText(job.Definition);
         var nextTicks = job.Next.IsEmpty ? 0 : job.Next[0].UtcTicks;
         var lastTicks = job.Last.IsEmpty ? 0 : job.Last[0].At.UtcTicks;
         Outcome? lastOutcome = job.Last.IsEmpty ? null : job.Last[0].Outcome;
-        return new(job.Definition.Name, job, text, nextTicks, lastTicks, lastOutcome, (byte)JobView.States.IndexOf(job.State), job.IsRunning);
+        return new(
+            job.Definition.Name,
+            job,
+            text,
+            nextTicks,
+            lastTicks,
+            lastOutcome,
+            (byte)JobView.States.IndexOf(job.State),
+            job.IsRunning
+        );
     }
 
     /// <summary>Smaller keys sort first.</summary>
-    public long GetSortKey(JobSort sort, bool descending) => sort switch
-    {
-        JobSort.Name => 0,
-        JobSort.Next => GetTimeSortKey(Next, descending),
-        JobSort.Last => GetTimeSortKey(Last, descending),
-        JobSort.State => descending ? -State : State,
-        _ => throw new ArgumentOutOfRangeException(nameof(sort), sort, "Jobs cannot be sorted by this."),
-    };
+    public long GetSortKey(JobSort sort, bool descending) =>
+        sort switch
+        {
+            JobSort.Name => 0,
+            JobSort.Next => GetTimeSortKey(Next, descending),
+            JobSort.Last => GetTimeSortKey(Last, descending),
+            JobSort.State => descending ? -State : State,
+            _ => throw new ArgumentOutOfRangeException(nameof(sort), sort, "Jobs cannot be sorted by this."),
+        };
 
     /// <summary>The line that represents a label in <see cref="Text"/>.</summary>
     public static string FormatLabelLine(JobLabel label) => $"\n{label}\n".ToLowerInvariant();
 
     private static string BuildSearchText(JobDefinition job) =>
-        string.Join('\n', [job.Name.Value, job.Description, .. job.Labels.Select(l => $"{l.Key}={l.Value}"), .. CommandOf(job.Work), .. SourceOf(job), ""])
+        string.Join(
+                '\n',
+                [
+                    job.Name.Value,
+                    job.Description,
+                    .. job.Labels.Select(l => $"{l.Key}={l.Value}"),
+                    .. CommandOf(job.Work),
+                    .. SourceOf(job),
+                    "",
+                ]
+            )
             .ToLowerInvariant();
 
-    private static IEnumerable<string> SourceOf(JobDefinition job) => job.Crontab is { } source ? [source.File, .. source.Nodes] : [];
+    private static IEnumerable<string> SourceOf(JobDefinition job) =>
+        job.Crontab is { } source ? [source.File, .. source.Nodes] : [];
 
-    private static IEnumerable<string> CommandOf(WorkSpec work) => work switch
-    {
-        ShellWork { Command: { } command } => [command],
-        ShellWork shell => shell.Arguments,
-        HttpWork http => [http.Url],
-        ConnectorWork connector => [connector.Kind, connector.Text("url") ?? ""],
-        ForeignWork foreign => [foreign.Executor],
-        _ => [],
-    };
+    private static IEnumerable<string> CommandOf(WorkSpec work) =>
+        work switch
+        {
+            ShellWork { Command: { } command } => [command],
+            ShellWork shell => shell.Arguments,
+            HttpWork http => [http.Url],
+            ConnectorWork connector => [connector.Kind, connector.Text("url") ?? ""],
+            ForeignWork foreign => [foreign.Executor],
+            _ => [],
+        };
 
     private static long GetTimeSortKey(long ticks, bool descending)
     {
-        if (ticks == 0) return long.MaxValue;
+        if (ticks == 0)
+            return long.MaxValue;
         return descending ? -ticks : ticks;
     }
 }

@@ -36,7 +36,8 @@ internal sealed class JobRows
         get
         {
             var block = Array.BinarySearch(starts, index);
-            if (block < 0) block = ~block - 1;
+            if (block < 0)
+                block = ~block - 1;
             return blocks[block][index - starts[block]];
         }
     }
@@ -45,8 +46,10 @@ internal sealed class JobRows
     public int IndexOf(JobId job)
     {
         var block = blocks.AsSpan().BinarySearch(new NameComparable(job));
-        if (block >= 0) return starts[block];
-        if (~block == 0) return ~0;
+        if (block >= 0)
+            return starts[block];
+        if (~block == 0)
+            return ~0;
         block = ~block - 1;
         var at = blocks[block].AsSpan().BinarySearch(new NameComparable(job));
         return at >= 0 ? starts[block] + at : ~(starts[block] + ~at);
@@ -57,32 +60,42 @@ internal sealed class JobRows
     {
         var sorted = changes.ToList();
         sorted.Sort((a, b) => a.Key.CompareTo(b.Key));
-        if (sorted.Count == 0) return this;
+        if (sorted.Count == 0)
+            return this;
         var changed = new List<JobRow[]>(blocks.Length + 1);
         var done = 0;
         for (var i = 0; i == 0 || i < blocks.Length; i++)
         {
             var from = done;
             // Changes that sort before the next block's first row belong to this block.
-            while (done < sorted.Count && (i + 1 >= blocks.Length || sorted[done].Key.CompareTo(blocks[i + 1][0].Name) < 0)) done++;
+            while (
+                done < sorted.Count && (i + 1 >= blocks.Length || sorted[done].Key.CompareTo(blocks[i + 1][0].Name) < 0)
+            )
+                done++;
             var block = i < blocks.Length ? blocks[i] : [];
-            if (done == from) changed.Add(block);
-            else if (Replace(block, CollectionsMarshal.AsSpan(sorted)[from..done]) is { } replaced) changed.Add(replaced);
-            else AddAsBlocks(changed, Merge(block, CollectionsMarshal.AsSpan(sorted)[from..done]));
+            if (done == from)
+                changed.Add(block);
+            else if (Replace(block, CollectionsMarshal.AsSpan(sorted)[from..done]) is { } replaced)
+                changed.Add(replaced);
+            else
+                AddAsBlocks(changed, Merge(block, CollectionsMarshal.AsSpan(sorted)[from..done]));
         }
 
         return new JobRows([.. changed]);
     }
 
-    public JobRows MapBlocks(Func<JobRow[], JobRow[]> map) => new([.. blocks.Select(map).Where(block => block.Length > 0)]);
+    public JobRows MapBlocks(Func<JobRow[], JobRow[]> map) =>
+        new([.. blocks.Select(map).Where(block => block.Length > 0)]);
 
-    // Fast path for runs, which are nearly all changes and need one copy of the block. Returns null if a job was added or removed.
+    // Fast path for runs, which are nearly all changes and need one copy of the block. Returns null if a job was added
+    // or removed.
     private static JobRow[]? Replace(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
     {
         JobRow[]? copy = null;
         foreach (var (name, job) in changes)
         {
-            if (job is null || rows.AsSpan().BinarySearch(new NameComparable(name)) is not (>= 0 and var at)) return null;
+            if (job is null || rows.AsSpan().BinarySearch(new NameComparable(name)) is not (>= 0 and var at))
+                return null;
             (copy ??= [.. rows])[at] = JobRow.Create(job, rows[at]);
         }
 
@@ -95,9 +108,11 @@ internal sealed class JobRows
         var at = 0;
         foreach (var (name, job) in changes)
         {
-            while (at < rows.Length && rows[at].Name.CompareTo(name) < 0) merged.Add(rows[at++]);
+            while (at < rows.Length && rows[at].Name.CompareTo(name) < 0)
+                merged.Add(rows[at++]);
             var before = at < rows.Length && rows[at].Name == name ? rows[at++] : null;
-            if (job is not null) merged.Add(JobRow.Create(job, before));
+            if (job is not null)
+                merged.Add(JobRow.Create(job, before));
         }
 
         merged.AddRange(rows.AsSpan(at));
@@ -107,8 +122,10 @@ internal sealed class JobRows
     // Splits an oversized block into half-size blocks, so that each has room to grow.
     private static void AddAsBlocks(List<JobRow[]> blocks, List<JobRow> rows)
     {
-        if (rows.Count > MaxInBlock) blocks.AddRange(rows.Chunk(MaxInBlock / 2));
-        else if (rows.Count > 0) blocks.Add([.. rows]);
+        if (rows.Count > MaxInBlock)
+            blocks.AddRange(rows.Chunk(MaxInBlock / 2));
+        else if (rows.Count > 0)
+            blocks.Add([.. rows]);
     }
 
     private readonly struct NameComparable(JobId name) : IComparable<JobRow>, IComparable<JobRow[]>

@@ -30,11 +30,18 @@ internal sealed class PartitionFeed(DateTimeOffset since)
 
     /// <param name="known">Lists the partition's jobs in the read model. Called only when the stream restarts.</param>
     /// <returns>The jobs that the update removes. Null if the update must be ignored.</returns>
-    public IReadOnlyCollection<JobId>? Accept(JobsUpdate update, IActorRef sender, Func<IEnumerable<JobId>> known, DateTimeOffset now)
+    public IReadOnlyCollection<JobId>? Accept(
+        JobsUpdate update,
+        IActorRef sender,
+        Func<IEnumerable<JobId>> known,
+        DateTimeOffset now
+    )
     {
         // Ignore late updates from a replaced scheduler.
-        if (update.Term < term) return null;
-        if (update.Number == 1) Restart(update, sender, known());
+        if (update.Term < term)
+            return null;
+        if (update.Number == 1)
+            Restart(update, sender, known());
         else if (HasGap || !sender.Equals(source) || update.Number != number + 1)
         {
             HasGap = true;
@@ -42,15 +49,19 @@ internal sealed class PartitionFeed(DateTimeOffset since)
         }
 
         number = update.Number;
-Withheld = update.Withheld;
+        Withheld = update.Withheld;
         Mark = Math.Max(Mark, update.Mark);
-        if (!IsComplete) foreach (var job in update.Jobs) notYetReceived.Remove(job.Definition.Name);
-        if (!update.Whole) return update.Gone;
+        if (!IsComplete)
+            foreach (var job in update.Jobs)
+                notYetReceived.Remove(job.Definition.Name);
+        if (!update.Whole)
+            return update.Gone;
 
         LiveAt = now;
-        if (IsComplete) return update.Gone;
+        if (IsComplete)
+            return update.Gone;
         IsComplete = true;
-WasEverComplete = true;
+        WasEverComplete = true;
         var gone = notYetReceived;
         notYetReceived = [];
         gone.UnionWith(update.Gone);
@@ -60,9 +71,9 @@ WasEverComplete = true;
     private void Restart(JobsUpdate update, IActorRef sender, IEnumerable<JobId> known)
     {
         source = sender;
-term = update.Term;
-HasGap = false;
-IsComplete = false;
+        term = update.Term;
+        HasGap = false;
+        IsComplete = false;
         notYetReceived = [.. known];
     }
 }

@@ -2,7 +2,10 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Client to scheduler: a command with its caller. It is a wrapper rather than a field, so that an older scheduler drops it instead of running the command without authorization checks.</summary>
+/// <summary>
+/// Client to scheduler: a command with its caller. It is a wrapper rather than a field, so that an older scheduler
+/// drops it instead of running the command without authorization checks.
+/// </summary>
 public sealed record OnBehalf(Caller Caller, JobCommand Command);
 
 /// <summary>API node to the token actor. Answered by <see cref="TokensUpdate"/>.</summary>
@@ -13,5 +16,6 @@ public sealed record FollowTokens(long Version, ImmutableArray<string> Used);
 /// <summary>Token actor to an API node.</summary>
 /// <param name="Version">Increases with each change and with each new token actor.</param>
 /// <param name="All">Null if the node's copy is up to date.</param>
-/// <param name="SharedKey">A random key that all API nodes share for the lifetime of the token actor. It is never stored.</param>
+/// <param name="SharedKey">A random key that all API nodes share for the lifetime of the token actor. It is never
+/// stored.</param>
 public sealed record TokensUpdate(long Version, TokenEntry? All, ImmutableArray<byte> SharedKey);

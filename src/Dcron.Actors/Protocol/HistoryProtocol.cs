@@ -1,16 +1,25 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Client to a history actor: executions of a job, newest due time first, without output; answered by <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.</summary>
+/// <summary>
+/// Client to a history actor: executions of a job, newest due time first, without output; answered by
+/// <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.
+/// </summary>
 /// <param name="Cursor">The previous <see cref="Page{T}.Next"/>. Null for the first page.</param>
 public sealed record ListExecutions(JobId Job, string? Cursor, int Limit);
 
 public sealed record ExecutionsListed(Page<RecordedExecution> Page);
 
-/// <summary>Client to a history actor: executions of all jobs, newest due time first, without output. Answered by <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.</summary>
+/// <summary>
+/// Client to a history actor: executions of all jobs, newest due time first, without output. Answered by
+/// <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.
+/// </summary>
 /// <param name="Cursor">The previous <see cref="Page{T}.Next"/>. Null for the first page.</param>
 public sealed record SearchExecutions(ExecutionQuery Query, string? Cursor, int Limit);
 
-/// <summary>Client to a history actor: executions counted by due time; answered by <see cref="ChartRead"/> or <see cref="HistoryFailed"/>.</summary>
+/// <summary>
+/// Client to a history actor: executions counted by due time; answered by <see cref="ChartRead"/> or
+/// <see cref="HistoryFailed"/>.
+/// </summary>
 /// <param name="Job">Null for all jobs.</param>
 public sealed record ReadChart(DateTimeOffset From, DateTimeOffset To, TimeSpan Step, JobId? Job)
 {
@@ -23,30 +32,45 @@ public sealed record ReadChart(DateTimeOffset From, DateTimeOffset To, TimeSpan 
 
 public sealed record ChartRead(HistoryChart Chart);
 
-/// <summary>Client to a history actor: one execution with its output; answered by <see cref="ExecutionFound"/> or <see cref="HistoryFailed"/>.</summary>
+/// <summary>
+/// Client to a history actor: one execution with its output; answered by <see cref="ExecutionFound"/> or
+/// <see cref="HistoryFailed"/>.
+/// </summary>
 public sealed record FindExecution(ExecutionId Id);
 
 /// <param name="Execution">Null if the history has no record of it.</param>
 public sealed record ExecutionFound(RecordedExecution? Execution);
 
-/// <summary>Client to a history actor: the records of a job's due times in (After, Through]. Answered by <see cref="RangeRead"/> or <see cref="HistoryFailed"/>.</summary>
+/// <summary>
+/// Client to a history actor: the records of a job's due times in (After, Through]. Answered by <see cref="RangeRead"/>
+/// or <see cref="HistoryFailed"/>.
+/// </summary>
 public sealed record ReadRange(JobId Job, DateTimeOffset After, DateTimeOffset Through);
 
 public sealed record RangeRead(RecordedRange Range);
 
-/// <summary>Client to a history actor: summarize the due times of all jobs in (After, Through]. Requires <see cref="HistoryHealth.Summarizes"/>. Answered by <see cref="SummaryRead"/> or <see cref="HistoryFailed"/>.</summary>
+/// <summary>
+/// Client to a history actor: summarize the due times of all jobs in (After, Through]. Requires
+/// <see cref="HistoryHealth.Summarizes"/>. Answered by <see cref="SummaryRead"/> or <see cref="HistoryFailed"/>.
+/// </summary>
 /// <param name="Behind">The previous <see cref="SummaryRead.Next"/>. Null for the first page.</param>
 public sealed record ReadSummary(DateTimeOffset After, DateTimeOffset Through, JobId? Behind);
 
 /// <param name="Next">Cursor for the jobs that did not fit in this message. Null on the last page.</param>
 public sealed record SummaryRead(ImmutableArray<JobSummary> Jobs, JobId? Next);
 
-/// <summary>Client to a history actor: delete everything that is recorded of a job; answered by <see cref="HistoryDeleted"/> when it is gone, or by <see cref="HistoryFailed"/>.</summary>
+/// <summary>
+/// Client to a history actor: delete everything that is recorded of a job; answered by <see cref="HistoryDeleted"/>
+/// when it is gone, or by <see cref="HistoryFailed"/>.
+/// </summary>
 public sealed record DeleteHistory(JobId Job);
 
 public sealed record HistoryDeleted(JobId Job);
 
-/// <summary>Client to a history actor: one step of deleting output; answered by <see cref="OutputDeleted"/> or <see cref="HistoryFailed"/>.</summary>
+/// <summary>
+/// Client to a history actor: one step of deleting output; answered by <see cref="OutputDeleted"/> or
+/// <see cref="HistoryFailed"/>.
+/// </summary>
 /// <param name="Execution">Null for all of the job's executions, newest first.</param>
 /// <param name="Cursor">As returned in <see cref="OutputDeleted.Next"/>; null for the first step.</param>
 public sealed record DeleteOutput(JobId Job, ExecutionId? Execution, string? Cursor);
@@ -75,7 +99,9 @@ public sealed record AskHistoryHealth
 /// <param name="Waiting">Number of batches waiting to be written.</param>
 public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int Failures, int Waiting)
 {
-    /// <summary>Number of records that the store rejected since this node started. Each was stored without output, or dropped.</summary>
+    /// <summary>
+    /// Number of records that the store rejected since this node started. Each was stored without output, or dropped.
+    /// </summary>
     public long Refused { get; init; }
 
     /// <summary>Describes the latest rejected record. Empty if there is none.</summary>
@@ -87,12 +113,16 @@ public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int F
     /// <summary>False if the node's release does not support <see cref="ReadSummary"/>.</summary>
     public bool Summarizes { get; init; }
 
-    /// <summary>Describes the records that this node evicted in the last day for the store's size limit. Empty if none.</summary>
+    /// <summary>
+    /// Describes the records that this node evicted in the last day for the store's size limit. Empty if none.
+    /// </summary>
     public string Eviction { get; init; } = "";
 
     /// <summary>A warning that this node's history disk is nearly full. Empty if it is not.</summary>
     public string LowSpace { get; init; } = "";
 
-    /// <summary>A warning that this node cannot trim the history or free its space, with the cause. Empty otherwise.</summary>
+    /// <summary>
+    /// A warning that this node cannot trim the history or free its space, with the cause. Empty otherwise.
+    /// </summary>
     public string CleanupFailure { get; init; } = "";
 }

@@ -6,7 +6,12 @@ namespace Dcron.Actors.Protocol;
 /// <param name="IsPassedOn">True if forwarded by a gateway that has no connection to the executor.</param>
 internal sealed record AskLinked(string Node, object Question, bool IsPassedOn = false)
 {
-    public static readonly ImmutableArray<Type> Questions = [typeof(AskOutput), typeof(AskAttempts), typeof(LeaveCluster)];
+    public static readonly ImmutableArray<Type> Questions =
+    [
+        typeof(AskOutput),
+        typeof(AskAttempts),
+        typeof(LeaveCluster),
+    ];
 }
 
 /// <summary>Gateway to its node directory, every second: the linked executors that it knows.</summary>
@@ -21,5 +26,8 @@ internal sealed record LinkedNodes(long Term, ImmutableArray<NodeView> Nodes)
 /// <param name="Absences">The executors that have left since the previous message.</param>
 internal sealed record RegistryPersisted(ExecutorRegistry Registry, ImmutableArray<Absence> Absences);
 
-/// <summary>Registry actor to its scheduler, and on to the executor's link: route orders through this gateway. Null if no gateway reaches the executor.</summary>
+/// <summary>
+/// Registry actor to its scheduler, and on to the executor's link: route orders through this gateway. Null if no
+/// gateway reaches the executor.
+/// </summary>
 internal sealed record LinkRouted(LinkedNode Node, IActorRef? Gateway);

@@ -5,16 +5,24 @@ public sealed record AskNodes;
 
 public sealed record NodesShown(ImmutableArray<NodeView> Nodes);
 
-/// <summary>A member to the directories of other members, each second after a reload has changed its tags or agreed settings.</summary>
+/// <summary>
+/// A member to the directories of other members, each second after a reload has changed its tags or agreed settings.
+/// </summary>
 public sealed record MemberReloaded(Incarnation From, NodeProfile Profile);
 
 /// <summary>Scheduler to the directory of its own node: a term has begun.</summary>
 public sealed record TermKnown(long Term);
 
-/// <summary>Scheduler to its node directory: asks for the highest known term. Answered by <see cref="TermKnown"/>, with 0 if there is none.</summary>
+/// <summary>
+/// Scheduler to its node directory: asks for the highest known term. Answered by <see cref="TermKnown"/>, with 0 if
+/// there is none.
+/// </summary>
 public sealed record AskTerm;
 
-/// <summary>Client to a node directory: leave the cluster by a graceful shutdown. Answered by <see cref="Departing"/> beforehand.</summary>
+/// <summary>
+/// Client to a node directory: leave the cluster by a graceful shutdown. Answered by <see cref="Departing"/>
+/// beforehand.
+/// </summary>
 /// <param name="Rejoin">Start again at once, as the youngest member.</param>
 /// <param name="Why">The reason, for the node's log.</param>
 public sealed record LeaveCluster(bool Rejoin, string Why);
@@ -22,5 +30,9 @@ public sealed record LeaveCluster(bool Rejoin, string Why);
 /// <summary>Acknowledges a request to leave or to down nodes.</summary>
 public sealed record Departing;
 
-/// <summary>Client to its node directory: down these members. If there is a membership table, the request is forwarded to a node that can write it. Answered by <see cref="Departing"/>. Also sent to the scheduler, without a reply, so that it stops awaiting their attempts.</summary>
+/// <summary>
+/// Client to its node directory: down these members. If there is a membership table, the request is forwarded to a node
+/// that can write it. Answered by <see cref="Departing"/>. Also sent to the scheduler, without a reply, so that it
+/// stops awaiting their attempts.
+/// </summary>
 internal sealed record DownNodes(IReadOnlyCollection<string> Nodes, string Why);

@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Projection to the scheduler, which forwards it to every partition: subscribe to job changes. Answered by a <see cref="JobsUpdate"/> at once and after each change. The subscription expires unless it is renewed.</summary>
+/// <summary>
+/// Projection to the scheduler, which forwards it to every partition: subscribe to job changes. Answered by a
+/// <see cref="JobsUpdate"/> at once and after each change. The subscription expires unless it is renewed.
+/// </summary>
 /// <param name="Anew">Partitions whose stream had a gap, and which must resend all jobs.</param>
 /// <param name="Mark">A marker to echo once all changes up to this request have been sent. 0 for none.</param>
 public sealed record FollowJobs(ImmutableArray<int> Anew, long Mark);
@@ -9,12 +12,21 @@ public sealed record FollowJobs(ImmutableArray<int> Anew, long Mark);
 /// <param name="Partitions">Total number of partitions.</param>
 /// <param name="Number">Sequence number per partition and projection. Number 1 starts a full reload.</param>
 /// <param name="Gone">Deleted jobs.</param>
-public sealed record JobsUpdate(long Term, int Partition, int Partitions, long Number, ImmutableArray<JobView> Jobs, ImmutableArray<JobId> Gone)
+public sealed record JobsUpdate(
+    long Term,
+    int Partition,
+    int Partitions,
+    long Number,
+    ImmutableArray<JobView> Jobs,
+    ImmutableArray<JobId> Gone
+)
 {
     /// <summary>All executions of the deleted jobs that are still running.</summary>
     public ImmutableArray<ExecutionView> Left { get; init; } = [];
 
-    /// <summary>Finished executions of the listed or deleted jobs whose history record may still be incomplete.</summary>
+    /// <summary>
+    /// Finished executions of the listed or deleted jobs whose history record may still be incomplete.
+    /// </summary>
     public ImmutableArray<ExecutionId> Unrecorded { get; init; } = [];
 
     /// <summary>True once every job of the partition has been sent since number 1.</summary>
@@ -26,6 +38,9 @@ public sealed record JobsUpdate(long Term, int Partition, int Partitions, long N
     /// <summary>The highest <see cref="FollowJobs.Mark"/> whose changes have all been sent.</summary>
     public long Mark { get; init; }
 
-    /// <summary>Whether the job belongs to this partition. Schedulers of version 0.1.0 also list other partitions' jobs as <see cref="Gone"/>, which matters during a rolling upgrade.</summary>
+    /// <summary>
+    /// Whether the job belongs to this partition. Schedulers of version 0.1.0 also list other partitions' jobs as
+    /// <see cref="Gone"/>, which matters during a rolling upgrade.
+    /// </summary>
     internal bool Owns(JobId job) => job.PartitionOf(Partitions) == Partition;
 }

@@ -23,7 +23,8 @@ public sealed record PartitionEvents(ImmutableArray<JobEvent> Events)
 public sealed record PartitionSnapshot(
     ImmutableArray<JobState> Jobs,
     ImmutableArray<AttemptRecord> UnrecordedAttempts,
-    ImmutableArray<SkipRecord> UnrecordedSkips)
+    ImmutableArray<SkipRecord> UnrecordedSkips
+)
 {
     /// <summary>Null if there has never been a calendar.</summary>
     public CalendarEntry? Calendars { get; init; }
@@ -139,7 +140,9 @@ public sealed record AskOpen(ExecutionId Id);
 /// <param name="Execution">Null if the execution is not open.</param>
 public sealed record OpenFound(ExecutionView? Execution)
 {
-    /// <summary>The execution, with all results, if it just ended and may not be in the history yet. Otherwise null.</summary>
+    /// <summary>
+    /// The execution, with all results, if it just ended and may not be in the history yet. Otherwise null.
+    /// </summary>
     public ExecutionView? Closed { get; init; }
 }
 
@@ -155,7 +158,14 @@ public sealed record ShowScheduler;
 
 /// <param name="Since">When its term began.</param>
 /// <param name="PartitionsDown">Number of partitions that are recovering or cannot write to the journal.</param>
-public sealed record SchedulerShown(string Node, string Address, long Term, DateTimeOffset Since, int Partitions, int PartitionsDown = 0)
+public sealed record SchedulerShown(
+    string Node,
+    string Address,
+    long Term,
+    DateTimeOffset Since,
+    int Partitions,
+    int PartitionsDown = 0
+)
 {
     /// <summary>Pauses that apply to a label's jobs or to all jobs.</summary>
     public ImmutableArray<PauseRule> Pauses { get; init; } = [];
@@ -173,7 +183,9 @@ public sealed record SchedulerShown(string Node, string Address, long Term, Date
     public MemberList? Members { get; init; }
 }
 
-/// <summary>Client to scheduler: pause every job that has the label, or all jobs (null). Answered by <see cref="PauseAnswer"/>.</summary>
+/// <summary>
+/// Client to scheduler: pause every job that has the label, or all jobs (null). Answered by <see cref="PauseAnswer"/>.
+/// </summary>
 public sealed record SetPause(JobLabel? Label, string Reason, string By, DateTimeOffset? Until)
 {
     /// <summary>Start time of a pause restored from a backup. Null means now.</summary>
@@ -191,14 +203,23 @@ public sealed record LiftPause(string Id);
 /// <param name="Unreached">Nodes that did not confirm the revocation of their armed attempts in time.</param>
 public sealed record PauseAnswer(JobChange Change, PauseRule? Rule, ImmutableArray<string> Unreached);
 
-/// <summary>Client to scheduler: list the executions waiting for a slot. Answered by <see cref="QueueShown"/>.</summary>
+/// <summary>
+/// Client to scheduler: list the executions waiting for a slot. Answered by <see cref="QueueShown"/>.
+/// </summary>
 public sealed record AskQueue(int Limit);
 
 /// <param name="Waiting">The head of the queue, in the order of service.</param>
 public sealed record QueueShown(ImmutableArray<LimitView> Limits, ImmutableArray<QueuedView> Waiting);
 
-/// <summary>Partition to a history actor: skips, and attempts that ended without an executor's report. Resent until answered by <see cref="SchedulerRecorded"/>.</summary>
-public sealed record RecordFromScheduler(long Number, ImmutableArray<AttemptRecord> Attempts, ImmutableArray<SkipRecord> Skips);
+/// <summary>
+/// Partition to a history actor: skips, and attempts that ended without an executor's report. Resent until answered by
+/// <see cref="SchedulerRecorded"/>.
+/// </summary>
+public sealed record RecordFromScheduler(
+    long Number,
+    ImmutableArray<AttemptRecord> Attempts,
+    ImmutableArray<SkipRecord> Skips
+);
 
 /// <summary>History actor to partition: that batch is durable.</summary>
 public sealed record SchedulerRecorded(long Number);

@@ -19,7 +19,10 @@ public sealed class SchedulerUnavailableException(string message, Exception? inn
         }
         catch (SchedulerUnavailableException e) when (!e.ChangedNothing)
         {
-            throw new SchedulerUnavailableException($"The scheduler did not respond in time. {risk}", e) { IsSafeToRetry = false };
+            throw new SchedulerUnavailableException($"The scheduler did not respond in time. {risk}", e)
+            {
+                IsSafeToRetry = false,
+            };
         }
     }
 }

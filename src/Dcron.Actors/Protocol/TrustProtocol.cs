@@ -1,10 +1,20 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Sent periodically by every node to the trust actor. Answered by the <see cref="ClusterTrust"/> as soon as a newer version exists.</summary>
+/// <summary>
+/// Sent periodically by every node to the trust actor. Answered by the <see cref="ClusterTrust"/> as soon as a newer
+/// version exists.
+/// </summary>
 /// <param name="Certificate">The certificate and its intermediates, as PEM.</param>
 /// <param name="Version">Version of the trust data in the node's file.</param>
 /// <param name="Trusts">Name of the newest CA that the node trusts.</param>
-public sealed record TrustReport(string Node, string Certificate, long Version, string Trusts, string Remoting, string Https);
+public sealed record TrustReport(
+    string Node,
+    string Certificate,
+    long Version,
+    string Trusts,
+    string Remoting,
+    string Https
+);
 
 /// <summary>The answer to every <see cref="TrustCommand"/>.</summary>
 /// <param name="Refusal">Why the command was rejected. Null on success.</param>

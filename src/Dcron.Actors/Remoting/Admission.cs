@@ -1,14 +1,23 @@
 using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Nodes;
 using Dcron.Actors.AkkaInternals.Frames;
+using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>Inspects the frames of one connection. The handshake identifies the peer, and <see cref="PeerAuthorization"/> checks the later frames.</summary>
+/// <summary>
+/// Inspects the frames of one connection. The handshake identifies the peer, and <see cref="PeerAuthorization"/> checks
+/// the later frames.
+/// </summary>
 /// <param name="dialled">The address that this node dialled. Null for an inbound connection.</param>
-internal sealed class Admission(ActorSystem system, TlsSession session, Address self, Address? dialled, RefusalLog refusals)
+internal sealed class Admission(
+    ActorSystem system,
+    TlsSession session,
+    Address self,
+    Address? dialled,
+    RefusalLog refusals
+)
 {
     private volatile PeerAuthorization? authorization;
     private volatile ImmutableSortedSet<Member>? verifiedMembers;
@@ -17,7 +26,8 @@ internal sealed class Admission(ActorSystem system, TlsSession session, Address 
     public bool IsUnanswered => dialled is not null && authorization is null;
 
     // Remoting starts before the cluster extension and must not trigger its creation.
-    private ImmutableSortedSet<Member> Members => system.TryGetExtension<Cluster>(out var cluster) ? cluster.State.Members : [];
+    private ImmutableSortedSet<Member> Members =>
+        system.TryGetExtension<Cluster>(out var cluster) ? cluster.State.Members : [];
 
     /// <summary>Whether the frame may be passed to Akka.</summary>
     /// <exception cref="AuthenticationException">The peer's claimed identity is false.</exception>
@@ -25,44 +35,63 @@ internal sealed class Admission(ActorSystem system, TlsSession session, Address 
     public bool Admits(byte[] bytes)
     {
         var frame = FrameReader.Read(bytes);
-        if (frame is Frame.Handshake handshake) AcceptHandshake(handshake.From);
-        if (FindMemberMismatch() is { } mismatch) throw new AuthenticationException(mismatch);
+        if (frame is Frame.Handshake handshake)
+            AcceptHandshake(handshake.From);
+        if (FindMemberMismatch() is { } mismatch)
+            throw new AuthenticationException(mismatch);
 
         // Only scheduler nodes may send this, because it makes a joining node shut down.
-        if (frame is Frame.Quarantine) return session.Peer.HasRole(NodeRoles.Scheduler);
-        if (frame is not Frame.Delivery delivery) return true;
-        if (authorization is null) throw new InvalidDataException("it sent a message before identifying itself");
-        if (authorization.CheckDelivery(delivery, Members.Select(ToKnownMember)) is not { } why) return true;
+        if (frame is Frame.Quarantine)
+            return session.Peer.HasRole(NodeRoles.Scheduler);
+        if (frame is not Frame.Delivery delivery)
+            return true;
+        if (authorization is null)
+            throw new InvalidDataException("it sent a message before identifying itself");
+        if (authorization.CheckDelivery(delivery, Members.Select(ToKnownMember)) is not { } why)
+            return true;
         refusals.Warn($"Rejected a message from node {session.Peer.Name} ({delivery.Content.Name}): {why}");
         return false;
     }
 
-    /// <summary>Why the peer's certificate contradicts its gossip entry, or null if they match. Cached while the members are unchanged.</summary>
+    /// <summary>
+    /// Why the peer's certificate contradicts its gossip entry, or null if they match. Cached while the members are
+    /// unchanged.
+    /// </summary>
     public string? FindMemberMismatch()
     {
         var members = Members;
-        if (authorization is null || members == verifiedMembers) return null;
+        if (authorization is null || members == verifiedMembers)
+            return null;
         var why = authorization.CheckMembers(members.Select(ToKnownMember));
-        if (why is null) verifiedMembers = members;
+        if (why is null)
+            verifiedMembers = members;
         return why;
     }
 
-    private static KnownMember ToKnownMember(Member member) => new(new NodeProcessId(member.Address, new Incarnation(member.UniqueAddress.Uid)), member.Roles);
+    private static KnownMember ToKnownMember(Member member) =>
+        new(new NodeProcessId(member.Address, new Incarnation(member.UniqueAddress.Uid)), member.Roles);
 
     private void AcceptHandshake(NodeProcessId process)
     {
-        if (WhyInvalidIdentity(process) is { } why) throw new AuthenticationException(why);
+        if (WhyInvalidIdentity(process) is { } why)
+            throw new AuthenticationException(why);
         authorization ??= new PeerAuthorization(session.Peer, process);
     }
 
     private string? WhyInvalidIdentity(NodeProcessId process)
     {
         var address = process.Address;
-var place = ClusterMembers.AddressOf(process.Address);
-        if (authorization is not null) return process == authorization.Process ? null : "its identity changed during the connection";
-        if (address.Protocol != $"akka.{self.Protocol}" || address.System != self.System) return $"{address} is not a valid node address";
-        if (place == ClusterMembers.AddressOf(self)) return "it has the same address as this node";
-        if (dialled is not null && place != ClusterMembers.AddressOf(dialled)) return $"its address is {place}; use that address in akka.cluster.seed-nodes";
-        return session.CoversHost(address.Host ?? "") ? null : $"its certificate does not include its host name {address.Host}";
+        var place = ClusterMembers.AddressOf(process.Address);
+        if (authorization is not null)
+            return process == authorization.Process ? null : "its identity changed during the connection";
+        if (address.Protocol != $"akka.{self.Protocol}" || address.System != self.System)
+            return $"{address} is not a valid node address";
+        if (place == ClusterMembers.AddressOf(self))
+            return "it has the same address as this node";
+        if (dialled is not null && place != ClusterMembers.AddressOf(dialled))
+            return $"its address is {place}; use that address in akka.cluster.seed-nodes";
+        return session.CoversHost(address.Host ?? "")
+            ? null
+            : $"its certificate does not include its host name {address.Host}";
     }
 }

@@ -17,7 +17,12 @@ internal abstract record Dial(string Address)
     public sealed record Failed(string Address, string Why, bool HungUp) : Dial(Address);
 
     /// <param name="address">As host:port.</param>
-    public static async Task<Dial> ConnectAsync(string address, NodeTrust? trust, TimeProvider clock, CancellationToken stop)
+    public static async Task<Dial> ConnectAsync(
+        string address,
+        NodeTrust? trust,
+        TimeProvider clock,
+        CancellationToken stop
+    )
     {
         using var timeout = new CancellationTokenSource(ConnectTimeout, clock);
         await using var stopping = stop.Register(timeout.Cancel);
@@ -26,18 +31,26 @@ internal abstract record Dial(string Address)
         {
             var colon = address.LastIndexOf(':');
             var host = address[..colon].Trim('[', ']');
-var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             opened = socket;
-            await socket.ConnectAsync(host, int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture), timeout.Token);
+            await socket.ConnectAsync(
+                host,
+                int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture),
+                timeout.Token
+            );
             timeout.CancelAfter(HandshakeTimeout);
             var peer = new PeerSocket(socket, trust);
             opened = peer;
-            if (peer.Tls is { } tls) await tls.AuthenticateAsClientAsync(host, timeout.Token);
+            if (peer.Tls is { } tls)
+                await tls.AuthenticateAsClientAsync(host, timeout.Token);
             var line = new LinkConnection(peer);
             opened = line;
-            if (peer.Tls?.Peer.HasRole(NodeRoles.Scheduler) == false) throw new AuthenticationException("its certificate lacks the scheduler role");
+            if (peer.Tls?.Peer.HasRole(NodeRoles.Scheduler) == false)
+                throw new AuthenticationException("its certificate lacks the scheduler role");
             await peer.Stream.WriteAsync(LinkConnection.Preamble.ToArray(), timeout.Token);
-            var view = (await line.ReadAsync(cancel: timeout.Token)).Message as GatewayView ?? throw new InvalidDataException("it sent no handshake");
+            var view =
+                (await line.ReadAsync(cancel: timeout.Token)).Message as GatewayView
+                ?? throw new InvalidDataException("it sent no handshake");
             return view.Self != address || peer.Tls?.CoversHost(host) != false
                 ? new Answered(address, line, view)
                 : throw new AuthenticationException($"its certificate does not include its host name {host}");
@@ -46,9 +59,11 @@ var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         {
             opened?.Dispose();
             var hungUp = opened is LinkConnection && e is not OperationCanceledException;
-            var why = e is OperationCanceledException ? "no response"
-                : hungUp && e is IOException ? "it closed the connection: "
-                    + "either it is not a scheduler node that accepts links, or it rejected this node (see its log)"
+            var why =
+                e is OperationCanceledException ? "no response"
+                : hungUp && e is IOException
+                    ? "it closed the connection: "
+                        + "either it is not a scheduler node that accepts links, or it rejected this node (see its log)"
                 : e.Message;
             return new Failed(address, why, hungUp);
         }

@@ -5,7 +5,10 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>The connection between a linked executor and one gateway. A frame has a header of body length, lane and manifest, four bytes each, followed by the body. A frame without a manifest is a heartbeat. Any thread may send.</summary>
+/// <summary>
+/// The connection between a linked executor and one gateway. A frame has a header of body length, lane and manifest,
+/// four bytes each, followed by the body. A frame without a manifest is a heartbeat. Any thread may send.
+/// </summary>
 internal sealed class LinkConnection : IDisposable
 {
     private const int HeadBytes = 12;
@@ -29,11 +32,14 @@ internal sealed class LinkConnection : IDisposable
     public LinkConnection(PeerSocket peer)
     {
         Peer = peer;
-input = new BufferedStream(peer.Stream, ReadBufferBytes);
+        input = new BufferedStream(peer.Stream, ReadBufferBytes);
         _ = Task.Run(WriteAsync);
     }
 
-    /// <summary>The first bytes that an executor sends. They are an invalid frame length for remoting, which distinguishes the two protocols.</summary>
+    /// <summary>
+    /// The first bytes that an executor sends. They are an invalid frame length for remoting, which distinguishes the
+    /// two protocols.
+    /// </summary>
     public static ReadOnlySpan<byte> Preamble => "link"u8;
 
     public PeerSocket Peer { get; }
@@ -59,16 +65,26 @@ input = new BufferedStream(peer.Stream, ReadBufferBytes);
     /// <summary>Reads the next message, skipping unknown types from newer releases.</summary>
     /// <param name="role">The peer's role. Messages that it may not send are rejected before deserialization.</param>
     /// <exception cref="InvalidDataException">The peer violates the protocol.</exception>
-    public async ValueTask<(object Message, Lane Lane)> ReadAsync(string? role = null, CancellationToken cancel = default)
+    public async ValueTask<(object Message, Lane Lane)> ReadAsync(
+        string? role = null,
+        CancellationToken cancel = default
+    )
     {
         while (true)
         {
             await FillAsync(head, cancel);
             var length = BinaryPrimitives.ReadUInt32LittleEndian(head);
-            if (length > MaxBodyBytes) throw new InvalidDataException($"it sent a frame of {length} bytes");
+            if (length > MaxBodyBytes)
+                throw new InvalidDataException($"it sent a frame of {length} bytes");
             var body = new byte[length];
             await FillAsync(body, cancel);
-            if (!WireTable.ByManifest.TryGetValue(Encoding.ASCII.GetString(head.AsSpan(8).TrimEnd((byte)0)), out var row)) continue;
+            if (
+                !WireTable.ByManifest.TryGetValue(
+                    Encoding.ASCII.GetString(head.AsSpan(8).TrimEnd((byte)0)),
+                    out var row
+                )
+            )
+                continue;
             if (role is not null && !WireSenders.Roles[row.Type].Contains(role))
                 throw new InvalidDataException($"the {role} role is not allowed to send {row.Type.Name}");
             try
@@ -87,8 +103,10 @@ input = new BufferedStream(peer.Stream, ReadBufferBytes);
     public void Tick(int brokenAfter)
     {
         Interlocked.Increment(ref secondsSinceReceive);
-        if (SilentSeconds > brokenAfter) Dispose();
-        else if (Interlocked.Increment(ref secondsSinceSend) > PulseIntervalSeconds) Enqueue(HeartbeatFrame);
+        if (SilentSeconds > brokenAfter)
+            Dispose();
+        else if (Interlocked.Increment(ref secondsSinceSend) > PulseIntervalSeconds)
+            Enqueue(HeartbeatFrame);
     }
 
     /// <summary>Flushes queued frames, with a short timeout, and closes the connection.</summary>
@@ -102,15 +120,18 @@ input = new BufferedStream(peer.Stream, ReadBufferBytes);
     public void Dispose()
     {
         sendQueue.Writer.TryComplete();
-        if (closed.TrySetResult()) Peer.Dispose();
+        if (closed.TrySetResult())
+            Peer.Dispose();
     }
 
     // On overflow, close the connection rather than drop a frame. Both sides resend their state after reconnecting.
     private void Enqueue(byte[] frame)
     {
         secondsSinceSend = 0;
-        if (Interlocked.Add(ref waitingBytes, frame.Length) > MaxWaitingBytes) Dispose();
-        else sendQueue.Writer.TryWrite(frame);
+        if (Interlocked.Add(ref waitingBytes, frame.Length) > MaxWaitingBytes)
+            Dispose();
+        else
+            sendQueue.Writer.TryWrite(frame);
     }
 
     private async ValueTask FillAsync(Memory<byte> rest, CancellationToken cancel)
@@ -118,7 +139,8 @@ input = new BufferedStream(peer.Stream, ReadBufferBytes);
         while (!rest.IsEmpty)
         {
             var read = await input.ReadAsync(rest, cancel);
-            if (read == 0) throw new EndOfStreamException("The peer closed the connection.");
+            if (read == 0)
+                throw new EndOfStreamException("The peer closed the connection.");
             rest = rest[read..];
             secondsSinceReceive = 0;
         }
@@ -144,7 +166,10 @@ input = new BufferedStream(peer.Stream, ReadBufferBytes);
     }
 }
 
-/// <summary>The scheduler-side actor that a frame is exchanged with. A positive value identifies a client request. The values are part of the wire protocol.</summary>
+/// <summary>
+/// The scheduler-side actor that a frame is exchanged with. A positive value identifies a client request. The values
+/// are part of the wire protocol.
+/// </summary>
 internal enum Lane
 {
     History = -2,

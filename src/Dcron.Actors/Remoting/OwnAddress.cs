@@ -2,15 +2,26 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>Finds a node's advertised address. Remoting accepts only that address, which may be a host name although only the IP address is known.</summary>
+/// <summary>
+/// Finds a node's advertised address. Remoting accepts only that address, which may be a host name although only the IP
+/// address is known.
+/// </summary>
 public static class OwnAddress
 {
-    /// <summary>The advertised address of the scheduler node at host:port, or the given address if the node reports none.</summary>
+    /// <summary>
+    /// The advertised address of the scheduler node at host:port, or the given address if the node reports none.
+    /// </summary>
     /// <returns>Null if nothing responds at the address.</returns>
-    public static async Task<string?> ResolveAsync(string address, NodeTrust? trust, TimeProvider clock, CancellationToken stop)
+    public static async Task<string?> ResolveAsync(
+        string address,
+        NodeTrust? trust,
+        TimeProvider clock,
+        CancellationToken stop
+    )
     {
         var dial = await Dial.ConnectAsync(address, trust, clock, stop);
-        if (dial is not Dial.Answered answer) return dial is Dial.Failed { HungUp: true } ? address : null;
+        if (dial is not Dial.Answered answer)
+            return dial is Dial.Failed { HungUp: true } ? address : null;
         answer.Connection.Dispose();
         return answer.View.Self is { Length: > 0 } own ? own : address;
     }

@@ -1,6 +1,6 @@
+using Dcron.Actors.AkkaInternals.Frames;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Actors.AkkaInternals.Frames;
 
 namespace Dcron.Actors.Remoting;
 
@@ -8,7 +8,10 @@ namespace Dcron.Actors.Remoting;
 /// <param name="Roles">As <see cref="NodeRoles"/> encodes them.</param>
 internal sealed record KnownMember(NodeProcessId Process, IReadOnlyCollection<string> Roles);
 
-/// <summary>Authorizes a connection's peer and its messages by its certificate. Each check returns the reason for rejection, or null if allowed.</summary>
+/// <summary>
+/// Authorizes a connection's peer and its messages by its certificate. Each check returns the reason for rejection, or
+/// null if allowed.
+/// </summary>
 /// <param name="process">The identity that the peer claimed in the handshake.</param>
 internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process)
 {
@@ -24,28 +27,32 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
     {
         foreach (var (known, roles) in members)
         {
-            if (known.Address != process.Address && known.Incarnation != process.Incarnation) continue;
-            if (NodeRoles.NameOf(roles) is var name && name != peer.Name) return $"it would replace node {name}, which is still a member";
-            if (CheckRoles(roles) is { } why) return why;
+            if (known.Address != process.Address && known.Incarnation != process.Incarnation)
+                continue;
+            if (NodeRoles.NameOf(roles) is var name && name != peer.Name)
+                return $"it would replace node {name}, which is still a member";
+            if (CheckRoles(roles) is { } why)
+                return why;
         }
 
         return null;
     }
 
-    public string? CheckDelivery(Frame.Delivery delivery, IEnumerable<KnownMember> members) => delivery.Content switch
-    {
-        Content.Join join when CheckRoles(join.Roles) is { } why => why,
-        _ when IsScheduler => null,
+    public string? CheckDelivery(Frame.Delivery delivery, IEnumerable<KnownMember> members) =>
+        delivery.Content switch
+        {
+            Content.Join join when CheckRoles(join.Roles) is { } why => why,
+            _ when IsScheduler => null,
 
-        // The reply would reach a third node with this node's authority.
-        _ when delivery.Sender is { } sender && !IsPeerActor(sender) => "its sender is an actor on another node",
-        Content.Message message => CheckMessage(message, members),
-        Content.Join join => RefuseUnlessOwn(join.Process == process),
-        Content.MemberMessage said => RefuseUnlessOwn(said.Process == process),
-        Content.DeathWatchMessage said => RefuseUnlessOwn(IsPeerActor(said.Path)),
-        Content.Routine => null,
-        _ => MissingRoleMessage([NodeRoles.Scheduler]),
-    };
+            // The reply would reach a third node with this node's authority.
+            _ when delivery.Sender is { } sender && !IsPeerActor(sender) => "its sender is an actor on another node",
+            Content.Message message => CheckMessage(message, members),
+            Content.Join join => RefuseUnlessOwn(join.Process == process),
+            Content.MemberMessage said => RefuseUnlessOwn(said.Process == process),
+            Content.DeathWatchMessage said => RefuseUnlessOwn(IsPeerActor(said.Path)),
+            Content.Routine => null,
+            _ => MissingRoleMessage([NodeRoles.Scheduler]),
+        };
 
     private string? CheckRoles(IReadOnlyCollection<string> roles)
     {
@@ -62,10 +69,15 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
     private string? CheckMessage(Content.Message message, IEnumerable<KnownMember> members)
     {
         var needed = WireSenders.Roles[message.Row.Type];
-        if (!needed.Any(peer.HasRole)) return MissingRoleMessage(needed);
+        if (!needed.Any(peer.HasRole))
+            return MissingRoleMessage(needed);
         try
         {
-            return RefuseUnlessOwn(RefersOnlyToSender(message.Row.Read(message.Body.ToArray()), peer.Name, process.Incarnation, other => NameOf(other, members)));
+            return RefuseUnlessOwn(
+                RefersOnlyToSender(message.Row.Read(message.Body.ToArray()), peer.Name, process.Incarnation, other =>
+                    NameOf(other, members)
+                )
+            );
         }
         catch (Exception e)
         {
@@ -74,29 +86,41 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
     }
 
     private static string? NameOf(Incarnation other, IEnumerable<KnownMember> members) =>
-        members.Where(known => known.Process.Incarnation == other).Select(known => NodeRoles.NameOf(known.Roles) ?? "").FirstOrDefault();
+        members
+            .Where(known => known.Process.Incarnation == other)
+            .Select(known => NodeRoles.NameOf(known.Roles) ?? "")
+            .FirstOrDefault();
 
     /// <summary>Whether a message refers only to the sender's own node and process.</summary>
     /// <param name="nameOf">Returns the node name of a process, or null if it is not in the cluster.</param>
-    public static bool RefersOnlyToSender(object message, string node, Incarnation own, Func<Incarnation, string?> nameOf) => message switch
-    {
-        ReportBatch m => m.From == own && m.Reports.All(report => report.Attempt.Node == node),
-        RecordAttempts m => m.From == own && m.Records.All(record => record.Id.Node == node),
-        LedgerReport m => m.From == own && m.Entries.All(entry => entry.Id.Node == node) && m.Predecessors.All(earlier => (nameOf(earlier) ?? node) == node),
-        PulseRequest m => m.From == own && m.Node == node,
-        TrustReport m => m.Node == node,
-        CrontabReport m => m.From == own,
-        OrdersTaken m => m.From == own,
-        DrainNotice m => m.From == own,
-        MemberReloaded m => m.From == own,
-        AskMembership m => m.From == own,
-        PortRefused m => m.By == own,
-        _ => true,
-    };
+    public static bool RefersOnlyToSender(
+        object message,
+        string node,
+        Incarnation own,
+        Func<Incarnation, string?> nameOf
+    ) =>
+        message switch
+        {
+            ReportBatch m => m.From == own && m.Reports.All(report => report.Attempt.Node == node),
+            RecordAttempts m => m.From == own && m.Records.All(record => record.Id.Node == node),
+            LedgerReport m => m.From == own
+                && m.Entries.All(entry => entry.Id.Node == node)
+                && m.Predecessors.All(earlier => (nameOf(earlier) ?? node) == node),
+            PulseRequest m => m.From == own && m.Node == node,
+            TrustReport m => m.Node == node,
+            CrontabReport m => m.From == own,
+            OrdersTaken m => m.From == own,
+            DrainNotice m => m.From == own,
+            MemberReloaded m => m.From == own,
+            AskMembership m => m.From == own,
+            PortRefused m => m.By == own,
+            _ => true,
+        };
 
     private bool IsPeerActor(string actor) => actor.StartsWith(actorPathPrefix, StringComparison.Ordinal);
 
     private static string? RefuseUnlessOwn(bool isOwn) => isOwn ? null : "it impersonates another node";
 
-    private static string MissingRoleMessage(string[] roles) => $"its certificate lacks the role {string.Join(" or ", roles)}";
+    private static string MissingRoleMessage(string[] roles) =>
+        $"its certificate lacks the role {string.Join(" or ", roles)}";
 }

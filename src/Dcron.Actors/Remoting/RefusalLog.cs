@@ -2,7 +2,10 @@ using Akka.Event;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>Logs remoting rejections. Peers retry often and control part of the text, so each line is truncated and logged at most once a minute.</summary>
+/// <summary>
+/// Logs remoting rejections. Peers retry often and control part of the text, so each line is truncated and logged at
+/// most once a minute.
+/// </summary>
 internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider clock)
 {
     private const int MaxLines = 100;
@@ -24,9 +27,11 @@ internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider clock)
                 since = clock.GetTimestamp();
             }
 
-            if (logged.Count == MaxLines || !logged.Add(line)) return;
+            if (logged.Count == MaxLines || !logged.Add(line))
+                return;
             log.Warning("{0}.", line);
-            if (logged.Count == MaxLines) log.Warning("Suppressing further remoting rejections: at most {0} are logged per minute.", MaxLines);
+            if (logged.Count == MaxLines)
+                log.Warning("Suppressing further remoting rejections: at most {0} are logged per minute.", MaxLines);
         }
     }
 }

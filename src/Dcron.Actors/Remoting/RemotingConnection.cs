@@ -10,8 +10,12 @@ namespace Dcron.Actors.Remoting;
 
 /// <summary>Exchanges length-prefixed frames with one peer. An error closes only this connection.</summary>
 /// <param name="admission">Null if the cluster has no certificates.</param>
-internal sealed class RemotingConnection(SocketTransport transport, PeerSocket peer, Admission? admission, Address remote)
-    : FrameHandle(transport.Address, remote)
+internal sealed class RemotingConnection(
+    SocketTransport transport,
+    PeerSocket peer,
+    Admission? admission,
+    Address remote
+) : FrameHandle(transport.Address, remote)
 {
     private const int MaxWaitingBytes = 16 << 20;
 
@@ -26,13 +30,16 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
     /// <summary>Akka neither accepts nor closes a connection that completes after its own timeout.</summary>
     private static readonly TimeSpan ListenerTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly Channel<ReadOnlyMemory<byte>> sendQueue = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(new() { SingleReader = true });
+    private readonly Channel<ReadOnlyMemory<byte>> sendQueue = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(
+        new() { SingleReader = true }
+    );
     private readonly CancellationTokenSource abort = new(Timeout.InfiniteTimeSpan, transport.Clock);
     private readonly TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long waitingBytes;
     private volatile bool isClosing;
 
-    private string PeerDescription => peer.Tls is { } tls ? $"{tls.Peer.Name} ({RemoteAddress.Host})" : $"at {RemoteAddress.Host}";
+    private string PeerDescription =>
+        peer.Tls is { } tls ? $"{tls.Peer.Name} ({RemoteAddress.Host})" : $"at {RemoteAddress.Host}";
 
     /// <summary>Completes when the connection closes, and never throws.</summary>
     /// <param name="opening">The first frame's length prefix, if it has already been read.</param>
@@ -47,8 +54,11 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
 
     public void CloseIfRevoked()
     {
-        if (peer.Tls is not { IsTrusted: false }) return;
-        transport.Refusals.Warn($"Closed the connection to node {PeerDescription}: its certificate is no longer trusted");
+        if (peer.Tls is not { IsTrusted: false })
+            return;
+        transport.Refusals.Warn(
+            $"Closed the connection to node {PeerDescription}: its certificate is no longer trusted"
+        );
         _ = abort.CancelAsync();
     }
 
@@ -56,7 +66,8 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
     public Task CloseAsync()
     {
         isClosing = true;
-        if (sendQueue.Writer.TryComplete()) abort.CancelAfter(FlushTimeout);
+        if (sendQueue.Writer.TryComplete())
+            abort.CancelAfter(FlushTimeout);
         return closed.Task;
     }
 
@@ -65,12 +76,14 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
 
     protected override bool TrySend(ReadOnlyMemory<byte> frame)
     {
-        if (Interlocked.Read(ref waitingBytes) > MaxWaitingBytes || !sendQueue.Writer.TryWrite(frame)) return false;
+        if (Interlocked.Read(ref waitingBytes) > MaxWaitingBytes || !sendQueue.Writer.TryWrite(frame))
+            return false;
         Interlocked.Add(ref waitingBytes, frame.Length);
         return true;
     }
 
-    private async Task NotifyDisassociatedAsync() => (await ReadHandlerSource.Task).Notify(new Disassociated(DisassociateInfo.Unknown));
+    private async Task NotifyDisassociatedAsync() =>
+        (await ReadHandlerSource.Task).Notify(new Disassociated(DisassociateInfo.Unknown));
 
     private async Task AbortOnErrorAsync(Task direction)
     {
@@ -80,10 +93,14 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
         }
         catch (Exception e)
         {
-            if (e is AuthenticationException or InvalidDataException) transport.Refusals.Warn($"Rejected node {PeerDescription}: {e.Message}");
+            if (e is AuthenticationException or InvalidDataException)
+                transport.Refusals.Warn($"Rejected node {PeerDescription}: {e.Message}");
             else if (e is IOException && admission is { IsUnanswered: true } && !isClosing)
-                transport.Refusals.Warn($"Node {PeerDescription} closed the connection without responding. If this persists, it is rejecting this node; check its log");
-            else transport.Log.Debug("The connection to node {0} closed: {1}", PeerDescription, e.Message);
+                transport.Refusals.Warn(
+                    $"Node {PeerDescription} closed the connection without responding. If this persists, it is rejecting this node; check its log"
+                );
+            else
+                transport.Log.Debug("The connection to node {0} closed: {1}", PeerDescription, e.Message);
             await abort.CancelAsync();
         }
     }
@@ -96,14 +113,18 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
         var header = opening ?? new byte[sizeof(uint)];
         for (var isRead = opening is not null; ; isRead = false)
         {
-            if (!isRead) await peer.Stream.ReadExactlyAsync(header, abort.Token);
+            if (!isRead)
+                await peer.Stream.ReadExactlyAsync(header, abort.Token);
             var length = BinaryPrimitives.ReadUInt32LittleEndian(header);
             if (length > transport.MaximumPayloadBytes + WrappingBytes)
-                throw new InvalidDataException($"it sent a frame of {length} bytes, more than akka.remote.dot-netty.tcp.maximum-frame-size");
+                throw new InvalidDataException(
+                    $"it sent a frame of {length} bytes, more than akka.remote.dot-netty.tcp.maximum-frame-size"
+                );
             var frame = new byte[length];
             await peer.Stream.ReadExactlyAsync(frame, abort.Token);
             abort.Token.ThrowIfCancellationRequested();
-            if (admission?.Admits(frame) != false) akka.Notify(CreateInboundPayload(frame));
+            if (admission?.Admits(frame) != false)
+                akka.Notify(CreateInboundPayload(frame));
         }
     }
 
@@ -116,7 +137,8 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
             while (sendQueue.Reader.TryRead(out var frame))
             {
                 // Check when sending too: a peer with a false gossip identity could send nothing and only listen.
-                if (admission?.FindMemberMismatch() is { } mismatch) throw new AuthenticationException(mismatch);
+                if (admission?.FindMemberMismatch() is { } mismatch)
+                    throw new AuthenticationException(mismatch);
                 BinaryPrimitives.WriteInt32LittleEndian(header, frame.Length);
                 await records.WriteAsync(header, abort.Token);
                 await records.WriteAsync(frame, abort.Token);

@@ -10,10 +10,17 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>Replaces Akka's TCP transport on nodes that have a certificate or accept links (see <see cref="RemotingSetup"/>), with the same addresses, settings and frames. Akka's own transport does not expose a message's peer certificate, stops the node when a handshake fails, and cannot share its port.</summary>
+/// <summary>
+/// Replaces Akka's TCP transport on nodes that have a certificate or accept links (see <see cref="RemotingSetup"/>),
+/// with the same addresses, settings and frames. Akka's own transport does not expose a message's peer certificate,
+/// stops the node when a handshake fails, and cannot share its port.
+/// </summary>
 internal sealed class SocketTransport : Transport
 {
-    /// <summary>Limit of unauthenticated inbound connections. The oldest is closed first, so that idle clients can neither exhaust sockets nor lock nodes out.</summary>
+    /// <summary>
+    /// Limit of unauthenticated inbound connections. The oldest is closed first, so that idle clients can neither
+    /// exhaust sockets nor lock nodes out.
+    /// </summary>
     internal const int MaxPendingHandshakes = 256;
 
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
@@ -21,7 +28,9 @@ internal sealed class SocketTransport : Transport
     private readonly NodeTrust? trust;
     private readonly Task<IActorRef>? gateway;
     private readonly TimeSpan connectTimeout;
-    private readonly TaskCompletionSource<IAssociationEventListener> associationListener = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<IAssociationEventListener> associationListener = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
     private readonly ConcurrentDictionary<RemotingConnection, bool> connections = [];
     private readonly Socket?[] pendingHandshakes = new Socket?[MaxPendingHandshakes];
     private readonly CancellationTokenSource stop = new();
@@ -31,10 +40,10 @@ internal sealed class SocketTransport : Transport
     {
         var setup = system.Settings.Setup.Get<RemotingSetup>().Value;
         System = system;
-Config = config;
-trust = setup.Trust;
-gateway = setup.Gateway;
-Clock = setup.Clock;
+        Config = config;
+        trust = setup.Trust;
+        gateway = setup.Gateway;
+        Clock = setup.Clock;
         SchemeIdentifier = "tcp";
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
         connectTimeout = config.GetTimeSpan("connection-timeout");
@@ -58,23 +67,29 @@ Clock = setup.Clock;
         var host = Config.GetString("hostname") is { Length: > 0 } named ? named : IPAddress.Any.ToString();
         var local = await ResolveAsync(host, stop.Token).ConfigureAwait(false);
         var listener = new TcpListener(local, Config.GetInt("port"));
-        if (local.Equals(IPAddress.IPv6Any)) listener.Server.DualMode = true;
+        if (local.Equals(IPAddress.IPv6Any))
+            listener.Server.DualMode = true;
         listener.Start(Config.GetInt("backlog"));
         Address = AddressOf(
             Config.GetString("public-hostname") is { Length: > 0 } publicHost ? publicHost : host,
-            Config.GetInt("public-port") is > 0 and var publicPort ? publicPort : ((IPEndPoint)listener.LocalEndpoint).Port);
+            Config.GetInt("public-port") is > 0 and var publicPort
+                ? publicPort
+                : ((IPEndPoint)listener.LocalEndpoint).Port
+        );
         trust?.Changed += CloseRevokedConnections;
         listening = Task.Run(() => AcceptAsync(listener), CancellationToken.None);
         return (Address, associationListener);
     }
 
-    public override Task<AssociationHandle> Associate(Address remoteAddress) => Task.Run(() => DialAsync(remoteAddress), CancellationToken.None);
+    public override Task<AssociationHandle> Associate(Address remoteAddress) =>
+        Task.Run(() => DialAsync(remoteAddress), CancellationToken.None);
 
     public override async Task<bool> Shutdown()
     {
         trust?.Changed -= CloseRevokedConnections;
         await stop.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll([listening, .. connections.Keys.Select(c => c.CloseAsync())]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll([listening, .. connections.Keys.Select(c => c.CloseAsync())])
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return true;
     }
 
@@ -90,7 +105,8 @@ Clock = setup.Clock;
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             await socket.ConnectAsync(await ResolveAsync(host, timeout.Token), remote.Port!.Value, timeout.Token);
             peer = new PeerSocket(socket, trust);
-            if (peer.Tls is { } tls) await tls.AuthenticateAsClientAsync(host, timeout.Token);
+            if (peer.Tls is { } tls)
+                await tls.AuthenticateAsClientAsync(host, timeout.Token);
             return Open(peer, remote, opening: null);
         }
         catch (Exception e)
@@ -98,9 +114,12 @@ Clock = setup.Clock;
             peer?.Dispose();
             socket?.Dispose();
             var who = $"The peer at {remote.Host}:{remote.Port}";
-            if (e is AuthenticationException) Refusals.Warn($"{who} was rejected: {e.Message}");
+            if (e is AuthenticationException)
+                Refusals.Warn($"{who} was rejected: {e.Message}");
             else if (peer is not null && !stop.IsCancellationRequested)
-                Refusals.Warn($"{who} did not complete the TLS handshake: it is not a Dcron node, has no certificate, or is stalled or shutting down");
+                Refusals.Warn(
+                    $"{who} did not complete the TLS handshake: it is not a Dcron node, has no certificate, or is stalled or shutting down"
+                );
 
             // Akka treats this like a closed port: it gates the address briefly and retries.
             throw new InvalidAssociationException($"Cannot connect to {remote}: {e.Message}");
@@ -116,9 +135,11 @@ Clock = setup.Clock;
             try
             {
                 var socket = await listener.AcceptSocketAsync(stop.Token);
-var taken = place;
+                var taken = place;
                 Interlocked.Exchange(ref pendingHandshakes[taken], socket)?.Dispose();
-                _ = trust is null ? HandleInboundAsync(socket, taken) : Task.Run(() => HandleInboundAsync(socket, taken), CancellationToken.None);
+                _ = trust is null
+                    ? HandleInboundAsync(socket, taken)
+                    : Task.Run(() => HandleInboundAsync(socket, taken), CancellationToken.None);
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
@@ -138,16 +159,20 @@ var taken = place;
         {
             from = (IPEndPoint)socket.RemoteEndPoint!;
             peer = new PeerSocket(socket, trust);
-            if (peer.Tls is { } tls) await tls.AuthenticateAsServerAsync(timeout.Token);
+            if (peer.Tls is { } tls)
+                await tls.AuthenticateAsServerAsync(timeout.Token);
             // Without TLS, the connection stays pending until the peer sends its first bytes.
-            if (peer.Tls is not null) Interlocked.CompareExchange(ref pendingHandshakes[place], null, socket);
+            if (peer.Tls is not null)
+                Interlocked.CompareExchange(ref pendingHandshakes[place], null, socket);
             var opening = new byte[sizeof(uint)];
             await peer.Stream.ReadExactlyAsync(opening, timeout.Token);
             Interlocked.CompareExchange(ref pendingHandshakes[place], null, socket);
             if (LinkConnection.Preamble.SequenceEqual(opening))
             {
-                if (gateway is null) peer.Dispose();
-                else (await gateway.WaitAsync(timeout.Token)).Tell(peer, ActorRefs.NoSender);
+                if (gateway is null)
+                    peer.Dispose();
+                else
+                    (await gateway.WaitAsync(timeout.Token)).Tell(peer, ActorRefs.NoSender);
                 return;
             }
 
@@ -159,7 +184,8 @@ var taken = place;
             // Clients that just disconnect are normal: the crash detector and load balancers do that.
             if (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
                 Log.Debug("A client at {0} did not complete the handshake: {1}", from, e.Message);
-            else Refusals.Warn($"Rejected a connection from {from?.Address}: {e.Message}");
+            else
+                Refusals.Warn($"Rejected a connection from {from?.Address}: {e.Message}");
             peer?.Dispose();
             socket.Dispose();
         }
@@ -168,28 +194,36 @@ var taken = place;
     /// <param name="opening">The first bytes of an inbound connection. Null for an outbound one.</param>
     private RemotingConnection Open(PeerSocket peer, Address remote, byte[]? opening)
     {
-        var admission = peer.Tls is { } tls ? new Admission(System, tls, Address, dialled: opening is null ? remote : null, Refusals) : null;
+        var admission = peer.Tls is { } tls
+            ? new Admission(System, tls, Address, dialled: opening is null ? remote : null, Refusals)
+            : null;
         var connection = new RemotingConnection(this, peer, admission, remote);
         connections[connection] = true;
         // The certificate may have been revoked since the handshake.
         connection.CloseIfRevoked();
-        _ = connection.RunAsync(opening).ContinueWith(ended => connections.TryRemove(connection, out _), TaskScheduler.Default);
-        if (stop.IsCancellationRequested) _ = connection.CloseAsync();
+        _ = connection
+            .RunAsync(opening)
+            .ContinueWith(ended => connections.TryRemove(connection, out _), TaskScheduler.Default);
+        if (stop.IsCancellationRequested)
+            _ = connection.CloseAsync();
         return connection;
     }
 
     private void CloseRevokedConnections(object? sender, EventArgs e)
     {
-        foreach (var connection in connections.Keys) connection.CloseIfRevoked();
+        foreach (var connection in connections.Keys)
+            connection.CloseIfRevoked();
     }
 
     private async Task<IPAddress> ResolveAsync(string host, CancellationToken cancel)
     {
-        if (IPAddress.TryParse(host, out var address)) return address;
+        if (IPAddress.TryParse(host, out var address))
+            return address;
         var preferred = Config.GetBoolean("dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
         var found = await Dns.GetHostAddressesAsync(host, cancel).ConfigureAwait(false);
         return found.FirstOrDefault(a => a.AddressFamily == preferred) ?? found[0];
     }
 
-    private Address AddressOf(string host, int port) => new(SchemeIdentifier, System.Name, host.Contains(':') ? $"[{host.Trim('[', ']')}]" : host, port);
+    private Address AddressOf(string host, int port) =>
+        new(SchemeIdentifier, System.Name, host.Contains(':') ? $"[{host.Trim('[', ']')}]" : host, port);
 }

@@ -24,39 +24,54 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
     /// <summary>False once the peer has been revoked.</summary>
     public bool IsTrusted => trust.Current.MayKeepConnection(certificate!);
 
-    private SslStreamCertificateContext OwnCertificateContext => Contexts.GetValue(
-        trust.Current, own => SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates, .. own.Roots], offline: true));
+    private SslStreamCertificateContext OwnCertificateContext =>
+        Contexts.GetValue(trust.Current, own =>
+            SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates, .. own.Roots], offline: true)
+        );
 
     /// <exception cref="AuthenticationException">The peer is rejected. The message gives the reason.</exception>
-    public Task AuthenticateAsClientAsync(string host, CancellationToken cancel) => AwaitHandshakeAsync(Stream.AuthenticateAsClientAsync(
-        new SslClientAuthenticationOptions
-        {
-            TargetHost = host,
-            ClientCertificateContext = OwnCertificateContext,
-            RemoteCertificateValidationCallback = ValidatePeerCertificate,
-            CertificateChainPolicy = CreateOfflinePolicy(),
-            AllowTlsResume = false,
-            AllowRenegotiation = false,
-        },
-        cancel));
+    public Task AuthenticateAsClientAsync(string host, CancellationToken cancel) =>
+        AwaitHandshakeAsync(
+            Stream.AuthenticateAsClientAsync(
+                new SslClientAuthenticationOptions
+                {
+                    TargetHost = host,
+                    ClientCertificateContext = OwnCertificateContext,
+                    RemoteCertificateValidationCallback = ValidatePeerCertificate,
+                    CertificateChainPolicy = CreateOfflinePolicy(),
+                    AllowTlsResume = false,
+                    AllowRenegotiation = false,
+                },
+                cancel
+            )
+        );
 
     /// <inheritdoc cref="AuthenticateAsClientAsync"/>
-    public Task AuthenticateAsServerAsync(CancellationToken cancel) => AwaitHandshakeAsync(Stream.AuthenticateAsServerAsync(
-        new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = OwnCertificateContext,
-            ClientCertificateRequired = true,
-            RemoteCertificateValidationCallback = ValidatePeerCertificate,
-            CertificateChainPolicy = CreateOfflinePolicy(),
-            AllowTlsResume = false,
-        },
-        cancel));
+    public Task AuthenticateAsServerAsync(CancellationToken cancel) =>
+        AwaitHandshakeAsync(
+            Stream.AuthenticateAsServerAsync(
+                new SslServerAuthenticationOptions
+                {
+                    ServerCertificateContext = OwnCertificateContext,
+                    ClientCertificateRequired = true,
+                    RemoteCertificateValidationCallback = ValidatePeerCertificate,
+                    CertificateChainPolicy = CreateOfflinePolicy(),
+                    AllowTlsResume = false,
+                },
+                cancel
+            )
+        );
 
     public bool CoversHost(string host) => NodeCredentials.MatchesHost(certificate!, host);
 
     // SslStream builds its own chain, whose result is ignored. It must not download URLs from an untrusted certificate.
     private static X509ChainPolicy CreateOfflinePolicy() =>
-        new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
+        new()
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
 
     private async Task AwaitHandshakeAsync(Task handshake)
     {
@@ -67,16 +82,25 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
         catch (AuthenticationException e)
         {
             var cause = e.GetBaseException().Message.TrimEnd('.');
-            throw new AuthenticationException(refusal ?? $"TLS failed ({cause}). If that node has no certificate, add it with dcrond join", e);
+            throw new AuthenticationException(
+                refusal ?? $"TLS failed ({cause}). If that node has no certificate, add it with dcrond join",
+                e
+            );
         }
     }
 
-    private bool ValidatePeerCertificate(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
+    private bool ValidatePeerCertificate(
+        object sender,
+        X509Certificate? shown,
+        X509Chain? chain,
+        SslPolicyErrors errors
+    )
     {
         // A copy, since SslStream disposes of its own.
         certificate = shown is null ? null : X509CertificateLoader.LoadCertificate(shown.GetRawCertData());
         (var identity, refusal) = trust.Check(certificate, chain?.ChainPolicy.ExtraStore);
-        if (identity is null) return false;
+        if (identity is null)
+            return false;
         Peer = identity;
         return true;
     }

@@ -7,24 +7,33 @@ using Dcron.Actors.Wire;
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>
-/// Makes the scheduler's answers about jobs and alerts fit into one message. Pages end early, and a job's executions are abridged. A definition is
-/// never abridged, because a client might save it back.
+/// Makes the scheduler's answers about jobs and alerts fit into one message. Pages end early, and a job's executions
+/// are abridged. A definition is never abridged, because a client might save it back.
 /// </summary>
 internal static class AnswerLimit
 {
     private const int MaxReasonLength = 200;
 
-    /// <summary>Fits the answer into a message if the recipient is remote. Returns a <see cref="JobReply.Refused"/> if nothing useful fits.</summary>
-    public static object FitForRecipient(IActorRef recipient, object answer, ILoggingAdapter log) => ForwardingRef.IsRemote(recipient) ? Fit(answer, log) : answer;
+    /// <summary>
+    /// Fits the answer into a message if the recipient is remote. Returns a <see cref="JobReply.Refused"/> if nothing
+    /// useful fits.
+    /// </summary>
+    public static object FitForRecipient(IActorRef recipient, object answer, ILoggingAdapter log) =>
+        ForwardingRef.IsRemote(recipient) ? Fit(answer, log) : answer;
 
     public static object Fit(object answer, ILoggingAdapter log)
     {
-        if (answer is JobsListed listed) return Fit(listed, log);
-        if (MessageSize.OfMessage(answer) <= MessageSize.MaxBytes) return answer;
+        if (answer is JobsListed listed)
+            return Fit(listed, log);
+        if (MessageSize.OfMessage(answer) <= MessageSize.MaxBytes)
+            return answer;
         var abridged = answer switch
         {
             JobFound found => Abridge(found),
-            OpenFound found => new OpenFound(found.Execution is { } open ? Abridge(open) : null) { Closed = found.Closed is { } c ? Abridge(c) : null },
+            OpenFound found => new OpenFound(found.Execution is { } open ? Abridge(open) : null)
+            {
+                Closed = found.Closed is { } c ? Abridge(c) : null,
+            },
             _ => answer,
         };
         return MessageSize.OfMessage(abridged) <= MessageSize.MaxBytes ? abridged : TooLarge;
@@ -34,13 +43,20 @@ internal static class AnswerLimit
     public static JobsUpdate Fit(JobsUpdate update, ILoggingAdapter log)
     {
         var room = MessageSize.MaxBytes - update.Unrecorded.Sum(MessageSize.Of);
-        return update with { Jobs = [.. update.Jobs.Select(job => Fit(job, room, log)).OfType<JobView>()], Left = TakeAbridged(update.Left, ref room) };
+        return update with
+        {
+            Jobs = [.. update.Jobs.Select(job => Fit(job, room, log)).OfType<JobView>()],
+            Left = TakeAbridged(update.Left, ref room),
+        };
     }
 
-    /// <summary>Alerts, open alerts and silences get a quarter of the message each, and the deliveries get the rest.</summary>
+    /// <summary>
+    /// Alerts, open alerts and silences get a quarter of the message each, and the deliveries get the rest.
+    /// </summary>
     public static AlertsShown Fit(AlertsShown shown)
     {
-        if (MessageSize.OfMessage(shown) <= MessageSize.MaxBytes) return shown;
+        if (MessageSize.OfMessage(shown) <= MessageSize.MaxBytes)
+            return shown;
         var alerts = MessageBudget.Take(shown.Alerts, MessageSize.Of, MessageSize.MaxBytes / 4);
         var page = shown with
         {
@@ -51,46 +67,72 @@ internal static class AnswerLimit
             Deliveries = [],
         };
         var ids = alerts.Select(alert => alert.Id).ToHashSet(StringComparer.Ordinal);
-        var deliveries = shown.Deliveries.Select(delivery => delivery with { Alerts = [.. delivery.Alerts.Where(ids.Contains)] });
-        return page with { Deliveries = MessageBudget.Take(deliveries, MessageSize.Of, MessageSize.MaxBytes - MessageSize.OfMessage(page)) };
+        var deliveries = shown.Deliveries.Select(delivery =>
+            delivery with
+            {
+                Alerts = [.. delivery.Alerts.Where(ids.Contains)],
+            }
+        );
+        return page with
+        {
+            Deliveries = MessageBudget.Take(
+                deliveries,
+                MessageSize.Of,
+                MessageSize.MaxBytes - MessageSize.OfMessage(page)
+            ),
+        };
     }
 
-    private static JobReply.Refused TooLarge => new(
-        $"The response exceeds the limit of {MessageSize.MaxBytes} bytes for a message between nodes. "
-        + "Send the request to the node of the active scheduler, or make the job smaller.");
+    private static JobReply.Refused TooLarge =>
+        new(
+            $"The response exceeds the limit of {MessageSize.MaxBytes} bytes for a message between nodes. "
+                + "Send the request to the node of the active scheduler, or make the job smaller."
+        );
 
     private static object Fit(JobsListed listed, ILoggingAdapter log)
     {
         var budget = new MessageBudget(MessageSize.MaxBytes);
         var jobs = ImmutableArray.CreateBuilder<JobView>();
-var isCut = false;
+        var isCut = false;
         foreach (var job in listed.Items.Select(job => Fit(job, MessageSize.MaxBytes, log)).OfType<JobView>())
         {
-            if (isCut = !budget.TryAdd(MessageSize.Of(job))) break;
+            if (isCut = !budget.TryAdd(MessageSize.Of(job)))
+                break;
             jobs.Add(job);
         }
 
-        var sendable = listed.Deleted.RemoveAll(job => !IsSendable(job.Name, MessageSize.Of(job), MessageSize.MaxBytes, log));
+        var sendable = listed.Deleted.RemoveAll(job =>
+            !IsSendable(job.Name, MessageSize.Of(job), MessageSize.MaxBytes, log)
+        );
         var deleted = MessageBudget.Take(sendable, MessageSize.Of, MessageSize.MaxBytes);
         var more = listed.More || isCut || deleted.Length < sendable.Length;
         // A client continues after the last name of a page, so an empty page cannot have a successor.
-        return more && jobs.Count + deleted.Length == 0 ? TooLarge : new JobsListed(jobs.DrainToImmutable(), more) { Deleted = deleted };
+        return more && jobs.Count + deleted.Length == 0
+            ? TooLarge
+            : new JobsListed(jobs.DrainToImmutable(), more) { Deleted = deleted };
     }
 
     private static JobView? Fit(JobView job, int room, ILoggingAdapter log)
     {
-        if (MessageSize.Of(job) <= room) return job;
+        if (MessageSize.Of(job) <= room)
+            return job;
         var bare = WithoutExecutions(job);
         var bytes = MessageSize.Of(bare);
-        if (!IsSendable(job.Definition.Name, bytes, room, log)) return null;
+        if (!IsSendable(job.Definition.Name, bytes, room, log))
+            return null;
         room -= bytes;
         return bare with { Open = TakeAbridged(job.Open, ref room) };
     }
 
     private static bool IsSendable(JobId job, int bytes, int room, ILoggingAdapter log)
     {
-        if (bytes <= room) return true;
-        log.Error("Job {0} is too large to send to another node ({1} bytes). Other nodes omit it or list an older revision. Make the job smaller.", job, bytes);
+        if (bytes <= room)
+            return true;
+        log.Error(
+            "Job {0} is too large to send to another node ({1} bytes). Other nodes omit it or list an older revision. Make the job smaller.",
+            job,
+            bytes
+        );
         return false;
     }
 
@@ -107,11 +149,12 @@ var isCut = false;
         };
     }
 
-    private static JobView WithoutExecutions(JobView job) => job with
-    {
-        Open = [],
-        Last = [.. job.Last.Select(last => last with { Reason = TruncateReason(last.Reason) })],
-    };
+    private static JobView WithoutExecutions(JobView job) =>
+        job with
+        {
+            Open = [],
+            Last = [.. job.Last.Select(last => last with { Reason = TruncateReason(last.Reason) })],
+        };
 
     private static ImmutableArray<ExecutionView> TakeAbridged(ImmutableArray<ExecutionView> executions, ref int room)
     {
@@ -119,7 +162,8 @@ var isCut = false;
         foreach (var execution in executions.Select(Abridge))
         {
             var bytes = MessageSize.Of(execution);
-            if (bytes > room) continue;
+            if (bytes > room)
+                continue;
             room -= bytes;
             taken.Add(execution);
         }
@@ -127,10 +171,21 @@ var isCut = false;
         return taken.DrainToImmutable();
     }
 
-    private static ExecutionView Abridge(ExecutionView execution) => execution with
-    {
-        Attempts = [.. execution.Attempts.Select(a => a.Result is { } result ? a with { Result = result with { Reason = TruncateReason(result.Reason) } } : a)],
-    };
+    private static ExecutionView Abridge(ExecutionView execution) =>
+        execution with
+        {
+            Attempts =
+            [
+                .. execution.Attempts.Select(a =>
+                    a.Result is { } result
+                        ? a with
+                        {
+                            Result = result with { Reason = TruncateReason(result.Reason) },
+                        }
+                        : a
+                ),
+            ],
+        };
 
     private static string TruncateReason(string reason) => Excerpt.Head(reason, MaxReasonLength);
 }

@@ -1,6 +1,10 @@
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Distinguishes the start of a whole cluster, which triggers <c>@reboot</c> jobs, from a failover, in which some process has seen an earlier term. It decides shortly after the first node and all partitions are up, so that the other nodes have time to join.</summary>
+/// <summary>
+/// Distinguishes the start of a whole cluster, which triggers <c>@reboot</c> jobs, from a failover, in which some
+/// process has seen an earlier term. It decides shortly after the first node and all partitions are up, so that the
+/// other nodes have time to join.
+/// </summary>
 internal sealed class ClusterStart
 {
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(2);
@@ -20,16 +24,19 @@ internal sealed class ClusterStart
     /// <summary>Starts the settle timer once a node and all partitions are up.</summary>
     public void ScheduleIfReady(bool allPartitions, DateTimeOffset now)
     {
-        if (isSettled || !hasNode || !allPartitions) return;
+        if (isSettled || !hasNode || !allPartitions)
+            return;
         isSettled = true;
         Next = now + SettleTime;
     }
 
     /// <summary>Returns true once, if the whole cluster has just started.</summary>
-    /// <param name="awaitsJobs">The first-start crontab is still loading, and its <c>@reboot</c> jobs must not miss the start.</param>
+    /// <param name="awaitsJobs">The first-start crontab is still loading, and its <c>@reboot</c> jobs must not miss the
+    /// start.</param>
     public bool TakeDue(DateTimeOffset now, bool awaitsJobs = false)
     {
-        if (Next is not { } at || now < at) return false;
+        if (Next is not { } at || now < at)
+            return false;
         Next = awaitsJobs ? now + SettleTime : null;
         return !awaitsJobs && !isFailover;
     }

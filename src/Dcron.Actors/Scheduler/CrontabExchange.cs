@@ -4,20 +4,36 @@ using Dcron.Core.Crontabs;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Sends one <see cref="CrontabReport"/> to all partitions and to the history, and merges their answers.</summary>
+/// <summary>
+/// Sends one <see cref="CrontabReport"/> to all partitions and to the history, and merges their answers.
+/// </summary>
 internal static class CrontabExchange
 {
     /// <summary>Applies separately to the partitions and to the history.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    public static async Task<CrontabOrders> RunAsync(NodeInfo node, CrontabReport report, IReadOnlyList<IActorRef> partitions, ICanTell history)
+    public static async Task<CrontabOrders> RunAsync(
+        NodeInfo node,
+        CrontabReport report,
+        IReadOnlyList<IActorRef> partitions,
+        ICanTell history
+    )
     {
         var admitted = Sanitize(report, node.Name);
-        var answers = await Task.WhenAll(partitions.Select(partition => partition.Ask<CrontabsAnswered>(
-            reply => new CrontabsReported(node, admitted, partitions.Count, reply), Timeout, CancellationToken.None)));
+        var answers = await Task.WhenAll(
+            partitions.Select(partition =>
+                partition.Ask<CrontabsAnswered>(
+                    reply => new CrontabsReported(node, admitted, partitions.Count, reply),
+                    Timeout,
+                    CancellationToken.None
+                )
+            )
+        );
         var orders = Merge(answers);
-        if (orders.IsRejected) return orders;
-        if (RecordsOf(admitted, answers) is not { IsEmpty: false } records) return orders with { IsRecorded = true };
+        if (orders.IsRejected)
+            return orders;
+        if (RecordsOf(admitted, answers) is not { IsEmpty: false } records)
+            return orders with { IsRecorded = true };
 
         // A pause must reach the node even if the history is down.
         Task recorded = history.Ask<SchedulerRecorded>(new RecordFromScheduler(report.Number, records, []), Timeout);
@@ -26,51 +42,73 @@ internal static class CrontabExchange
     }
 
     /// <summary>Removes the parts of the report that the node is not authorized to send.</summary>
-    public static CrontabReport Sanitize(CrontabReport report, string node) => report with
-    {
-        Declaration = report.Declaration is not { } declared ? null : declared with
+    public static CrontabReport Sanitize(CrontabReport report, string node) =>
+        report with
         {
-            Lines =
-            [
-                .. from line in declared.Lines.Take(WatchedCrontabs.MaxLines).DistinctBy(line => line.Job.Name)
-                   let job = WatchedJobs.SanitizeDeclaration(line.Job, node)
-                   where job is not null
-                   select line with { Job = job },
-            ],
-            Inactive = [.. declared.Inactive.Take(WatchedCrontabs.MaxLines).DistinctBy(line => line.Job).Select(TruncateCause)],
-        },
-        Results = report.Results with
-        {
-            Runs = report.Results.Runs.RemoveAll(run => run.Execution is { IsScheduled: false, Trigger: not Trigger.Manual }),
-            Records = report.Results.Records.RemoveAll(record => record.Id.Node != node),
-        },
-    };
+            Declaration = report.Declaration is not { } declared
+                ? null
+                : declared with
+                {
+                    Lines =
+                    [
+                        .. from line in declared.Lines.Take(WatchedCrontabs.MaxLines).DistinctBy(line => line.Job.Name)
+                        let job = WatchedJobs.SanitizeDeclaration(line.Job, node)
+                        where job is not null
+                        select line with
+                        {
+                            Job = job,
+                        },
+                    ],
+                    Inactive =
+                    [
+                        .. declared
+                            .Inactive.Take(WatchedCrontabs.MaxLines)
+                            .DistinctBy(line => line.Job)
+                            .Select(TruncateCause),
+                    ],
+                },
+            Results = report.Results with
+            {
+                Runs = report.Results.Runs.RemoveAll(run =>
+                    run.Execution is { IsScheduled: false, Trigger: not Trigger.Manual }
+                ),
+                Records = report.Results.Records.RemoveAll(record => record.Id.Node != node),
+            },
+        };
 
     public static CrontabOrders Merge(IReadOnlyList<CrontabsAnswered> answers)
     {
         var parts = answers.Select(answer => answer.Orders).ToList();
-        return parts.Find(part => part.IsRejected) ?? parts[0] with
-        {
-            Pauses = [.. parts.SelectMany(part => part.Pauses)],
-            Executions = [.. parts.SelectMany(part => part.Executions)],
-            Duplicates = [.. parts.SelectMany(part => part.Duplicates).DistinctBy(line => line.Job)],
-            ResetsClock = parts.Exists(part => part.ResetsClock),
-            IsProvisional = parts.Exists(part => part.IsProvisional),
-            Problems = [.. parts.SelectMany(part => part.Problems)],
-        };
+        return parts.Find(part => part.IsRejected)
+            ?? parts[0] with
+            {
+                Pauses = [.. parts.SelectMany(part => part.Pauses)],
+                Executions = [.. parts.SelectMany(part => part.Executions)],
+                Duplicates = [.. parts.SelectMany(part => part.Duplicates).DistinctBy(line => line.Job)],
+                ResetsClock = parts.Exists(part => part.ResetsClock),
+                IsProvisional = parts.Exists(part => part.IsProvisional),
+                Problems = [.. parts.SelectMany(part => part.Problems)],
+            };
     }
 
-    private static InactiveLine TruncateCause(InactiveLine line) => line with { Cause = NodeProblems.Shorten(line.Cause) };
+    private static InactiveLine TruncateCause(InactiveLine line) =>
+        line with
+        {
+            Cause = NodeProblems.Shorten(line.Cause),
+        };
 
     // Replace the node's local revision numbers, which cannot be looked up in the cluster.
     private static ImmutableArray<AttemptRecord> RecordsOf(CrontabReport report, CrontabsAnswered[] answers) =>
-    [
-        .. from record in report.Results.Records
-           let job = record.Id.Execution.Job
-           let answer = answers[job.PartitionOf(answers.Length)]
-           where !answer.Foreign.Contains(job)
-           select record with { Revision = answer.Revisions.GetValueOrDefault(job, record.Revision) },
-    ];
+        [
+            .. from record in report.Results.Records
+            let job = record.Id.Execution.Job
+            let answer = answers[job.PartitionOf(answers.Length)]
+            where !answer.Foreign.Contains(job)
+            select record with
+            {
+                Revision = answer.Revisions.GetValueOrDefault(job, record.Revision),
+            },
+        ];
 }
 
 /// <summary>Link to each partition. Answered by <see cref="CrontabsAnswered"/> when its effects are durable.</summary>
@@ -81,6 +119,8 @@ internal sealed record CrontabsAnswered(CrontabOrders Orders)
     /// <summary>The revisions of the node's mirror jobs.</summary>
     public ImmutableDictionary<JobId, long> Revisions { get; init; } = ImmutableDictionary<JobId, long>.Empty;
 
-    /// <summary>Unrelated jobs with the same name as a line. The line's output must not appear in their history.</summary>
+    /// <summary>
+    /// Unrelated jobs with the same name as a line. The line's output must not appear in their history.
+    /// </summary>
     public ImmutableHashSet<JobId> Foreign { get; init; } = [];
 }

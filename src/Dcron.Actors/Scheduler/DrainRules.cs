@@ -12,11 +12,16 @@ internal static class DrainRules
     {
         var present = known.Find(asked.Node);
         var drain = new Drain(asked.Node, asked.Reason, asked.By, asked.At ?? present?.At ?? now);
-        if (drain == present) return new Decision(new DrainAnswer(JobChange.None, drain), null);
-        return new Decision(new DrainAnswer(present is null ? JobChange.Created : JobChange.Updated, drain), known.With(drain));
+        if (drain == present)
+            return new Decision(new DrainAnswer(JobChange.None, drain), null);
+        return new Decision(
+            new DrainAnswer(present is null ? JobChange.Created : JobChange.Updated, drain),
+            known.With(drain)
+        );
     }
 
-    public static Decision Decide(Drains known, UndrainNode asked) => known.Find(asked.Node) is { } drain
-        ? new Decision(new DrainAnswer(JobChange.Deleted, drain), known.Without(asked.Node))
-        : new Decision(new DrainAnswer(JobChange.None, null), null);
+    public static Decision Decide(Drains known, UndrainNode asked) =>
+        known.Find(asked.Node) is { } drain
+            ? new Decision(new DrainAnswer(JobChange.Deleted, drain), known.Without(asked.Node))
+            : new Decision(new DrainAnswer(JobChange.None, null), null);
 }

@@ -8,10 +8,17 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>The scheduler's connection to one executor process, member or linked. It sends a hello until the executor answers with its ledger. It then sends orders in numbered batches, each repeated until acknowledged, and distributes reports to the partitions. All of its state can be rebuilt from the ledger, so it restarts the handshake whenever the connection may have broken.</summary>
+/// <summary>
+/// The scheduler's connection to one executor process, member or linked. It sends a hello until the executor answers
+/// with its ledger. It then sends orders in numbered batches, each repeated until acknowledged, and distributes reports
+/// to the partitions. All of its state can be rebuilt from the ledger, so it restarts the handshake whenever the
+/// connection may have broken.
+/// </summary>
 internal sealed class ExecutorLink : UntypedActor
 {
-    /// <summary>The term of the link between a node's local planner and its local executor. A scheduler's terms begin at 1.</summary>
+    /// <summary>
+    /// The term of the link between a node's local planner and its local executor. A scheduler's terms begin at 1.
+    /// </summary>
     public const long LocalTerm = 0;
 
     private const int MaxOrders = 500;
@@ -38,13 +45,19 @@ internal sealed class ExecutorLink : UntypedActor
     private long session;
     private long lastCrontabReport;
 
-    public ExecutorLink(long term, NodeInfo node, ICanTell executor, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
+    public ExecutorLink(
+        long term,
+        NodeInfo node,
+        ICanTell executor,
+        IReadOnlyList<IActorRef> partitions,
+        TimeProvider clock
+    )
     {
         this.term = term;
-this.node = node;
-this.executor = executor;
-this.partitions = partitions;
-this.clock = clock;
+        this.node = node;
+        this.executor = executor;
+        this.partitions = partitions;
+        this.clock = clock;
         resendTimer = new WakeTimer(clock, Self);
     }
 
@@ -56,27 +69,65 @@ this.clock = clock;
     {
         switch (message)
         {
-            case SendOrders m when m.Session == session: Enqueue(m.Orders); break;
-            case SendOrders: break; // from an earlier session
-            case CrontabsExchanged m: executor.Tell(m.Orders, Self); break;
-            case FlushOrders: SendWaiting(); break;
-            case ExecutorMessage when isLinked && !executor.Equals(Sender): break; // via the gateway of an earlier session
-            case OrdersTaken { WantsHello: true } m when up && m.From == node.Incarnation && m.Term == term: StartHandshake(); break;
-            case OrdersTaken m when m.From == node.Incarnation && m.Term == term: OnBatchesAcknowledged(m.Number); break;
-            case ReportBatch m when m.From == node.Incarnation && m.Term == term: DistributeReports(m.Reports); break;
-            case LedgerReport m when m.From == node.Incarnation && m.Term == term && m.Session == session: CollectLedgerPart(m); break;
-            case CrontabReport m when up && m.From == node.Incarnation && m.Term == term && m.Session == session: ExchangeCrontabs(m); break;
-            case DrainNotice m when m.From == node.Incarnation: Drain(); break;
-            case NodeLeaving: Drain(); break;
-            case LinkReachable m: ReachabilityChanged(m.Reachable); break;
-            case LinkRouted m: RouteViaGateway(m.Gateway); break;
-            case LinkEnded m: CloseLink(m.Gone); break;
-            case PartitionUp when isLinked && !up: break; // the partition will get the ledger that is already requested
-            case PartitionUp: StartHandshake(); break;
-            case Wake: RepeatUnanswered(); break;
-            case ReportBatch m: LogMisaddressedResults(m); break;
-            case ExecutorMessage: break; // from another term or incarnation
-            default: Unhandled(message); break;
+            case SendOrders m when m.Session == session:
+                Enqueue(m.Orders);
+                break;
+            case SendOrders:
+                break; // from an earlier session
+            case CrontabsExchanged m:
+                executor.Tell(m.Orders, Self);
+                break;
+            case FlushOrders:
+                SendWaiting();
+                break;
+            case ExecutorMessage when isLinked && !executor.Equals(Sender):
+                break; // via the gateway of an earlier session
+            case OrdersTaken { WantsHello: true } m when up && m.From == node.Incarnation && m.Term == term:
+                StartHandshake();
+                break;
+            case OrdersTaken m when m.From == node.Incarnation && m.Term == term:
+                OnBatchesAcknowledged(m.Number);
+                break;
+            case ReportBatch m when m.From == node.Incarnation && m.Term == term:
+                DistributeReports(m.Reports);
+                break;
+            case LedgerReport m when m.From == node.Incarnation && m.Term == term && m.Session == session:
+                CollectLedgerPart(m);
+                break;
+            case CrontabReport m when up && m.From == node.Incarnation && m.Term == term && m.Session == session:
+                ExchangeCrontabs(m);
+                break;
+            case DrainNotice m when m.From == node.Incarnation:
+                Drain();
+                break;
+            case NodeLeaving:
+                Drain();
+                break;
+            case LinkReachable m:
+                ReachabilityChanged(m.Reachable);
+                break;
+            case LinkRouted m:
+                RouteViaGateway(m.Gateway);
+                break;
+            case LinkEnded m:
+                CloseLink(m.Gone);
+                break;
+            case PartitionUp when isLinked && !up:
+                break; // the partition will get the ledger that is already requested
+            case PartitionUp:
+                StartHandshake();
+                break;
+            case Wake:
+                RepeatUnanswered();
+                break;
+            case ReportBatch m:
+                LogMisaddressedResults(m);
+                break;
+            case ExecutorMessage:
+                break; // from another term or incarnation
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
@@ -98,14 +149,19 @@ this.clock = clock;
         resendTimer.WakeAt(clock.Now() + RepeatAfter);
     }
 
-    // The parts of one ledger come in order. A repeated hello is answered by the whole ledger again, from its first part.
+    // The parts of one ledger come in order. A repeated hello is answered by the whole ledger again, from its first
+    // part.
     private void CollectLedgerPart(LedgerReport report)
     {
-        if (up) return; // a repeated hello was answered twice
-        if (report.Part == 0) ledger.Clear();
-        else if (report.Part != ledger.Count) return;
+        if (up)
+            return; // a repeated hello was answered twice
+        if (report.Part == 0)
+            ledger.Clear();
+        else if (report.Part != ledger.Count)
+            return;
         ledger.Add(report);
-        if (report.More) return;
+        if (report.More)
+            return;
         CompleteHandshake(report, [.. ledger.SelectMany(part => part.Entries)]);
         ledger.Clear();
     }
@@ -113,10 +169,13 @@ this.clock = clock;
     private void CompleteHandshake(LedgerReport report, ImmutableArray<LedgerEntry> entries)
     {
         up = true;
-        if (report.Profile is { } reloaded) node = node with { Tags = reloaded.Tags };
+        if (report.Profile is { } reloaded)
+            node = node with { Tags = reloaded.Tags };
         isRemote = Sender is { } from && ForwardingRef.IsRemote(from);
-        if (wasUp) log.Debug("Executor {0} resent its ledger: {1} attempts.", node.Name, entries.Length);
-        else if (!isLinked && term != LocalTerm) log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
+        if (wasUp)
+            log.Debug("Executor {0} resent its ledger: {1} attempts.", node.Name, entries.Length);
+        else if (!isLinked && term != LocalTerm)
+            log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
         wasUp = true;
         var parts = entries.ToLookup(e => e.Id.Execution.Job.PartitionOf(partitions.Count));
         var ready = new NodeReady(node, Self, [], report.PreviousTerm, session, report.Predecessors)
@@ -124,29 +183,44 @@ this.clock = clock;
             ReturnGrace = report.ReturnGrace,
             WatchesCrontabs = report.WatchesCrontabs,
         };
-        for (var i = 0; i < partitions.Count; i++) partitions[i].Tell(ready with { Entries = [.. parts[i]] });
+        for (var i = 0; i < partitions.Count; i++)
+            partitions[i].Tell(ready with { Entries = [.. parts[i]] });
         // A local planner is both the parent and the partition, and would take this for an empty ledger.
-        if (term != LocalTerm) Context.Parent.Tell(ready);
-        if (isLinked && !reachable) TellPartitions(new NodeUnavailable(node.Incarnation));
-        if (draining) TellPartitions(new NodeLeaving(node.Incarnation));
-        // The first batch tells the executor that the scheduler knows of its adopted commands, so the shim may lift its fence.
-        if (entries.Any(entry => entry.Adopted)) Send([], 0);
+        if (term != LocalTerm)
+            Context.Parent.Tell(ready);
+        if (isLinked && !reachable)
+            TellPartitions(new NodeUnavailable(node.Incarnation));
+        if (draining)
+            TellPartitions(new NodeLeaving(node.Incarnation));
+        // The first batch tells the executor that the scheduler knows of its adopted commands, so the shim may lift its
+        // fence.
+        if (entries.Any(entry => entry.Adopted))
+            Send([], 0);
     }
 
     private void Enqueue(ImmutableArray<Order> orders)
     {
-        if (!up) return;
+        if (!up)
+            return;
         // Send through the mailbox, so that orders already queued there join the same batch.
-        if (waiting.Count == 0) Self.Tell(FlushOrders.Instance);
-        foreach (var order in orders) waiting.Enqueue(isLinked || isRemote ? MakeDeliverable(order) : (order, 0));
+        if (waiting.Count == 0)
+            Self.Tell(FlushOrders.Instance);
+        foreach (var order in orders)
+            waiting.Enqueue(isLinked || isRemote ? MakeDeliverable(order) : (order, 0));
     }
 
     // Batches are delivered in order, so one that never arrives would block all later ones.
     private (Order Order, int Bytes) MakeDeliverable(Order order)
     {
         var bytes = MessageSize.Of(order);
-        if (bytes <= MessageSize.MaxBytes || order is not Order.Arm arm) return (order, bytes);
-        log.Error("Attempt {0} is too large to send to node {1} ({2} bytes) and will fail. Make the job smaller.", arm.Attempt.Id, node.Name, bytes);
+        if (bytes <= MessageSize.MaxBytes || order is not Order.Arm arm)
+            return (order, bytes);
+        log.Error(
+            "Attempt {0} is too large to send to node {1} ({2} bytes) and will fail. Make the job smaller.",
+            arm.Attempt.Id,
+            node.Name,
+            bytes
+        );
         var failing = new Order.Arm(OversizedAttempt.Replace(arm.Attempt, bytes));
         return (failing, MessageSize.Of(failing));
     }
@@ -154,11 +228,14 @@ this.clock = clock;
     private void SendWaiting()
     {
         // Unconfirmed batches are repeated every second, and a link disconnects when too many bytes wait to be sent.
-        while (waiting.Count > 0 && inFlight.Count < MaxInFlight && inFlight.Sum(sent => sent.Bytes) < MessageSize.MaxBytes)
+        while (
+            waiting.Count > 0 && inFlight.Count < MaxInFlight && inFlight.Sum(sent => sent.Bytes) < MessageSize.MaxBytes
+        )
         {
             var orders = ImmutableArray.CreateBuilder<Order>(Math.Min(waiting.Count, MaxOrders));
             var budget = new MessageBudget();
-            while (orders.Count < MaxOrders && waiting.TryPeek(out var next) && budget.TryAdd(next.Bytes)) orders.Add(waiting.Dequeue().Order);
+            while (orders.Count < MaxOrders && waiting.TryPeek(out var next) && budget.TryAdd(next.Bytes))
+                orders.Add(waiting.Dequeue().Order);
             Send(orders.DrainToImmutable(), budget.Bytes);
         }
     }
@@ -173,67 +250,89 @@ this.clock = clock;
 
     private void OnBatchesAcknowledged(long through)
     {
-        if (!up) return;
-        while (inFlight.TryPeek(out var sent) && sent.Batch.Number <= through) inFlight.Dequeue();
+        if (!up)
+            return;
+        while (inFlight.TryPeek(out var sent) && sent.Batch.Number <= through)
+            inFlight.Dequeue();
         SendWaiting();
-        if (inFlight.Count == 0) resendTimer.WakeAt(null);
+        if (inFlight.Count == 0)
+            resendTimer.WakeAt(null);
     }
 
     private void RepeatUnanswered()
     {
-        if (!up) SendHello();
-        foreach (var (batch, _) in inFlight) executor.Tell(batch, Self);
-        if (!up || inFlight.Count > 0) resendTimer.WakeAt(clock.Now() + RepeatAfter);
+        if (!up)
+            SendHello();
+        foreach (var (batch, _) in inFlight)
+            executor.Tell(batch, Self);
+        if (!up || inFlight.Count > 0)
+            resendTimer.WakeAt(clock.Now() + RepeatAfter);
     }
 
     private void DistributeReports(ImmutableArray<Report> reports)
     {
         var places = new ushort[reports.Length];
         Span<int> counts = stackalloc int[partitions.Count];
-        for (var i = 0; i < places.Length; i++) counts[places[i] = (ushort)reports[i].Attempt.Execution.Job.PartitionOf(counts.Length)]++;
+        for (var i = 0; i < places.Length; i++)
+            counts[places[i] = (ushort)reports[i].Attempt.Execution.Job.PartitionOf(counts.Length)]++;
         for (var partition = 0; partition < counts.Length; partition++)
         {
-            if (counts[partition] == 0) continue;
+            if (counts[partition] == 0)
+                continue;
             var part = ImmutableArray.CreateBuilder<Report>(counts[partition]);
             for (var i = 0; i < places.Length; i++)
-                if (places[i] == partition) part.Add(reports[i]);
+                if (places[i] == partition)
+                    part.Add(reports[i]);
             partitions[partition].Tell(new NodeReports(node.Incarnation, part.MoveToImmutable()));
         }
     }
 
     private void ExchangeCrontabs(CrontabReport report)
     {
-        if (report.Number <= lastCrontabReport) return;
+        if (report.Number <= lastCrontabReport)
+            return;
         lastCrontabReport = report.Number;
         var rejected = new CrontabsExchanged(new CrontabOrders(term, report.From, report.Number) { IsRejected = true });
-        _ = CrontabExchange.RunAsync(node, report, partitions, Context.ActorSelection($"/user/{ClusterPeers.HistoryName}"))
+        _ = CrontabExchange
+            .RunAsync(node, report, partitions, Context.ActorSelection($"/user/{ClusterPeers.HistoryName}"))
             .PipeTo(Self, success: orders => new CrontabsExchanged(orders), failure: _ => rejected);
     }
 
     // A batch from this process for an earlier term needs no warning: it is resent after the handshake.
     private void LogMisaddressedResults(ReportBatch batch)
     {
-        if (batch.From == node.Incarnation) return;
+        if (batch.From == node.Incarnation)
+            return;
         foreach (var late in batch.Reports.OfType<Report.Finished>())
-            log.Warning("Ignoring a result for attempt {0} from another process of node {1} (incarnation {2}; current is {3}), which reported {4}.",
-                late.Attempt, node.Name, batch.From, node.Incarnation, late.Result.Outcome);
+            log.Warning(
+                "Ignoring a result for attempt {0} from another process of node {1} (incarnation {2}; current is {3}), which reported {4}.",
+                late.Attempt,
+                node.Name,
+                batch.From,
+                node.Incarnation,
+                late.Result.Outcome
+            );
     }
 
     private void ReachabilityChanged(bool isReachable)
     {
-        if (reachable == isReachable) return;
+        if (reachable == isReachable)
+            return;
         reachable = isReachable;
-        if (isReachable) StartHandshake();
-        else TellPartitions(new NodeUnavailable(node.Incarnation));
+        if (isReachable)
+            StartHandshake();
+        else
+            TellPartitions(new NodeUnavailable(node.Incarnation));
     }
 
     private void RouteViaGateway(IActorRef? gateway)
     {
         isLinked = true;
-        if (gateway is not null && !executor.Equals(gateway)) {
-executor = gateway;
-reachable = false;
-}
+        if (gateway is not null && !executor.Equals(gateway))
+        {
+            executor = gateway;
+            reachable = false;
+        }
         ReachabilityChanged(gateway is not null);
     }
 
@@ -241,21 +340,25 @@ reachable = false;
     private void CloseLink(NodeGone? gone)
     {
         TellPartitions(new NodeUnavailable(node.Incarnation, Removed: true));
-        if (gone is not null) TellPartitions(gone);
+        if (gone is not null)
+            TellPartitions(gone);
         Context.Stop(Self);
     }
 
     private void Drain()
     {
-        if (draining) return;
+        if (draining)
+            return;
         draining = true;
-        if (term != LocalTerm) log.Info("Executor {0} is draining: withdrawing its armed attempts.", node.Name);
+        if (term != LocalTerm)
+            log.Info("Executor {0} is draining: withdrawing its armed attempts.", node.Name);
         TellPartitions(new NodeLeaving(node.Incarnation));
     }
 
     private void TellPartitions(object message)
     {
-        foreach (var partition in partitions) partition.Tell(message);
+        foreach (var partition in partitions)
+            partition.Tell(message);
     }
 
     private sealed record CrontabsExchanged(CrontabOrders Orders) : IDeadLetterSuppression;

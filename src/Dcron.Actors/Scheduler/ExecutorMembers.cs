@@ -4,7 +4,10 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Tracks the links of member executors. A removed member is kept for one more lease period, in which it may still start work.</summary>
+/// <summary>
+/// Tracks the links of member executors. A removed member is kept for one more lease period, in which it may still
+/// start work.
+/// </summary>
 internal sealed class ExecutorMembers
 {
     private readonly Dictionary<Incarnation, IActorRef> links = [];
@@ -25,11 +28,15 @@ internal sealed class ExecutorMembers
         leaseExpiries[incarnation] = dead.ContainsKey(incarnation) ? DateTimeOffset.MinValue : leaseEnds;
     }
 
-    /// <summary>Records a certain death, which needs no wait for the lease. A process that is still a member counts as gone once it is removed.</summary>
+    /// <summary>
+    /// Records a certain death, which needs no wait for the lease. A process that is still a member counts as gone once
+    /// it is removed.
+    /// </summary>
     public void RecordDeath(NodeDied died)
     {
         dead[died.Node] = died.StoppedBy;
-        if (!links.ContainsKey(died.Node)) leaseExpiries[died.Node] = DateTimeOffset.MinValue;
+        if (!links.ContainsKey(died.Node))
+            leaseExpiries[died.Node] = DateTimeOffset.MinValue;
     }
 
     public DateTimeOffset? NextGone => leaseExpiries.Count == 0 ? null : leaseExpiries.Values.Min();
@@ -39,10 +46,19 @@ internal sealed class ExecutorMembers
     public IReadOnlyList<NodeGone> TakeGone(DateTimeOffset now, MemberList? list)
     {
         var gone = leaseExpiries.Where(x => x.Value <= now).Select(x => x.Key).ToList();
-        foreach (var incarnation in gone) leaseExpiries.Remove(incarnation);
-        return [.. gone.Select(g => list?.FindDowning(g) is { Free: false } && !dead.ContainsKey(g) ? NodeGone.Unfenced(g) : new NodeGone(g, dead.GetValueOrDefault(g)))];
+        foreach (var incarnation in gone)
+            leaseExpiries.Remove(incarnation);
+        return
+        [
+            .. gone.Select(g =>
+                list?.FindDowning(g) is { Free: false } && !dead.ContainsKey(g)
+                    ? NodeGone.Unfenced(g)
+                    : new NodeGone(g, dead.GetValueOrDefault(g))
+            ),
+        ];
     }
 
     /// <summary>Processes that may still start armed attempts.</summary>
-    public ImmutableHashSet<Incarnation> GetPossiblyActive(DateTimeOffset now) => [.. links.Keys, .. leaseExpiries.Where(x => x.Value > now).Select(x => x.Key)];
+    public ImmutableHashSet<Incarnation> GetPossiblyActive(DateTimeOffset now) =>
+        [.. links.Keys, .. leaseExpiries.Where(x => x.Value > now).Select(x => x.Key)];
 }

@@ -11,13 +11,26 @@ internal sealed record LinkReachable(bool Reachable);
 /// <param name="Gone">The message to forward to the partitions. Null if the executor may still hold a lease.</param>
 internal sealed record LinkEnded(NodeGone? Gone);
 
-/// <summary>Partition to link: orders for its executor. They are dropped if the link is down or if they predate this session's ledger. Each ledger therefore reflects all orders sent before it, and reconciliation covers the rest.</summary>
+/// <summary>
+/// Partition to link: orders for its executor. They are dropped if the link is down or if they predate this session's
+/// ledger. Each ledger therefore reflects all orders sent before it, and reconciliation covers the rest.
+/// </summary>
 internal sealed record SendOrders(long Session, ImmutableArray<Order> Orders);
 
-/// <summary>Link to partitions: the executor has sent its ledger and can accept work. Each partition gets the entries of its own jobs.</summary>
-/// <param name="Predecessors">Earlier processes of the node. An attempt planned on one of them never started unless it is among the entries.</param>
+/// <summary>
+/// Link to partitions: the executor has sent its ledger and can accept work. Each partition gets the entries of its own
+/// jobs.
+/// </summary>
+/// <param name="Predecessors">Earlier processes of the node. An attempt planned on one of them never started unless it
+/// is among the entries.</param>
 internal sealed record NodeReady(
-    NodeInfo Node, IActorRef Link, ImmutableArray<LedgerEntry> Entries, long PreviousTerm, long Session, ImmutableArray<Incarnation> Predecessors)
+    NodeInfo Node,
+    IActorRef Link,
+    ImmutableArray<LedgerEntry> Entries,
+    long PreviousTerm,
+    long Session,
+    ImmutableArray<Incarnation> Predecessors
+)
 {
     /// <inheritdoc cref="LedgerReport.ReturnGrace"/>
     public TimeSpan ReturnGrace { get; init; }
@@ -33,11 +46,16 @@ internal sealed record NodeUnavailable(Incarnation On, bool Removed = false);
 /// <summary>To partitions: the node is about to leave, so its armed attempts move to other nodes.</summary>
 internal sealed record NodeLeaving(Incarnation On);
 
-/// <summary>To partitions: the node is gone and its last lease has expired, so its armed attempts can no longer start.</summary>
-/// <param name="StoppedBy">The node started nothing after this time, by its own clock. If null, it may have started attempts until now.</param>
+/// <summary>
+/// To partitions: the node is gone and its last lease has expired, so its armed attempts can no longer start.
+/// </summary>
+/// <param name="StoppedBy">The node started nothing after this time, by its own clock. If null, it may have started
+/// attempts until now.</param>
 internal sealed record NodeGone(Incarnation On, DateTimeOffset? StoppedBy = null)
 {
-    /// <summary>For a node that may still start its armed attempts whenever they are due. Only that node can report what it ran.</summary>
+    /// <summary>
+    /// For a node that may still start its armed attempts whenever they are due. Only that node can report what it ran.
+    /// </summary>
     public static NodeGone Unfenced(Incarnation on) => new(on, DateTimeOffset.MaxValue);
 }
 
@@ -61,17 +79,25 @@ internal sealed record ClusterStarted;
 internal sealed record PartitionUp(int Index)
 {
     /// <summary>The parents of each of its dependent jobs.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents { get; init; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents { get; init; } =
+        ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 }
 
-/// <summary>Partition to scheduler: it has stopped, possibly after a failed write. It recovers as soon as the journal is available.</summary>
+/// <summary>
+/// Partition to scheduler: it has stopped, possibly after a failed write. It recovers as soon as the journal is
+/// available.
+/// </summary>
 internal sealed record PartitionDown(int Index);
 
 /// <summary>A client's command, routed from the scheduler to a partition.</summary>
-/// <param name="Reservation">The number for the <see cref="ParentsSaved"/> that must follow, or 0 if none is required.</param>
+/// <param name="Reservation">The number for the <see cref="ParentsSaved"/> that must follow, or 0 if none is
+/// required.</param>
 internal sealed record RoutedCommand(JobCommand Command, IActorRef Asker, long Reservation = 0);
 
-/// <summary>Pause actor to partitions: the current rules. Answered by <see cref="PausesApplied"/> once they apply to every job and no revocation is pending.</summary>
+/// <summary>
+/// Pause actor to partitions: the current rules. Answered by <see cref="PausesApplied"/> once they apply to every job
+/// and no revocation is pending.
+/// </summary>
 internal sealed record ApplyPauses(PauseRules Rules, IActorRef Asker);
 
 /// <summary>Partition to the pause actor.</summary>
@@ -84,8 +110,11 @@ internal sealed record LoadsWanted;
 /// <summary>Scheduler to partitions: the load of each node. Sent every two seconds once requested.</summary>
 internal sealed record NodeLoads(ImmutableArray<NodeView> Nodes);
 
-/// <summary>Partition to scheduler: the slot usage of changed jobs. Sent only if there are concurrency limits.</summary>
-/// <param name="Began">For a full report, the journal sequence number at which the partition started. Null for an incremental one.</param>
+/// <summary>
+/// Partition to scheduler: the slot usage of changed jobs. Sent only if there are concurrency limits.
+/// </summary>
+/// <param name="Began">For a full report, the journal sequence number at which the partition started. Null for an
+/// incremental one.</param>
 /// <param name="LastAppliedGrant">The last grant that the partition has applied.</param>
 internal sealed record SlotsReported(int Index, long? Began, long LastAppliedGrant, ImmutableArray<JobSlots> Jobs)
 {
@@ -93,11 +122,17 @@ internal sealed record SlotsReported(int Index, long? Began, long LastAppliedGra
     public SlotLimits? Limits { get; init; }
 }
 
-/// <summary>After a reload, to the scheduler and on to its partitions. Each of them answers with <see cref="SlotsReported"/> for all of its jobs.</summary>
+/// <summary>
+/// After a reload, to the scheduler and on to its partitions. Each of them answers with <see cref="SlotsReported"/> for
+/// all of its jobs.
+/// </summary>
 internal sealed record LimitsChanged(SlotLimits Limits);
 
-/// <summary>Scheduler to partition: these attempts have been granted a slot. Answered by <see cref="SlotsReported"/>.</summary>
-/// <param name="Began">The start that the partition last reported. If it has restarted since, the slots may have gone to other attempts.</param>
+/// <summary>
+/// Scheduler to partition: these attempts have been granted a slot. Answered by <see cref="SlotsReported"/>.
+/// </summary>
+/// <param name="Began">The start that the partition last reported. If it has restarted since, the slots may have gone
+/// to other attempts.</param>
 /// <param name="Number">The number of the last of these grants.</param>
 internal sealed record SlotsGranted(long Began, long Number, ImmutableArray<AttemptId> Attempts);
 

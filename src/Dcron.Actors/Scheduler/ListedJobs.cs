@@ -7,7 +7,8 @@ internal static class ListedJobs
 {
     public static JobsListed Merge(IReadOnlyList<JobsListed> parts, ListJobs query)
     {
-        if (query.Deleted) return MergeDeleted(parts, query.Limit);
+        if (query.Deleted)
+            return MergeDeleted(parts, query.Limit);
         var all = parts.SelectMany(p => p.Items).OrderBy(j => j.Definition.Name).Take(query.Limit + 1).ToList();
         var more = all.Count > query.Limit || parts.Any(p => p.More);
         return new JobsListed([.. all.Take(query.Limit)], more && all.Count > 0);
@@ -17,7 +18,11 @@ internal static class ListedJobs
     private static JobsListed MergeDeleted(IReadOnlyList<JobsListed> parts, int limit)
     {
         var through = parts.Where(p => p.More).Select(p => (JobId?)p.Deleted[^1].Name).Min();
-        var all = parts.SelectMany(p => p.Deleted).Where(d => through is null || d.Name <= through).OrderBy(d => d.Name).ToList();
+        var all = parts
+            .SelectMany(p => p.Deleted)
+            .Where(d => through is null || d.Name <= through)
+            .OrderBy(d => d.Name)
+            .ToList();
         return new JobsListed([], all.Count > limit || through is not null) { Deleted = [.. all.Take(limit)] };
     }
 }

@@ -13,7 +13,8 @@ internal sealed class LoadWatch
     /// <summary>Returns whether a poll is due, and if so schedules the next one.</summary>
     public bool TakeDue(DateTimeOffset now)
     {
-        if (Next is not { } at || !now.HasReached(at, Interval)) return false;
+        if (Next is not { } at || !now.HasReached(at, Interval))
+            return false;
         Next = now + Interval;
         return true;
     }

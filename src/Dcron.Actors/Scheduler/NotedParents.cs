@@ -2,7 +2,10 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>The job dependencies in the scheduler's own journal, possibly including obsolete ones. Each is recorded before a partition saves it, so that the next scheduler knows all dependent jobs before the partitions have recovered.</summary>
+/// <summary>
+/// The job dependencies in the scheduler's own journal, possibly including obsolete ones. Each is recorded before a
+/// partition saves it, so that the next scheduler knows all dependent jobs before the partitions have recovered.
+/// </summary>
 internal sealed class NotedParents
 {
     private const int SaveAfterNotes = 1000;
@@ -15,17 +18,21 @@ internal sealed class NotedParents
 
     /// <summary>All dependencies, for the snapshot. Null if unknown.</summary>
     public ImmutableArray<ParentsNoted>? All =>
-        edges is null ? null : [.. edges.GroupBy(n => n.Dependent, n => n.Parent).Select(g => new ParentsNoted(g.Key, [.. g]))];
+        edges is null
+            ? null
+            : [.. edges.GroupBy(n => n.Dependent, n => n.Parent).Select(g => new ParentsNoted(g.Key, [.. g]))];
 
     /// <summary>Whether enough entries have accumulated to justify a snapshot.</summary>
     public bool IsSaveDue => edges is not null && entriesSinceSave >= Math.Max(SaveAfterNotes, edges.Count / 10);
 
-    public bool Has(JobId job, ImmutableArray<JobId> parents) => edges is not null && parents.All(parent => edges.Contains((job, parent)));
+    public bool Has(JobId job, ImmutableArray<JobId> parents) =>
+        edges is not null && parents.All(parent => edges.Contains((job, parent)));
 
     public void Recover(ImmutableArray<ParentsNoted>? saved)
     {
         edges = saved is null ? null : [];
-        foreach (var job in saved ?? []) Add(job);
+        foreach (var job in saved ?? [])
+            Add(job);
         entriesSinceSave = 0;
     }
 
@@ -40,8 +47,10 @@ internal sealed class NotedParents
     public void KeepOnly(IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> present)
     {
         var now = present.SelectMany(job => job.Value.Select(parent => (job.Key, parent))).ToHashSet();
-        if (edges is null) edges = now;
-        else edges.IntersectWith(now);
+        if (edges is null)
+            edges = now;
+        else
+            edges.IntersectWith(now);
         entriesSinceSave = 0;
     }
 }

@@ -7,9 +7,16 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Stores the pauses of labels and of all jobs, and lifts expired ones. It resends each change until every partition has persisted it, and replies once the affected armed attempts are revoked.</summary>
-internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
-    : ClusterStateActor("pauses", term, clock, factsFrom: scheduler)
+/// <summary>
+/// Stores the pauses of labels and of all jobs, and lifts expired ones. It resends each change until every partition
+/// has persisted it, and replies once the affected armed attempts are revoked.
+/// </summary>
+internal sealed class PauseActor(
+    long term,
+    IActorRef scheduler,
+    IReadOnlyList<IActorRef> partitions,
+    TimeProvider clock
+) : ClusterStateActor("pauses", term, clock, factsFrom: scheduler)
 {
     /// <summary>All pauses travel in the scheduler's status, and the rest of that message needs room too.</summary>
     private const int MaxBytes = MessageSize.MaxBytes - MessageSize.BatchBytes;
@@ -18,14 +25,20 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
     private readonly Acknowledgements acknowledgements = new(partitions.Count);
     private PauseRules rules = PauseRules.None;
 
-    public static SchedulerFeature Feature { get; } = new(
-        "pauses",
-        term => Props.Create(() => new PauseActor(term.Number, term.Scheduler, term.Partitions, term.Clock)).Supervised(),
-        message => message is SetPause or LiftPause or ReadBackup { Part: BackupPart.Pauses } or PartitionUp);
+    public static SchedulerFeature Feature { get; } =
+        new(
+            "pauses",
+            term =>
+                Props
+                    .Create(() => new PauseActor(term.Number, term.Scheduler, term.Partitions, term.Clock))
+                    .Supervised(),
+            message => message is SetPause or LiftPause or ReadBackup { Part: BackupPart.Pauses } or PartitionUp
+        );
 
     protected override bool Recover(object entry)
     {
-        if (entry is not PauseRules recorded) return false;
+        if (entry is not PauseRules recorded)
+            return false;
         rules = recorded;
         return true;
     }
@@ -34,22 +47,41 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
     {
         SaveState(rules);
         // The initial pause is persisted before the partitions receive any rules. The scheduler gets the answer.
-        if (Facts.InitialPause is not { } asked) SendToAllPartitions();
-        else if (rules.Find(PauseRule.AllJobs) is { Until: null } existing) AnswerWhenApplied(scheduler, JobChange.None, existing);
-        else Set(asked, scheduler);
+        if (Facts.InitialPause is not { } asked)
+            SendToAllPartitions();
+        else if (rules.Find(PauseRule.AllJobs) is { Until: null } existing)
+            AnswerWhenApplied(scheduler, JobChange.None, existing);
+        else
+            Set(asked, scheduler);
     }
 
     protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
-            case SetPause m: Set(m, Sender); return true;
-            case LiftPause m: Lift(m); return true;
-            case ReadBackup: Sender.Tell(new BackupPage { Pauses = rules.Rules }); return true;
-            case PausesApplied m: acknowledgements.Acknowledge(m.Index, m.Version, m.Unreached); SetTimer(); return true;
-            case PartitionUp m: acknowledgements.RequestFrom(m.Index); SendDueMessages(); return true;
-            case Wake: LiftExpired(); SendDueMessages(); return true;
-            default: return false;
+            case SetPause m:
+                Set(m, Sender);
+                return true;
+            case LiftPause m:
+                Lift(m);
+                return true;
+            case ReadBackup:
+                Sender.Tell(new BackupPage { Pauses = rules.Rules });
+                return true;
+            case PausesApplied m:
+                acknowledgements.Acknowledge(m.Index, m.Version, m.Unreached);
+                SetTimer();
+                return true;
+            case PartitionUp m:
+                acknowledgements.RequestFrom(m.Index);
+                SendDueMessages();
+                return true;
+            case Wake:
+                LiftExpired();
+                SendDueMessages();
+                return true;
+            default:
+                return false;
         }
     }
 
@@ -57,33 +89,46 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
     {
         var known = rules.Find(PauseRule.GetId(asked.Label));
         var at = asked.At ?? known?.At ?? Clock.Now();
-        var rule = new PauseRule(asked.Label, asked.Reason, asked.By, at, asked.Until) { ByAdministrator = asked.ByAdministrator };
-        if (rule == known) AnswerWhenApplied(asker, JobChange.None, rule);
-        else if (!Fits(rule)) asker.Tell(new JobReply.Refused($"Label pauses would exceed {MaxBytes} bytes in total. Resume some of them first."));
-        else PersistChange(rules.With(rule), asker, known is null ? JobChange.Created : JobChange.Updated, rule);
+        var rule = new PauseRule(asked.Label, asked.Reason, asked.By, at, asked.Until)
+        {
+            ByAdministrator = asked.ByAdministrator,
+        };
+        if (rule == known)
+            AnswerWhenApplied(asker, JobChange.None, rule);
+        else if (!Fits(rule))
+            asker.Tell(
+                new JobReply.Refused($"Label pauses would exceed {MaxBytes} bytes in total. Resume some of them first.")
+            );
+        else
+            PersistChange(rules.With(rule), asker, known is null ? JobChange.Created : JobChange.Updated, rule);
     }
 
     // The pause of all jobs is the emergency stop, so it is never refused.
-    private bool Fits(PauseRule rule) => rule.Label is null || MessageSize.OfMessage(rules.With(rule)) <= Math.Max(MaxBytes, MessageSize.OfMessage(rules));
+    private bool Fits(PauseRule rule) =>
+        rule.Label is null
+        || MessageSize.OfMessage(rules.With(rule)) <= Math.Max(MaxBytes, MessageSize.OfMessage(rules));
 
     private void Lift(LiftPause asked)
     {
-        if (rules.Find(asked.Id) is { } rule) PersistChange(rules.Without(asked.Id), Sender, JobChange.Deleted, rule);
-        else AnswerWhenApplied(Sender, JobChange.None, rule: null);
+        if (rules.Find(asked.Id) is { } rule)
+            PersistChange(rules.Without(asked.Id), Sender, JobChange.Deleted, rule);
+        else
+            AnswerWhenApplied(Sender, JobChange.None, rule: null);
     }
 
     private void LiftExpired()
     {
         var now = Clock.Now();
-        if (rules.Rules.FirstOrDefault(r => r.Until <= now) is { } expired) PersistChange(rules.Without(expired.Id), ActorRefs.Nobody, JobChange.Deleted, expired);
+        if (rules.Rules.FirstOrDefault(r => r.Until <= now) is { } expired)
+            PersistChange(rules.Without(expired.Id), ActorRefs.Nobody, JobChange.Deleted, expired);
     }
 
     private void PersistChange(PauseRules next, IActorRef asker, JobChange change, PauseRule rule) => Persist(next, _ =>
-    {
-        rules = next;
-        Log.Info(change == JobChange.Deleted ? "Resumed: {0}." : "Paused: {0}.", rule.ScopeDescription);
-        AnswerWhenApplied(asker, change, rule);
-    });
+        {
+            rules = next;
+            Log.Info(change == JobChange.Deleted ? "Resumed: {0}." : "Paused: {0}.", rule.ScopeDescription);
+            AnswerWhenApplied(asker, change, rule);
+        });
 
     // Wait even if nothing changed: the request may be a retry of one whose revocations are still unconfirmed.
     private void AnswerWhenApplied(IActorRef asker, JobChange change, PauseRule? rule)
@@ -102,9 +147,11 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
 
     private void SendDueMessages()
     {
-        foreach (var partition in acknowledgements.TakeDue(Clock.Now())) partitions[partition].Tell(new ApplyPauses(rules, Self));
+        foreach (var partition in acknowledgements.TakeDue(Clock.Now()))
+            partitions[partition].Tell(new ApplyPauses(rules, Self));
         SetTimer();
     }
 
-    private void SetTimer() => Timer.WakeAt(Instants.Earliest(rules.Rules.Min(r => r.Until), acknowledgements.NextResendAt));
+    private void SetTimer() =>
+        Timer.WakeAt(Instants.Earliest(rules.Rules.Min(r => r.Until), acknowledgements.NextResendAt));
 }

@@ -20,8 +20,11 @@ internal sealed partial class SchedulerActor
         var member = e.Member;
         // The directories of scheduler nodes serve the node list, so they need the drains.
         if (e is ClusterEvent.MemberUp && member.HasRole(NodeRoles.Scheduler))
-            Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName).Tell(state.Drains);
-        if (!member.HasRole(NodeRoles.Executor)) return;
+            Context
+                .ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName)
+                .Tell(state.Drains);
+        if (!member.HasRole(NodeRoles.Executor))
+            return;
         switch (e)
         {
             case ClusterEvent.MemberUp or ClusterEvent.MemberWeaklyUp:
@@ -32,7 +35,8 @@ internal sealed partial class SchedulerActor
                 GetOrCreateLink(member).Tell(new NodeLeaving(ClusterMembers.ProcessOf(member)));
                 break;
             case ClusterEvent.MemberRemoved:
-                if (members.LinkOf(member) is { } link) Context.Stop(link);
+                if (members.LinkOf(member) is { } link)
+                    Context.Stop(link);
                 TellPartitions(new NodeUnavailable(ClusterMembers.ProcessOf(member), Removed: true));
                 members.Remove(member, clock.Now() + settings.Lease);
                 SetTimer();
@@ -42,11 +46,21 @@ internal sealed partial class SchedulerActor
 
     private IActorRef GetOrCreateLink(Member member)
     {
-        if (members.LinkOf(member) is { } known) return known;
-        var node = new NodeInfo(ClusterMembers.NameOf(member), ClusterMembers.ProcessOf(member), NodeRoles.TagsOf(member.Roles));
-        var executor = Context.System.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.ExecutorName);
+        if (members.LinkOf(member) is { } known)
+            return known;
+        var node = new NodeInfo(
+            ClusterMembers.NameOf(member),
+            ClusterMembers.ProcessOf(member),
+            NodeRoles.TagsOf(member.Roles)
+        );
+        var executor = Context.System.ActorSelection(
+            new RootActorPath(member.Address) / "user" / ClusterPeers.ExecutorName
+        );
         var term = state.Term;
-        var link = Context.ActorOf(Props.Create(() => new ExecutorLink(term, node, executor, partitions, clock)), $"link-{node.Incarnation}");
+        var link = Context.ActorOf(
+            Props.Create(() => new ExecutorLink(term, node, executor, partitions, clock)),
+            $"link-{node.Incarnation}"
+        );
         members.Add(member, link);
         return link;
     }
@@ -54,30 +68,42 @@ internal sealed partial class SchedulerActor
     private void OnNodeReady(NodeReady ready)
     {
         // An executor that reconnects within this term reports the current term, which says nothing about earlier ones.
-        if (ready.PreviousTerm < state.Term) start.RecordEarlierTerm(ready.PreviousTerm);
-        if (linked.ContainsKey(ready.Node.Incarnation)) linkedThatAnswered.Add(ready.Node.Incarnation);
+        if (ready.PreviousTerm < state.Term)
+            start.RecordEarlierTerm(ready.PreviousTerm);
+        if (linked.ContainsKey(ready.Node.Incarnation))
+            linkedThatAnswered.Add(ready.Node.Incarnation);
         start.RecordNodeUp();
         CheckClusterStart();
     }
 
-    private NodesKnown BuildNodesKnown(ExecutorRegistry read) => new(members.GetPossiblyActive(clock.Now()).Union(read.Nodes.Keys)) { List = membershipTable };
+    private NodesKnown BuildNodesKnown(ExecutorRegistry read) =>
+        new(members.GetPossiblyActive(clock.Now()).Union(read.Nodes.Keys)) { List = membershipTable };
 
     private NodesAwaited BuildNodesAwaited(ExecutorRegistry read) =>
-        new([.. members.GetPossiblyActive(DateTimeOffset.MaxValue), .. read.Admitted.Values.Select(node => node.Process)]);
+        new([
+            .. members.GetPossiblyActive(DateTimeOffset.MaxValue),
+            .. read.Admitted.Values.Select(node => node.Process),
+        ]);
 
     private void OnRegistry(RegistryPersisted persisted)
     {
         var ends = persisted.Absences.ToDictionary(end => end.Process, end => end.StoppedBy);
-        foreach (var barred in persisted.Registry.Barred.Keys) Unlink(barred, gone: null);
+        foreach (var barred in persisted.Registry.Barred.Keys)
+            Unlink(barred, gone: null);
         foreach (var (process, node) in (registry ?? ExecutorRegistry.Empty).Nodes)
         {
-            if (persisted.Registry.Nodes.ContainsKey(process)) continue;
+            if (persisted.Registry.Nodes.ContainsKey(process))
+                continue;
             var stoppedBy = ends.GetValueOrDefault(process);
-            var isFree = linkedThatAnswered.Remove(process) || stoppedBy is not null || !node.MayHaveLeaseFromOldCluster(membershipTable);
+            var isFree =
+                linkedThatAnswered.Remove(process)
+                || stoppedBy is not null
+                || !node.MayHaveLeaseFromOldCluster(membershipTable);
             Unlink(process, isFree ? new NodeGone(process, stoppedBy) : NodeGone.Unfenced(process));
         }
 
-        if (registry is null) TellPartitions(BuildNodesAwaited(persisted.Registry));
+        if (registry is null)
+            TellPartitions(BuildNodesAwaited(persisted.Registry));
         registry = persisted.Registry;
         features.Publish(Facts);
         SetTimer();
@@ -87,10 +113,13 @@ internal sealed partial class SchedulerActor
     {
         if (!linked.TryGetValue(routed.Node.Process, out var link))
         {
-            if (routed.Gateway is null) return;
+            if (routed.Gateway is null)
+                return;
             var node = new NodeInfo(routed.Node.Name, routed.Node.Process, routed.Node.Tags);
             // Avoid the expression overload of Props.Create, which is too slow for thousands of links.
-            linked[node.Incarnation] = link = Context.ActorOf(Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions, clock));
+            linked[node.Incarnation] = link = Context.ActorOf(
+                Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions, clock)
+            );
         }
 
         link.Tell(routed);
@@ -98,7 +127,9 @@ internal sealed partial class SchedulerActor
 
     private void Unlink(Incarnation process, NodeGone? gone)
     {
-        if (linked.Remove(process, out var link)) link.Tell(new LinkEnded(gone));
-        else if (gone is not null) TellPartitions(gone);
+        if (linked.Remove(process, out var link))
+            link.Tell(new LinkEnded(gone));
+        else if (gone is not null)
+            TellPartitions(gone);
     }
 }

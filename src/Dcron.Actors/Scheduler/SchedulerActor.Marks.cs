@@ -10,14 +10,19 @@ internal sealed partial class SchedulerActor
     private void AwaitFormat(JobCommand.MarkSucceeded mark, FormatGate gate)
     {
         var asked = new RoutedCommand(mark, Sender);
-        _ = gate.EnableAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
-            new MarkFormatDecided(asked, passed ? null : FormatGate.ExplainMarkRefusal(gate.GetBlockingNodes(StoreFormat.V3))));
+        _ = gate.EnableAsync(StoreFormat.V3)
+            .PipeTo(Self, success: passed => new MarkFormatDecided(
+                asked,
+                passed ? null : FormatGate.ExplainMarkRefusal(gate.GetBlockingNodes(StoreFormat.V3))
+            ));
     }
 
     private void OnMarkFormatDecided(MarkFormatDecided mark)
     {
-        if (mark.Refusal is { } refusal) mark.Asked.Asker.Tell(new JobReply.Refused(refusal));
-        else Route(mark.Asked.Command.Job, mark.Asked);
+        if (mark.Refusal is { } refusal)
+            mark.Asked.Asker.Tell(new JobReply.Refused(refusal));
+        else
+            Route(mark.Asked.Command.Job, mark.Asked);
     }
 
     private sealed record MarkFormatDecided(RoutedCommand Asked, string? Refusal) : INoSerializationVerificationNeeded;

@@ -8,21 +8,28 @@ internal sealed partial class SchedulerActor
 {
     private void Put(JobCommand.Put put, IActorRef asker, bool mayWait)
     {
-        if (HoldForFormat(put, asker, mayWait)) return;
-        if (put is { Definition.Schedule: AfterSchedule after, Saved: not { Deleted: true } }) PutDependentJob(put, after, asker);
-        else SupersedeAndRoute(put, asker);
+        if (HoldForFormat(put, asker, mayWait))
+            return;
+        if (put is { Definition.Schedule: AfterSchedule after, Saved: not { Deleted: true } })
+            PutDependentJob(put, after, asker);
+        else
+            SupersedeAndRoute(put, asker);
     }
 
     private void RetryPuts(bool mayWait)
     {
-        foreach (var (put, asker) in puts.TakeAll(clock.Now())) Put(put, asker, mayWait);
+        foreach (var (put, asker) in puts.TakeAll(clock.Now()))
+            Put(put, asker, mayWait);
     }
 
     private void PutDependentJob(JobCommand.Put put, AfterSchedule after, IActorRef asker)
     {
-        if (!dependencies.IsComplete) puts.Add(put, asker, clock.Now());
-        else if (dependencies.Validate(put.Job, after.Jobs) is { } refusal) asker.Tell(refusal);
-        else ReserveAndRoute(put, after, asker);
+        if (!dependencies.IsComplete)
+            puts.Add(put, asker, clock.Now());
+        else if (dependencies.Validate(put.Job, after.Jobs) is { } refusal)
+            asker.Tell(refusal);
+        else
+            ReserveAndRoute(put, after, asker);
     }
 
     // The parents' partitions and the journal must know the dependency before the job is saved.
@@ -41,7 +48,8 @@ internal sealed partial class SchedulerActor
         {
             state.Apply(e);
             Route(put.Job, asked);
-            if (state.Parents.IsSaveDue) Save();
+            if (state.Parents.IsSaveDue)
+                Save();
         });
     }
 
@@ -54,14 +62,20 @@ internal sealed partial class SchedulerActor
     // A waiting put is older than this command, and must not undo it later.
     private void RefuseSupersededPuts(JobId job)
     {
-        foreach (var (asker, reply) in puts.TakeSuperseded(job)) asker.Tell(reply);
+        foreach (var (asker, reply) in puts.TakeSuperseded(job))
+            asker.Tell(reply);
     }
 
-    /// <summary>A job that release 0.2.0 cannot read needs format 3. Returns true if the request is refused or waits for the store's upgrade.</summary>
-    /// <param name="mayWait">False if the request has already waited for one upgrade attempt, because its client would not wait longer.</param>
+    /// <summary>
+    /// A job that release 0.2.0 cannot read needs format 3. Returns true if the request is refused or waits for the
+    /// store's upgrade.
+    /// </summary>
+    /// <param name="mayWait">False if the request has already waited for one upgrade attempt, because its client would
+    /// not wait longer.</param>
     private bool HoldForFormat(JobCommand.Put put, IActorRef asker, bool mayWait)
     {
-        if (options.Formats is not { } gate || JobFormats.FindFormat3Feature(put.Definition) is not { } feature) return false;
+        if (options.Formats is not { } gate || JobFormats.FindFormat3Feature(put.Definition) is not { } feature)
+            return false;
         var passing = gate.EnableAsync(StoreFormat.V3);
         if (mayWait && !passing.IsCompleted)
         {
@@ -70,7 +84,8 @@ internal sealed partial class SchedulerActor
             return true;
         }
 
-        if (passing is { IsCompletedSuccessfully: true, Result: true }) return false;
+        if (passing is { IsCompletedSuccessfully: true, Result: true })
+            return false;
         asker.Tell(new JobReply.Refused(gate.ExplainRefusal("job", put.Job.Value, feature)));
         return true;
     }

@@ -16,7 +16,8 @@ internal sealed partial class SchedulerActor
     private StoreRollback? ReadRollback(DateTimeOffset now)
     {
         var known = state.Terms.Select(term => term.Rollback).OfType<StoreRollback>().MaxBy(rollback => rollback.At);
-        if ((rollbackNotice = settings.RollbackFile?.Read()) is not { } notice) return known;
+        if ((rollbackNotice = settings.RollbackFile?.Read()) is not { } notice)
+            return known;
         // If another node has scheduled since, the cluster is in use again, and a late failover must not pause it.
         if (notice.Paused && state.Terms.All(term => term.At <= notice.At || term.Node == settings.NodeName))
         {
@@ -24,12 +25,14 @@ internal sealed partial class SchedulerActor
             initialPause = new SetPause(null, reason, By: "store recovery", Until: null) { ByAdministrator = true };
         }
 
-        if (notice.CatchUp || known?.At >= notice.At) return known;
+        if (notice.CatchUp || known?.At >= notice.At)
+            return known;
 
         var rollback = StoreRollback.Create(Instants.Earlier(notice.At, now), settings.ArmAhead);
         log.Warning(
             "The store was rolled back. At-most-once jobs skip their unrecorded due times through {0}; use 'dcron job backfill' to run them.",
-            Instants.Text(rollback.Through));
+            Instants.Text(rollback.Through)
+        );
         return rollback;
     }
 
@@ -39,11 +42,16 @@ internal sealed partial class SchedulerActor
         features.Publish(Facts);
         try
         {
-            if (rollbackNotice is { } applied) settings.RollbackFile?.Delete(applied);
+            if (rollbackNotice is { } applied)
+                settings.RollbackFile?.Delete(applied);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            log.Warning("Cannot delete {0}. Delete it manually, or the next start applies it again: {1}", settings.RollbackFile?.Path, e.Message);
+            log.Warning(
+                "Cannot delete {0}. Delete it manually, or the next start applies it again: {1}",
+                settings.RollbackFile?.Path,
+                e.Message
+            );
         }
     }
 }

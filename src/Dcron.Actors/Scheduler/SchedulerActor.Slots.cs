@@ -18,27 +18,30 @@ internal sealed partial class SchedulerActor
     private void SubscribeToLimits()
     {
         var self = Self;
-var reloaded = ReloadedSettings.For(Context.System).Limits;
+        var reloaded = ReloadedSettings.For(Context.System).Limits;
         limits = reloaded.Value ?? limits;
         limitReloads = reloaded.Subscribe(next =>
         {
-            if (next is not null) self.Tell(new LimitsChanged(next), ActorRefs.NoSender);
+            if (next is not null)
+                self.Tell(new LimitsChanged(next), ActorRefs.NoSender);
         });
     }
 
     // As after a failover, the new queue grants nothing until every partition has reported what is running.
     private void OnLimitsChanged(LimitsChanged changed)
     {
-        if (ReferenceEquals(changed.Limits, limits)) return;
+        if (ReferenceEquals(changed.Limits, limits))
+            return;
         limits = changed.Limits;
-grants = null;
+        grants = null;
         TellPartitions(changed);
     }
 
     private void OnSlotsReported(SlotsReported report)
     {
         // The partition reports everything again when it has the current limits.
-        if (!ReferenceEquals(report.Limits, limits)) return;
+        if (!ReferenceEquals(report.Limits, limits))
+            return;
         Slots.ApplyReport(report);
         GrantSlots();
         meters.UpdateGauges(Slots.Limits);
@@ -46,6 +49,7 @@ grants = null;
 
     private void GrantSlots()
     {
-        foreach (var (partition, granted) in Slots.TakeGrants(clock.Now())) partitions[partition].Tell(granted);
+        foreach (var (partition, granted) in Slots.TakeGrants(clock.Now()))
+            partitions[partition].Tell(granted);
     }
 }

@@ -12,7 +12,12 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>The active scheduler: a cluster singleton on the oldest scheduler node, which its supervisor restarts when its journal fails. It begins a term, supervises the partitions, executor links and features, and routes client requests. It owns the term and the partition count. Its successor begins a higher term and recovers the partitions from the journal.</summary>
+/// <summary>
+/// The active scheduler: a cluster singleton on the oldest scheduler node, which its supervisor restarts when its
+/// journal fails. It begins a term, supervises the partitions, executor links and features, and routes client requests.
+/// It owns the term and the partition count. Its successor begins a higher term and recovers the partitions from the
+/// journal.
+/// </summary>
 internal sealed partial class SchedulerActor : UntypedPersistentActor
 {
     private readonly DcronSettings settings;
@@ -40,11 +45,16 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private bool hasSentNodesKnown;
     private long snapshotSequenceNr;
 
-    public SchedulerActor(DcronSettings settings, PartitionOptions options, IReadOnlyList<SchedulerFeature> features, TimeProvider clock)
+    public SchedulerActor(
+        DcronSettings settings,
+        PartitionOptions options,
+        IReadOnlyList<SchedulerFeature> features,
+        TimeProvider clock
+    )
     {
         this.settings = settings;
-this.options = options;
-this.clock = clock;
+        this.options = options;
+        this.clock = clock;
         this.features = new FeatureRouter(features, StartFeature);
         registry = settings.AcceptsLinks ? null : ExecutorRegistry.Empty;
         dependencies = new DependencyState(state.Parents);
@@ -83,26 +93,36 @@ this.clock = clock;
     {
         switch (message)
         {
-            case SnapshotOffer { Snapshot: SchedulerSnapshot saved }: state.Recover(saved); break;
-            case RecoveryCompleted: VerifyMembershipAndBeginTerm(); break;
+            case SnapshotOffer { Snapshot: SchedulerSnapshot saved }:
+                state.Recover(saved);
+                break;
+            case RecoveryCompleted:
+                VerifyMembershipAndBeginTerm();
+                break;
             default:
-                if (!state.Apply(message)) throw new InvalidOperationException($"Scheduler: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?");
+                if (!state.Apply(message))
+                    throw new InvalidOperationException(
+                        $"Scheduler: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?"
+                    );
                 break;
         }
     }
 
-    // A node that was suspended may not know that another scheduler is active. The journal would still let it begin a term, which would fence that scheduler.
+    // A node that was suspended may not know that another scheduler is active. The journal would still let it begin a
+    // term, which would fence that scheduler.
     private void VerifyMembershipAndBeginTerm()
     {
-        if (settings.UsesMembershipTable) Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership());
-        else BeginTerm();
+        if (settings.UsesMembershipTable)
+            Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership());
+        else
+            BeginTerm();
         isMembershipVerified = !settings.UsesMembershipTable;
     }
 
     private void BeginTerm(MemberList? table)
     {
         isMembershipVerified = true;
-membershipTable = table;
+        membershipTable = table;
         Stash.UnstashAll();
         BeginTerm();
     }
@@ -112,7 +132,8 @@ membershipTable = table;
         // A process that has seen an earlier term distinguishes a failover from a start of the whole cluster.
         Directory.Tell(new AskTerm());
         var now = clock.Now();
-        if (state.Partitions == 0) Persist(new ClusterCreated(settings.Partitions, now), e => state.Apply(e));
+        if (state.Partitions == 0)
+            Persist(new ClusterCreated(settings.Partitions, now), e => state.Apply(e));
         Persist(new TermBegan(state.Term + 1, settings.NodeName, now) { Rollback = ReadRollback(now) }, e =>
         {
             state.Apply(e);
@@ -125,17 +146,32 @@ membershipTable = table;
     {
         log.Info("Term {0} began on node {1}.", state.Term, settings.NodeName);
         if (state.Partitions != settings.Partitions)
-            log.Warning("This cluster was created with {0} partitions; dcron.scheduler.partitions = {1} is ignored.", state.Partitions, settings.Partitions);
+            log.Warning(
+                "This cluster was created with {0} partitions; dcron.scheduler.partitions = {1} is ignored.",
+                state.Partitions,
+                settings.Partitions
+            );
         dependencies.BeginTerm();
         SubscribeToLimits();
         partitions = [.. Enumerable.Range(0, state.Partitions).Select(StartPartition)];
         features.Start();
-        if (initialPause is null) DeleteRollbackNotice();
-        mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([new Update.TermBegan(TermStartedAt, state.Term, settings.NodeName)])));
+        if (initialPause is null)
+            DeleteRollbackNotice();
+        mediator.Tell(
+            new Publish(
+                UpdatesTopic.Name,
+                new UpdateBatch([new Update.TermBegan(TermStartedAt, state.Term, settings.NodeName)])
+            )
+        );
         Context.System.EventStream.Subscribe(Self, typeof(NodeDied));
         Context.System.EventStream.Subscribe(Self, typeof(MemberList));
         Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}").Tell(new AskDead());
-        cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        cluster.Subscribe(
+            Self,
+            ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
+            typeof(ClusterEvent.IMemberEvent),
+            typeof(ClusterEvent.IReachabilityEvent)
+        );
         SetTimer();
     }
 
@@ -143,7 +179,7 @@ membershipTable = table;
     {
         var history = Context.System.ActorSelection($"/user/{ClusterPeers.HistoryName}");
         var self = Self;
-var term = state.Term;
+        var term = state.Term;
         var ofTerm = options with
         {
             Rollback = state.Terms[^1].Rollback,
@@ -152,7 +188,9 @@ var term = state.Term;
             ReportsSetbacks = () => features.Accepts(new JobsToEvaluate([])),
         };
         var current = settings with { Limits = limits };
-        var props = Props.Create(() => new PartitionActor(index, term, current, ofTerm, self, history, mediator, clock));
+        var props = Props.Create(() =>
+            new PartitionActor(index, term, current, ofTerm, self, history, mediator, clock)
+        );
         var partition = Context.ActorOf(props.Supervised(), $"partition-{index}");
         // The partition must know the drains before it learns of any node.
         partition.Tell(state.Drains);
@@ -160,13 +198,30 @@ var term = state.Term;
     }
 
     private IActorRef StartFeature(SchedulerFeature feature) =>
-        Context.ActorOf(feature.Create(new SchedulerTerm(state.Term, TermStartedAt, Self, partitions, settings, Context.System, clock, options.Formats)), feature.Name);
+        Context.ActorOf(
+            feature.Create(
+                new SchedulerTerm(
+                    state.Term,
+                    TermStartedAt,
+                    Self,
+                    partitions,
+                    settings,
+                    Context.System,
+                    clock,
+                    options.Formats
+                )
+            ),
+            feature.Name
+        );
 
     protected override void OnCommand(object message)
     {
-        if (isMembershipVerified) Dispatch(message);
-        else if (message is MembershipVerified m) BeginTerm(m.List);
-        else Stash.Stash();
+        if (isMembershipVerified)
+            Dispatch(message);
+        else if (message is MembershipVerified m)
+            BeginTerm(m.List);
+        else
+            Stash.Stash();
     }
 
     private void Dispatch(object message)
@@ -174,68 +229,172 @@ var term = state.Term;
         switch (message)
         {
             // From clients, about jobs.
-            case JobCommand.Put m: Put(m, Sender, mayWait: true); break;
-            case JobCommand.Delete m: SupersedeAndRoute(m, Sender); break;
-            case JobCommand.MarkSucceeded m when options.Formats is { } gate: AwaitFormat(m, gate); break;
-            case MarkFormatDecided m: OnMarkFormatDecided(m); break;
-            case JobCommand m: Route(m.Job, new RoutedCommand(m, Sender)); break;
-            case FindJob m: Route(m.Job, new PartitionQuery(m.Evaluate, Sender)); break;
-            case AskOpen m: Route(m.Id.Job, new PartitionQuery(m.Evaluate, Sender)); break;
-            case AskEarlier m: Route(m.Job, new PartitionQuery(m.Evaluate, Sender)); break;
-            case ListJobs m: ListAllPartitions(m); break;
-            case ListCompleted m: m.Asker.Tell(m.Answer); break;
-            case ListFailed m: log.Warning(m.Cause, "Could not list jobs: a partition did not respond. The request gets no response."); break;
-            case FollowJobs m: SubscribeProjection(m); break;
+            case JobCommand.Put m:
+                Put(m, Sender, mayWait: true);
+                break;
+            case JobCommand.Delete m:
+                SupersedeAndRoute(m, Sender);
+                break;
+            case JobCommand.MarkSucceeded m when options.Formats is { } gate:
+                AwaitFormat(m, gate);
+                break;
+            case MarkFormatDecided m:
+                OnMarkFormatDecided(m);
+                break;
+            case JobCommand m:
+                Route(m.Job, new RoutedCommand(m, Sender));
+                break;
+            case FindJob m:
+                Route(m.Job, new PartitionQuery(m.Evaluate, Sender));
+                break;
+            case AskOpen m:
+                Route(m.Id.Job, new PartitionQuery(m.Evaluate, Sender));
+                break;
+            case AskEarlier m:
+                Route(m.Job, new PartitionQuery(m.Evaluate, Sender));
+                break;
+            case ListJobs m:
+                ListAllPartitions(m);
+                break;
+            case ListCompleted m:
+                m.Asker.Tell(m.Answer);
+                break;
+            case ListFailed m:
+                log.Warning(m.Cause, "Could not list jobs: a partition did not respond. The request gets no response.");
+                break;
+            case FollowJobs m:
+                SubscribeProjection(m);
+                break;
             case ReadBackup { Part: BackupPart.Jobs or BackupPart.Trash } m:
                 partitions.ElementAtOrDefault(m.Partition)?.Tell(new PartitionQuery(m.BuildPage, Sender));
                 break;
 
             // From clients, about the cluster.
-            case DrainNode m: ApplyDrainDecision(DrainRules.Decide(state.Drains, m, clock.Now())); break;
-            case UndrainNode m: ApplyDrainDecision(DrainRules.Decide(state.Drains, m)); break;
-            case DownNodes m: TellPartitions(m); break;
-            case ReadBackup { Part: BackupPart.Drains }: Sender.Tell(new BackupPage { Drains = state.Drains.Nodes }); break;
+            case DrainNode m:
+                ApplyDrainDecision(DrainRules.Decide(state.Drains, m, clock.Now()));
+                break;
+            case UndrainNode m:
+                ApplyDrainDecision(DrainRules.Decide(state.Drains, m));
+                break;
+            case DownNodes m:
+                TellPartitions(m);
+                break;
+            case ReadBackup { Part: BackupPart.Drains }:
+                Sender.Tell(new BackupPage { Drains = state.Drains.Nodes });
+                break;
             // Until the pauses have been read from the journal, the answer would claim that there are none.
-            case ShowScheduler when features.AwaitsStatusOf(PauseActor.Feature): Stash.Stash(); break;
-            case ShowScheduler: Sender.Tell(BuildStatus()); break;
-            case AskQueue m: Sender.Tell(Slots.BuildQueueView(m, clock.Now())); break;
+            case ShowScheduler when features.AwaitsStatusOf(PauseActor.Feature):
+                Stash.Stash();
+                break;
+            case ShowScheduler:
+                Sender.Tell(BuildStatus());
+                break;
+            case AskQueue m:
+                Sender.Tell(Slots.BuildQueueView(m, clock.Now()));
+                break;
 
             // From its partitions and features.
-            case PartitionUp m: OnPartitionUp(m); break;
-            case PartitionDown m: OnPartitionDown(m); break;
-            case SubscribeToFacts: features.Subscribe(Sender, Facts); break;
-            case StatusPart m: features.UpdateStatus(m); Stash.UnstashAll(); break;
-            case JournalReported m: journals[m.Index] = m.Journal; break;
-            case PauseAnswer: DeleteRollbackNotice(); break;
-            case ParentsSaved m: dependencies.HandleParentsSaved(m); PublishDependents(); break;
-            case ParentResults m: Route(m.Dependent, m); break;
-            case ParentResultsAcknowledged m: Route(m.Parent, m); break;
-            case UpstreamProbe m: Route(m.Next ?? m.Dependent, m); break;
-            case SlotsReported m: OnSlotsReported(m); break;
-            case LimitsChanged m: OnLimitsChanged(m); break;
-            case LoadsWanted: loads.Enable(clock.Now()); SetTimer(); break;
+            case PartitionUp m:
+                OnPartitionUp(m);
+                break;
+            case PartitionDown m:
+                OnPartitionDown(m);
+                break;
+            case SubscribeToFacts:
+                features.Subscribe(Sender, Facts);
+                break;
+            case StatusPart m:
+                features.UpdateStatus(m);
+                Stash.UnstashAll();
+                break;
+            case JournalReported m:
+                journals[m.Index] = m.Journal;
+                break;
+            case PauseAnswer:
+                DeleteRollbackNotice();
+                break;
+            case ParentsSaved m:
+                dependencies.HandleParentsSaved(m);
+                PublishDependents();
+                break;
+            case ParentResults m:
+                Route(m.Dependent, m);
+                break;
+            case ParentResultsAcknowledged m:
+                Route(m.Parent, m);
+                break;
+            case UpstreamProbe m:
+                Route(m.Next ?? m.Dependent, m);
+                break;
+            case SlotsReported m:
+                OnSlotsReported(m);
+                break;
+            case LimitsChanged m:
+                OnLimitsChanged(m);
+                break;
+            case LoadsWanted:
+                loads.Enable(clock.Now());
+                SetTimer();
+                break;
 
             // About nodes.
-            case ClusterEvent.IMemberEvent m: OnMember(m); break;
-            case ClusterEvent.UnreachableMember m: members.LinkOf(m.Member)?.Tell(new LinkReachable(false)); break;
-            case ClusterEvent.ReachableMember m: members.LinkOf(m.Member)?.Tell(new LinkReachable(true)); break;
-            case RegistryPersisted m: OnRegistry(m); break;
-            case LinkRouted m: OnRoute(m); break;
-            case NodeReady m: OnNodeReady(m); break;
-            case NodeDied m: members.RecordDeath(m); SetTimer(); break;
-            case MemberList m: membershipTable = m; features.Publish(Facts); break;
-            case NodesShown m: TellPartitions(new NodeLoads(m.Nodes)); break;
-            case TermKnown m: start.RecordEarlierTerm(m.Term); Directory.Tell(new TermKnown(state.Term)); break;
+            case ClusterEvent.IMemberEvent m:
+                OnMember(m);
+                break;
+            case ClusterEvent.UnreachableMember m:
+                members.LinkOf(m.Member)?.Tell(new LinkReachable(false));
+                break;
+            case ClusterEvent.ReachableMember m:
+                members.LinkOf(m.Member)?.Tell(new LinkReachable(true));
+                break;
+            case RegistryPersisted m:
+                OnRegistry(m);
+                break;
+            case LinkRouted m:
+                OnRoute(m);
+                break;
+            case NodeReady m:
+                OnNodeReady(m);
+                break;
+            case NodeDied m:
+                members.RecordDeath(m);
+                SetTimer();
+                break;
+            case MemberList m:
+                membershipTable = m;
+                features.Publish(Facts);
+                break;
+            case NodesShown m:
+                TellPartitions(new NodeLoads(m.Nodes));
+                break;
+            case TermKnown m:
+                start.RecordEarlierTerm(m.Term);
+                Directory.Tell(new TermKnown(state.Term));
+                break;
 
             // Timers and journal events.
-            case Wake: OnWake(); break;
-            case FormatDecided: RetryPuts(mayWait: false); break;
-            case HeartbeatPing m: Sender.Tell(new HeartbeatPong(m.Index, m.Number, null)); GrantSlots(); break;
-            case SaveSnapshotSuccess m: snapshotSequenceNr = m.Metadata.SequenceNr; DeleteBefore(snapshotSequenceNr); break;
-            case SaveSnapshotFailure m: log.Warning(m.Cause, "The scheduler's snapshot could not be saved."); break;
-            case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure: break;
+            case Wake:
+                OnWake();
+                break;
+            case FormatDecided:
+                RetryPuts(mayWait: false);
+                break;
+            case HeartbeatPing m:
+                Sender.Tell(new HeartbeatPong(m.Index, m.Number, null));
+                GrantSlots();
+                break;
+            case SaveSnapshotSuccess m:
+                snapshotSequenceNr = m.Metadata.SequenceNr;
+                DeleteBefore(snapshotSequenceNr);
+                break;
+            case SaveSnapshotFailure m:
+                log.Warning(m.Cause, "The scheduler's snapshot could not be saved.");
+                break;
+            case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
+                break;
             default:
-                if (!features.Forward(message)) Unhandled(message);
+                if (!features.Forward(message))
+                    Unhandled(message);
                 break;
         }
     }
@@ -246,14 +405,26 @@ var term = state.Term;
 
     private void TellPartitions(object message)
     {
-        foreach (var partition in partitions) partition.Tell(message);
+        foreach (var partition in partitions)
+            partition.Tell(message);
     }
 
     private void ListAllPartitions(ListJobs query)
     {
-        var asks = partitions.Select(p => p.Ask<JobsListed>(reply => new PartitionQuery(query.Evaluate, reply), settings.ClientTimeout, CancellationToken.None));
+        var asks = partitions.Select(p =>
+            p.Ask<JobsListed>(
+                reply => new PartitionQuery(query.Evaluate, reply),
+                settings.ClientTimeout,
+                CancellationToken.None
+            )
+        );
         var asker = Sender;
-        _ = MergeAsync().PipeTo(Self, success: jobs => new ListCompleted(AnswerLimit.FitForRecipient(asker, jobs, log), asker), failure: e => new ListFailed(e));
+        _ = MergeAsync()
+            .PipeTo(
+                Self,
+                success: jobs => new ListCompleted(AnswerLimit.FitForRecipient(asker, jobs, log), asker),
+                failure: e => new ListFailed(e)
+            );
 
         async Task<JobsListed> MergeAsync() => ListedJobs.Merge(await Task.WhenAll(asks), query);
     }
@@ -266,7 +437,8 @@ var term = state.Term;
 
     private void PublishDependents()
     {
-        if (dependencies.TakeChanges() is { } known) TellPartitions(known);
+        if (dependencies.TakeChanges() is { } known)
+            TellPartitions(known);
     }
 
     private void ApplyDrainDecision(DrainRules.Decision decision)
@@ -282,10 +454,16 @@ var term = state.Term;
         {
             state.Apply(drains);
             var node = decision.Answer.Drain!.Node;
-            if (drains.Find(node) is null) log.Info("Node {0} is undrained.", node);
-            else log.Info("Node {0} is drained: it gets no new attempts, and its pending attempts move to other nodes.", node);
+            if (drains.Find(node) is null)
+                log.Info("Node {0} is undrained.", node);
+            else
+                log.Info(
+                    "Node {0} is drained: it gets no new attempts, and its pending attempts move to other nodes.",
+                    node
+                );
             TellPartitions(drains);
-            foreach (var directory in new ClusterPeers(Context.System).Directories()) directory.Tell(drains, Self);
+            foreach (var directory in new ClusterPeers(Context.System).Directories())
+                directory.Tell(drains, Self);
             asker.Tell(decision.Answer);
         });
     }
@@ -296,23 +474,32 @@ var term = state.Term;
         partitionsUp.Add(up.Index);
         partition.Tell(new LimitsChanged(limits));
         partition.Tell(state.Drains);
-        if (dependencies.HandlePartitionUp(up, partitions.Count)) Save();
+        if (dependencies.HandlePartitionUp(up, partitions.Count))
+            Save();
         PublishDependents();
-        if (dependencies.All is { } known) partition.Tell(known);
-        if (dependencies.IsComplete) RetryPuts(mayWait: true);
+        if (dependencies.All is { } known)
+            partition.Tell(known);
+        if (dependencies.IsComplete)
+            RetryPuts(mayWait: true);
         // A restarted partition has missed earlier messages.
-        if (settings.AcceptsLinks && registry is { } linkedOnes) partition.Tell(BuildNodesAwaited(linkedOnes));
-        foreach (var link in members.Links.Concat(linked.Values)) link.Tell(up);
+        if (settings.AcceptsLinks && registry is { } linkedOnes)
+            partition.Tell(BuildNodesAwaited(linkedOnes));
+        foreach (var link in members.Links.Concat(linked.Values))
+            link.Tell(up);
         features.Forward(up);
-        if (OldLeasesExpireAt <= clock.Now() && registry is { } read) partition.Tell(BuildNodesKnown(read));
+        if (OldLeasesExpireAt <= clock.Now() && registry is { } read)
+            partition.Tell(BuildNodesKnown(read));
         CheckClusterStart();
     }
 
     private void OnPartitionDown(PartitionDown down)
     {
         partitionsUp.Remove(down.Index);
-        log.Warning("Partition {0} cannot write to the journal. "
-            + "Armed attempts still run, but its jobs are otherwise stalled until the journal is available.", down.Index);
+        log.Warning(
+            "Partition {0} cannot write to the journal. "
+                + "Armed attempts still run, but its jobs are otherwise stalled until the journal is available.",
+            down.Index
+        );
     }
 
     private void CheckClusterStart()
@@ -324,19 +511,30 @@ var term = state.Term;
     private void OnWake()
     {
         var now = clock.Now();
-        foreach (var gone in members.TakeGone(now, membershipTable)) TellPartitions(gone);
+        foreach (var gone in members.TakeGone(now, membershipTable))
+            TellPartitions(gone);
         if (!hasSentNodesKnown && now >= OldLeasesExpireAt && registry is { } read)
         {
             hasSentNodesKnown = true;
             TellPartitions(BuildNodesKnown(read));
         }
 
-        if (start.TakeDue(now, awaitsJobs: !settings.FirstStartLoaded.IsCompleted)) TellPartitions(new ClusterStarted());
-        if (loads.TakeDue(now)) Directory.Tell(new AskNodes());
+        if (start.TakeDue(now, awaitsJobs: !settings.FirstStartLoaded.IsCompleted))
+            TellPartitions(new ClusterStarted());
+        if (loads.TakeDue(now))
+            Directory.Tell(new AskNodes());
         SetTimer();
     }
 
-    private void SetTimer() => timer.WakeAt(Instants.Earliest(members.NextGone, hasSentNodesKnown || registry is null ? null : OldLeasesExpireAt, start.Next, loads.Next));
+    private void SetTimer() =>
+        timer.WakeAt(
+            Instants.Earliest(
+                members.NextGone,
+                hasSentNodesKnown || registry is null ? null : OldLeasesExpireAt,
+                start.Next,
+                loads.Next
+            )
+        );
 
     private void Save()
     {
@@ -353,14 +551,28 @@ var term = state.Term;
     private SchedulerShown BuildStatus()
     {
         var address = ClusterMembers.AddressOf(cluster.SelfAddress);
-        return features.AddStatus(new SchedulerShown(settings.NodeName, address, state.Term, TermStartedAt, partitions.Count, partitions.Count - partitionsUp.Count)
-        {
-            Terms = state.Terms,
-            Members = membershipTable,
-            // Null would mean a release without stall detection. No symptom can have lasted long enough before the monitor's first report.
-            Stalls = [],
-            Journals = [new JournalView(PersistenceId, LastSequenceNr, snapshotSequenceNr, termWriteDuration), .. journals.Values],
-        });
+        return features.AddStatus(
+            new SchedulerShown(
+                settings.NodeName,
+                address,
+                state.Term,
+                TermStartedAt,
+                partitions.Count,
+                partitions.Count - partitionsUp.Count
+            )
+            {
+                Terms = state.Terms,
+                Members = membershipTable,
+                // Null would mean a release without stall detection. No symptom can have lasted long enough before the
+                // monitor's first report.
+                Stalls = [],
+                Journals =
+                [
+                    new JournalView(PersistenceId, LastSequenceNr, snapshotSequenceNr, termWriteDuration),
+                    .. journals.Values,
+                ],
+            }
+        );
     }
 
     private sealed record ListCompleted(object Answer, IActorRef Asker);

@@ -6,7 +6,11 @@ using Dcron.Actors.Watchdog;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Sends the scheduler's heartbeat; one child actor per term. Every second it pings the scheduler and each partition, and reports the unresponsive ones to the watchdogs. A heartbeat therefore shows that the scheduler works, not only that its process is alive.</summary>
+/// <summary>
+/// Sends the scheduler's heartbeat; one child actor per term. Every second it pings the scheduler and each partition,
+/// and reports the unresponsive ones to the watchdogs. A heartbeat therefore shows that the scheduler works, not only
+/// that its process is alive.
+/// </summary>
 internal sealed class SchedulerHeartbeat : UntypedActor
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -22,13 +26,19 @@ internal sealed class SchedulerHeartbeat : UntypedActor
     private long number;
 
     /// <param name="partitions">In order of their index.</param>
-    public SchedulerHeartbeat(long term, string node, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, Func<IReadOnlyList<ICanTell>> watchdogs,
-        TimeProvider clock)
+    public SchedulerHeartbeat(
+        long term,
+        string node,
+        IActorRef scheduler,
+        IReadOnlyList<IActorRef> partitions,
+        Func<IReadOnlyList<ICanTell>> watchdogs,
+        TimeProvider clock
+    )
     {
         this.term = term;
-this.node = node;
-this.watchdogs = watchdogs;
-this.clock = clock;
+        this.node = node;
+        this.watchdogs = watchdogs;
+        this.clock = clock;
         targets = [.. partitions, scheduler];
         lastAnswered = new long[targets.Count];
         expected = new ExpectedDue?[targets.Count];
@@ -37,10 +47,19 @@ this.clock = clock;
     }
 
     public static SchedulerFeature Feature { get; } = new("beats", term =>
-    {
-        Func<IReadOnlyList<ICanTell>> watchdogs = new ClusterPeers(term.System).Watchdogs;
-        return Props.Create(() => new SchedulerHeartbeat(term.Number, term.Settings.NodeName, term.Scheduler, term.Partitions, watchdogs, term.Clock));
-    });
+        {
+            Func<IReadOnlyList<ICanTell>> watchdogs = new ClusterPeers(term.System).Watchdogs;
+            return Props.Create(() =>
+                new SchedulerHeartbeat(
+                    term.Number,
+                    term.Settings.NodeName,
+                    term.Scheduler,
+                    term.Partitions,
+                    watchdogs,
+                    term.Clock
+                )
+            );
+        });
 
     protected override void PostStop() => everySecond.Dispose();
 
@@ -48,24 +67,33 @@ this.clock = clock;
     {
         switch (message)
         {
-            case Beat: SendBeat(); break;
+            case Beat:
+                SendBeat();
+                break;
             case HeartbeatPong m:
                 lastAnswered[m.Index] = Math.Max(lastAnswered[m.Index], m.Number);
                 expected[m.Index] = m.Expected;
                 break;
-            default: Unhandled(message); break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
     private void SendBeat()
     {
-        var silent = Enumerable.Range(0, targets.Count).Where(i => number - lastAnswered[i] > WatchdogActor.HeartbeatTimeout.TotalSeconds).Select(NameOf);
+        var silent = Enumerable
+            .Range(0, targets.Count)
+            .Where(i => number - lastAnswered[i] > WatchdogActor.HeartbeatTimeout.TotalSeconds)
+            .Select(NameOf);
         var beat = new SchedulerBeat(term, node, clock.Now(), [.. silent], [.. expected.OfType<ExpectedDue>()]);
         // Send no heartbeat if the scheduler itself is stuck, or the watchdogs would consider it healthy.
         if (!beat.Silent.Contains(NameOf(targets.Count - 1)))
-            foreach (var watchdog in watchdogs()) watchdog.Tell(beat, Self);
+            foreach (var watchdog in watchdogs())
+                watchdog.Tell(beat, Self);
         number++;
-        for (var i = 0; i < targets.Count; i++) targets[i].Tell(new HeartbeatPing(i, number));
+        for (var i = 0; i < targets.Count; i++)
+            targets[i].Tell(new HeartbeatPing(i, number));
     }
 
     private string NameOf(int index) => index == targets.Count - 1 ? "scheduler" : $"partition {index}";
@@ -76,7 +104,10 @@ this.clock = clock;
     }
 }
 
-/// <summary>A ping to the scheduler or a partition. Answered by <see cref="HeartbeatPong"/> only if it processes messages and its journal accepts writes.</summary>
+/// <summary>
+/// A ping to the scheduler or a partition. Answered by <see cref="HeartbeatPong"/> only if it processes messages and
+/// its journal accepts writes.
+/// </summary>
 internal sealed record HeartbeatPing(int Index, long Number);
 
 /// <param name="Expected">The partition's next due time, if it is soon.</param>

@@ -18,14 +18,20 @@ internal sealed class SchedulerState
 
     public NotedParents Parents { get; } = new();
 
-    public SchedulerSnapshot Snapshot => new(Partitions, Term, Terms[^1].Node, Terms[^1].At) { Follows = Parents.All, Terms = Terms, Drains = Drains };
+    public SchedulerSnapshot Snapshot =>
+        new(Partitions, Term, Terms[^1].Node, Terms[^1].At)
+        {
+            Follows = Parents.All,
+            Terms = Terms,
+            Drains = Drains,
+        };
 
     public void Recover(SchedulerSnapshot snapshot)
     {
         Partitions = snapshot.Partitions;
-Term = snapshot.Term;
-Terms = snapshot.Terms;
-Drains = snapshot.Drains;
+        Term = snapshot.Term;
+        Terms = snapshot.Terms;
+        Drains = snapshot.Drains;
         Parents.Recover(snapshot.Follows);
     }
 
@@ -34,12 +40,21 @@ Drains = snapshot.Drains;
     {
         switch (entry)
         {
-            case ClusterCreated e: Partitions = e.Partitions; return true;
-            case TermBegan e: Term = e.Term;
-Terms = [.. Terms.TakeLast(SchedulerSnapshot.MaxTerms - 1), e]; return true;
-            case Drains e: Drains = e; return true;
-            case ParentsNoted e: Parents.Add(e); return true;
-            default: return false;
+            case ClusterCreated e:
+                Partitions = e.Partitions;
+                return true;
+            case TermBegan e:
+                Term = e.Term;
+                Terms = [.. Terms.TakeLast(SchedulerSnapshot.MaxTerms - 1), e];
+                return true;
+            case Drains e:
+                Drains = e;
+                return true;
+            case ParentsNoted e:
+                Parents.Add(e);
+                return true;
+            default:
+                return false;
         }
     }
 }

@@ -3,7 +3,10 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Grants concurrency slots across all partitions. The queue is rebuilt from the partitions' reports, and a grant is held until its partition has applied it.</summary>
+/// <summary>
+/// Grants concurrency slots across all partitions. The queue is rebuilt from the partitions' reports, and a grant is
+/// held until its partition has applied it.
+/// </summary>
 internal sealed class SlotGrants(SlotLimits limits, int partitions)
 {
     private readonly SlotQueue queue = new(limits, partitions);
@@ -22,13 +25,25 @@ internal sealed class SlotGrants(SlotLimits limits, int partitions)
         queue.ApplyReport(report.Index, report.LastAppliedGrant, report.Jobs);
     }
 
-    /// <summary>Returns the grants to send now. Call it periodically too, because a slot reserved for an attempt that needs several is held only for a limited time.</summary>
+    /// <summary>
+    /// Returns the grants to send now. Call it periodically too, because a slot reserved for an attempt that needs
+    /// several is held only for a limited time.
+    /// </summary>
     public IEnumerable<(int Partition, SlotsGranted Grants)> TakeGrants(DateTimeOffset now) =>
         from grant in queue.GrantNext(now)
         group grant by grant.Partition into part
-        select (part.Key, new SlotsGranted(partitionStarts[part.Key], part.Max(g => g.Number), [.. part.Select(g => g.Place.Request.Attempt)]));
+        select (
+            part.Key,
+            new SlotsGranted(
+                partitionStarts[part.Key],
+                part.Max(g => g.Number),
+                [.. part.Select(g => g.Place.Request.Attempt)]
+            )
+        );
 
-    /// <summary>The head of the queue, as far as it fits into a message. The limits count all waiting attempts.</summary>
+    /// <summary>
+    /// The head of the queue, as far as it fits into a message. The limits count all waiting attempts.
+    /// </summary>
     public QueueShown BuildQueueView(AskQueue asked, DateTimeOffset now)
     {
         var shown = new QueueShown(queue.Limits, []);

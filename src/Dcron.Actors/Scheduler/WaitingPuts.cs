@@ -18,7 +18,8 @@ internal sealed class WaitingPuts(TimeSpan timeout)
     public IReadOnlyList<(IActorRef Asker, JobReply.Refused Reply)> TakeSuperseded(JobId job)
     {
         var reply = new JobReply.Refused(
-            $"job '{job}' was changed by a later request while this one was waiting for the store; check the job and retry if needed");
+            $"job '{job}' was changed by a later request while this one was waiting for the store; check the job and retry if needed"
+        );
         var overtaken = puts.Where(p => p.Put.Job == job).Select(p => (p.Asker, reply)).ToList();
         puts.RemoveAll(p => p.Put.Job == job);
         return overtaken;

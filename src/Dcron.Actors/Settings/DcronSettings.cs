@@ -30,21 +30,29 @@ public sealed record DcronSettings
     public ImmutableArray<string> ShimProgram { get; init; } = [];
 
     /// <summary>The directory in which shims wait for the node's next process. Null without a data directory.</summary>
-    public string? ShimFolder => StartsFile is null ? null : Path.GetFullPath(Path.ChangeExtension(StartsFile, "shims"));
+    public string? ShimFolder =>
+        StartsFile is null ? null : Path.GetFullPath(Path.ChangeExtension(StartsFile, "shims"));
 
-    /// <summary>Holds the start ledger and the shim's socket while their disk is failing. Null if there is no fallback.</summary>
+    /// <summary>
+    /// Holds the start ledger and the shim's socket while their disk is failing. Null if there is no fallback.
+    /// </summary>
     public FallbackFolder? Fallback { get; init; }
 
     /// <summary>Whether commands outlive this process, so that the scheduler must await them.</summary>
     public bool IsAdoptionEnabled => Orphans == OrphanPolicy.Adopt && !ShimProgram.IsEmpty && StartsFile is not null;
 
-    /// <summary>Whether the journal is on this node's disk, so that no job can start elsewhere while it is down. Its commands then need no fence.</summary>
+    /// <summary>
+    /// Whether the journal is on this node's disk, so that no job can start elsewhere while it is down. Its commands
+    /// then need no fence.
+    /// </summary>
     public bool IsOnlyScheduler { get; init; }
 
     /// <summary>Completes when this node has loaded <c>dcron.first-start.crontab</c>, or has decided not to.</summary>
     public Task FirstStartLoaded { get; init; } = Task.CompletedTask;
 
-    /// <summary>If false, <see cref="MaxRunning"/> is the default, and work that needs no process has separate slots.</summary>
+    /// <summary>
+    /// If false, <see cref="MaxRunning"/> is the default, and work that needs no process has separate slots.
+    /// </summary>
     public bool MaxRunningIsConfigured { get; init; }
 
     /// <summary>If null, a share of <see cref="MaxRunning"/> is reserved.</summary>
@@ -55,7 +63,10 @@ public sealed record DcronSettings
     public SlotLimits Limits { get; init; } = SlotLimits.None;
     public RunawayLimits Runaway { get; init; } = RunawayLimits.Off;
 
-    /// <summary>Whether this node runs the membership actor, because a membership table in its shared store lists the scheduler nodes.</summary>
+    /// <summary>
+    /// Whether this node runs the membership actor, because a membership table in its shared store lists the scheduler
+    /// nodes.
+    /// </summary>
     public bool UsesMembershipTable { get; init; }
 
     /// <summary>Whether this node runs a gateway for linked executors.</summary>
@@ -71,48 +82,70 @@ public sealed record DcronSettings
     public bool HasNotifier { get; init; }
 
     /// <summary>The defaults: this assembly's commented reference.conf.</summary>
-    public static Config Reference { get; } = ConfigurationFactory.FromResource("Dcron.Actors.reference.conf", typeof(DcronSettings).Assembly);
+    public static Config Reference { get; } =
+        ConfigurationFactory.FromResource("Dcron.Actors.reference.conf", typeof(DcronSettings).Assembly);
 
     /// <param name="config">The whole configuration, <see cref="Reference"/> included.</param>
-    public static DcronSettings From(Config config) => new()
-    {
-        NodeName = config.GetString("dcron.node.name"),
-        DrainTimeout = config.GetTimeSpan("dcron.node.drain-timeout"),
-        Partitions = config.GetInt("dcron.scheduler.partitions"),
-        ArmAhead = config.GetTimeSpan("dcron.scheduler.arm-ahead"),
-        NoNodeGrace = config.GetTimeSpan("dcron.scheduler.no-node-grace"),
-        RevocationTimeout = config.GetTimeSpan("dcron.scheduler.revocation-timeout"),
-        SnapshotAfterEvents = config.GetInt("dcron.scheduler.snapshot-after-events"),
-        Lease = config.GetTimeSpan("dcron.executor.warrant"),
-        MaxRunning = NumberOrAuto(config, "dcron.executor.max-running") ?? ExecutorCapacity.DefaultLimit,
-        MaxRunningIsConfigured = NumberOrAuto(config, "dcron.executor.max-running") is not null,
-        ReservedSlots = NumberOrAuto(config, "dcron.executor.reserved-slots"),
-        OutputLimit = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
-        HistoryMaxAge = config.GetTimeSpan("dcron.history.max-age"),
-        HistoryPackAbove = config.GetInt("dcron.history.pack-above"),
-        TrashMaxAge = config.GetTimeSpan("dcron.trash.max-age"),
-        ClientTimeout = config.GetTimeSpan("dcron.client.timeout"),
-        Runaway = new RunawayLimits(config.GetInt("dcron.scheduler.runaway.factor"), config.GetInt("dcron.scheduler.runaway.floor")),
-        Limits = new SlotLimits(config.GetInt("dcron.limits.cluster"), LabelLimits(config)),
-        FastCrashDetection = config.GetBoolean("dcron.cluster.death-certificate"),
-        StallAfter = config.GetTimeSpan("dcron.scheduler.stall-after"),
-        DoubtGrace = config.GetTimeSpan("dcron.scheduler.doubt-grace"),
-        AcceptsLinks = config.GetStringList("akka.cluster.roles", []) is var roles && roles.Contains(NodeRoles.Scheduler) && NodeRoles.SupportsLinks(roles),
-        ClusterName = config.GetString("dcron.cluster.name"),
-        Orphans = Enum.Parse<OrphanPolicy>(config.GetString("dcron.executor.orphans"), ignoreCase: true),
-        ReturnGrace = config.GetTimeSpan("dcron.executor.return-grace"),
-        RollbackFile = RollbackFile.ForNode(config.GetString("dcron.data-dir"), config.GetString("dcron.node.name")),
-        StartsFile = config.GetString("dcron.data-dir") is { Length: > 0 } folder ? Path.Combine(folder, $"{config.GetString("dcron.node.name")}.starts") : null,
-    };
+    public static DcronSettings From(Config config) =>
+        new()
+        {
+            NodeName = config.GetString("dcron.node.name"),
+            DrainTimeout = config.GetTimeSpan("dcron.node.drain-timeout"),
+            Partitions = config.GetInt("dcron.scheduler.partitions"),
+            ArmAhead = config.GetTimeSpan("dcron.scheduler.arm-ahead"),
+            NoNodeGrace = config.GetTimeSpan("dcron.scheduler.no-node-grace"),
+            RevocationTimeout = config.GetTimeSpan("dcron.scheduler.revocation-timeout"),
+            SnapshotAfterEvents = config.GetInt("dcron.scheduler.snapshot-after-events"),
+            Lease = config.GetTimeSpan("dcron.executor.warrant"),
+            MaxRunning = NumberOrAuto(config, "dcron.executor.max-running") ?? ExecutorCapacity.DefaultLimit,
+            MaxRunningIsConfigured = NumberOrAuto(config, "dcron.executor.max-running") is not null,
+            ReservedSlots = NumberOrAuto(config, "dcron.executor.reserved-slots"),
+            OutputLimit = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
+            HistoryMaxAge = config.GetTimeSpan("dcron.history.max-age"),
+            HistoryPackAbove = config.GetInt("dcron.history.pack-above"),
+            TrashMaxAge = config.GetTimeSpan("dcron.trash.max-age"),
+            ClientTimeout = config.GetTimeSpan("dcron.client.timeout"),
+            Runaway = new RunawayLimits(
+                config.GetInt("dcron.scheduler.runaway.factor"),
+                config.GetInt("dcron.scheduler.runaway.floor")
+            ),
+            Limits = new SlotLimits(config.GetInt("dcron.limits.cluster"), LabelLimits(config)),
+            FastCrashDetection = config.GetBoolean("dcron.cluster.death-certificate"),
+            StallAfter = config.GetTimeSpan("dcron.scheduler.stall-after"),
+            DoubtGrace = config.GetTimeSpan("dcron.scheduler.doubt-grace"),
+            AcceptsLinks =
+                config.GetStringList("akka.cluster.roles", []) is var roles
+                && roles.Contains(NodeRoles.Scheduler)
+                && NodeRoles.SupportsLinks(roles),
+            ClusterName = config.GetString("dcron.cluster.name"),
+            Orphans = Enum.Parse<OrphanPolicy>(config.GetString("dcron.executor.orphans"), ignoreCase: true),
+            ReturnGrace = config.GetTimeSpan("dcron.executor.return-grace"),
+            RollbackFile = RollbackFile.ForNode(
+                config.GetString("dcron.data-dir"),
+                config.GetString("dcron.node.name")
+            ),
+            StartsFile = config.GetString("dcron.data-dir") is { Length: > 0 } folder
+                ? Path.Combine(folder, $"{config.GetString("dcron.node.name")}.starts")
+                : null,
+        };
 
-    private static int? NumberOrAuto(Config config, string key) => config.GetString(key) == "auto" ? null : config.GetInt(key);
+    private static int? NumberOrAuto(Config config, string key) =>
+        config.GetString(key) == "auto" ? null : config.GetInt(key);
 
     private static ImmutableArray<(JobLabel, int)> LabelLimits(Config config)
     {
-        if (config.GetConfig("dcron.limits.labels") is not { IsEmpty: false } section) return [];
-        return [.. from entry in section.AsEnumerable()
-                   let text = entry.Key.Trim('"')
-                   let label = JobLabel.TryParse(text, out var read) ? read : throw new ConfigurationException($"dcron.limits.labels: '{text}' is not name=value, such as \"pool=db\" = 4.")
-                   select (label, entry.Value.GetInt())];
+        if (config.GetConfig("dcron.limits.labels") is not { IsEmpty: false } section)
+            return [];
+        return
+        [
+            .. from entry in section.AsEnumerable()
+            let text = entry.Key.Trim('"')
+            let label = JobLabel.TryParse(text, out var read)
+                ? read
+                : throw new ConfigurationException(
+                    $"dcron.limits.labels: '{text}' is not name=value, such as \"pool=db\" = 4."
+                )
+            select (label, entry.Value.GetInt()),
+        ];
     }
 }

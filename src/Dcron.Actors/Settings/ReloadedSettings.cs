@@ -4,7 +4,9 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Actors.Settings;
 
-/// <summary>Settings that were reloaded since the actor system started. A null value means that the startup value still applies.</summary>
+/// <summary>
+/// Settings that were reloaded since the actor system started. A null value means that the startup value still applies.
+/// </summary>
 public sealed class ReloadedSettings : IExtension
 {
     public Reloadable<NodeProfile?> Profile { get; } = new(null);

@@ -8,20 +8,26 @@ namespace Dcron.Actors.Settings;
 /// <param name="Paused">The operator wants all jobs paused before anything runs.</param>
 public sealed record RollbackNotice(DateTimeOffset At, bool CatchUp, bool Paused);
 
-/// <summary>Keeps a <see cref="RollbackNotice"/> in the data directory across the restart that follows a rollback.</summary>
+/// <summary>
+/// Keeps a <see cref="RollbackNotice"/> in the data directory across the restart that follows a rollback.
+/// </summary>
 public sealed record RollbackFile(string Path)
 {
     /// <summary>Null without a data directory.</summary>
     public static RollbackFile? ForNode(string? dataDir, string node) =>
         string.IsNullOrEmpty(dataDir) ? null : new RollbackFile(System.IO.Path.Combine(dataDir, $"{node}.rollback"));
 
-    /// <summary>Null if the file does not exist. An unreadable file counts as the safest notice: no catch-up, and paused.</summary>
+    /// <summary>
+    /// Null if the file does not exist. An unreadable file counts as the safest notice: no catch-up, and paused.
+    /// </summary>
     public RollbackNotice? Read()
     {
-        if (!File.Exists(Path)) return null;
+        if (!File.Exists(Path))
+            return null;
         try
         {
-            if (JsonSerializer.Deserialize<RollbackNotice>(File.ReadAllBytes(Path)) is { At.UtcTicks: > 0 } notice) return notice;
+            if (JsonSerializer.Deserialize<RollbackNotice>(File.ReadAllBytes(Path)) is { At.UtcTicks: > 0 } notice)
+                return notice;
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
@@ -40,6 +46,7 @@ public sealed record RollbackFile(string Path)
     /// <summary>Deletes the file, unless it holds a newer notice.</summary>
     public void Delete(RollbackNotice applied)
     {
-        if (Read() == applied) File.Delete(Path);
+        if (Read() == applied)
+            File.Delete(Path);
     }
 }

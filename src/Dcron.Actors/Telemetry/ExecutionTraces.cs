@@ -6,48 +6,76 @@ using System.Text;
 
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>Emits one trace per execution on the activity source <see cref="Name"/>. The trace IDs and the sampling decision derive from the execution ID, so all nodes and terms agree on them without sending or storing anything. A span is created after it has ended.</summary>
+/// <summary>
+/// Emits one trace per execution on the activity source <see cref="Name"/>. The trace IDs and the sampling decision
+/// derive from the execution ID, so all nodes and terms agree on them without sending or storing anything. A span is
+/// created after it has ended.
+/// </summary>
 /// <param name="cluster">Separates the traces of clusters that have the same jobs.</param>
 /// <param name="ratio">The fraction of executions to sample, from 0 to 1.</param>
 public sealed class ExecutionTraces(string cluster, double ratio)
 {
     public const string Name = "Dcron";
 
-    private const int TraceBytes = 16, SpanBytes = 8, SampledBits = 56;
+    private const int TraceBytes = 16,
+        SpanBytes = 8,
+        SampledBits = 56;
 
     private static readonly ActivitySource Source = new(Name);
 
-    /// <summary>The W3C <c>traceparent</c> value that makes the work's own spans children of its <c>run</c> span.</summary>
+    /// <summary>
+    /// The W3C <c>traceparent</c> value that makes the work's own spans children of its <c>run</c> span.
+    /// </summary>
     internal string TraceParentOf(AttemptId attempt)
     {
         var hash = HashOf(attempt.Execution.ToString());
         return $"00-{Convert.ToHexStringLower(hash, 0, TraceBytes)}-{GetRunSpanId(attempt)}-{(IsSampled(hash) ? "01" : "00")}";
     }
 
-    internal void EmitArmSpan(ArmedAttempt attempt, DateTimeOffset at) => EmitIfSampled(attempt, new TraceSpan("arm", attempt.PlannedAt ?? at, at));
+    internal void EmitArmSpan(ArmedAttempt attempt, DateTimeOffset at) =>
+        EmitIfSampled(attempt, new TraceSpan("arm", attempt.PlannedAt ?? at, at));
 
-    internal void EmitStartSpan(ArmedAttempt attempt, DateTimeOffset at) => EmitIfSampled(attempt, new TraceSpan("start", attempt.ToStartAt, at));
+    internal void EmitStartSpan(ArmedAttempt attempt, DateTimeOffset at) =>
+        EmitIfSampled(attempt, new TraceSpan("start", attempt.ToStartAt, at));
 
     /// <summary>Null if the execution is not sampled.</summary>
     internal SampledExecution? Sample(ExecutionId id)
     {
         var hash = HashOf(id.ToString());
-        if (!IsSampled(hash)) return null;
-        return new(id, ActivityTraceId.CreateFromBytes(hash.AsSpan(0, TraceBytes)), ActivitySpanId.CreateFromBytes(hash.AsSpan(TraceBytes, SpanBytes)));
+        if (!IsSampled(hash))
+            return null;
+        return new(
+            id,
+            ActivityTraceId.CreateFromBytes(hash.AsSpan(0, TraceBytes)),
+            ActivitySpanId.CreateFromBytes(hash.AsSpan(TraceBytes, SpanBytes))
+        );
     }
 
-    internal ActivitySpanId GetRunSpanId(AttemptId attempt) => ActivitySpanId.CreateFromBytes(HashOf(attempt.ToString()).AsSpan(0, SpanBytes));
+    internal ActivitySpanId GetRunSpanId(AttemptId attempt) =>
+        ActivitySpanId.CreateFromBytes(HashOf(attempt.ToString()).AsSpan(0, SpanBytes));
 
     internal static void Emit(SampledExecution execution, TraceSpan span)
     {
-        var parent = new ActivityContext(execution.Trace, span.Id == execution.Root ? default : execution.Root, ActivityTraceFlags.Recorded);
+        var parent = new ActivityContext(
+            execution.Trace,
+            span.Id == execution.Root ? default : execution.Root,
+            ActivityTraceFlags.Recorded
+        );
         // Otherwise the root span would become a child of the request that woke this thread.
         Activity.Current = null;
         // The start and end may come from different clocks, so the start may be the later one.
-        using var activity = Source.StartActivity(span.Name, ActivityKind.Internal, parent, startTime: span.From < span.To ? span.From : span.To);
-        if (activity is null) return;
-        if (span.Id is { } id) SpanIdOf(activity) = id.ToHexString();
-        activity.SetEndTime(span.To.UtcDateTime)
+        using var activity = Source.StartActivity(
+            span.Name,
+            ActivityKind.Internal,
+            parent,
+            startTime: span.From < span.To ? span.From : span.To
+        );
+        if (activity is null)
+            return;
+        if (span.Id is { } id)
+            SpanIdOf(activity) = id.ToHexString();
+        activity
+            .SetEndTime(span.To.UtcDateTime)
             .SetTag("dcron.job", execution.Id.Job.Value)
             .SetTag("dcron.execution", execution.Id.ToString())
             .SetTag("dcron.node", span.Attempt?.Node)
@@ -56,28 +84,35 @@ public sealed class ExecutionTraces(string cluster, double ratio)
             .SetTag("dcron.outcome", span.Outcome?.ToString())
             .SetTag("dcron.exit_code", span.ExitCode)
             .SetTag("dcron.term", span.Term);
-        if (span.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost) activity.SetStatus(ActivityStatusCode.Error, span.Outcome.ToString());
+        if (span.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost)
+            activity.SetStatus(ActivityStatusCode.Error, span.Outcome.ToString());
     }
 
     private void EmitIfSampled(ArmedAttempt attempt, TraceSpan span)
     {
-        if (Sample(attempt.Id.Execution) is { } sampled) Emit(sampled, span with { Attempt = attempt.Id });
+        if (Sample(attempt.Id.Execution) is { } sampled)
+            Emit(sampled, span with { Attempt = attempt.Id });
     }
 
     private byte[] HashOf(string id) => SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}/{id}"));
 
-    // Uses the low bits of the trace ID, like OpenTelemetry's consistent sampling, so a smaller ratio keeps a subset of a larger one.
+    // Uses the low bits of the trace ID, like OpenTelemetry's consistent sampling, so a smaller ratio keeps a subset of
+    // a larger one.
     private bool IsSampled(byte[] hash) =>
-        (BinaryPrimitives.ReadInt64BigEndian(hash.AsSpan(SpanBytes)) & ((1L << SampledBits) - 1)) >= (long)((1 - ratio) * (1L << SampledBits));
+        (BinaryPrimitives.ReadInt64BigEndian(hash.AsSpan(SpanBytes)) & ((1L << SampledBits) - 1))
+        >= (long)((1 - ratio) * (1L << SampledBits));
 
-    // .NET can set a trace ID but not a span ID. Ours must be predictable, because other spans refer to them as parents in advance.
+    // .NET can set a trace ID but not a span ID. Ours must be predictable, because other spans refer to them as parents
+    // in advance.
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_spanId")]
     private static extern ref string? SpanIdOf(Activity activity);
 }
 
 internal sealed record SampledExecution(ExecutionId Id, ActivityTraceId Trace, ActivitySpanId Root);
 
-/// <summary>The data of a span. It deliberately has no command, URL, output or reason, which may contain secrets.</summary>
+/// <summary>
+/// The data of a span. It deliberately has no command, URL, output or reason, which may contain secrets.
+/// </summary>
 internal readonly record struct TraceSpan(string Name, DateTimeOffset From, DateTimeOffset To)
 {
     /// <summary>Null for a random ID.</summary>

@@ -7,8 +7,42 @@ internal sealed class ExecutorMeters : IDisposable
 {
     public const string Name = "Dcron.Executor";
 
-    private static readonly double[] LatenessSeconds = [0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300];
-    private static readonly double[] DurationSeconds = [0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300, 900, 3600, 14400];
+    private static readonly double[] LatenessSeconds =
+    [
+        0.001,
+        0.002,
+        0.005,
+        0.01,
+        0.025,
+        0.05,
+        0.1,
+        0.25,
+        0.5,
+        1,
+        2.5,
+        5,
+        10,
+        30,
+        60,
+        300,
+    ];
+    private static readonly double[] DurationSeconds =
+    [
+        0.005,
+        0.01,
+        0.05,
+        0.1,
+        0.5,
+        1,
+        5,
+        10,
+        30,
+        60,
+        300,
+        900,
+        3600,
+        14400,
+    ];
 
     private readonly Meter meter;
     private readonly Histogram<double> lateness;
@@ -25,21 +59,56 @@ internal sealed class ExecutorMeters : IDisposable
     {
         meter = new Meter(Name, version: null, tags: null, scope);
         lateness = meter.CreateHistogram(
-            "dcron.attempt.lateness", "s",
-            "Delay between an attempt's planned and actual start.", advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = LatenessSeconds });
+            "dcron.attempt.lateness",
+            "s",
+            "Delay between an attempt's planned and actual start.",
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = LatenessSeconds }
+        );
         duration = meter.CreateHistogram(
-            "dcron.attempt.duration", "s", "Duration of attempts, by outcome.",
-            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationSeconds });
-        ended = meter.CreateCounter<long>("dcron.attempts.ended", unit: null, "Attempts that ended on this node, by outcome.");
+            "dcron.attempt.duration",
+            "s",
+            "Duration of attempts, by outcome.",
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationSeconds }
+        );
+        ended = meter.CreateCounter<long>(
+            "dcron.attempts.ended",
+            unit: null,
+            "Attempts that ended on this node, by outcome."
+        );
         // These names follow Dkron's documentation.
-        succeeded = meter.CreateCounter<long>("dkron.job.executions.succeeded", unit: null, "Attempts that succeeded on this node, by job_name.");
-        failed = meter.CreateCounter<long>("dkron.job.executions.failed", unit: null, "Attempts that failed on this node, by job_name.");
-        meter.CreateObservableGauge("dcron.attempts.armed", () => gauges.Armed, unit: null, "Armed attempts, which this node will start on its own.");
-        meter.CreateObservableGauge("dcron.attempts.running", () => gauges.Running, unit: null, "Attempts running on this node.");
-        meter.CreateObservableGauge("dcron.scheduler.term", () => gauges.Term, unit: null, "Highest scheduler term that this node has seen.");
+        succeeded = meter.CreateCounter<long>(
+            "dkron.job.executions.succeeded",
+            unit: null,
+            "Attempts that succeeded on this node, by job_name."
+        );
+        failed = meter.CreateCounter<long>(
+            "dkron.job.executions.failed",
+            unit: null,
+            "Attempts that failed on this node, by job_name."
+        );
+        meter.CreateObservableGauge(
+            "dcron.attempts.armed",
+            () => gauges.Armed,
+            unit: null,
+            "Armed attempts, which this node will start on its own."
+        );
+        meter.CreateObservableGauge(
+            "dcron.attempts.running",
+            () => gauges.Running,
+            unit: null,
+            "Attempts running on this node."
+        );
+        meter.CreateObservableGauge(
+            "dcron.scheduler.term",
+            () => gauges.Term,
+            unit: null,
+            "Highest scheduler term that this node has seen."
+        );
     }
 
-    /// <summary>Initializes the job's counters to 0, because Prometheus sees no increase in a series that begins at 1.</summary>
+    /// <summary>
+    /// Initializes the job's counters to 0, because Prometheus sees no increase in a series that begins at 1.
+    /// </summary>
     public void RecordArmed(ArmedAttempt attempt)
     {
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
@@ -47,15 +116,22 @@ internal sealed class ExecutorMeters : IDisposable
         failed.Add(0, job);
     }
 
-    public void RecordStarted(ArmedAttempt attempt, DateTimeOffset at) => lateness.Record(Math.Max(0, (at - attempt.ToStartAt).TotalSeconds));
+    public void RecordStarted(ArmedAttempt attempt, DateTimeOffset at) =>
+        lateness.Record(Math.Max(0, (at - attempt.ToStartAt).TotalSeconds));
 
     public void RecordEnded(ArmedAttempt attempt, AttemptResult result)
     {
         ended.Add(1, new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome)));
-        if (result.StartedAt is { } started) duration.Record(Math.Max(0, (result.FinishedAt - started).TotalSeconds), new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome)));
+        if (result.StartedAt is { } started)
+            duration.Record(
+                Math.Max(0, (result.FinishedAt - started).TotalSeconds),
+                new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome))
+            );
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
-        if (result.Outcome == Outcome.Succeeded) succeeded.Add(1, job);
-        else if (result.Outcome is Outcome.Failed or Outcome.TimedOut) failed.Add(1, job);
+        if (result.Outcome == Outcome.Succeeded)
+            succeeded.Add(1, job);
+        else if (result.Outcome is Outcome.Failed or Outcome.TimedOut)
+            failed.Add(1, job);
     }
 
     /// <summary>Call periodically.</summary>
@@ -64,14 +140,15 @@ internal sealed class ExecutorMeters : IDisposable
     public void Dispose() => meter.Dispose();
 
     // Enum.ToString would allocate at each call.
-    private static string ToLabel(Outcome outcome) => outcome switch
-    {
-        Outcome.Succeeded => nameof(Outcome.Succeeded),
-        Outcome.Failed => nameof(Outcome.Failed),
-        Outcome.TimedOut => nameof(Outcome.TimedOut),
-        Outcome.Cancelled => nameof(Outcome.Cancelled),
-        Outcome.Lost => nameof(Outcome.Lost),
-        Outcome.Skipped => nameof(Outcome.Skipped),
-        _ => outcome.ToString(),
-    };
+    private static string ToLabel(Outcome outcome) =>
+        outcome switch
+        {
+            Outcome.Succeeded => nameof(Outcome.Succeeded),
+            Outcome.Failed => nameof(Outcome.Failed),
+            Outcome.TimedOut => nameof(Outcome.TimedOut),
+            Outcome.Cancelled => nameof(Outcome.Cancelled),
+            Outcome.Lost => nameof(Outcome.Lost),
+            Outcome.Skipped => nameof(Outcome.Skipped),
+            _ => outcome.ToString(),
+        };
 }

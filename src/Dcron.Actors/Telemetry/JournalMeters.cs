@@ -7,17 +7,32 @@ internal static class JournalMeters
 {
     public const string Name = "Dcron.Journal";
 
-    private static readonly InstrumentAdvice<double> Seconds = new() { HistogramBucketBoundaries = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30] };
+    private static readonly InstrumentAdvice<double> Seconds = new()
+    {
+        HistogramBucketBoundaries = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],
+    };
 
     private static readonly Meter Meter = new(Name);
 
-    private static readonly Histogram<double> Journal =
-        Meter.CreateHistogram("dcron.journal.write.duration", "s", "Time from a scheduling decision until it is written to the journal.", advice: Seconds);
+    private static readonly Histogram<double> Journal = Meter.CreateHistogram(
+        "dcron.journal.write.duration",
+        "s",
+        "Time from a scheduling decision until it is written to the journal.",
+        advice: Seconds
+    );
 
-    private static readonly Counter<long> Events = Meter.CreateCounter<long>("dcron.journal.events", unit: null, "Job events written to the journal.");
+    private static readonly Counter<long> Events = Meter.CreateCounter<long>(
+        "dcron.journal.events",
+        unit: null,
+        "Job events written to the journal."
+    );
 
-    private static readonly Histogram<double> History =
-        Meter.CreateHistogram("dcron.history.write.duration", "s", "Time to write a batch of results to the history.", advice: Seconds);
+    private static readonly Histogram<double> History = Meter.CreateHistogram(
+        "dcron.history.write.duration",
+        "s",
+        "Time to write a batch of results to the history.",
+        advice: Seconds
+    );
 
     public static void RecordJournalWrite(TimeSpan took, int events)
     {

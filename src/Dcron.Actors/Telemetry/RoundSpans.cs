@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>The scheduler's spans for one partition round. They are collected during the round, and emitted once its events are durable.</summary>
+/// <summary>
+/// The scheduler's spans for one partition round. They are collected during the round, and emitted once its events are
+/// durable.
+/// </summary>
 internal sealed class RoundSpans(ExecutionTraces traces)
 {
     private readonly List<(SampledExecution Of, JobEvent Event, OpenExecution? Before)> pending = [];
@@ -8,14 +11,16 @@ internal sealed class RoundSpans(ExecutionTraces traces)
     /// <param name="before">The job before the event.</param>
     public void Add(JobState? before, JobEvent e)
     {
-        if (ExecutionOf(e) is { } id && traces.Sample(id) is { } sampled) pending.Add((sampled, e, before?.Find(id)));
+        if (ExecutionOf(e) is { } id && traces.Sample(id) is { } sampled)
+            pending.Add((sampled, e, before?.Find(id)));
     }
 
     public void Add(in SteadyEnd end)
     {
-        if (traces.Sample(end.Attempt.Execution) is not { } sampled) return;
+        if (traces.Sample(end.Attempt.Execution) is not { } sampled)
+            return;
         var (finished, ended) = end.ToEvents();
-var open = end.ToExecution();
+        var open = end.ToExecution();
         pending.Add((sampled, finished, open));
         pending.Add((sampled, ended, open));
     }
@@ -24,36 +29,52 @@ var open = end.ToExecution();
     public void Emit(long term, TimeSpan writing, DateTimeOffset durable)
     {
         foreach (var (of, e, before) in pending)
-            foreach (var span in SpansOf(of, e, before, durable - writing, durable)) ExecutionTraces.Emit(of, span with { Term = term });
+        foreach (var span in SpansOf(of, e, before, durable - writing, durable))
+            ExecutionTraces.Emit(of, span with { Term = term });
     }
 
-    private static ExecutionId? ExecutionOf(JobEvent e) => e switch
-    {
-        JobEvent.ExecutionPlanned x => x.Execution,
-        JobEvent.AttemptPlanned x => x.Execution,
-        JobEvent.AttemptMoved { To: not null } x => x.From.Execution,
-        JobEvent.AttemptDisarmed x => x.Attempt.Execution,
-        JobEvent.AttemptFinished x => x.Attempt.Execution,
-        JobEvent.ExecutionEnded x => x.Execution,
-        _ => null,
-    };
+    private static ExecutionId? ExecutionOf(JobEvent e) =>
+        e switch
+        {
+            JobEvent.ExecutionPlanned x => x.Execution,
+            JobEvent.AttemptPlanned x => x.Execution,
+            JobEvent.AttemptMoved { To: not null } x => x.From.Execution,
+            JobEvent.AttemptDisarmed x => x.Attempt.Execution,
+            JobEvent.AttemptFinished x => x.Attempt.Execution,
+            JobEvent.ExecutionEnded x => x.Execution,
+            _ => null,
+        };
 
-    private TraceSpan[] SpansOf(SampledExecution of, JobEvent e, OpenExecution? before, DateTimeOffset decided, DateTimeOffset durable) => e switch
-    {
-        JobEvent.AttemptDisarmed x => [new("disarm", x.At, durable) { Attempt = x.Attempt }],
-        JobEvent.AttemptFinished x => [BuildRunSpan(x, before)],
-        JobEvent.ExecutionEnded x =>
-        [
-            new("end", x.At, durable),
-            new($"job {x.Job}", before?.Attempts.Min(a => a.PlannedAt) ?? x.At, durable) { Id = of.Root, Trigger = before?.Trigger, Outcome = x.Outcome },
-        ],
-        _ => [new("plan", e.At, decided), new("persist", decided, durable)],
-    };
+    private TraceSpan[] SpansOf(
+        SampledExecution of,
+        JobEvent e,
+        OpenExecution? before,
+        DateTimeOffset decided,
+        DateTimeOffset durable
+    ) =>
+        e switch
+        {
+            JobEvent.AttemptDisarmed x => [new("disarm", x.At, durable) { Attempt = x.Attempt }],
+            JobEvent.AttemptFinished x => [BuildRunSpan(x, before)],
+            JobEvent.ExecutionEnded x =>
+            [
+                new("end", x.At, durable),
+                new($"job {x.Job}", before?.Attempts.Min(a => a.PlannedAt) ?? x.At, durable)
+                {
+                    Id = of.Root,
+                    Trigger = before?.Trigger,
+                    Outcome = x.Outcome,
+                },
+            ],
+            _ => [new("plan", e.At, decided), new("persist", decided, durable)],
+        };
 
-    // The scheduler emits this span, not the executor, so that it exists even if the node is lost, and only once if the result is reported twice.
+    // The scheduler emits this span, not the executor, so that it exists even if the node is lost, and only once if the
+    // result is reported twice.
     private TraceSpan BuildRunSpan(JobEvent.AttemptFinished e, OpenExecution? before)
     {
-        var presumed = e.Result.Outcome == Outcome.Lost ? before?.Attempts.FirstOrDefault(a => a.Id == e.Attempt)?.StartAt : null;
+        var presumed =
+            e.Result.Outcome == Outcome.Lost ? before?.Attempts.FirstOrDefault(a => a.Id == e.Attempt)?.StartAt : null;
         return new TraceSpan("run", e.Result.StartedAt ?? presumed ?? e.Result.FinishedAt, e.Result.FinishedAt)
         {
             Id = traces.GetRunSpanId(e.Attempt),

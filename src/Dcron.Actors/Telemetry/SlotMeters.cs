@@ -14,12 +14,28 @@ internal sealed class SlotMeters : IDisposable
     public SlotMeters(object? scope = null)
     {
         meter = new Meter(Name, version: null, tags: null, scope);
-        meter.CreateObservableGauge("dcron.slots.most", () => Measure(l => l.Max), unit: null, "Maximum concurrent attempts, by limit.");
-        meter.CreateObservableGauge("dcron.slots.taken", () => Measure(l => l.Taken), unit: null, "Attempts holding a slot, by limit.");
-        meter.CreateObservableGauge("dcron.slots.waiting", () => Measure(l => l.Waiting), unit: null, "Attempts waiting for a slot, by limit.");
+        meter.CreateObservableGauge(
+            "dcron.slots.most",
+            () => Measure(l => l.Max),
+            unit: null,
+            "Maximum concurrent attempts, by limit."
+        );
+        meter.CreateObservableGauge(
+            "dcron.slots.taken",
+            () => Measure(l => l.Taken),
+            unit: null,
+            "Attempts holding a slot, by limit."
+        );
+        meter.CreateObservableGauge(
+            "dcron.slots.waiting",
+            () => Measure(l => l.Waiting),
+            unit: null,
+            "Attempts waiting for a slot, by limit."
+        );
     }
 
-    public void UpdateGauges(ImmutableArray<LimitView> now) => ImmutableInterlocked.InterlockedExchange(ref limits, now);
+    public void UpdateGauges(ImmutableArray<LimitView> now) =>
+        ImmutableInterlocked.InterlockedExchange(ref limits, now);
 
     public void Dispose() => meter.Dispose();
 

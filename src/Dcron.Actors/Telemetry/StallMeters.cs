@@ -10,20 +10,30 @@ internal sealed class StallMeters : IDisposable
     // A resolved stall stays at 0: an exporter may repeat the last value of a series that is no longer observed.
     private volatile ImmutableDictionary<(string Node, string Cause), int> series;
 
-    /// <param name="ownNode">Its series exist from the start, so that a healthy cluster differs from one that is not monitored.</param>
+    /// <param name="ownNode">Its series exist from the start, so that a healthy cluster differs from one that is not
+    /// monitored.</param>
     public StallMeters(string ownNode)
     {
         series = StallCauses.All.ToImmutableDictionary(cause => (ownNode, cause), _ => 0);
-        meter.CreateObservableGauge("dcron.node.stalled", Measure, unit: null,
-            "1 while a node is not starting due attempts or not reporting results, otherwise 0; by node and cause.");
+        meter.CreateObservableGauge(
+            "dcron.node.stalled",
+            Measure,
+            unit: null,
+            "1 while a node is not starting due attempts or not reporting results, otherwise 0; by node and cause."
+        );
     }
 
-    public void UpdateGauges(ImmutableArray<Stall> stalls) => series = series
-        .SetItems(series.Where(one => one.Value > 0).Select(one => KeyValuePair.Create(one.Key, 0)))
-        .SetItems(stalls.Select(stall => KeyValuePair.Create((stall.Node, stall.Cause), 1)));
+    public void UpdateGauges(ImmutableArray<Stall> stalls) =>
+        series = series
+            .SetItems(series.Where(one => one.Value > 0).Select(one => KeyValuePair.Create(one.Key, 0)))
+            .SetItems(stalls.Select(stall => KeyValuePair.Create((stall.Node, stall.Cause), 1)));
 
     public void Dispose() => meter.Dispose();
 
-    private IEnumerable<Measurement<int>> Measure() => series.Select(one => new Measurement<int>(
-        one.Value, new KeyValuePair<string, object?>("node", one.Key.Node), new KeyValuePair<string, object?>("cause", one.Key.Cause)));
+    private IEnumerable<Measurement<int>> Measure() =>
+        series.Select(one => new Measurement<int>(
+            one.Value,
+            new KeyValuePair<string, object?>("node", one.Key.Node),
+            new KeyValuePair<string, object?>("cause", one.Key.Cause)
+        ));
 }

@@ -18,11 +18,23 @@ internal sealed class WatchdogMeters : IDisposable
     {
         meter = new Meter(Name, version: null, tags: null, scope);
         OutcomeMeters.RegisterOn(meter);
-        alarms = meter.CreateCounter<long>("dcron.watchdog.alarms", unit: null, "Times that the scheduler or one of its partitions was found unresponsive.");
-        meter.CreateObservableGauge("dcron.scheduler.silence", () => gauges.Silence.TotalSeconds, "s",
-            "How long the scheduler's heartbeat is overdue; 0 when healthy.");
-        meter.CreateObservableGauge("dcron.scheduler.silent_parts", () => gauges.SilentParts, unit: null,
-            "Scheduler partitions that are unresponsive or waiting for the journal.");
+        alarms = meter.CreateCounter<long>(
+            "dcron.watchdog.alarms",
+            unit: null,
+            "Times that the scheduler or one of its partitions was found unresponsive."
+        );
+        meter.CreateObservableGauge(
+            "dcron.scheduler.silence",
+            () => gauges.Silence.TotalSeconds,
+            "s",
+            "How long the scheduler's heartbeat is overdue; 0 when healthy."
+        );
+        meter.CreateObservableGauge(
+            "dcron.scheduler.silent_parts",
+            () => gauges.SilentParts,
+            unit: null,
+            "Scheduler partitions that are unresponsive or waiting for the journal."
+        );
     }
 
     public void CountAlarm() => alarms.Add(1);

@@ -7,7 +7,9 @@ namespace Dcron.Actors.Trust;
 /// <summary>The trust record in the store, for a node that is not in a cluster yet.</summary>
 internal static class StoredTrust
 {
-    /// <summary>Null if the store has no trust record yet. Throws if the journal does not answer within its recovery timeout.</summary>
+    /// <summary>
+    /// Null if the store has no trust record yet. Throws if the journal does not answer within its recovery timeout.
+    /// </summary>
     public static Task<ClusterTrust?> ReadAsync(ActorSystem system)
     {
         var result = new TaskCompletionSource<ClusterTrust?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -16,7 +18,10 @@ internal static class StoredTrust
     }
 }
 
-/// <summary>Replays the journal of the <see cref="TrustActor"/> once and stops. It never writes, so it needs neither a term nor a cluster.</summary>
+/// <summary>
+/// Replays the journal of the <see cref="TrustActor"/> once and stops. It never writes, so it needs neither a term nor
+/// a cluster.
+/// </summary>
 internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> result) : UntypedPersistentActor
 {
     private ClusterTrust? latest;
@@ -27,8 +32,12 @@ internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> resu
     {
         switch (message)
         {
-            case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: TrustState saved } }: latest = saved.Cluster; break;
-            case TrustState state: latest = state.Cluster; break;
+            case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: TrustState saved } }:
+                latest = saved.Cluster;
+                break;
+            case TrustState state:
+                latest = state.Cluster;
+                break;
             case RecoveryCompleted:
                 result.TrySetResult(latest);
                 Context.Stop(Self);
@@ -36,7 +45,8 @@ internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> resu
         }
     }
 
-    protected override void OnRecoveryFailure(Exception reason, object? message = null) => result.TrySetException(reason);
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
+        result.TrySetException(reason);
 
     protected override void OnCommand(object message) => Unhandled(message);
 

@@ -23,11 +23,14 @@ public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings s
     public string Node => settings.NodeName;
 
     public async Task<TrustAnswer> AskAsync(TrustCommand command, CancellationToken cancel) =>
-        await TryAskAsync<TrustAnswer>(command, settings.ClientTimeout, cancel) ?? throw new SchedulerUnavailableException(
-            $"No scheduler responded within {settings.ClientTimeout.TotalSeconds:0} s. The request may or may not have been applied; it is safe to retry.");
+        await TryAskAsync<TrustAnswer>(command, settings.ClientTimeout, cancel)
+        ?? throw new SchedulerUnavailableException(
+            $"No scheduler responded within {settings.ClientTimeout.TotalSeconds:0} s. The request may or may not have been applied; it is safe to retry."
+        );
 
     /// <returns>Null if nothing changed within the report interval, or no scheduler answered.</returns>
-    public Task<ClusterTrust?> ReportAsync(TrustReport report, CancellationToken cancel) => TryAskAsync<ClusterTrust>(report, ReportInterval, cancel);
+    public Task<ClusterTrust?> ReportAsync(TrustReport report, CancellationToken cancel) =>
+        TryAskAsync<ClusterTrust>(report, ReportInterval, cancel);
 
     private async Task<T?> TryAskAsync<T>(object message, TimeSpan within, CancellationToken cancel)
         where T : class

@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Upgrades;
 
-/// <summary>The format version in the store, which a release checks at startup to decide whether it can read the data.</summary>
+/// <summary>
+/// The format version in the store, which a release checks at startup to decide whether it can read the data.
+/// </summary>
 public interface IFormatMark
 {
     Task<StoreFormat> ReadFormatAsync(CancellationToken cancel);
@@ -11,32 +13,58 @@ public interface IFormatMark
     Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel);
 }
 
-/// <summary>Decides whether this node may store or send data that an older release cannot read. All members must accept the format, and the store is marked first. Otherwise a node of that release would start, and fail only at a failover.</summary>
+/// <summary>
+/// Decides whether this node may store or send data that an older release cannot read. All members must accept the
+/// format, and the store is marked first. Otherwise a node of that release would start, and fail only at a failover.
+/// </summary>
 /// <param name="members">The roles of each member.</param>
-public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<string>>> members, ILogger log, TimeProvider clock)
+public sealed class FormatGate(
+    IFormatMark mark,
+    Func<IEnumerable<IReadOnlySet<string>>> members,
+    ILogger log,
+    TimeProvider clock
+)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
     private readonly Dictionary<StoreFormat, (Task<bool> Done, long Started)> markings = [];
 
-    /// <summary>The members that prevent the format: those of an earlier release, and scheduler nodes with <c>keep-way-back</c>.</summary>
+    /// <summary>
+    /// The members that prevent the format: those of an earlier release, and scheduler nodes with <c>keep-way-back</c>.
+    /// </summary>
     public IReadOnlyList<string> GetBlockingNodes(StoreFormat format) => FindBlockingNodes(members(), format);
 
-    internal static IReadOnlyList<string> FindBlockingNodes(IEnumerable<IReadOnlySet<string>> members, StoreFormat format) =>
-        [.. members.Where(roles => !NodeRoles.AllowsFormat(roles, format)).Select(roles => NodeRoles.NameOf(roles) ?? "")];
+    internal static IReadOnlyList<string> FindBlockingNodes(
+        IEnumerable<IReadOnlySet<string>> members,
+        StoreFormat format
+    ) =>
+        [
+            .. members
+                .Where(roles => !NodeRoles.AllowsFormat(roles, format))
+                .Select(roles => NodeRoles.NameOf(roles) ?? ""),
+        ];
 
-    /// <summary>Whether all members accept the format. False outside a cluster, where the members are unknown. Does not change the store.</summary>
+    /// <summary>
+    /// Whether all members accept the format. False outside a cluster, where the members are unknown. Does not change
+    /// the store.
+    /// </summary>
     public bool AllMembersAccept(StoreFormat format) => GetBlockingNodes(format).Count == 0 && members().Any();
 
-    /// <summary>Whether the format may be written. Call it only when there is something to write, because enabling a format rules out a rollback. It never blocks: the first call starts marking the store, and the result is false until that is done.</summary>
+    /// <summary>
+    /// Whether the format may be written. Call it only when there is something to write, because enabling a format
+    /// rules out a rollback. It never blocks: the first call starts marking the store, and the result is false until
+    /// that is done.
+    /// </summary>
     public bool TryEnable(StoreFormat format)
     {
-        if (!AllMembersAccept(format)) return false;
+        if (!AllMembersAccept(format))
+            return false;
         lock (gate)
         {
             var (done, started) = markings.GetValueOrDefault(format);
-            if (done is { IsCompletedSuccessfully: true, Result: true }) return true;
+            if (done is { IsCompletedSuccessfully: true, Result: true })
+                return true;
             if (done is null || (done.IsCompleted && clock.GetElapsedTime(started) >= RetryDelay))
                 markings[format] = (Task.Run(() => MarkAsync(format)), clock.GetTimestamp());
             return false;
@@ -46,14 +74,18 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
     /// <summary>Like <see cref="TryEnable"/>, but waits until the store is marked. It never throws.</summary>
     public Task<bool> EnableAsync(StoreFormat format)
     {
-        if (TryEnable(format)) return Task.FromResult(true);
-        if (!AllMembersAccept(format)) return Task.FromResult(false);
-        lock (gate) return markings.GetValueOrDefault(format).Done ?? Task.FromResult(false);
+        if (TryEnable(format))
+            return Task.FromResult(true);
+        if (!AllMembersAccept(format))
+            return Task.FromResult(false);
+        lock (gate)
+            return markings.GetValueOrDefault(format).Done ?? Task.FromResult(false);
     }
 
     /// <summary>Why something that needs format 3 was not saved, and what to do about it.</summary>
     /// <param name="kind"><c>job</c> or <c>calendar</c>.</param>
-    internal string ExplainRefusal(string kind, string name, string feature) => ExplainRefusal(kind, name, feature, GetBlockingNodes(StoreFormat.V3));
+    internal string ExplainRefusal(string kind, string name, string feature) =>
+        ExplainRefusal(kind, name, feature, GetBlockingNodes(StoreFormat.V3));
 
     internal static string ExplainRefusal(string kind, string name, string feature, IReadOnlyList<string> holders) =>
         $"{kind} '{name}' uses {feature}, which needs storage format 3. {Remedy($"Saving the {kind}", holders)}";
@@ -61,12 +93,16 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
     internal static string ExplainMarkRefusal(IReadOnlyList<string> holders) =>
         $"marking a run as succeeded needs storage format 3. {Remedy("The first mark", holders)}";
 
-    private static string Remedy(string action, IReadOnlyList<string> holders) => holders.Count > 0
-        ? $"That format is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}. "
-            + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. {action} then rules out a rollback to 0.2.0"
-        : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
+    private static string Remedy(string action, IReadOnlyList<string> holders) =>
+        holders.Count > 0
+            ? $"That format is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}. "
+                + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. {action} then rules out a rollback to 0.2.0"
+            : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
 
-    /// <summary>The format of the store, the releases to which a rollback is possible, and the nodes that hold back newer formats.</summary>
+    /// <summary>
+    /// The format of the store, the releases to which a rollback is possible, and the nodes that hold back newer
+    /// formats.
+    /// </summary>
     public async Task<string> DescribeAsync(CancellationToken cancel)
     {
         var stored = await mark.ReadFormatAsync(cancel);
@@ -76,9 +112,13 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
             StoreFormat.V2 => "rollback to 0.2.0 or 0.3.0 is possible",
             _ => "rollback to 0.3.0 is possible",
         };
-        var newer = Enum.GetValues<StoreFormat>().Where(format => format > stored).Select(format => GetBlockingNodes(format) is { Count: > 0 } holders
-            ? $"; format {format:D} is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}"
-            : $"; format {format:D} begins when it is needed, unless dcron.cluster.keep-way-back is on");
+        var newer = Enum.GetValues<StoreFormat>()
+            .Where(format => format > stored)
+            .Select(format =>
+                GetBlockingNodes(format) is { Count: > 0 } holders
+                    ? $"; format {format:D} is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}"
+                    : $"; format {format:D} begins when it is needed, unless dcron.cluster.keep-way-back is on"
+            );
         return $"Storage format {stored:D}: {rollback}{string.Concat(newer)}";
     }
 
@@ -86,14 +126,22 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
     {
         try
         {
-            if (await mark.ReadFormatAsync(CancellationToken.None) >= format) return true;
+            if (await mark.ReadFormatAsync(CancellationToken.None) >= format)
+                return true;
             await mark.RaiseFormatAsync(format, CancellationToken.None);
-            log.LogInformation("Upgraded the store to format {Format}. Releases that do not know this format refuse to start on it.", (int)format);
+            log.LogInformation(
+                "Upgraded the store to format {Format}. Releases that do not know this format refuse to start on it.",
+                (int)format
+            );
             return true;
         }
         catch (Exception e)
         {
-            log.LogWarning("Could not upgrade the store to format {Format}, so the older format stays in use: {Reason}", (int)format, e.Message);
+            log.LogWarning(
+                "Could not upgrade the store to format {Format}, so the older format stays in use: {Reason}",
+                (int)format,
+                e.Message
+            );
             return false;
         }
     }

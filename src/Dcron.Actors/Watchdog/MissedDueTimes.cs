@@ -8,16 +8,24 @@ internal static class MissedDueTimes
     /// <summary>An alarm needs no exact count.</summary>
     private const int MaxPerJob = 1000;
 
-    /// <summary>Counts each job's due times from its last expected one through <paramref name="now"/>. Jobs without any are omitted.</summary>
-    public static ImmutableArray<(JobId Job, int DueTimes)> CountByJob(IEnumerable<ExpectedDue> expected, DateTimeOffset now) =>
-        [.. expected.Select(e => (e.Job, DueTimes: Count(e, now))).Where(x => x.DueTimes > 0)];
+    /// <summary>
+    /// Counts each job's due times from its last expected one through <paramref name="now"/>. Jobs without any are
+    /// omitted.
+    /// </summary>
+    public static ImmutableArray<(JobId Job, int DueTimes)> CountByJob(
+        IEnumerable<ExpectedDue> expected,
+        DateTimeOffset now
+    ) => [.. expected.Select(e => (e.Job, DueTimes: Count(e, now))).Where(x => x.DueTimes > 0)];
 
     private static int Count(ExpectedDue expected, DateTimeOffset now)
     {
-        if (expected.Due > now) return 0;
-        if (!ScheduleParser.TryParse(expected.Schedule, expected.TimeZone, expected.Job, out var schedule, out _)) return 1;
+        if (expected.Due > now)
+            return 0;
+        if (!ScheduleParser.TryParse(expected.Schedule, expected.TimeZone, expected.Job, out var schedule, out _))
+            return 1;
         var count = 1;
-        for (var due = schedule.Next(expected.Due); due <= now && count < MaxPerJob; due = schedule.Next(due.Value)) count++;
+        for (var due = schedule.Next(expected.Due); due <= now && count < MaxPerJob; due = schedule.Next(due.Value))
+            count++;
         return count;
     }
 }

@@ -7,79 +7,125 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Proto.ShowAlerts ToProto(this ShowAlerts model);
+
     public static partial ShowAlerts ToCore(this Proto.ShowAlerts proto);
+
     public static partial Proto.RecordAlerts ToProto(this RecordAlerts model);
+
     public static partial RecordAlerts ToCore(this Proto.RecordAlerts proto);
+
     public static partial Proto.AlertsShown ToProto(this AlertsShown model);
+
     public static partial AlertsShown ToCore(this Proto.AlertsShown proto);
+
     public static partial JobLabel ToCore(this Proto.AlertLabel proto);
+
     public static partial ChannelView ToCore(this Proto.AlertChannel proto);
+
     public static partial Proto.AddSilence ToProto(this AddSilence model);
+
     public static partial AddSilence ToCore(this Proto.AddSilence proto);
+
     public static partial Proto.DeleteAlertOutput ToProto(this DeleteAlertOutput model);
+
     public static partial DeleteAlertOutput ToCore(this Proto.DeleteAlertOutput proto);
+
     public static partial Proto.RemoveSilence ToProto(this RemoveSilence model);
+
     public static partial RemoveSilence ToCore(this Proto.RemoveSilence proto);
+
     public static partial Proto.AcknowledgeAlerts ToProto(this AcknowledgeAlerts model);
+
     private static partial Acknowledgement ToCore(Proto.AlertAcknowledgement proto);
+
     private static partial Proto.AlertLabel ToProto(JobLabel model);
 
     public static AcknowledgeAlerts ToCore(Proto.AcknowledgeAlerts asked) =>
-        new(asked.Labels.Read(label => label.ToCore()), asked.Subject, asked.IsNode, asked.Acknowledgement is { } given ? ToCore(given) : null);
+        new(
+            asked.Labels.Read(label => label.ToCore()),
+            asked.Subject,
+            asked.IsNode,
+            asked.Acknowledgement is { } given ? ToCore(given) : null
+        );
 
-    public static Watch ToCore(this Proto.AlertWatch watch) => new(watch.Key, Instant(watch.Seen), watch.Open.Read(alert => ToCore(alert)))
-    {
-        Notices = watch.Notices?.Items.Read(notice => new Notice(notice.Channel, RequireDefined((AlertKind)notice.Kind), Instant(notice.At))),
-    };
+    public static Watch ToCore(this Proto.AlertWatch watch) =>
+        new(watch.Key, Instant(watch.Seen), watch.Open.Read(alert => ToCore(alert)))
+        {
+            Notices = watch.Notices?.Items.Read(notice => new Notice(
+                notice.Channel,
+                RequireDefined((AlertKind)notice.Kind),
+                Instant(notice.At)
+            )),
+        };
 
-    private static Proto.AlertWatch ToProto(Watch watch) => new()
-    {
-        Key = watch.Key,
-        Seen = Millis(watch.Seen),
-        Open = { watch.Open.Select(alert => alert.ToProto()) },
-        Notices = watch.Notices is { } notices ? new() { Items = { notices.Select(notice => ToProto(notice)) } } : null,
-    };
+    private static Proto.AlertWatch ToProto(Watch watch) =>
+        new()
+        {
+            Key = watch.Key,
+            Seen = Millis(watch.Seen),
+            Open = { watch.Open.Select(alert => alert.ToProto()) },
+            Notices = watch.Notices is { } notices
+                ? new() { Items = { notices.Select(notice => ToProto(notice)) } }
+                : null,
+        };
 
-    private static Proto.AlertNotice ToProto(Notice notice) => new() { Channel = notice.Channel, Kind = (int)notice.Kind, At = Millis(notice.At) };
+    private static Proto.AlertNotice ToProto(Notice notice) =>
+        new()
+        {
+            Channel = notice.Channel,
+            Kind = (int)notice.Kind,
+            At = Millis(notice.At),
+        };
 
-    public static Proto.AlertSilence ToProto(this Silence silence) => new()
-    {
-        Id = silence.Id,
-        CreatedAt = Millis(silence.CreatedAt),
-        Until = Millis(silence.Until),
-        By = silence.By,
-        Reason = silence.Reason,
-        Subject = silence.Subject,
-        Jobs = { silence.Jobs },
-        Labels = { silence.Labels.Select(label => ToProto(label)) },
-        Nodes = { silence.Nodes },
-        Kinds = { silence.Kinds.Select(kind => (int)kind) },
-    };
+    public static Proto.AlertSilence ToProto(this Silence silence) =>
+        new()
+        {
+            Id = silence.Id,
+            CreatedAt = Millis(silence.CreatedAt),
+            Until = Millis(silence.Until),
+            By = silence.By,
+            Reason = silence.Reason,
+            Subject = silence.Subject,
+            Jobs = { silence.Jobs },
+            Labels = { silence.Labels.Select(label => ToProto(label)) },
+            Nodes = { silence.Nodes },
+            Kinds = { silence.Kinds.Select(kind => (int)kind) },
+        };
 
     public static Silence ToCore(this Proto.AlertSilence silence) =>
         new(silence.Id, Instant(silence.CreatedAt), Instant(silence.Until), silence.By, silence.Reason)
-    {
-        Subject = silence.Subject,
-        Jobs = [.. silence.Jobs],
-        Labels = silence.Labels.Read(label => label.ToCore()),
-        Nodes = [.. silence.Nodes],
-        Kinds = silence.Kinds.Read(kind => RequireDefined((AlertKind)kind)),
-    };
+        {
+            Subject = silence.Subject,
+            Jobs = [.. silence.Jobs],
+            Labels = silence.Labels.Read(label => label.ToCore()),
+            Nodes = [.. silence.Nodes],
+            Kinds = silence.Kinds.Read(kind => RequireDefined((AlertKind)kind)),
+        };
 
     public static partial Proto.AlertEntry ToProto(this AlertEntry model);
-    public static AlertEntry ToCore(this Proto.AlertEntry entry) => Plain(entry) with { Floor = Instant(entry.HasFloor, entry.Floor) };
+
+    public static AlertEntry ToCore(this Proto.AlertEntry entry) =>
+        Plain(entry) with
+        {
+            Floor = Instant(entry.HasFloor, entry.Floor),
+        };
 
     [UserMapping(Default = false)]
     private static partial AlertEntry Plain(Proto.AlertEntry proto);
 
     public static partial Proto.TestAlert ToProto(this TestAlert model);
+
     public static TestAlert ToCore(Proto.TestAlert test) =>
-        new(test.Channel, test.Job, test.Labels.Read(), new Owner(test.OwnerName, test.OwnerEmail)) { ShortName = test.ShortName };
+        new(test.Channel, test.Job, test.Labels.Read(), new Owner(test.OwnerName, test.OwnerEmail))
+        {
+            ShortName = test.ShortName,
+        };
 
     public static Proto.Alert ToProto(this Alert alert)
     {
         var proto = Plain(alert);
-        if (alert.Troubles.Any(kind => kind > AlertKind.Test)) proto.ExactKinds.Add(alert.Was.Prepend(alert.Kind).Select(kind => (int)kind));
+        if (alert.Troubles.Any(kind => kind > AlertKind.Test))
+            proto.ExactKinds.Add(alert.Was.Prepend(alert.Kind).Select(kind => (int)kind));
         return proto;
     }
 
@@ -88,41 +134,61 @@ internal static partial class WireMapper
 
     private static string CodeOf(MissReason reason) => reason == MissReason.Unclassified ? "" : reason.Code();
 
-    private static int ToLegacyKindNumber(AlertKind kind) => (int)(kind switch { AlertKind.Stalled => AlertKind.Late, AlertKind.Paused => AlertKind.Skipped, _ => kind });
+    private static int ToLegacyKindNumber(AlertKind kind) =>
+        (int)(
+            kind switch
+            {
+                AlertKind.Stalled => AlertKind.Late,
+                AlertKind.Paused => AlertKind.Skipped,
+                _ => kind,
+            }
+        );
 
-    private static Alert ToCore(Proto.Alert alert) => new(
-        RequireDefined((AlertKind)alert.ExactKinds.FirstOrDefault(alert.Kind)), alert.Subject, Instant(alert.At), alert.Cause)
-    {
-        Id = alert.Id,
-        Was = [.. (alert.ExactKinds.Count > 0 ? alert.ExactKinds.Skip(1) : alert.Was).Select(kind => RequireDefined((AlertKind)kind))],
-        Labels = alert.Labels.Read(),
-        Owner = new Owner(alert.OwnerName, alert.OwnerEmail),
-        Execution = alert.Execution,
-        Node = alert.Node,
-        Reason = MissReasons.FromCode(alert.Reason),
-        IsOngoing = alert.IsOngoing,
-        ShortName = alert.ShortName,
-        Output = alert.Output,
-        Downstream = [.. alert.Downstream],
-        Description = alert.Description,
-        Runbook = alert.Runbook,
-        IsClosed = alert.IsClosed,
-        Acknowledged = alert.Acknowledged is { } given ? ToCore(given) : null,
-        ClearedAt = Instant(alert.HasClearedAt, alert.ClearedAt),
-        SilencedUntil = Instant(alert.HasSilencedUntil, alert.SilencedUntil),
-    };
+    private static Alert ToCore(Proto.Alert alert) =>
+        new(
+            RequireDefined((AlertKind)alert.ExactKinds.FirstOrDefault(alert.Kind)),
+            alert.Subject,
+            Instant(alert.At),
+            alert.Cause
+        )
+        {
+            Id = alert.Id,
+            Was =
+            [
+                .. (alert.ExactKinds.Count > 0 ? alert.ExactKinds.Skip(1) : alert.Was).Select(kind =>
+                    RequireDefined((AlertKind)kind)
+                ),
+            ],
+            Labels = alert.Labels.Read(),
+            Owner = new Owner(alert.OwnerName, alert.OwnerEmail),
+            Execution = alert.Execution,
+            Node = alert.Node,
+            Reason = MissReasons.FromCode(alert.Reason),
+            IsOngoing = alert.IsOngoing,
+            ShortName = alert.ShortName,
+            Output = alert.Output,
+            Downstream = [.. alert.Downstream],
+            Description = alert.Description,
+            Runbook = alert.Runbook,
+            IsClosed = alert.IsClosed,
+            Acknowledged = alert.Acknowledged is { } given ? ToCore(given) : null,
+            ClearedAt = Instant(alert.HasClearedAt, alert.ClearedAt),
+            SilencedUntil = Instant(alert.HasSilencedUntil, alert.SilencedUntil),
+        };
 
     public static partial Proto.AlertDelivery ToProto(this Delivery model);
 
-    private static Delivery ToCore(Proto.AlertDelivery delivery) => Plain(delivery) with
-    {
-        FirstTriedAt = Instant(delivery.HasFirstTriedAt, delivery.FirstTriedAt),
-        RetryAt = Instant(delivery.HasRetryAt, delivery.RetryAt),
-    };
+    private static Delivery ToCore(Proto.AlertDelivery delivery) =>
+        Plain(delivery) with
+        {
+            FirstTriedAt = Instant(delivery.HasFirstTriedAt, delivery.FirstTriedAt),
+            RetryAt = Instant(delivery.HasRetryAt, delivery.RetryAt),
+        };
 
     [UserMapping(Default = false)]
     private static partial Delivery Plain(Proto.AlertDelivery proto);
 
     private static int Convert(DeliveryState word) => (int)word;
+
     private static DeliveryState ToDeliveryState(int number) => RequireDefined((DeliveryState)number);
 }

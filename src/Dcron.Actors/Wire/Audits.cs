@@ -8,23 +8,26 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Proto.WriteAudit ToProto(this WriteAudit model);
+
     public static partial WriteAudit ToCore(this Proto.WriteAudit proto);
 
     [MapNestedProperties(nameof(ReadAudit.Query))]
     public static partial Proto.ReadAudit ToProto(this ReadAudit model);
 
-    public static ReadAudit ToCore(Proto.ReadAudit read) => new(
-        new AuditQuery
-        {
-            Who = NullIfEmpty(read.Who),
-            Action = NullIfEmpty(read.Action),
-            Thing = NullIfEmpty(read.Thing),
-            Outcome = NullIfEmpty(read.Outcome) is { } outcome ? Enum.Parse<AuditOutcome>(outcome) : null,
-            From = Instant(read.HasFrom, read.From),
-            To = Instant(read.HasTo, read.To),
-        },
-        NullIfEmpty(read.Cursor),
-        read.Limit);
+    public static ReadAudit ToCore(Proto.ReadAudit read) =>
+        new(
+            new AuditQuery
+            {
+                Who = NullIfEmpty(read.Who),
+                Action = NullIfEmpty(read.Action),
+                Thing = NullIfEmpty(read.Thing),
+                Outcome = NullIfEmpty(read.Outcome) is { } outcome ? Enum.Parse<AuditOutcome>(outcome) : null,
+                From = Instant(read.HasFrom, read.From),
+                To = Instant(read.HasTo, read.To),
+            },
+            NullIfEmpty(read.Cursor),
+            read.Limit
+        );
 
     public static partial Proto.AuditAnswer ToProto(this AuditAnswer model);
 
@@ -32,6 +35,7 @@ internal static partial class WireMapper
         new(answer.Entries.Read(AuditJson.Read), NullIfEmpty(answer.Next), answer.HasFailure ? answer.Failure : null);
 
     private static string? ToJson(AuditEntry entry) => AuditJson.ToText(entry);
+
     private static string Convert(AuditOutcome word) => word.ToString();
 
     [UserMapping(Ignore = true)]

@@ -9,20 +9,35 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Proto.CalendarEntry ToProto(this CalendarEntry model);
+
     public static partial CalendarEntry ToCore(this Proto.CalendarEntry proto);
+
     public static partial Proto.ImportCalendar ToProto(this CalendarCommand.Import model);
+
     public static partial CalendarCommand.Import ToCore(this Proto.ImportCalendar proto);
+
     public static partial Proto.DeleteCalendar ToProto(this CalendarCommand.Delete model);
+
     public static partial CalendarCommand.Delete ToCore(this Proto.DeleteCalendar proto);
+
     public static partial Proto.CalendarAccepted ToProto(this CalendarReply.Accepted model);
+
     public static partial CalendarReply.Accepted ToCore(this Proto.CalendarAccepted proto);
+
     public static partial Proto.CalendarNotFound ToProto(this CalendarReply.NotFound model);
+
     public static partial CalendarReply.NotFound ToCore(this Proto.CalendarNotFound proto);
+
     public static partial Proto.CalendarRefused ToProto(this CalendarReply.Refused model);
+
     public static partial CalendarReply.Refused ToCore(this Proto.CalendarRefused proto);
+
     public static partial Proto.FindCalendar ToProto(this FindCalendar model);
+
     public static partial FindCalendar ToCore(this Proto.FindCalendar proto);
+
     public static partial Proto.CalendarsListed ToProto(this CalendarsListed model);
+
     public static partial CalendarsListed ToCore(this Proto.CalendarsListed proto);
 
     public static partial Proto.Calendar ToProto(this CalendarDefinition model);
@@ -45,15 +60,23 @@ internal static partial class WireMapper
     }
 
     public static partial Proto.PutCalendar ToProto(this CalendarCommand.Put model);
+
     public static CalendarCommand.Put ToCore(this Proto.PutCalendar command) => new(command.Definition.ToCore());
 
     public static partial Proto.CalendarFound ToProto(this CalendarFound model);
-    public static CalendarFound ToCore(this Proto.CalendarFound found) => new(found.Calendar is null ? null : found.Calendar.ToCore());
+
+    public static CalendarFound ToCore(this Proto.CalendarFound found) =>
+        new(found.Calendar is null ? null : found.Calendar.ToCore());
 
     public static Proto.ListCalendars ToProto(this ListCalendars _) => new();
+
     public static ListCalendars ToCore(this Proto.ListCalendars _) => new();
 
-    private static CalendarSummary ToCore(Proto.CalendarSummary summary) => Plain(summary) with { TimeZone = summary.HasTimeZone ? summary.TimeZone : null };
+    private static CalendarSummary ToCore(Proto.CalendarSummary summary) =>
+        Plain(summary) with
+        {
+            TimeZone = summary.HasTimeZone ? summary.TimeZone : null,
+        };
 
     [UserMapping(Default = false)]
     private static partial CalendarSummary Plain(Proto.CalendarSummary proto);
@@ -62,19 +85,28 @@ internal static partial class WireMapper
     private static partial Proto.CalendarWindow? ToProto(CalendarWindow model);
 
     private static CalendarWindow ToCore(Proto.CalendarWindow window, CalendarId calendar) =>
-        new(ScheduleParser.Parse(window.Start, window.HasTimeZone ? window.TimeZone : null, JobId.Of(calendar.Value)), Duration(window.Duration));
+        new(
+            ScheduleParser.Parse(window.Start, window.HasTimeZone ? window.TimeZone : null, JobId.Of(calendar.Value)),
+            Duration(window.Duration)
+        );
 
     private static string CalendarText(CalendarId name) => name.Value;
 
     private static CalendarId CalendarName(string text) =>
-        CalendarId.TryOf(text, out var name) ? name : throw new SerializationException($"'{text}' is not a calendar name: {CalendarId.Rule}.");
+        CalendarId.TryOf(text, out var name)
+            ? name
+            : throw new SerializationException($"'{text}' is not a calendar name: {CalendarId.Rule}.");
 
     private static int DayNumber(DateOnly day) => day.DayNumber;
+
     private static int DayNumber(YearlyDate day) => (day.Month * 100) + day.Day;
+
     private static int DayNumber(DayOfWeek day) => (int)day;
+
     private static DayOfWeek Weekday(int number) => RequireDefined((DayOfWeek)number);
 
     private static DateOnly Day(int number) =>
-        number >= 0 && number <= DateOnly.MaxValue.DayNumber ? DateOnly.FromDayNumber(number) : throw new SerializationException(
-            $"Day {number} is out of range.");
+        number >= 0 && number <= DateOnly.MaxValue.DayNumber
+            ? DateOnly.FromDayNumber(number)
+            : throw new SerializationException($"Day {number} is out of range.");
 }

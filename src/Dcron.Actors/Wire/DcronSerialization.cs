@@ -8,11 +8,15 @@ public static class DcronSerialization
 {
     private const string Resource = "Dcron.Actors.Wire.serialization.conf";
 
-    /// <summary>The strict settings and the binding of every registered type. Must override all other configuration, so that nothing can loosen it.</summary>
+    /// <summary>
+    /// The strict settings and the binding of every registered type. Must override all other configuration, so that
+    /// nothing can loosen it.
+    /// </summary>
     public static Config Config()
     {
         var text = new StringBuilder(ReadStrictSettings()).AppendLine("akka.actor.serialization-bindings {");
-        foreach (var row in WireTable.Rows) text.AppendLine($"  \"{NameOf(row.Type)}\" = dcron");
+        foreach (var row in WireTable.Rows)
+            text.AppendLine($"  \"{NameOf(row.Type)}\" = dcron");
         return ConfigurationFactory.ParseString(text.AppendLine("}").ToString());
     }
 
@@ -28,7 +32,8 @@ public static class DcronSerialization
     private static string NameOf(Type type)
     {
         var assembly = type.Assembly.GetName().Name;
-        if (!type.IsGenericType) return $"{type.FullName}, {assembly}";
+        if (!type.IsGenericType)
+            return $"{type.FullName}, {assembly}";
         var arguments = string.Join(",", type.GetGenericArguments().Select(a => $"[{NameOf(a)}]"));
         return $"{type.GetGenericTypeDefinition().FullName}[{arguments}], {assembly}";
     }

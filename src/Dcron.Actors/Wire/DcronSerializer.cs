@@ -4,7 +4,10 @@ using Akka.Serialization;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>Serializes only the types of <see cref="WireTable"/>, for remoting, the journal and snapshots. Any failure throws a <see cref="SerializationException"/> that names the type or manifest.</summary>
+/// <summary>
+/// Serializes only the types of <see cref="WireTable"/>, for remoting, the journal and snapshots. Any failure throws a
+/// <see cref="SerializationException"/> that names the type or manifest.
+/// </summary>
 public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public const int Number = 4707;
@@ -30,19 +33,25 @@ public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWith
     {
         if (!WireTable.ByManifest.TryGetValue(manifest, out var row))
             throw new SerializationException(
-                $"Manifest '{manifest}' is not known to this version of Dcron: it comes from a newer node or from another program.");
+                $"Manifest '{manifest}' is not known to this version of Dcron: it comes from a newer node or from another program."
+            );
         try
         {
             return row.Read(bytes);
         }
         catch (Exception e)
         {
-            throw new SerializationException($"{row.Type.Name} (manifest '{manifest}', {bytes.Length} bytes) cannot be read: {e.Message}", e);
+            throw new SerializationException(
+                $"{row.Type.Name} (manifest '{manifest}', {bytes.Length} bytes) cannot be read: {e.Message}",
+                e
+            );
         }
     }
 
     private static WireType RowOf(object message) =>
         WireTable.ByType.TryGetValue(message.GetType(), out var row)
             ? row
-            : throw new SerializationException($"{message.GetType()} may not cross nodes or enter the journal: it has no row in {nameof(WireTable)}.");
+            : throw new SerializationException(
+                $"{message.GetType()} may not cross nodes or enter the journal: it has no row in {nameof(WireTable)}."
+            );
 }

@@ -10,34 +10,46 @@ internal static partial class WireMapper
     // Most jobs have no dependencies, and then the field is omitted.
     public static Proto.Following? ToProto(this DependencyInbox inbox)
     {
-        if (inbox == DependencyInbox.None) return null;
+        if (inbox == DependencyInbox.None)
+            return null;
         var proto = new Proto.Following
         {
             Joins = { inbox.Joins.Write(ToProto) },
             Missed = { inbox.Missed.Write(ToProto) },
             Heard = { inbox.UpstreamOffsets.Write(ToProto) },
         };
-        if (inbox.Floor != DateTimeOffset.MinValue) proto.FloorAt = Millis(inbox.Floor);
-        if (inbox.PlannedThrough != DateTimeOffset.MinValue) proto.PlannedThroughAt = Millis(inbox.PlannedThrough);
+        if (inbox.Floor != DateTimeOffset.MinValue)
+            proto.FloorAt = Millis(inbox.Floor);
+        if (inbox.PlannedThrough != DateTimeOffset.MinValue)
+            proto.PlannedThroughAt = Millis(inbox.PlannedThrough);
         return proto;
     }
 
     public static DependencyInbox ToCore(this Proto.Following? inbox)
     {
-        if (inbox is null) return DependencyInbox.None;
+        if (inbox is null)
+            return DependencyInbox.None;
         var floor = inbox.HasFloorAt ? Instant(inbox.FloorAt) : DateTimeOffset.MinValue;
         var plannedThrough = inbox.HasPlannedThroughAt ? Instant(inbox.PlannedThroughAt) : DateTimeOffset.MinValue;
-        return new DependencyInbox(inbox.Joins.Read(ToCore), inbox.Heard.Read(ToCore), floor, plannedThrough) { Missed = inbox.Missed.Read(ToCore) };
+        return new DependencyInbox(inbox.Joins.Read(ToCore), inbox.Heard.Read(ToCore), floor, plannedThrough)
+        {
+            Missed = inbox.Missed.Read(ToCore),
+        };
     }
 
-    public static Proto.Telling? ToProto(this ParentOutbox outbox) => outbox == ParentOutbox.None ? null : Plain(outbox);
+    public static Proto.Telling? ToProto(this ParentOutbox outbox) =>
+        outbox == ParentOutbox.None ? null : Plain(outbox);
 
     public static ParentOutbox ToCore(this Proto.Telling? outbox) => outbox is null ? ParentOutbox.None : Plain(outbox);
 
     private static partial Proto.Telling Plain(ParentOutbox model);
+
     private static partial ParentOutbox Plain(Proto.Telling proto);
+
     public static partial Proto.Heard ToProto(this ParentOffset model);
+
     public static partial ParentOffset ToCore(this Proto.Heard proto);
+
     public static partial ParentEnd ToCore(this Proto.ParentEnd proto);
 
     [MapProperty(nameof(Join.Due), nameof(Join.Due), Use = nameof(Seconds))]
@@ -63,14 +75,19 @@ internal static partial class WireMapper
     [MapProperty(nameof(Backfill.Left), nameof(Backfill.Left), Use = nameof(AddDueTimes))]
     public static partial Proto.Backfill ToProto(this Backfill model);
 
-    public static Backfill ToCore(this Proto.Backfill backfill) => Plain(backfill) with { EndedAt = Instant(backfill.HasEndedAt, backfill.EndedAt) };
+    public static Backfill ToCore(this Proto.Backfill backfill) =>
+        Plain(backfill) with
+        {
+            EndedAt = Instant(backfill.HasEndedAt, backfill.EndedAt),
+        };
 
     [MapProperty(nameof(Backfill.Left), nameof(Backfill.Left), Use = nameof(DueTimes))]
     [UserMapping(Default = false)]
     private static partial Backfill Plain(Proto.Backfill proto);
 
     [UserMapping(Default = false)]
-    private static void AddDueTimes(ImmutableArray<DateTimeOffset> times, RepeatedField<long>? seconds) => seconds!.AddRange(times.Write(ToDueSeconds));
+    private static void AddDueTimes(ImmutableArray<DateTimeOffset> times, RepeatedField<long>? seconds) =>
+        seconds!.AddRange(times.Write(ToDueSeconds));
 
     [UserMapping(Default = false)]
     private static ImmutableArray<DateTimeOffset> DueTimes(RepeatedField<long> seconds) => seconds.Read(ToDueTime);

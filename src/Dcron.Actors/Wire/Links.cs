@@ -9,28 +9,45 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Proto.RollChange ToProto(this RegistryChange model);
+
     public static partial RegistryChange ToCore(this Proto.RollChange proto);
+
     public static partial Proto.RollTold ToProto(this RegistryUpdate model);
+
     public static partial RegistryUpdate ToCore(this Proto.RollTold proto);
+
     public static partial Proto.LinesTold ToProto(this ConnectionsReport model);
+
     public static partial ConnectionsReport ToCore(this Proto.LinesTold proto);
+
     public static partial Proto.HubView ToProto(this GatewayView model);
+
     public static partial GatewayView ToCore(this Proto.HubView proto);
+
     public static partial Proto.LinkAdmitted ToProto(this LinkAdmitted model);
+
     public static partial LinkAdmitted ToCore(this Proto.LinkAdmitted proto);
+
     public static partial Proto.LinkRefused ToProto(this LinkRefused model);
+
     public static partial LinkRefused ToCore(this Proto.LinkRefused proto);
+
     public static partial Proto.LinkFarewell ToProto(this LinkShutdown model);
+
     public static partial LinkShutdown ToCore(this Proto.LinkFarewell proto);
+
     [MapProperty(nameof(Proto.LinkedNode.Warrant), nameof(LinkedNode.Lease))]
     public static partial LinkedNode ToCore(this Proto.LinkedNode proto);
 
     [MapProperty(nameof(LinkedNode.Lease), nameof(Proto.LinkedNode.Warrant))]
     private static partial Proto.LinkedNode? ToProto(LinkedNode model);
+
     public static partial BarredExecutor ToCore(this Proto.LinkBar proto);
 
     public static partial Proto.LinkCall ToProto(this LinkCall model);
-    public static LinkCall ToCore(this Proto.LinkCall call) => new(Require(call.Node).ToCore(), call.Term, checked((ushort)call.Port));
+
+    public static LinkCall ToCore(this Proto.LinkCall call) =>
+        new(Require(call.Node).ToCore(), call.Term, checked((ushort)call.Port));
 
     private static RegistryChange Required(Proto.RollChange? change) => Require(change).ToCore();
 
@@ -38,15 +55,23 @@ internal static partial class WireMapper
         new(ToIncarnation(absence.Process), Instant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft);
 
     private static int Convert(LinkOffer word) => (int)word;
+
     private static LinkOffer ToLinkOffer(int number) => RequireDefined((LinkOffer)number);
 
     public static Proto.AskLinked ToProto(AskLinked asked)
     {
         var row = WireTable.ByType[asked.Question.GetType()];
-        return new() { Node = asked.Node, Manifest = row.Manifest, Question = ByteString.CopyFrom(row.Write(asked.Question)), IsPassedOn = asked.IsPassedOn };
+        return new()
+        {
+            Node = asked.Node,
+            Manifest = row.Manifest,
+            Question = ByteString.CopyFrom(row.Write(asked.Question)),
+            IsPassedOn = asked.IsPassedOn,
+        };
     }
 
-    // Allow only the listed queries: the executor trusts this as coming from a scheduler node, so it must not carry orders.
+    // Allow only the listed queries: the executor trusts this as coming from a scheduler node, so it must not carry
+    // orders.
     public static AskLinked ToCore(Proto.AskLinked asked) =>
         WireTable.ByManifest.TryGetValue(asked.Manifest, out var row) && AskLinked.Questions.Contains(row.Type)
             ? new(asked.Node, row.Read(asked.Question.ToByteArray()), asked.IsPassedOn)

@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Wire;
 
-/// <summary>Counts the encoded bytes of one message while it is filled. It accepts the first item of any size, so a sender always makes progress.</summary>
+/// <summary>
+/// Counts the encoded bytes of one message while it is filled. It accepts the first item of any size, so a sender
+/// always makes progress.
+/// </summary>
 internal sealed class MessageBudget(int maxBytes = MessageSize.BatchBytes)
 {
     public int Bytes { get; private set; }
@@ -8,7 +11,8 @@ internal sealed class MessageBudget(int maxBytes = MessageSize.BatchBytes)
     /// <summary>Returns false if the item belongs in the next message.</summary>
     public bool TryAdd(int itemBytes)
     {
-        if (Bytes > 0 && Bytes + (long)itemBytes > maxBytes) return false;
+        if (Bytes > 0 && Bytes + (long)itemBytes > maxBytes)
+            return false;
         Bytes += itemBytes;
         return true;
     }
@@ -20,10 +24,13 @@ internal sealed class MessageBudget(int maxBytes = MessageSize.BatchBytes)
         return [.. items.TakeWhile(item => budget.TryAdd(sizeOf(item)))];
     }
 
-    /// <summary>All items, in order, as batches of at most <paramref name="maxCount"/> items and <see cref="MessageSize.BatchBytes"/>.</summary>
+    /// <summary>
+    /// All items, in order, as batches of at most <paramref name="maxCount"/> items and
+    /// <see cref="MessageSize.BatchBytes"/>.
+    /// </summary>
     public static IEnumerable<ImmutableArray<T>> Split<T>(List<T> items, int maxCount, Func<T, int> sizeOf)
     {
-        for (var from = 0; from < items.Count;)
+        for (var from = 0; from < items.Count; )
         {
             var batch = Take(items.Skip(from).Take(maxCount), sizeOf, MessageSize.BatchBytes);
             from += batch.Length;

@@ -4,15 +4,21 @@ using Google.Protobuf;
 namespace Dcron.Actors.Wire;
 
 /// <summary>
-/// The size limit of messages between nodes, and the encoded size of what they carry. Sizes come from the serializer's own mappings, so a
-/// new field is counted without a change here. Senders fill messages through a <see cref="MessageBudget"/>.
+/// The size limit of messages between nodes, and the encoded size of what they carry. Sizes come from the serializer's
+/// own mappings, so a new field is counted without a change here. Senders fill messages through a
+/// <see cref="MessageBudget"/>.
 /// </summary>
 internal static class MessageSize
 {
-    /// <summary>The maximum payload of a message. The rest of a 4 MB frame, of remoting or of a link, is for headers and envelopes.</summary>
+    /// <summary>
+    /// The maximum payload of a message. The rest of a 4 MB frame, of remoting or of a link, is for headers and
+    /// envelopes.
+    /// </summary>
     public const int MaxBytes = 3_900_000;
 
-    /// <summary>The target size of a batch in a stream. Heartbeats share the connection, and must not wait behind a full frame.</summary>
+    /// <summary>
+    /// The target size of a batch in a stream. Heartbeats share the connection, and must not wait behind a full frame.
+    /// </summary>
     public const int BatchBytes = 512 * 1024;
 
     /// <summary>The maximum size of a repeated field's tag.</summary>

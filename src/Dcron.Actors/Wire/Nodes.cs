@@ -8,51 +8,81 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Proto.AskMembership ToProto(this AskMembership model);
+
     public static partial AskMembership ToCore(this Proto.AskMembership proto);
+
     public static partial Proto.MembershipSaid ToProto(this MembershipSaid model);
+
     public static partial MembershipSaid ToCore(this Proto.MembershipSaid proto);
+
     public static partial ListedNode ToCore(this Proto.ListedNode proto);
+
     public static partial ListChange ToCore(this Proto.ListChange proto);
+
     public static partial Drain ToCore(this Proto.Drain proto);
+
     public static partial Proto.Drains ToProto(this Drains model);
+
     public static partial Drains ToCore(this Proto.Drains proto);
+
     public static partial Proto.UndrainNode ToProto(this UndrainNode model);
+
     public static partial UndrainNode ToCore(this Proto.UndrainNode proto);
+
     public static partial Proto.DrainAnswer ToProto(this DrainAnswer model);
+
     public static partial DrainAnswer ToCore(this Proto.DrainAnswer proto);
+
     public static partial Proto.Depart ToProto(this LeaveCluster model);
+
     public static partial LeaveCluster ToCore(this Proto.Depart proto);
+
     public static partial Proto.DownNodes ToProto(this DownNodes model);
+
     public static partial DownNodes ToCore(this Proto.DownNodes proto);
+
     public static partial Proto.MemberReloaded ToProto(this MemberReloaded model);
-    public static MemberReloaded ToCore(this Proto.MemberReloaded proto) => new(ToIncarnation(proto.From), Require(proto.Profile).ToCore());
+
+    public static MemberReloaded ToCore(this Proto.MemberReloaded proto) =>
+        new(ToIncarnation(proto.From), Require(proto.Profile).ToCore());
+
     public static partial Proto.SchedulerBeat ToProto(this SchedulerBeat model);
+
     public static partial SchedulerBeat ToCore(this Proto.SchedulerBeat proto);
 
     public static Proto.Departing ToProto(this Departing _) => new();
+
     public static Departing ToCore(this Proto.Departing _) => new();
 
     public static partial Proto.NodeProfile ToProto(this NodeProfile model);
 
-    public static NodeProfile ToCore(this Proto.NodeProfile profile) => Plain(profile) with
-    {
-        ReloadProblem = profile.HasReloadProblem ? profile.ReloadProblem : null,
-        Exposure = profile.HasExposure ? profile.Exposure : null,
-    };
+    public static NodeProfile ToCore(this Proto.NodeProfile profile) =>
+        Plain(profile) with
+        {
+            ReloadProblem = profile.HasReloadProblem ? profile.ReloadProblem : null,
+            Exposure = profile.HasExposure ? profile.Exposure : null,
+        };
 
     [UserMapping(Default = false)]
     private static partial NodeProfile Plain(Proto.NodeProfile proto);
 
     public static partial Proto.DrainNode ToProto(this DrainNode model);
-    public static DrainNode ToCore(this Proto.DrainNode asked) => new(asked.Node, asked.Reason, asked.By) { At = Instant(asked.HasAt, asked.At) };
+
+    public static DrainNode ToCore(this Proto.DrainNode asked) =>
+        new(asked.Node, asked.Reason, asked.By) { At = Instant(asked.HasAt, asked.At) };
 
     public static partial Proto.AskAttempts ToProto(this AskAttempts model);
-    public static AskAttempts ToCore(this Proto.AskAttempts asked) => new(asked.Max) { Job = asked.HasJob ? JobId.Of(asked.Job) : null };
+
+    public static AskAttempts ToCore(this Proto.AskAttempts asked) =>
+        new(asked.Max) { Job = asked.HasJob ? JobId.Of(asked.Job) : null };
 
     public static partial Proto.NodeAttempts ToProto(this NodeAttempts model);
 
     public static NodeAttempts ToCore(this Proto.NodeAttempts attempts) =>
-        Plain(attempts) with { WaitReason = attempts.HasWaitReason ? attempts.WaitReason : null };
+        Plain(attempts) with
+        {
+            WaitReason = attempts.HasWaitReason ? attempts.WaitReason : null,
+        };
 
     [UserMapping(Default = false)]
     private static partial NodeAttempts Plain(Proto.NodeAttempts proto);
@@ -60,18 +90,41 @@ internal static partial class WireMapper
     private static Proto.NodeAttempt? ToNodeAttempt(AttemptView attempt)
     {
         var startAt = attempt.StartAt ?? attempt.Id.Execution.Due;
-        var proto = new Proto.NodeAttempt { Id = attempt.Id.ToProto(), State = attempt.State.ToWireName(), StartAt = Millis(startAt) };
-        if (attempt.StartedAt is { } started) proto.StartedAt = Millis(started);
+        var proto = new Proto.NodeAttempt
+        {
+            Id = attempt.Id.ToProto(),
+            State = attempt.State.ToWireName(),
+            StartAt = Millis(startAt),
+        };
+        if (attempt.StartedAt is { } started)
+            proto.StartedAt = Millis(started);
         return proto;
     }
 
     private static AttemptView ToCore(Proto.NodeAttempt attempt) =>
-        new(attempt.Id.ToCore(), ToAttemptState(attempt.State), Instant(attempt.StartAt), Instant(attempt.HasStartedAt, attempt.StartedAt), Result: null);
+        new(
+            attempt.Id.ToCore(),
+            ToAttemptState(attempt.State),
+            Instant(attempt.StartAt),
+            Instant(attempt.HasStartedAt, attempt.StartedAt),
+            Result: null
+        );
 
     public static JournalView ToCore(this Proto.JournalView journal) =>
-        new(journal.Id, journal.SequenceNr, journal.Snapshot, journal.HasLastWrite ? Duration(journal.LastWrite) : null);
+        new(
+            journal.Id,
+            journal.SequenceNr,
+            journal.Snapshot,
+            journal.HasLastWrite ? Duration(journal.LastWrite) : null
+        );
 
-    private static Proto.TermBegan? ToProto(TermView term) => new() { Term = term.Term, Node = term.Node, At = Millis(term.Since) };
+    private static Proto.TermBegan? ToProto(TermView term) =>
+        new()
+        {
+            Term = term.Term,
+            Node = term.Node,
+            At = Millis(term.Since),
+        };
 
     public static TermView ToView(this Proto.TermBegan term) => new(term.Term, term.Node, Instant(term.At));
 
@@ -79,36 +132,54 @@ internal static partial class WireMapper
     private static partial Proto.ExpectedDue? ToProto(ExpectedDue model);
 
     private static ExpectedDue ToCore(Proto.ExpectedDue expected) =>
-        new(ToJobId(expected.Job), ToDueTime(expected.Due), expected.Schedule, expected.HasTimeZone ? expected.TimeZone : null);
+        new(
+            ToJobId(expected.Job),
+            ToDueTime(expected.Due),
+            expected.Schedule,
+            expected.HasTimeZone ? expected.TimeZone : null
+        );
 
     public static Proto.Roster? ToProto(this Roster roster)
     {
-        if (roster.Changes.IsEmpty) return null;
+        if (roster.Changes.IsEmpty)
+            return null;
         var proto = new Proto.Roster { Changes = { roster.Changes.Write(ToProto) } };
-        if (roster.KnownSince != DateTimeOffset.MinValue) proto.KnownSinceAt = Millis(roster.KnownSince);
+        if (roster.KnownSince != DateTimeOffset.MinValue)
+            proto.KnownSinceAt = Millis(roster.KnownSince);
         return proto;
     }
 
     public static Roster ToCore(this Proto.Roster? roster)
     {
-        if (roster is null) return Roster.None;
-        return new Roster(roster.Changes.Read(ToCore), roster.HasKnownSinceAt ? Instant(roster.KnownSinceAt) : DateTimeOffset.MinValue);
+        if (roster is null)
+            return Roster.None;
+        return new Roster(
+            roster.Changes.Read(ToCore),
+            roster.HasKnownSinceAt ? Instant(roster.KnownSinceAt) : DateTimeOffset.MinValue
+        );
     }
 
     public static partial Proto.RosterChange ToProto(this RosterChange model);
+
     public static partial RosterChange ToCore(this Proto.RosterChange proto);
 
     public static partial Proto.AdoptingProcess ToProto(this AdoptingProcess model);
+
     public static partial AdoptingProcess ToCore(this Proto.AdoptingProcess proto);
 
     private static Proto.NodeStanding Convert(NodeStanding word) => (Proto.NodeStanding)(int)RequireDefined(word);
+
     private static NodeStanding Convert(Proto.NodeStanding word) => RequireDefined((NodeStanding)(int)word);
+
     private static int Convert(ListChangeKind word) => (int)RequireDefined(word);
+
     private static ListChangeKind ToListChangeKind(int number) => RequireDefined((ListChangeKind)number);
 
     private static Proto.Stalls ToProto(ImmutableArray<Stall> stalls) => new() { Items = { stalls.Write(ToProto) } };
+
     private static ImmutableArray<Stall> ToCore(Proto.Stalls stalls) => stalls.Items.Read(ToCore);
 
     public static partial Proto.Stall ToProto(this Stall model);
+
     public static partial Stall ToCore(this Proto.Stall proto);
 }

@@ -8,34 +8,57 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Proto.Hello ToProto(this Hello model);
+
     public static partial Hello ToCore(this Proto.Hello proto);
+
     public static partial Proto.LedgerReport ToProto(this LedgerReport model);
+
     public static partial LedgerReport ToCore(this Proto.LedgerReport proto);
+
     public static partial Proto.OrdersTaken ToProto(this OrdersTaken model);
+
     public static partial OrdersTaken ToCore(this Proto.OrdersTaken proto);
+
     public static partial Proto.AskOutput ToProto(this AskOutput model);
+
     public static partial AskOutput ToCore(this Proto.AskOutput proto);
+
     public static partial Proto.OutputRead ToProto(this OutputRead model);
+
     public static partial OutputRead ToCore(this Proto.OutputRead proto);
 
     public static Proto.OrderBatch ToProto(this OrderBatch batch) =>
-        new() { Term = batch.Term, To = batch.To.Value, Number = batch.Number, Orders = { batch.Orders.Write(ToProto) } };
+        new()
+        {
+            Term = batch.Term,
+            To = batch.To.Value,
+            Number = batch.Number,
+            Orders = { batch.Orders.Write(ToProto) },
+        };
 
-    public static OrderBatch ToCore(this Proto.OrderBatch batch) => new(batch.Term, ToIncarnation(batch.To), batch.Number, batch.Orders.Read(ToCore));
+    public static OrderBatch ToCore(this Proto.OrderBatch batch) =>
+        new(batch.Term, ToIncarnation(batch.To), batch.Number, batch.Orders.Read(ToCore));
 
     public static Proto.ReportBatch ToProto(this ReportBatch batch) =>
-        new() { Term = batch.Term, From = batch.From.Value, Reports = { batch.Reports.Write(ToProto) } };
+        new()
+        {
+            Term = batch.Term,
+            From = batch.From.Value,
+            Reports = { batch.Reports.Write(ToProto) },
+        };
 
-    public static ReportBatch ToCore(this Proto.ReportBatch batch) => new(batch.Term, ToIncarnation(batch.From), batch.Reports.Read(ToCore));
+    public static ReportBatch ToCore(this Proto.ReportBatch batch) =>
+        new(batch.Term, ToIncarnation(batch.From), batch.Reports.Read(ToCore));
 
     public static partial Proto.PulseRequest ToProto(this PulseRequest model);
 
-    public static PulseRequest ToCore(this Proto.PulseRequest pulse) => Plain(pulse) with
-    {
-        RoundTrip = pulse.HasRoundTrip ? Duration(pulse.RoundTrip) : null,
-        ShimProblem = pulse.HasShimProblem ? pulse.ShimProblem : null,
-        CrontabProblem = pulse.HasCrontabProblem ? pulse.CrontabProblem : null,
-    };
+    public static PulseRequest ToCore(this Proto.PulseRequest pulse) =>
+        Plain(pulse) with
+        {
+            RoundTrip = pulse.HasRoundTrip ? Duration(pulse.RoundTrip) : null,
+            ShimProblem = pulse.HasShimProblem ? pulse.ShimProblem : null,
+            CrontabProblem = pulse.HasCrontabProblem ? pulse.CrontabProblem : null,
+        };
 
     [UserMapping(Default = false)]
     private static partial PulseRequest Plain(Proto.PulseRequest proto);
@@ -46,82 +69,120 @@ internal static partial class WireMapper
         new(notice.Term, ToIncarnation(notice.From)) { StoppedBy = Instant(notice.HasStoppedBy, notice.StoppedBy) };
 
     public static partial Proto.PortRefused ToProto(this PortRefused model);
-    public static PortRefused ToCore(this Proto.PortRefused vote) => new(ToIncarnation(vote.Of), ToIncarnation(vote.By), Instant(vote.HasStoppedBy, vote.StoppedBy));
+
+    public static PortRefused ToCore(this Proto.PortRefused vote) =>
+        new(ToIncarnation(vote.Of), ToIncarnation(vote.By), Instant(vote.HasStoppedBy, vote.StoppedBy));
 
     public static Proto.Pulse ToProto(this Pulse pulse)
     {
-        var proto = new Proto.Pulse { Term = pulse.Term, To = pulse.To.Value, Stamp = pulse.Stamp, HasList = pulse.Verdict.HasList, Spares = pulse.Verdict.KeepsExecutor };
-        if (pulse.Verdict.ObservationAge is { } age) proto.LookAgeMs = (long)Math.Ceiling(age.TotalMilliseconds);
+        var proto = new Proto.Pulse
+        {
+            Term = pulse.Term,
+            To = pulse.To.Value,
+            Stamp = pulse.Stamp,
+            HasList = pulse.Verdict.HasList,
+            Spares = pulse.Verdict.KeepsExecutor,
+        };
+        if (pulse.Verdict.ObservationAge is { } age)
+            proto.LookAgeMs = (long)Math.Ceiling(age.TotalMilliseconds);
         return proto;
     }
 
-    public static Pulse ToCore(this Proto.Pulse pulse) => new(pulse.Term, ToIncarnation(pulse.To), pulse.Stamp)
-    {
-        Verdict = new MembershipVerdict(pulse.HasList, pulse.Spares, pulse.HasLookAgeMs ? TimeSpan.FromMilliseconds(pulse.LookAgeMs) : null),
-    };
+    public static Pulse ToCore(this Proto.Pulse pulse) =>
+        new(pulse.Term, ToIncarnation(pulse.To), pulse.Stamp)
+        {
+            Verdict = new MembershipVerdict(
+                pulse.HasList,
+                pulse.Spares,
+                pulse.HasLookAgeMs ? TimeSpan.FromMilliseconds(pulse.LookAgeMs) : null
+            ),
+        };
 
     private static LedgerEntry ToCore(Proto.LedgerEntry entry) =>
-        new(entry.Id.ToCore(), RequireDefined((LedgerPhase)(int)entry.Phase), Instant(entry.HasStartedAt, entry.StartedAt)) { Adopted = entry.Adopted };
+        new(
+            entry.Id.ToCore(),
+            RequireDefined((LedgerPhase)(int)entry.Phase),
+            Instant(entry.HasStartedAt, entry.StartedAt)
+        )
+        {
+            Adopted = entry.Adopted,
+        };
 
     private static Proto.LedgerPhase Convert(LedgerPhase word) => (Proto.LedgerPhase)(int)RequireDefined(word);
 
-    public static Proto.Order ToProto(this Order order) => order switch
-    {
-        Order.Arm arm => new() { Arm = ToProto(arm.Attempt) },
-        Order.Disarm disarm => new() { Disarm = disarm.Attempt.ToProto(), Revocation = disarm.Revocation },
-        Order.Kill kill => new() { Kill = new() { Attempt = kill.Attempt.ToProto(), Reason = kill.Reason } },
-        Order.CutOff cutOff => new() { CutOff = cutOff.Attempt.ToProto() },
-        Order.SyncCrontabs => new() { SyncCrontabs = true },
-        Order.Acknowledge acknowledge => new() { Acknowledge = acknowledge.Attempt.ToProto() },
-        _ => throw UnknownKindError("Order", order.GetType().Name),
-    };
+    public static Proto.Order ToProto(this Order order) =>
+        order switch
+        {
+            Order.Arm arm => new() { Arm = ToProto(arm.Attempt) },
+            Order.Disarm disarm => new() { Disarm = disarm.Attempt.ToProto(), Revocation = disarm.Revocation },
+            Order.Kill kill => new()
+            {
+                Kill = new() { Attempt = kill.Attempt.ToProto(), Reason = kill.Reason },
+            },
+            Order.CutOff cutOff => new() { CutOff = cutOff.Attempt.ToProto() },
+            Order.SyncCrontabs => new() { SyncCrontabs = true },
+            Order.Acknowledge acknowledge => new() { Acknowledge = acknowledge.Attempt.ToProto() },
+            _ => throw UnknownKindError("Order", order.GetType().Name),
+        };
 
-    private static Order ToCore(Proto.Order order) => order.KindCase switch
-    {
-        Proto.Order.KindOneofCase.Arm => new Order.Arm(ToCore(order.Arm)),
-        Proto.Order.KindOneofCase.Disarm => new Order.Disarm(order.Disarm.ToCore(), order.Revocation),
-        Proto.Order.KindOneofCase.Kill => new Order.Kill(order.Kill.Attempt.ToCore(), order.Kill.Reason),
-        Proto.Order.KindOneofCase.CutOff => new Order.CutOff(order.CutOff.ToCore()),
-        Proto.Order.KindOneofCase.SyncCrontabs => new Order.SyncCrontabs(),
-        Proto.Order.KindOneofCase.Acknowledge => new Order.Acknowledge(order.Acknowledge.ToCore()),
-        _ => throw UnknownKindError("Order", order.KindCase),
-    };
+    private static Order ToCore(Proto.Order order) =>
+        order.KindCase switch
+        {
+            Proto.Order.KindOneofCase.Arm => new Order.Arm(ToCore(order.Arm)),
+            Proto.Order.KindOneofCase.Disarm => new Order.Disarm(order.Disarm.ToCore(), order.Revocation),
+            Proto.Order.KindOneofCase.Kill => new Order.Kill(order.Kill.Attempt.ToCore(), order.Kill.Reason),
+            Proto.Order.KindOneofCase.CutOff => new Order.CutOff(order.CutOff.ToCore()),
+            Proto.Order.KindOneofCase.SyncCrontabs => new Order.SyncCrontabs(),
+            Proto.Order.KindOneofCase.Acknowledge => new Order.Acknowledge(order.Acknowledge.ToCore()),
+            _ => throw UnknownKindError("Order", order.KindCase),
+        };
 
     public static partial Proto.ArmedAttempt ToProto(this ArmedAttempt model);
 
-    public static ArmedAttempt ToCore(Proto.ArmedAttempt attempt) => new(
-        attempt.Id.ToCore(),
-        Instant(attempt.StartAt),
-        MapEnum(attempt.Trigger),
-        attempt.Revision,
-        attempt.Work.ToCore(),
-        attempt.HasTimeout ? Duration(attempt.Timeout) : null,
-        Duration(attempt.KillGrace),
-        attempt.History.ToCore())
-    {
-        Overlap = Convert(attempt.Overlap),
-        Exclusive = attempt.Exclusive,
-        RetryPossible = attempt.RetryPossible,
-        PlannedAt = Instant(attempt.HasPlannedAt, attempt.PlannedAt),
-        StartBy = Instant(attempt.HasStartBy, attempt.StartBy),
-        TurnAt = Instant(attempt.HasTurnAt, attempt.TurnAt),
-        Request = attempt.Request.ToCore(),
-        CopyOutput = attempt.CopyOutput.Read(ToCore),
-        LineDigest = attempt.HasLineDigest ? attempt.LineDigest : null,
-        Labels = attempt.Labels.Read(),
-    };
+    public static ArmedAttempt ToCore(Proto.ArmedAttempt attempt) =>
+        new(
+            attempt.Id.ToCore(),
+            Instant(attempt.StartAt),
+            MapEnum(attempt.Trigger),
+            attempt.Revision,
+            attempt.Work.ToCore(),
+            attempt.HasTimeout ? Duration(attempt.Timeout) : null,
+            Duration(attempt.KillGrace),
+            attempt.History.ToCore()
+        )
+        {
+            Overlap = Convert(attempt.Overlap),
+            Exclusive = attempt.Exclusive,
+            RetryPossible = attempt.RetryPossible,
+            PlannedAt = Instant(attempt.HasPlannedAt, attempt.PlannedAt),
+            StartBy = Instant(attempt.HasStartBy, attempt.StartBy),
+            TurnAt = Instant(attempt.HasTurnAt, attempt.TurnAt),
+            Request = attempt.Request.ToCore(),
+            CopyOutput = attempt.CopyOutput.Read(ToCore),
+            LineDigest = attempt.HasLineDigest ? attempt.LineDigest : null,
+            Labels = attempt.Labels.Read(),
+        };
 
     public static Proto.Report ToProto(this Report report)
     {
         var proto = new Proto.Report { Attempt = report.Attempt.ToProto() };
         switch (report)
         {
-            case Report.Started started: proto.Started = Millis(started.At); break;
-            case Report.Finished finished: proto.Finished = finished.Result.ToProto(); break;
-            case Report.Disarmed disarmed: proto.Disarmed = new();
-proto.Revocation = disarmed.Revocation; break;
-            case Report.DisarmRefused: proto.DisarmRefused = new(); break;
-            default: throw UnknownKindError("Report", report.GetType().Name);
+            case Report.Started started:
+                proto.Started = Millis(started.At);
+                break;
+            case Report.Finished finished:
+                proto.Finished = finished.Result.ToProto();
+                break;
+            case Report.Disarmed disarmed:
+                proto.Disarmed = new();
+                proto.Revocation = disarmed.Revocation;
+                break;
+            case Report.DisarmRefused:
+                proto.DisarmRefused = new();
+                break;
+            default:
+                throw UnknownKindError("Report", report.GetType().Name);
         }
         return proto;
     }

@@ -8,37 +8,69 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Proto.AttemptsRecorded ToProto(this AttemptsRecorded model);
+
     public static partial AttemptsRecorded ToCore(this Proto.AttemptsRecorded proto);
+
     public static partial Proto.SchedulerRecorded ToProto(this SchedulerRecorded model);
+
     public static partial SchedulerRecorded ToCore(this Proto.SchedulerRecorded proto);
+
     public static partial Proto.FindExecution ToProto(this FindExecution model);
+
     public static partial FindExecution ToCore(this Proto.FindExecution proto);
+
     public static partial Proto.ExecutionFound ToProto(this ExecutionFound model);
+
     public static partial ExecutionFound ToCore(this Proto.ExecutionFound proto);
+
     public static partial Proto.ReadRange ToProto(this ReadRange model);
+
     public static partial ReadRange ToCore(this Proto.ReadRange proto);
+
     public static partial Proto.DeleteHistory ToProto(this DeleteHistory model);
+
     public static partial DeleteHistory ToCore(this Proto.DeleteHistory proto);
+
     public static partial Proto.DeleteOutput ToProto(this DeleteOutput model);
-    public static DeleteOutput ToCore(this Proto.DeleteOutput asked) => new(ToJobId(asked.Job), asked.Execution?.ToCore(), asked.HasCursor ? asked.Cursor : null);
+
+    public static DeleteOutput ToCore(this Proto.DeleteOutput asked) =>
+        new(ToJobId(asked.Job), asked.Execution?.ToCore(), asked.HasCursor ? asked.Cursor : null);
+
     public static partial Proto.OutputDeleted ToProto(this OutputDeleted model);
-    public static OutputDeleted ToCore(this Proto.OutputDeleted done) => new(done.Executions, done.HasNext ? done.Next : null);
+
+    public static OutputDeleted ToCore(this Proto.OutputDeleted done) =>
+        new(done.Executions, done.HasNext ? done.Next : null);
+
     public static partial Proto.HistoryDeleted ToProto(this HistoryDeleted model);
+
     public static partial HistoryDeleted ToCore(this Proto.HistoryDeleted proto);
+
     public static partial Proto.HistoryFailed ToProto(this HistoryFailed model);
+
     public static partial HistoryFailed ToCore(this Proto.HistoryFailed proto);
 
     public static Proto.RecordFromScheduler ToProto(this RecordFromScheduler record) =>
-        new() { Number = record.Number, Attempts = { record.Attempts.Write(ToProto) }, Skips = { record.Skips.Write(ToProto) } };
+        new()
+        {
+            Number = record.Number,
+            Attempts = { record.Attempts.Write(ToProto) },
+            Skips = { record.Skips.Write(ToProto) },
+        };
 
     public static RecordFromScheduler ToCore(this Proto.RecordFromScheduler record) =>
         new(record.Number, record.Attempts.Read(ToCore), record.Skips.Read(ToCore));
 
     public static Proto.AttemptRecord ToProto(this AttemptRecord record) => ToProto(record, default);
+
     public static AttemptRecord ToCore(this Proto.AttemptRecord record) => ToCore(record, default);
 
     public static partial Proto.SkipRecord ToProto(this SkipRecord model);
-    public static SkipRecord ToCore(this Proto.SkipRecord skip) => Plain(skip) with { TimeZone = skip.HasTimeZone ? skip.TimeZone : null };
+
+    public static SkipRecord ToCore(this Proto.SkipRecord skip) =>
+        Plain(skip) with
+        {
+            TimeZone = skip.HasTimeZone ? skip.TimeZone : null,
+        };
 
     [UserMapping(Default = false)]
     private static partial SkipRecord Plain(Proto.SkipRecord proto);
@@ -58,7 +90,13 @@ internal static partial class WireMapper
     public static partial Proto.RangeRead ToProto(this RangeRead model);
 
     public static RangeRead ToCore(this Proto.RangeRead read) =>
-        new(new RecordedRange(read.Executions.Read(ToCore), read.Skips.Read(ToCore), Instant(read.HasTrimmedThrough, read.TrimmedThrough)));
+        new(
+            new RecordedRange(
+                read.Executions.Read(ToCore),
+                read.Skips.Read(ToCore),
+                Instant(read.HasTrimmedThrough, read.TrimmedThrough)
+            )
+        );
 
     public static partial Proto.ReadSummary ToProto(this ReadSummary model);
 
@@ -68,33 +106,56 @@ internal static partial class WireMapper
     public static Proto.SummaryRead ToProto(this SummaryRead read)
     {
         var proto = new Proto.SummaryRead { Jobs = { read.Jobs.Write(ToProto) } };
-        if (read.Next is { } next) proto.Next = next.Value;
+        if (read.Next is { } next)
+            proto.Next = next.Value;
         return proto;
     }
 
-    public static SummaryRead ToCore(this Proto.SummaryRead read) => new(read.Jobs.Read(ToCore), read.HasNext ? ToJobId(read.Next) : null);
+    public static SummaryRead ToCore(this Proto.SummaryRead read) =>
+        new(read.Jobs.Read(ToCore), read.HasNext ? ToJobId(read.Next) : null);
 
     public static Proto.JobSummary ToProto(this JobSummary summary)
     {
         var others = summary.Others == JobSummary.NoOthers ? null : new RangeRead(summary.Others).ToProto();
-        var proto = new Proto.JobSummary { Job = summary.Job.Value, Others = others, IsOmitted = summary.IsOmitted };
-        foreach (var series in summary.Successes) proto.Successes.AddRange([series.First, series.Step, series.Count]);
+        var proto = new Proto.JobSummary
+        {
+            Job = summary.Job.Value,
+            Others = others,
+            IsOmitted = summary.IsOmitted,
+        };
+        foreach (var series in summary.Successes)
+            proto.Successes.AddRange([series.First, series.Step, series.Count]);
         return proto;
     }
 
     public static JobSummary ToCore(this Proto.JobSummary summary)
     {
-        var successes = summary.Successes.Chunk(3).Where(three => three.Length == 3).Select(three => new DueSeries(three[0], three[1], (int)three[2]));
-        return new JobSummary(ToJobId(summary.Job), [.. successes], summary.Others?.ToCore().Range ?? JobSummary.NoOthers) { IsOmitted = summary.IsOmitted };
+        var successes = summary
+            .Successes.Chunk(3)
+            .Where(three => three.Length == 3)
+            .Select(three => new DueSeries(three[0], three[1], (int)three[2]));
+        return new JobSummary(
+            ToJobId(summary.Job),
+            [.. successes],
+            summary.Others?.ToCore().Range ?? JobSummary.NoOthers
+        )
+        {
+            IsOmitted = summary.IsOmitted,
+        };
     }
 
     public static Proto.AskHistoryHealth ToProto(this AskHistoryHealth _) => new();
+
     public static AskHistoryHealth ToCore(this Proto.AskHistoryHealth _) => AskHistoryHealth.Instance;
 
     public static partial Proto.HistoryHealth ToProto(this HistoryHealth model);
 
     public static HistoryHealth ToCore(this Proto.HistoryHealth health) =>
-        Plain(health) with { Failing = health.HasFailing ? health.Failing : null, Since = Instant(health.HasSince, health.Since) };
+        Plain(health) with
+        {
+            Failing = health.HasFailing ? health.Failing : null,
+            Since = Instant(health.HasSince, health.Since),
+        };
 
     [UserMapping(Default = false)]
     private static partial HistoryHealth Plain(Proto.HistoryHealth proto);
@@ -124,19 +185,28 @@ internal static partial class WireMapper
             Keep = record.Keep.ToProto(),
             Request = record.Request.ToProto(),
         };
-        if (record.PlannedAt is { } planned) proto.PlannedAt = Millis(planned);
-        if (record.ToStartAt is { } toStart) proto.ToStartAt = Millis(toStart);
+        if (record.PlannedAt is { } planned)
+            proto.PlannedAt = Millis(planned);
+        if (record.ToStartAt is { } toStart)
+            proto.ToStartAt = Millis(toStart);
         return proto;
     }
 
-    private static AttemptRecord ToCore(Proto.AttemptRecord record, JobId job) => new(
-        record.Id.ToCore(job),
-        MapEnum(record.Trigger),
-        record.Revision,
-        record.Result.ToCore(),
-        record.Output,
-        record.OutputCut,
-        record.Keep.ToCore()) { ToStartAt = Instant(record.HasToStartAt, record.ToStartAt), PlannedAt = Instant(record.HasPlannedAt, record.PlannedAt), Request = record.Request.ToCore() };
+    private static AttemptRecord ToCore(Proto.AttemptRecord record, JobId job) =>
+        new(
+            record.Id.ToCore(job),
+            MapEnum(record.Trigger),
+            record.Revision,
+            record.Result.ToCore(),
+            record.Output,
+            record.OutputCut,
+            record.Keep.ToCore()
+        )
+        {
+            ToStartAt = Instant(record.HasToStartAt, record.ToStartAt),
+            PlannedAt = Instant(record.HasPlannedAt, record.PlannedAt),
+            Request = record.Request.ToCore(),
+        };
 
     [MapNestedProperties(nameof(SearchExecutions.Query))]
     public static partial Proto.SearchExecutions ToProto(this SearchExecutions model);
@@ -159,28 +229,38 @@ internal static partial class WireMapper
     public static partial Proto.ReadChart ToProto(this ReadChart model);
 
     public static ReadChart ToCore(this Proto.ReadChart query) =>
-        new(Instant(query.From), Instant(query.To), Duration(query.Step), query.HasJob ? ToJobId(query.Job) : null) { Except = query.Except.Read(ToCore) };
+        new(Instant(query.From), Instant(query.To), Duration(query.Step), query.HasJob ? ToJobId(query.Job) : null)
+        {
+            Except = query.Except.Read(ToCore),
+        };
 
     public static Proto.ChartRead ToProto(this ChartRead read)
     {
         var chart = read.Chart;
         var proto = new Proto.ChartRead { Step = Millis(chart.Step), Steps = { chart.Steps.Write(ToProto) } };
-        if (!chart.Steps.IsEmpty) proto.FromAt = Millis(chart.Steps[0].From);
+        if (!chart.Steps.IsEmpty)
+            proto.FromAt = Millis(chart.Steps[0].From);
         return proto;
     }
 
     public static ChartRead ToCore(this Proto.ChartRead read)
     {
         var from = Instant(read.FromAt);
-var step = Duration(read.Step);
+        var step = Duration(read.Step);
         return new ChartRead(new HistoryChart(step, [.. read.Steps.Select((s, i) => ToCore(s, from + (step * i)))]));
     }
 
     public static partial Proto.ChartStep ToProto(this ChartStep model);
+
     public static partial ChartLateness ToCore(this Proto.ChartLateness proto);
 
-    private static Proto.OutcomeCount? ToProto(KeyValuePair<Outcome, int> count) => new() { Outcome = MapEnum(count.Key), Count = count.Value };
+    private static Proto.OutcomeCount? ToProto(KeyValuePair<Outcome, int> count) =>
+        new() { Outcome = MapEnum(count.Key), Count = count.Value };
 
     private static ChartStep ToCore(Proto.ChartStep step, DateTimeOffset from) =>
-        new(from, step.Outcomes.ToImmutableSortedDictionary(o => MapEnum(o.Outcome), o => o.Count), step.Lateness?.ToCore());
+        new(
+            from,
+            step.Outcomes.ToImmutableSortedDictionary(o => MapEnum(o.Outcome), o => o.Count),
+            step.Lateness?.ToCore()
+        );
 }

@@ -10,26 +10,46 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Proto.TokenEntry ToProto(this TokenEntry model);
+
     public static partial TokenEntry ToCore(this Proto.TokenEntry proto);
+
     public static partial Proto.BeginSession ToProto(this TokenCommand.Begin model);
+
     public static partial TokenCommand.Begin ToCore(this Proto.BeginSession proto);
+
     public static partial Proto.AdoptToken ToProto(this TokenCommand.Adopt model);
+
     public static partial TokenCommand.Adopt ToCore(this Proto.AdoptToken proto);
+
     public static partial Proto.RevokeToken ToProto(this TokenCommand.Revoke model);
+
     public static partial TokenCommand.Revoke ToCore(this Proto.RevokeToken proto);
+
     public static partial Proto.ListTokens ToProto(this TokenCommand.List model);
+
     public static partial TokenCommand.List ToCore(this Proto.ListTokens proto);
+
     public static partial Proto.FollowTokens ToProto(this FollowTokens model);
+
     public static partial FollowTokens ToCore(this Proto.FollowTokens proto);
+
     public static partial Proto.TokensTold ToProto(this TokensUpdate model);
+
     public static partial TokensUpdate ToCore(this Proto.TokensTold proto);
+
     public static partial Proto.Caller ToProto(this Caller model);
+
     public static partial JobLabel ToCore(this Proto.CallerLabel proto);
 
     public static Proto.OnBehalf ToProto(OnBehalf asked)
     {
         var type = WireTable.ByType[asked.Command.GetType()];
-        return new() { Caller = asked.Caller.ToProto(), Manifest = type.Manifest, Command = ByteString.CopyFrom(type.Write(asked.Command)) };
+        return new()
+        {
+            Caller = asked.Caller.ToProto(),
+            Manifest = type.Manifest,
+            Command = ByteString.CopyFrom(type.Write(asked.Command)),
+        };
     }
 
     public static OnBehalf ToCore(Proto.OnBehalf asked) =>
@@ -40,41 +60,65 @@ internal static partial class WireMapper
     [MapNestedProperties(nameof(TokenCommand.Create.Wish))]
     public static partial Proto.CreateToken ToProto(this TokenCommand.Create model);
 
-    public static TokenCommand.Create ToCore(Proto.CreateToken command) => new(
-        ToCore(command.By),
-        command.Id,
-        command.Hash,
-        new TokenRequest(command.Name, RequireDefined((Role)command.Role), command.Labels.Read(ToCore), command.HasLasts ? Duration(command.Lasts) : null));
+    public static TokenCommand.Create ToCore(Proto.CreateToken command) =>
+        new(
+            ToCore(command.By),
+            command.Id,
+            command.Hash,
+            new TokenRequest(
+                command.Name,
+                RequireDefined((Role)command.Role),
+                command.Labels.Read(ToCore),
+                command.HasLasts ? Duration(command.Lasts) : null
+            )
+        );
 
     public static partial Proto.TokenAnswer ToProto(this TokenAnswer model);
-    public static TokenAnswer ToCore(this Proto.TokenAnswer answer) => Plain(answer) with { Refusal = answer.HasRefusal ? answer.Refusal : null };
+
+    public static TokenAnswer ToCore(this Proto.TokenAnswer answer) =>
+        Plain(answer) with
+        {
+            Refusal = answer.HasRefusal ? answer.Refusal : null,
+        };
 
     [UserMapping(Default = false)]
     private static partial TokenAnswer Plain(Proto.TokenAnswer proto);
 
     private static Caller ToCore(Proto.Caller? caller) =>
-        Plain(Require(caller)) with { TokenId = caller.HasTokenId ? caller.TokenId : null, ExpiresAt = Instant(caller.HasExpiresAt, caller.ExpiresAt) };
+        Plain(Require(caller)) with
+        {
+            TokenId = caller.HasTokenId ? caller.TokenId : null,
+            ExpiresAt = Instant(caller.HasExpiresAt, caller.ExpiresAt),
+        };
 
     [UserMapping(Default = false)]
     private static partial Caller Plain(Proto.Caller proto);
 
-    private static AccessToken ToCore(Proto.AccessToken token) => Plain(token) with
-    {
-        ExpiresAt = Instant(token.HasExpiresAt, token.ExpiresAt),
-        Parent = token.HasParent ? token.Parent : null,
-        LastUsedAt = Instant(token.HasLastUsedAt, token.LastUsedAt),
-        RevokedAt = Instant(token.HasRevokedAt, token.RevokedAt),
-    };
+    private static AccessToken ToCore(Proto.AccessToken token) =>
+        Plain(token) with
+        {
+            ExpiresAt = Instant(token.HasExpiresAt, token.ExpiresAt),
+            Parent = token.HasParent ? token.Parent : null,
+            LastUsedAt = Instant(token.HasLastUsedAt, token.LastUsedAt),
+            RevokedAt = Instant(token.HasRevokedAt, token.RevokedAt),
+        };
 
     [UserMapping(Default = false)]
     private static partial AccessToken Plain(Proto.AccessToken proto);
 
     private static int Convert(Role word) => (int)word;
+
     private static Role ToRole(int number) => RequireDefined((Role)number);
+
     private static int Convert(TokenUse word) => (int)word;
+
     private static TokenUse ToTokenUse(int number) => RequireDefined((TokenUse)number);
+
     private static int Convert(TokenFault word) => (int)word;
+
     private static TokenFault ToTokenFault(int number) => RequireDefined((TokenFault)number);
+
     private static int Convert(CallerKind word) => (int)word;
+
     private static CallerKind ToCallerKind(int number) => RequireDefined((CallerKind)number);
 }

@@ -7,36 +7,64 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Proto.TrustBook ToProto(this TrustState model);
+
     public static partial TrustState ToCore(this Proto.TrustBook proto);
+
     public static partial Proto.ClusterTrust ToProto(this ClusterTrust model);
+
     public static partial ClusterTrust ToCore(this Proto.ClusterTrust proto);
+
     public static partial Proto.TrustReport ToProto(this TrustReport model);
+
     public static partial TrustReport ToCore(this Proto.TrustReport proto);
+
     public static partial Proto.InviteNode ToProto(this TrustCommand.Invite model);
+
     public static partial TrustCommand.Invite ToCore(this Proto.InviteNode proto);
+
     public static partial Proto.AdmitNode ToProto(this TrustCommand.Admit model);
+
     public static partial TrustCommand.Admit ToCore(this Proto.AdmitNode proto);
+
     public static partial Proto.RevokeNode ToProto(this TrustCommand.Revoke model);
+
     public static partial TrustCommand.Revoke ToCore(this Proto.RevokeNode proto);
+
     public static partial Proto.ProposeAuthority ToProto(this TrustCommand.Propose model);
+
     public static partial TrustCommand.Propose ToCore(this Proto.ProposeAuthority proto);
+
     public static partial NextAuthority ToCore(this Proto.NextAuthority proto);
+
     public static partial SeenCertificate ToCore(this Proto.SeenCertificate proto);
 
     public static Proto.ShowTrust ToProto(this TrustCommand.Show _) => new();
+
     public static TrustCommand.Show ToCore(this Proto.ShowTrust _) => new();
 
     public static Proto.RotateAuthority ToProto(this TrustCommand.Rotate _) => new();
+
     public static TrustCommand.Rotate ToCore(this Proto.RotateAuthority _) => new();
 
     public static partial Proto.TrustAnswer ToProto(this TrustAnswer model);
-    public static TrustAnswer ToCore(this Proto.TrustAnswer answer) => new(Require(answer.Book).ToCore(), NullIfEmpty(answer.Refusal), [.. answer.Behind]);
+
+    public static TrustAnswer ToCore(this Proto.TrustAnswer answer) =>
+        new(Require(answer.Book).ToCore(), NullIfEmpty(answer.Refusal), [.. answer.Behind]);
 
     private static ClusterTrust Required(Proto.ClusterTrust? cluster) => Require(cluster).ToCore();
+
     private static NextAuthority Required(Proto.NextAuthority? next) => Require(next).ToCore();
 
-    private static Invitation ToCore(Proto.Invitation one) => new(one.Id, one.Hash, [.. one.Roles], Instant(one.ExpiresAt), NullIfEmpty(one.SpentBy));
+    private static Invitation ToCore(Proto.Invitation one) =>
+        new(one.Id, one.Hash, [.. one.Roles], Instant(one.ExpiresAt), NullIfEmpty(one.SpentBy));
 
     private static TrustedNode ToCore(Proto.TrustedNode? node) =>
-        new(Require(node).Name, node.Key, [.. node.Roles], node.Remoting, node.Https, Instant(node.HasRevokedAt, node.RevokedAt));
+        new(
+            Require(node).Name,
+            node.Key,
+            [.. node.Roles],
+            node.Remoting,
+            node.Https,
+            Instant(node.HasRevokedAt, node.RevokedAt)
+        );
 }

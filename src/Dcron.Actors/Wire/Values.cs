@@ -36,8 +36,11 @@ internal static class Values
 
     public static JobId ToJobId(string name, JobId within)
     {
-        if (name.Length == 0 && within != default) return within;
-        return JobId.TryOf(name, out var job) ? job : throw new SerializationException($"'{name}' is not a job name: {JobId.Rule}.");
+        if (name.Length == 0 && within != default)
+            return within;
+        return JobId.TryOf(name, out var job)
+            ? job
+            : throw new SerializationException($"'{name}' is not a job name: {JobId.Rule}.");
     }
 
     public static long ToInt64(Incarnation process) => process.Value;
@@ -49,43 +52,62 @@ internal static class Values
     public static ImmutableArray<byte> Bytes(ByteString bytes) => [.. bytes.Span];
 
     public static Proto.Outcome MapEnum(Outcome word) => (Proto.Outcome)(int)RequireDefined(word);
+
     public static Outcome MapEnum(Proto.Outcome word) => RequireDefined((Outcome)(int)word);
+
     public static Proto.Trigger MapEnum(Trigger word) => (Proto.Trigger)(int)RequireDefined(word);
+
     public static Trigger MapEnum(Proto.Trigger word) => RequireDefined((Trigger)(int)word);
+
     public static Proto.JobChange MapEnum(JobChange word) => (Proto.JobChange)(int)RequireDefined(word);
+
     public static JobChange MapEnum(Proto.JobChange word) => RequireDefined((JobChange)(int)word);
 
-    public static AttemptState ToAttemptState(string word) => AttemptStates.Parse(word) ?? throw UnknownKindError("State of an attempt", word);
+    public static AttemptState ToAttemptState(string word) =>
+        AttemptStates.Parse(word) ?? throw UnknownKindError("State of an attempt", word);
 
-    /// <summary>Rejects an undefined enum value. It comes from a newer version or from corruption, and guessing would be worse than failing.</summary>
-    public static T RequireDefined<T>(T value) where T : struct, Enum =>
-        Enum.IsDefined(value) ? value : throw new SerializationException($"{typeof(T).Name} {value:D} is not known to this version of Dcron.");
+    /// <summary>
+    /// Rejects an undefined enum value. It comes from a newer version or from corruption, and guessing would be worse
+    /// than failing.
+    /// </summary>
+    public static T RequireDefined<T>(T value)
+        where T : struct, Enum =>
+        Enum.IsDefined(value)
+            ? value
+            : throw new SerializationException($"{typeof(T).Name} {value:D} is not known to this version of Dcron.");
 
     public static SerializationException UnknownKindError(string what, object kind) =>
         new($"{what} of kind {kind} is not known to this version of Dcron.");
 
     /// <summary>Rejects a missing required message, which proto3 reads as null.</summary>
-    public static T Require<T>([NotNull] T? part) where T : class => part ?? throw new SerializationException($"A message lacks its {typeof(T).Name}.");
+    public static T Require<T>([NotNull] T? part)
+        where T : class => part ?? throw new SerializationException($"A message lacks its {typeof(T).Name}.");
 
     public static ImmutableArray<TCore> Read<TProto, TCore>(this RepeatedField<TProto> items, Func<TProto, TCore> read)
     {
-        if (items.Count == 0) return [];
+        if (items.Count == 0)
+            return [];
         var array = new TCore[items.Count];
-        for (var i = 0; i < array.Length; i++) array[i] = read(items[i]);
+        for (var i = 0; i < array.Length; i++)
+            array[i] = read(items[i]);
         return ImmutableCollectionsMarshal.AsImmutableArray(array);
     }
 
     public static TProto[] Write<TCore, TProto>(this ImmutableArray<TCore> items, Func<TCore, TProto> write)
     {
-        if (items.Length == 0) return [];
+        if (items.Length == 0)
+            return [];
         var array = new TProto[items.Length];
-        for (var i = 0; i < array.Length; i++) array[i] = write(items[i]);
+        for (var i = 0; i < array.Length; i++)
+            array[i] = write(items[i]);
         return array;
     }
 
     // Mapperly treats the types that protoc generates as nullable, and uses a method only if its signature matches.
     public static ImmutableSortedDictionary<string, string> Read(this MapField<string?, string?> map) =>
-        map.Count == 0 ? ImmutableSortedDictionary<string, string>.Empty : ImmutableSortedDictionary.CreateRange<string, string>(map!);
+        map.Count == 0
+            ? ImmutableSortedDictionary<string, string>.Empty
+            : ImmutableSortedDictionary.CreateRange<string, string>(map!);
 
     public static ImmutableArray<string> Read(this RepeatedField<string?> texts) => texts.Read(text => text!);
 }

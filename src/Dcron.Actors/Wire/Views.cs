@@ -7,7 +7,9 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Candidates ToCore(this Proto.Candidates proto);
+
     public static partial RejectedCandidate ToCore(this Proto.NoCandidate proto);
+
     public static partial Proto.ClusterView ToProto(this ClusterView model);
 
     [MapperIgnoreTarget(nameof(ClusterView.Stalls))]
@@ -28,7 +30,10 @@ internal static partial class WireMapper
             Open = { view.Open.Write(e => e.ToProto(job)) },
             Last = { view.Last.Write(o => o.ToProto(job)) },
             Tally = view.Counters.ToProto(),
-            NextExcluded = { view.NextExcluded.Write(e => new Proto.ExcludedDue { Due = ToDueSeconds(e.Due), Reason = e.Reason }) },
+            NextExcluded =
+            {
+                view.NextExcluded.Write(e => new Proto.ExcludedDue { Due = ToDueSeconds(e.Due), Reason = e.Reason }),
+            },
             Followers = { view.Dependents.Write(f => f.Value) },
             Waiting = { view.Waiting.Write(ToProto) },
             Backfill = view.Backfill?.ToProto(),
@@ -37,8 +42,10 @@ internal static partial class WireMapper
             Recent = view.Recent.Packed,
             ConsecutiveFailures = WriteFailures(view.ConsecutiveFailures, view.Last, view.Recent),
         };
-        if (view.Fault is { } fault) proto.Fault = fault;
-        if (view.CooldownUntil is { } until) proto.CooldownUntilAt = Millis(until);
+        if (view.Fault is { } fault)
+            proto.Fault = fault;
+        if (view.CooldownUntil is { } until)
+            proto.CooldownUntilAt = Millis(until);
         return proto;
     }
 
@@ -47,7 +54,7 @@ internal static partial class WireMapper
         var definition = view.Definition.ToCore();
         var job = definition.Name;
         var last = view.Last.Read(o => o.ToCore(job));
-var recent = new RecentOutcomes(view.Recent);
+        var recent = new RecentOutcomes(view.Recent);
         return new JobView(
             definition,
             view.Revision,
@@ -57,15 +64,21 @@ var recent = new RecentOutcomes(view.Recent);
             Instant(view.CursorAt),
             view.Next.Read(ToDueTime),
             view.Open.Read(e => e.ToCore(job)),
-            last)
+            last
+        )
         {
             Counters = view.Tally.ToCore(),
             NextExcluded = view.NextExcluded.Read(e => new ExcludedDue(ToDueTime(e.Due), e.Reason)),
             Dependents = view.Followers.Read(f => ToJobId(f)),
             Waiting = view.Waiting.Read(ToCore),
             Backfill = view.Backfill?.ToCore(),
-            Alerts = view.Alerts.Read(alert => new JobAlert(alert.Kind, Instant(alert.At), alert.Cause) { Reason = MissReasons.FromCode(alert.Reason) }),
-            Problem = view.Problem is { } found ? new(MissReasons.FromCode(found.Reason), found.Cause) { Since = Instant(found.HasSince, found.Since) } : null,
+            Alerts = view.Alerts.Read(alert => new JobAlert(alert.Kind, Instant(alert.At), alert.Cause)
+            {
+                Reason = MissReasons.FromCode(alert.Reason),
+            }),
+            Problem = view.Problem is { } found
+                ? new(MissReasons.FromCode(found.Reason), found.Cause) { Since = Instant(found.HasSince, found.Since) }
+                : null,
             Recent = recent,
             ConsecutiveFailures = ReadFailures(view.ConsecutiveFailures, last, recent),
             Fault = view.HasFault ? view.Fault : null,
@@ -105,6 +118,7 @@ var recent = new RecentOutcomes(view.Recent);
     }
 
     private static Proto.OpenExecutionView ToOpenView(ExecutionView view) => view.ToProto(default);
+
     private static ExecutionView ToCore(Proto.OpenExecutionView view) => view.ToCore(default);
 
     [MapNestedProperties(nameof(ExecutionView.Request))]
@@ -117,39 +131,46 @@ var recent = new RecentOutcomes(view.Recent);
         {
             Outcome = view.HasOutcome ? MapEnum(view.Outcome) : null,
             Reason = view.Reason,
-            Request = new RunRequest(view.Forced, ToCoreOrNone(view.Overrides)) { By = view.By, InPlaceOf = view.InPlaceOf?.Suffix },
+            Request = new RunRequest(view.Forced, ToCoreOrNone(view.Overrides))
+            {
+                By = view.By,
+                InPlaceOf = view.InPlaceOf?.Suffix,
+            },
         };
     }
 
     [MapProperty(nameof(AccountingEntry.Due), nameof(AccountingEntry.Due), Use = nameof(Seconds))]
     public static partial Proto.AccountingEntry ToProto(this AccountingEntry model);
 
-    public static AccountingEntry ToCore(this Proto.AccountingEntry entry) => new(
-        ToDueTime(entry.Due),
-        entry.Outcome,
-        entry.Reason,
-        entry.HasNode ? entry.Node : null,
-        entry.Execution is null ? null : entry.Execution.ToCore())
-    {
-        StartedAt = Instant(entry.HasStartedAt, entry.StartedAt),
-        ToStartAt = Instant(entry.HasToStartAt, entry.ToStartAt),
-        DecidedAt = Instant(entry.HasDecidedAt, entry.DecidedAt),
-        Candidates = entry.Candidates?.ToCore(),
-        Suffix = entry.Suffix,
-    };
+    public static AccountingEntry ToCore(this Proto.AccountingEntry entry) =>
+        new(
+            ToDueTime(entry.Due),
+            entry.Outcome,
+            entry.Reason,
+            entry.HasNode ? entry.Node : null,
+            entry.Execution is null ? null : entry.Execution.ToCore()
+        )
+        {
+            StartedAt = Instant(entry.HasStartedAt, entry.StartedAt),
+            ToStartAt = Instant(entry.HasToStartAt, entry.ToStartAt),
+            DecidedAt = Instant(entry.HasDecidedAt, entry.DecidedAt),
+            Candidates = entry.Candidates?.ToCore(),
+            Suffix = entry.Suffix,
+        };
 
     public static partial Proto.NodeView ToProto(this NodeView model);
 
-    public static NodeView ToCore(this Proto.NodeView view) => Plain(view) with
-    {
-        Armed = view.HasArmed ? view.Armed : null,
-        Running = view.HasRunning ? view.Running : null,
-        Queued = view.HasQueued ? view.Queued : null,
-        ClockOffset = view.HasClockOffset ? Duration(view.ClockOffset) : null,
-        MaxRunning = view.HasMaxRunning ? view.MaxRunning : null,
-        Disagreement = view.HasDisagreement ? view.Disagreement : null,
-        Version = view.HasVersion ? view.Version : null,
-    };
+    public static NodeView ToCore(this Proto.NodeView view) =>
+        Plain(view) with
+        {
+            Armed = view.HasArmed ? view.Armed : null,
+            Running = view.HasRunning ? view.Running : null,
+            Queued = view.HasQueued ? view.Queued : null,
+            ClockOffset = view.HasClockOffset ? Duration(view.ClockOffset) : null,
+            MaxRunning = view.HasMaxRunning ? view.MaxRunning : null,
+            Disagreement = view.HasDisagreement ? view.Disagreement : null,
+            Version = view.HasVersion ? view.Version : null,
+        };
 
     [UserMapping(Default = false)]
     private static partial NodeView Plain(Proto.NodeView proto);
@@ -164,23 +185,28 @@ var recent = new RecentOutcomes(view.Recent);
             Result = view.Result?.ToProto(),
             Reason = view.Result is null ? view.Reason : "",
         };
-        if (view.StartedAt is { } started) proto.StartedAt = Millis(started);
-        if (view.PlannedAt is { } planned) proto.PlannedAt = Millis(planned);
-        if (view.AwaitedUntil is { } until) proto.AwaitedUntil = Millis(until);
+        if (view.StartedAt is { } started)
+            proto.StartedAt = Millis(started);
+        if (view.PlannedAt is { } planned)
+            proto.PlannedAt = Millis(planned);
+        if (view.AwaitedUntil is { } until)
+            proto.AwaitedUntil = Millis(until);
         return proto;
     }
 
-    private static AttemptView ToCore(Proto.OpenAttemptView view, JobId job) => new(
-        view.Id.ToCore(job),
-        ToAttemptState(view.State),
-        Instant(view.StartAt),
-        Instant(view.HasStartedAt, view.StartedAt),
-        view.Result is null ? null : view.Result.ToCore())
-    {
-        Reason = view.Reason,
-        PlannedAt = Instant(view.HasPlannedAt, view.PlannedAt),
-        AwaitedUntil = Instant(view.HasAwaitedUntil, view.AwaitedUntil),
-    };
+    private static AttemptView ToCore(Proto.OpenAttemptView view, JobId job) =>
+        new(
+            view.Id.ToCore(job),
+            ToAttemptState(view.State),
+            Instant(view.StartAt),
+            Instant(view.HasStartedAt, view.StartedAt),
+            view.Result is null ? null : view.Result.ToCore()
+        )
+        {
+            Reason = view.Reason,
+            PlannedAt = Instant(view.HasPlannedAt, view.PlannedAt),
+            AwaitedUntil = Instant(view.HasAwaitedUntil, view.AwaitedUntil),
+        };
 
     private static Proto.AttemptView? ToProto(AttemptView view)
     {
@@ -192,13 +218,20 @@ var recent = new RecentOutcomes(view.Recent);
             Reason = view.Reason,
             OutputCut = view.OutputCut,
         };
-        if (view.StartAt is { } start) proto.StartAt = Millis(start);
-        if (view.StartedAt is { } started) proto.StartedAt = Millis(started);
-        if (view.Result is { } result) (proto.Outcome, proto.FinishedAt) = (MapEnum(result.Outcome), Millis(result.FinishedAt));
-        if (view.Result?.Usage is { } usage) proto.Usage = usage.ToProto();
-        if (view.Result?.ExitCode is { } code) proto.ExitCode = code;
-        if (view.Output is { } output) proto.Output = output;
-        if (view.AwaitedUntil is { } until) proto.AwaitedUntil = Millis(until);
+        if (view.StartAt is { } start)
+            proto.StartAt = Millis(start);
+        if (view.StartedAt is { } started)
+            proto.StartedAt = Millis(started);
+        if (view.Result is { } result)
+            (proto.Outcome, proto.FinishedAt) = (MapEnum(result.Outcome), Millis(result.FinishedAt));
+        if (view.Result?.Usage is { } usage)
+            proto.Usage = usage.ToProto();
+        if (view.Result?.ExitCode is { } code)
+            proto.ExitCode = code;
+        if (view.Output is { } output)
+            proto.Output = output;
+        if (view.AwaitedUntil is { } until)
+            proto.AwaitedUntil = Millis(until);
         return proto;
     }
 
@@ -206,12 +239,24 @@ var recent = new RecentOutcomes(view.Recent);
     {
         var started = Instant(view.HasStartedAt, view.StartedAt);
         var result = view.HasOutcome
-            ? new AttemptResult(MapEnum(view.Outcome), view.HasExitCode ? view.ExitCode : null, view.Reason, started, Instant(view.FinishedAt))
+            ? new AttemptResult(
+                MapEnum(view.Outcome),
+                view.HasExitCode ? view.ExitCode : null,
+                view.Reason,
+                started,
+                Instant(view.FinishedAt)
+            )
             {
                 Usage = view.Usage?.ToCore(),
             }
             : null;
-        return new AttemptView(new AttemptId(execution, view.Node, view.Number), ToAttemptState(view.State), Instant(view.HasStartAt, view.StartAt), started, result)
+        return new AttemptView(
+            new AttemptId(execution, view.Node, view.Number),
+            ToAttemptState(view.State),
+            Instant(view.HasStartAt, view.StartAt),
+            started,
+            result
+        )
         {
             Reason = view.Reason,
             Output = view.HasOutput ? view.Output : null,

@@ -4,15 +4,21 @@ using static Dcron.Actors.Wire.Values;
 namespace Dcron.Actors.Wire;
 
 /// <summary>
-/// Converts between the model and its protobuf messages. Mapperly generates each <c>partial</c> method, and the nested messages that have no
-/// method, by matching names; a target member without a source fails the build. Null leaves an <c>optional</c> field absent.
+/// Converts between the model and its protobuf messages. Mapperly generates each <c>partial</c> method, and the nested
+/// messages that have no method, by matching names; a target member without a source fails the build. Null leaves an
+/// <c>optional</c> field absent.
 /// </summary>
-/// <remarks>Mapperly cannot see whether an <c>optional</c> field is present. Such a message is read manually, or by a generated <c>Plain</c> method whose result is corrected with <c>with</c>. Messages whose IDs omit the job's name are mapped manually too.</remarks>
+/// <remarks>
+/// Mapperly cannot see whether an <c>optional</c> field is present. Such a message is read manually, or by a generated
+/// <c>Plain</c> method whose result is corrected with <c>with</c>. Messages whose IDs omit the job's name are mapped
+/// manually too.
+/// </remarks>
 [Mapper(
     AllowNullPropertyAssignment = false,
     RequiredMappingStrategy = RequiredMappingStrategy.Target,
     // No casts: each enum needs a method that refuses unknown numbers.
-    EnabledConversions = MappingConversionType.Enumerable | MappingConversionType.Dictionary)]
+    EnabledConversions = MappingConversionType.Enumerable | MappingConversionType.Dictionary
+)]
 [UseStaticMapper(typeof(Values))]
 internal static partial class WireMapper
 {
@@ -20,7 +26,12 @@ internal static partial class WireMapper
 
     /// <param name="within">The job that the whole message is about; its name is not repeated.</param>
     public static Proto.ExecutionId ToProto(this ExecutionId id, JobId within) =>
-        new() { Job = id.Job == within ? "" : id.Job.Value, Due = ToDueSeconds(id.Due), Suffix = id.Suffix ?? "" };
+        new()
+        {
+            Job = id.Job == within ? "" : id.Job.Value,
+            Due = ToDueSeconds(id.Due),
+            Suffix = id.Suffix ?? "",
+        };
 
     public static ExecutionId ToCore(this Proto.ExecutionId? id) => id.ToCore(default);
 
@@ -35,21 +46,26 @@ internal static partial class WireMapper
 
     public static Proto.AttemptId ToProto(this AttemptId id) => id.ToProto(default);
 
-    public static Proto.AttemptId ToProto(this AttemptId id, JobId within) => new()
-    {
-        Job = id.Execution.Job == within ? "" : id.Execution.Job.Value,
-        Due = ToDueSeconds(id.Execution.Due),
-        Suffix = id.Execution.Suffix ?? "",
-        Node = id.Node,
-        Number = id.Number,
-    };
+    public static Proto.AttemptId ToProto(this AttemptId id, JobId within) =>
+        new()
+        {
+            Job = id.Execution.Job == within ? "" : id.Execution.Job.Value,
+            Due = ToDueSeconds(id.Execution.Due),
+            Suffix = id.Execution.Suffix ?? "",
+            Node = id.Node,
+            Number = id.Number,
+        };
 
     public static AttemptId ToCore(this Proto.AttemptId? id) => id.ToCore(default);
 
     public static AttemptId ToCore(this Proto.AttemptId? id, JobId within)
     {
         Require(id);
-        return new AttemptId(new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix), id.Node, id.Number);
+        return new AttemptId(
+            new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix),
+            id.Node,
+            id.Number
+        );
     }
 
     public static partial Proto.AttemptResult ToProto(this AttemptResult model);
@@ -62,7 +78,11 @@ internal static partial class WireMapper
             result.HasExitCode ? result.ExitCode : null,
             result.Reason,
             Instant(result.HasStartedAt, result.StartedAt),
-            Instant(result.FinishedAt)) { Usage = result.Usage?.ToCore() };
+            Instant(result.FinishedAt)
+        )
+        {
+            Usage = result.Usage?.ToCore(),
+        };
     }
 
     public static partial Proto.ResourceUsage ToProto(this ResourceUsage model);

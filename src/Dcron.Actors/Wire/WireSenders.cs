@@ -4,66 +4,183 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>The certificate role required to send each type of <see cref="WireTable"/>. A base type covers its subtypes, except those listed as scheduler-only. A scheduler node may send every type, because it forwards other nodes' requests.</summary>
+/// <summary>
+/// The certificate role required to send each type of <see cref="WireTable"/>. A base type covers its subtypes, except
+/// those listed as scheduler-only. A scheduler node may send every type, because it forwards other nodes' requests.
+/// </summary>
 internal static class WireSenders
 {
-    private static readonly Type[] AnyNodeTypes = [typeof(PortRefused), typeof(AskMembership), typeof(Departing), typeof(TrustReport), typeof(MemberReloaded)];
+    private static readonly Type[] AnyNodeTypes =
+    [
+        typeof(PortRefused),
+        typeof(AskMembership),
+        typeof(Departing),
+        typeof(TrustReport),
+        typeof(MemberReloaded),
+    ];
 
     private static readonly Type[] ExecutorTypes =
     [
-        typeof(LedgerReport), typeof(OrdersTaken), typeof(ReportBatch), typeof(PulseRequest), typeof(DrainNotice), typeof(RecordAttempts),
-        typeof(OutputRead), typeof(NodeAttempts), typeof(LinkCall), typeof(LinkShutdown), typeof(CrontabReport),
+        typeof(LedgerReport),
+        typeof(OrdersTaken),
+        typeof(ReportBatch),
+        typeof(PulseRequest),
+        typeof(DrainNotice),
+        typeof(RecordAttempts),
+        typeof(OutputRead),
+        typeof(NodeAttempts),
+        typeof(LinkCall),
+        typeof(LinkShutdown),
+        typeof(CrontabReport),
     ];
 
     private static readonly Type[] ApiNodeTypes =
     [
-        typeof(JobCommand), typeof(FindJob), typeof(ListJobs), typeof(AskOpen), typeof(AskEarlier), typeof(FollowJobs), typeof(AskQueue),
-        typeof(SetPause), typeof(LiftPause), typeof(CalendarCommand), typeof(FindCalendar), typeof(ListCalendars),
-        typeof(ListExecutions), typeof(SearchExecutions), typeof(ReadChart), typeof(FindExecution), typeof(ReadRange), typeof(DeleteHistory),
-        typeof(AskHistoryHealth), typeof(AskOutput), typeof(AskLinked), typeof(WriteAudit), typeof(ReadAudit), typeof(AlertQuestion),
-        typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
-        typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand), typeof(ReadBackup),
-        typeof(ChannelCommand), typeof(ChannelsConfirmed),
-        typeof(ChangeQuestion), typeof(ReadSummary), typeof(DeleteOutput),
+        typeof(JobCommand),
+        typeof(FindJob),
+        typeof(ListJobs),
+        typeof(AskOpen),
+        typeof(AskEarlier),
+        typeof(FollowJobs),
+        typeof(AskQueue),
+        typeof(SetPause),
+        typeof(LiftPause),
+        typeof(CalendarCommand),
+        typeof(FindCalendar),
+        typeof(ListCalendars),
+        typeof(ListExecutions),
+        typeof(SearchExecutions),
+        typeof(ReadChart),
+        typeof(FindExecution),
+        typeof(ReadRange),
+        typeof(DeleteHistory),
+        typeof(AskHistoryHealth),
+        typeof(AskOutput),
+        typeof(AskLinked),
+        typeof(WriteAudit),
+        typeof(ReadAudit),
+        typeof(AlertQuestion),
+        typeof(ShowScheduler),
+        typeof(AskNodes),
+        typeof(AskAttempts),
+        typeof(DrainNode),
+        typeof(UndrainNode),
+        typeof(LeaveCluster),
+        typeof(DownNodes),
+        typeof(OnBehalf),
+        typeof(FollowTokens),
+        typeof(TokenCommand),
+        typeof(TrustCommand),
+        typeof(ReadBackup),
+        typeof(ChannelCommand),
+        typeof(ChannelsConfirmed),
+        typeof(ChangeQuestion),
+        typeof(ReadSummary),
+        typeof(DeleteOutput),
     ];
 
     private static readonly Type[] SchedulerOnlyTypes =
     [
         // Orders and updates.
-        typeof(Hello), typeof(OrderBatch), typeof(Pulse), typeof(SchedulerBeat), typeof(RecordFromScheduler), typeof(Drains), typeof(JobsUpdate),
-        typeof(UpdateBatch), typeof(TokensUpdate), typeof(TokenCommand.Adopt), typeof(CrontabOrders),
-
+        typeof(Hello),
+        typeof(OrderBatch),
+        typeof(Pulse),
+        typeof(SchedulerBeat),
+        typeof(RecordFromScheduler),
+        typeof(Drains),
+        typeof(JobsUpdate),
+        typeof(UpdateBatch),
+        typeof(TokensUpdate),
+        typeof(TokenCommand.Adopt),
+        typeof(CrontabOrders),
         // Answers.
-        typeof(JobReply), typeof(JobFound), typeof(JobsListed), typeof(OpenFound), typeof(EarlierFound), typeof(QueueShown), typeof(PauseAnswer),
-        typeof(CalendarReply), typeof(CalendarFound), typeof(CalendarsListed), typeof(AttemptsRecorded), typeof(SchedulerRecorded),
-        typeof(ExecutionsListed), typeof(ChartRead), typeof(ExecutionFound), typeof(RangeRead), typeof(HistoryDeleted), typeof(HistoryFailed),
-        typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid),
-        typeof(OutputDeleted), typeof(AuditAnswer), typeof(AlertsShown), typeof(TokenAnswer), typeof(BackupPage),
-        typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
-        typeof(ChangeAnswer), typeof(SummaryRead),
-
+        typeof(JobReply),
+        typeof(JobFound),
+        typeof(JobsListed),
+        typeof(OpenFound),
+        typeof(EarlierFound),
+        typeof(QueueShown),
+        typeof(PauseAnswer),
+        typeof(CalendarReply),
+        typeof(CalendarFound),
+        typeof(CalendarsListed),
+        typeof(AttemptsRecorded),
+        typeof(SchedulerRecorded),
+        typeof(ExecutionsListed),
+        typeof(ChartRead),
+        typeof(ExecutionFound),
+        typeof(RangeRead),
+        typeof(HistoryDeleted),
+        typeof(HistoryFailed),
+        typeof(HistoryHealth),
+        typeof(SchedulerShown),
+        typeof(NodesShown),
+        typeof(DrainAnswer),
+        typeof(MembershipSaid),
+        typeof(OutputDeleted),
+        typeof(AuditAnswer),
+        typeof(AlertsShown),
+        typeof(TokenAnswer),
+        typeof(BackupPage),
+        typeof(Page<JobView>),
+        typeof(JobView),
+        typeof(ExecutionView),
+        typeof(AccountingEntry),
+        typeof(NodeView),
+        typeof(ClusterView),
+        typeof(ChangeAnswer),
+        typeof(SummaryRead),
         // Trust and the executor registry.
-        typeof(ClusterTrust), typeof(TrustCommand.Admit), typeof(TrustCommand.Propose), typeof(TrustAnswer), typeof(TrustState),
-        typeof(RegistryChange), typeof(RegistryUpdate), typeof(ConnectionsReport), typeof(GatewayView), typeof(LinkAdmitted), typeof(LinkRefused),
-
+        typeof(ClusterTrust),
+        typeof(TrustCommand.Admit),
+        typeof(TrustCommand.Propose),
+        typeof(TrustAnswer),
+        typeof(TrustState),
+        typeof(RegistryChange),
+        typeof(RegistryUpdate),
+        typeof(ConnectionsReport),
+        typeof(GatewayView),
+        typeof(LinkAdmitted),
+        typeof(LinkRefused),
         // Managed channels.
-        typeof(ChannelsUpdate), typeof(ChannelAnswer), typeof(ChannelEntry),
-
+        typeof(ChannelsUpdate),
+        typeof(ChannelAnswer),
+        typeof(ChannelEntry),
         // Persisted types.
-        typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(ClusterStateSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),
-        typeof(ChangeEntry), typeof(ChangeSnapshot),
-        typeof(SchedulerSnapshot), typeof(ParentsNoted), typeof(JobState), typeof(JobDefinition), typeof(AttemptRecord), typeof(SkipRecord),
-        typeof(PauseRules), typeof(CalendarEntry), typeof(TokenEntry), typeof(AlertEntry),
+        typeof(PartitionEvents),
+        typeof(PartitionSnapshot),
+        typeof(ClusterStateSnapshot),
+        typeof(TermEntered),
+        typeof(TermBegan),
+        typeof(ClusterCreated),
+        typeof(ChangeEntry),
+        typeof(ChangeSnapshot),
+        typeof(SchedulerSnapshot),
+        typeof(ParentsNoted),
+        typeof(JobState),
+        typeof(JobDefinition),
+        typeof(AttemptRecord),
+        typeof(SkipRecord),
+        typeof(PauseRules),
+        typeof(CalendarEntry),
+        typeof(TokenEntry),
+        typeof(AlertEntry),
     ];
 
     /// <summary>Any one of a type's roles is sufficient. Empty if the type is in no list.</summary>
-    public static readonly FrozenDictionary<Type, string[]> Roles = WireTable.Rows.ToFrozenDictionary(row => row.Type, row => RolesOf(row.Type));
+    public static readonly FrozenDictionary<Type, string[]> Roles = WireTable.Rows.ToFrozenDictionary(
+        row => row.Type,
+        row => RolesOf(row.Type)
+    );
 
     private static string[] RolesOf(Type type)
     {
-        if (SchedulerOnlyTypes.Any(type.IsAssignableTo)) return [NodeRoles.Scheduler];
-        if (ApiNodeTypes.Any(type.IsAssignableTo)) return [NodeRoles.Api];
-        if (ExecutorTypes.Any(type.IsAssignableTo)) return [NodeRoles.Executor];
+        if (SchedulerOnlyTypes.Any(type.IsAssignableTo))
+            return [NodeRoles.Scheduler];
+        if (ApiNodeTypes.Any(type.IsAssignableTo))
+            return [NodeRoles.Api];
+        if (ExecutorTypes.Any(type.IsAssignableTo))
+            return [NodeRoles.Executor];
         return AnyNodeTypes.Any(type.IsAssignableTo) ? [.. NodeRoles.All] : [];
     }
 }

@@ -8,9 +8,16 @@ internal static class AccessDenials
     /// <summary>Also sets the response headers that belong to a denial.</summary>
     public static ApiProblem ToProblem(this RefusalException refusal, HttpResponse response)
     {
-        // Never offer Basic: a browser would prompt for the token, and then send it with any request that a page triggers.
-        if (refusal.Kind == ProblemKind.Unauthenticated) response.Headers.WWWAuthenticate = "Bearer realm=\"dcron\"";
-        if (refusal.Kind == ProblemKind.TooManyAttempts) response.Headers.RetryAfter = $"{FailedAttempts.Window.TotalSeconds:0}";
-        return new ApiProblem(refusal.Kind, refusal.Message + (refusal.CanBeForced ? " To override this check, add ?force=true." : ""), refusal.Fields);
+        // Never offer Basic: a browser would prompt for the token, and then send it with any request that a page
+        // triggers.
+        if (refusal.Kind == ProblemKind.Unauthenticated)
+            response.Headers.WWWAuthenticate = "Bearer realm=\"dcron\"";
+        if (refusal.Kind == ProblemKind.TooManyAttempts)
+            response.Headers.RetryAfter = $"{FailedAttempts.Window.TotalSeconds:0}";
+        return new ApiProblem(
+            refusal.Kind,
+            refusal.Message + (refusal.CanBeForced ? " To override this check, add ?force=true." : ""),
+            refusal.Fields
+        );
     }
 }

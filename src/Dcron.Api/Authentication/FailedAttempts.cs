@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>Counts failed authentication attempts per IP address. Counting per name would let anyone lock out any user.</summary>
+/// <summary>
+/// Counts failed authentication attempts per IP address. Counting per name would let anyone lock out any user.
+/// </summary>
 public sealed class FailedAttempts(TimeProvider clock)
 {
     public const int MaxFailures = 10;
@@ -22,22 +24,27 @@ public sealed class FailedAttempts(TimeProvider clock)
         lock (gate)
         {
             var address = GetCounterKey(http);
-            if (counts.TryAdd(address, 1)) oldest.Enqueue((address, clock.GetTimestamp()));
-            else counts[address]++;
+            if (counts.TryAdd(address, 1))
+                oldest.Enqueue((address, clock.GetTimestamp()));
+            else
+                counts[address]++;
         }
     }
 
     public bool IsBlocked(HttpContext http)
     {
-        lock (gate) return counts.GetValueOrDefault(GetCounterKey(http)) >= MaxFailures;
+        lock (gate)
+            return counts.GetValueOrDefault(GetCounterKey(http)) >= MaxFailures;
     }
 
     private IPAddress GetCounterKey(HttpContext http)
     {
-        while (oldest.TryPeek(out var first) && clock.GetElapsedTime(first.Since) >= Window) counts.Remove(oldest.Dequeue().Address);
+        while (oldest.TryPeek(out var first) && clock.GetElapsedTime(first.Since) >= Window)
+            counts.Remove(oldest.Dequeue().Address);
         var address = RequestAuthentication.AddressOf(http);
         // Count by /64, because one IPv6 host typically controls a whole prefix.
-        if (address.AddressFamily == AddressFamily.InterNetworkV6) address = new IPAddress([.. address.GetAddressBytes()[..8], .. new byte[8]]);
+        if (address.AddressFamily == AddressFamily.InterNetworkV6)
+            address = new IPAddress([.. address.GetAddressBytes()[..8], .. new byte[8]]);
         return counts.Count < MaxAddresses || counts.ContainsKey(address) ? address : IPAddress.None;
     }
 }

@@ -8,12 +8,17 @@ public sealed record AuthenticationResult(Caller? Caller, string? Refusal)
     public static AuthenticationResult Refused(string why) => new(null, why);
 }
 
-/// <summary>An authentication method other than a token in a header. Authenticators are tried in registration order.</summary>
+/// <summary>
+/// An authentication method other than a token in a header. Authenticators are tried in registration order.
+/// </summary>
 public interface IAuthenticator
 {
     /// <summary>Returns null if the request has no credentials of this kind.</summary>
     ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http);
 
-    /// <summary>May respond to an unauthenticated request, for example by redirecting to the sign-in page. Returns whether it did.</summary>
+    /// <summary>
+    /// May respond to an unauthenticated request, for example by redirecting to the sign-in page. Returns whether it
+    /// did.
+    /// </summary>
     bool Challenge(HttpContext http) => false;
 }

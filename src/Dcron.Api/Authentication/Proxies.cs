@@ -3,23 +3,33 @@ using Microsoft.AspNetCore.HttpOverrides;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>Applies the forwarded client address and scheme from the proxies of <c>dcron.http.proxies</c>, before all other middleware.</summary>
+/// <summary>
+/// Applies the forwarded client address and scheme from the proxies of <c>dcron.http.proxies</c>, before all other
+/// middleware.
+/// </summary>
 internal sealed class Proxies(AccessSettings settings) : IStartupFilter
 {
-    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
-    {
-        // Without any known proxy, the middleware would trust every client.
-        if (!settings.Proxies.IsEmpty) app.UseForwardedHeaders(Options());
-        next(app);
-    };
+    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
+        app =>
+        {
+            // Without any known proxy, the middleware would trust every client.
+            if (!settings.Proxies.IsEmpty)
+                app.UseForwardedHeaders(Options());
+            next(app);
+        };
 
     private ForwardedHeadersOptions Options()
     {
-        var options = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto, ForwardLimit = null };
+        var options = new ForwardedHeadersOptions
+        {
+            ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto,
+            ForwardLimit = null,
+        };
         // The defaults trust loopback, from which any job could connect.
         options.KnownProxies.Clear();
         options.KnownIPNetworks.Clear();
-        foreach (var network in settings.Proxies) options.KnownIPNetworks.Add(network);
+        foreach (var network in settings.Proxies)
+            options.KnownIPNetworks.Add(network);
         return options;
     }
 }

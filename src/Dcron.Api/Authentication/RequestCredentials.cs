@@ -9,10 +9,16 @@ internal static class RequestCredentials
 {
     public const string DkronHeader = "X-Dkron-Token";
 
-    /// <summary>Null if no header has one. A Dcron token takes precedence, because the other header may be meant for a proxy.</summary>
+    /// <summary>
+    /// Null if no header has one. A Dcron token takes precedence, because the other header may be meant for a proxy.
+    /// </summary>
     public static string? FromHeaders(HttpRequest request)
     {
-        string?[] shown = [ParseAuthorizationHeader(request.Headers.Authorization.ToString()), request.Headers[DkronHeader].ToString().Trim()];
+        string?[] shown =
+        [
+            ParseAuthorizationHeader(request.Headers.Authorization.ToString()),
+            request.Headers[DkronHeader].ToString().Trim(),
+        ];
         return Array.Find(shown, IsToken) ?? Array.Find(shown, text => !string.IsNullOrEmpty(text));
     }
 
@@ -20,9 +26,14 @@ internal static class RequestCredentials
 
     private static string? ParseAuthorizationHeader(string header)
     {
-        if (header.Split(' ', 2, StringSplitOptions.TrimEntries) is not [var scheme, var value]) return null;
-        if (scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)) return value;
-        if (!scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) || !Base64.IsValid(value)) return null;
-        return Encoding.UTF8.GetString(Convert.FromBase64String(value)).Split(':', 2) is [_, var password] ? password : null;
+        if (header.Split(' ', 2, StringSplitOptions.TrimEntries) is not [var scheme, var value])
+            return null;
+        if (scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase))
+            return value;
+        if (!scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) || !Base64.IsValid(value))
+            return null;
+        return Encoding.UTF8.GetString(Convert.FromBase64String(value)).Split(':', 2) is [_, var password]
+            ? password
+            : null;
     }
 }

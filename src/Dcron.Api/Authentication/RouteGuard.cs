@@ -6,14 +6,20 @@ using Microsoft.AspNetCore.RateLimiting;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>Checks each request against its route's permission before the body is read. It runs after each routing step, since the Dkron API has its own.</summary>
+/// <summary>
+/// Checks each request against its route's permission before the body is read. It runs after each routing step, since
+/// the Dkron API has its own.
+/// </summary>
 internal static class RouteGuard
 {
     /// <exception cref="RefusalException">Access is denied. Each API formats the error in its own way.</exception>
     public static async Task AuthorizeAsync(HttpContext http, RequestDelegate next)
     {
         // A request without a route is harmless: it gets 404 or 405.
-        if (http.GetEndpoint() is not RouteEndpoint route || route.Metadata.GetMetadata<IAccessRequirement>() is { Right: null })
+        if (
+            http.GetEndpoint() is not RouteEndpoint route
+            || route.Metadata.GetMetadata<IAccessRequirement>() is { Right: null }
+        )
         {
             await next(http);
             return;
@@ -25,7 +31,9 @@ internal static class RouteGuard
         {
             // A console keeps its connection for many unrelated commands.
             var isConsole = services.GetRequiredService<CallerContext>().Interface == "ops";
-            services.GetRequiredService<ChangeRecorder>().GroupBy(isConsole ? null : http.Request.Headers[ApiConnection.ChangeKeyHeader].ToString());
+            services
+                .GetRequiredService<ChangeRecorder>()
+                .GroupBy(isConsole ? null : http.Request.Headers[ApiConnection.ChangeKeyHeader].ToString());
         }
 
         if (!services.GetRequiredService<AccessSettings>().Required)
@@ -35,27 +43,44 @@ internal static class RouteGuard
         }
 
         var access = services.GetRequiredService<CallerContext>();
-        var asked = new Change("request", $"{http.Request.Method} {Excerpt.Truncate(http.Request.Path.ToUriComponent(), 200)}");
+        var asked = new Change(
+            "request",
+            $"{http.Request.Method} {Excerpt.Truncate(http.Request.Path.ToUriComponent(), 200)}"
+        );
         if (authentication?.Caller is null)
         {
-            if (services.GetServices<IAuthenticator>().Any(way => way.Challenge(http))) return;
+            if (services.GetServices<IAuthenticator>().Any(way => way.Challenge(http)))
+                return;
             throw RefuseUnauthenticated(http, access, asked, authentication?.Refusal);
         }
 
-        var right = route.Metadata.GetMetadata<IAccessRequirement>()?.Right ?? throw access.RecordDenial(asked, "Access denied: this route declares no permission.");
+        var right = route.Metadata.GetMetadata<IAccessRequirement>()?.Right
+            ?? throw access.RecordDenial(asked, "Access denied: this route declares no permission.");
         access.Demand(right, asked);
-        // Routes without rate limiting are streams. Abort them when access ends, so that the client does not mistake that for the end of the data.
-        await using var abortOnAccessEnd = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null ? default : access.CredentialsExpired.Register(http.Abort);
+        // Routes without rate limiting are streams. Abort them when access ends, so that the client does not mistake
+        // that for the end of the data.
+        await using var abortOnAccessEnd = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null
+            ? default
+            : access.CredentialsExpired.Register(http.Abort);
         await next(http);
     }
 
-    private static RefusalException RefuseUnauthenticated(HttpContext http, CallerContext access, Change asked, string? refusal)
+    private static RefusalException RefuseUnauthenticated(
+        HttpContext http,
+        CallerContext access,
+        Change asked,
+        string? refusal
+    )
     {
-        if (refusal is null) return access.RecordDenial(asked, CallerContext.UnauthenticatedMessage, ProblemKind.Unauthenticated);
+        if (refusal is null)
+            return access.RecordDenial(asked, CallerContext.UnauthenticatedMessage, ProblemKind.Unauthenticated);
         var failed = http.RequestServices.GetRequiredService<FailedAttempts>();
         if (failed.IsBlocked(http))
-            return access.RecordDenial(asked, $"Too many failed authentication attempts from this address ({FailedAttempts.MaxFailures} in one minute). {refusal}",
-                ProblemKind.TooManyAttempts);
+            return access.RecordDenial(
+                asked,
+                $"Too many failed authentication attempts from this address ({FailedAttempts.MaxFailures} in one minute). {refusal}",
+                ProblemKind.TooManyAttempts
+            );
         failed.RecordFailure(http);
         return access.RecordDenial(asked, refusal, ProblemKind.Unauthenticated);
     }

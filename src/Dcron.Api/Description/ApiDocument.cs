@@ -5,12 +5,16 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Api.Description;
 
-/// <summary>The OpenAPI 3.1 document of the native API, built from the endpoint descriptions and the schemas in the <c>Schemas</c> directory.</summary>
+/// <summary>
+/// The OpenAPI 3.1 document of the native API, built from the endpoint descriptions and the schemas in the
+/// <c>Schemas</c> directory.
+/// </summary>
 internal static class ApiDocument
 {
     private const string ProblemType = "application/problem+json";
 
-    private const string AboutTokens = "An API token from `dcron token create`. Not required if authentication is disabled on the node.";
+    private const string AboutTokens =
+        "An API token from `dcron token create`. Not required if authentication is disabled on the node.";
 
     private const string About = """
         The native API of Dcron, a distributed cron. Unknown fields and parameters are rejected, and the error names them. Errors are problem details
@@ -23,12 +27,19 @@ internal static class ApiDocument
         var paths = new JsonObject();
         foreach (var endpoint in endpoints.OfType<RouteEndpoint>())
         {
-            if (endpoint.Metadata.GetMetadata<EndpointDescription>() is not { } description) continue;
+            if (endpoint.Metadata.GetMetadata<EndpointDescription>() is not { } description)
+                continue;
             var path = "/" + endpoint.RoutePattern.RawText!.TrimStart('/');
             // A GET route that also accepts HEAD is documented once.
             var method = endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods[0];
-            if (!paths.ContainsKey(path)) paths[path] = new JsonObject();
-            paths[path]![method.ToLowerInvariant()] = BuildOperation(path, method, description, endpoint.Metadata.GetMetadata<IAccessRequirement>()?.Right);
+            if (!paths.ContainsKey(path))
+                paths[path] = new JsonObject();
+            paths[path]![method.ToLowerInvariant()] = BuildOperation(
+                path,
+                method,
+                description,
+                endpoint.Metadata.GetMetadata<IAccessRequirement>()?.Right
+            );
         }
 
         var problems = ProblemKind.All.Select(kind => $"| `{kind.Type}` | {kind.Status} | {kind.Meaning} |");
@@ -39,7 +50,8 @@ internal static class ApiDocument
             {
                 ["title"] = "Dcron",
                 ["version"] = typeof(ApiDocument).Assembly.GetName().Version!.ToString(fieldCount: 3),
-                ["description"] = $"{UnwrapLines(About)}\n\n## Errors\n\n| `type` | Status | Meaning |\n|---|---|---|\n{string.Join("\n", problems)}",
+                ["description"] =
+                    $"{UnwrapLines(About)}\n\n## Errors\n\n| `type` | Status | Meaning |\n|---|---|---|\n{string.Join("\n", problems)}",
                 ["license"] = new JsonObject { ["name"] = "Apache-2.0", ["identifier"] = "Apache-2.0" },
             },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = prefix.Length > 0 ? prefix : "/" }),
@@ -48,10 +60,21 @@ internal static class ApiDocument
             {
                 ["schemas"] = ApiSchemas.All.DeepClone(),
                 ["examples"] = ProblemExamples(),
-                ["securitySchemes"] = new JsonObject { ["token"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer", ["description"] = AboutTokens } },
+                ["securitySchemes"] = new JsonObject
+                {
+                    ["token"] = new JsonObject
+                    {
+                        ["type"] = "http",
+                        ["scheme"] = "bearer",
+                        ["description"] = AboutTokens,
+                    },
+                },
             },
         };
-        return JsonSerializer.SerializeToUtf8Bytes(document, new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder });
+        return JsonSerializer.SerializeToUtf8Bytes(
+            document,
+            new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder }
+        );
     }
 
     private static JsonObject BuildOperation(string path, string method, EndpointDescription description, Right? right)
@@ -60,23 +83,46 @@ internal static class ApiDocument
         {
             ["operationId"] = description.Id,
             ["summary"] = ToSentenceCase(description.Id),
-            ["description"] = UnwrapLines(description.Text) + (right is { } needed ? $"\n\nMinimum role: {Rights.Table[needed].RequiredRoleText}." : ""),
-            ["security"] = right is null ? new JsonArray() : new JsonArray(new JsonObject { ["token"] = new JsonArray() }),
+            ["description"] =
+                UnwrapLines(description.Text)
+                + (right is { } needed ? $"\n\nMinimum role: {Rights.Table[needed].RequiredRoleText}." : ""),
+            ["security"] = right is null
+                ? new JsonArray()
+                : new JsonArray(new JsonObject { ["token"] = new JsonArray() }),
             // The noun that the path begins with.
-            ["tags"] = new JsonArray(ToSentenceCase(path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1])),
+            ["tags"] = new JsonArray(
+                ToSentenceCase(path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1])
+            ),
         };
-        if (Parameter.FromPath(path).Concat(description.Parameters).Select(Write).ToArray() is { Length: > 0 } parameters) operation["parameters"] = new JsonArray(parameters);
-        if (description.Bodies.Count > 0) operation["requestBody"] = new JsonObject { ["required"] = description.NeedsBody, ["content"] = BuildRequestBodies(description.Bodies) };
+        if (
+            Parameter.FromPath(path).Concat(description.Parameters).Select(Write).ToArray() is
+            { Length: > 0 } parameters
+        )
+            operation["parameters"] = new JsonArray(parameters);
+        if (description.Bodies.Count > 0)
+            operation["requestBody"] = new JsonObject
+            {
+                ["required"] = description.NeedsBody,
+                ["content"] = BuildRequestBodies(description.Bodies),
+            };
         operation["responses"] = BuildResponses(path, method, description);
         return operation;
     }
 
     private static JsonNode Write(Parameter parameter)
     {
-        var written = new JsonObject { ["name"] = parameter.Name, ["in"] = parameter.In, ["description"] = parameter.Description };
-        if (parameter.Required) written["required"] = true;
+        var written = new JsonObject
+        {
+            ["name"] = parameter.Name,
+            ["in"] = parameter.In,
+            ["description"] = parameter.Description,
+        };
+        if (parameter.Required)
+            written["required"] = true;
         written["schema"] = JsonNode.Parse(parameter.Schema);
-        if (parameter.Example is { } example) written["example"] = written["schema"]!["type"]!.GetValue<string>() == "string" ? example : JsonNode.Parse(example);
+        if (parameter.Example is { } example)
+            written["example"] =
+                written["schema"]!["type"]!.GetValue<string>() == "string" ? example : JsonNode.Parse(example);
         return written;
     }
 
@@ -90,8 +136,15 @@ internal static class ApiDocument
             schema["unevaluatedProperties"] = false;
             var examples = new JsonObject();
             foreach (var (i, example) in ApiSchemas.ExamplesOf(body.Schema).Index())
-                examples[$"example{i + 1}"] = new JsonObject { ["value"] = body.Many ? new JsonArray(example) : example };
-            content[body.Type] = new JsonObject { ["schema"] = body.Many ? new JsonObject { ["type"] = "array", ["items"] = schema } : schema, ["examples"] = examples };
+                examples[$"example{i + 1}"] = new JsonObject
+                {
+                    ["value"] = body.Many ? new JsonArray(example) : example,
+                };
+            content[body.Type] = new JsonObject
+            {
+                ["schema"] = body.Many ? new JsonObject { ["type"] = "array", ["items"] = schema } : schema,
+                ["examples"] = examples,
+            };
         }
 
         return content;
@@ -103,16 +156,33 @@ internal static class ApiDocument
         foreach (var (status, when, answer) in description.Successes)
         {
             var example = ApiSchemas.ExamplesOf(answer.Schema).FirstOrDefault();
-            var content = new JsonObject { ["schema"] = answer.Many ? ApiSchemas.ListOf(answer.Schema) : ApiSchemas.ReferenceTo(answer.Schema) };
-            if (example is not null) content["example"] = answer.Many ? new JsonObject { ["items"] = new JsonArray(example), ["next"] = null } : example;
+            var content = new JsonObject
+            {
+                ["schema"] = answer.Many ? ApiSchemas.ListOf(answer.Schema) : ApiSchemas.ReferenceTo(answer.Schema),
+            };
+            if (example is not null)
+                content["example"] = answer.Many
+                    ? new JsonObject { ["items"] = new JsonArray(example), ["next"] = null }
+                    : example;
             // One status may have several content types.
-            if (responses[status.ToString()] is { } before) before["content"]![answer.Type] = content;
-            else responses[status.ToString()] = new JsonObject { ["description"] = when ?? ReasonPhrases.GetReasonPhrase(status), ["content"] = new JsonObject { [answer.Type] = content } };
+            if (responses[status.ToString()] is { } before)
+                before["content"]![answer.Type] = content;
+            else
+                responses[status.ToString()] = new JsonObject
+                {
+                    ["description"] = when ?? ReasonPhrases.GetReasonPhrase(status),
+                    ["content"] = new JsonObject { [answer.Type] = content },
+                };
         }
 
-        foreach (var (status, when) in description.EmptyResponses) responses[status.ToString()] = new JsonObject { ["description"] = when };
+        foreach (var (status, when) in description.EmptyResponses)
+            responses[status.ToString()] = new JsonObject { ["description"] = when };
 
-        foreach (var problems in ProblemsOf(path, method, description).GroupBy(kind => kind.Status).OrderBy(group => group.Key))
+        foreach (
+            var problems in ProblemsOf(path, method, description)
+                .GroupBy(kind => kind.Status)
+                .OrderBy(group => group.Key)
+        )
         {
             responses[problems.Key.ToString()] = new JsonObject
             {
@@ -122,7 +192,14 @@ internal static class ApiDocument
                     [ProblemType] = new JsonObject
                     {
                         ["schema"] = ApiSchemas.ReferenceTo("Problem"),
-                        ["examples"] = new JsonObject(problems.Select(kind => KeyValuePair.Create(kind.Name, (JsonNode?)new JsonObject { ["$ref"] = "#/components/examples/" + kind.Name }))),
+                        ["examples"] = new JsonObject(
+                            problems.Select(kind =>
+                                KeyValuePair.Create(
+                                    kind.Name,
+                                    (JsonNode?)new JsonObject { ["$ref"] = "#/components/examples/" + kind.Name }
+                                )
+                            )
+                        ),
                     },
                 },
             };
@@ -136,7 +213,8 @@ internal static class ApiDocument
         yield return ProblemKind.ForeignHost;
         yield return ProblemKind.CrossOrigin;
         yield return ProblemKind.Internal;
-        if (!path.StartsWith("/api/", StringComparison.Ordinal)) yield break;
+        if (!path.StartsWith("/api/", StringComparison.Ordinal))
+            yield break;
         yield return ProblemKind.Unauthenticated;
         yield return ProblemKind.Forbidden;
         yield return ProblemKind.TooManyAttempts;
@@ -144,25 +222,48 @@ internal static class ApiDocument
         yield return ProblemKind.InvalidQuery;
         yield return ProblemKind.TooManyRequests;
         yield return ProblemKind.SchedulerUnavailable;
-        if (path.Contains('{')) yield return ProblemKind.InvalidName;
-        foreach (var problem in description.Problems) yield return problem;
-        if (HttpMethods.IsGet(method)) yield break;
+        if (path.Contains('{'))
+            yield return ProblemKind.InvalidName;
+        foreach (var problem in description.Problems)
+            yield return problem;
+        if (HttpMethods.IsGet(method))
+            yield break;
         yield return ProblemKind.InvalidJson;
         yield return ProblemKind.InvalidDocument;
         yield return ProblemKind.BodyTooLarge;
         yield return ProblemKind.UnsupportedMediaType;
     }
 
-    private static JsonObject ProblemExamples() => new(ProblemKind.All.Select(kind => KeyValuePair.Create(kind.Name, (JsonNode?)new JsonObject
-    {
-        ["summary"] = kind.Title,
-        ["value"] = new JsonObject { ["type"] = kind.Type, ["title"] = kind.Title, ["status"] = kind.Status, ["detail"] = kind.Meaning },
-    })));
+    private static JsonObject ProblemExamples() =>
+        new(
+            ProblemKind.All.Select(kind =>
+                KeyValuePair.Create(
+                    kind.Name,
+                    (JsonNode?)
+                        new JsonObject
+                        {
+                            ["summary"] = kind.Title,
+                            ["value"] = new JsonObject
+                            {
+                                ["type"] = kind.Type,
+                                ["title"] = kind.Title,
+                                ["status"] = kind.Status,
+                                ["detail"] = kind.Meaning,
+                            },
+                        }
+                )
+            )
+        );
 
     /// <summary>Joins the lines of each paragraph. Blank lines separate paragraphs.</summary>
     private static string UnwrapLines(string text) =>
-        string.Join("\n\n", text.ReplaceLineEndings("\n").Split("\n\n").Select(paragraph => paragraph.Replace('\n', ' ')));
+        string.Join(
+            "\n\n",
+            text.ReplaceLineEndings("\n").Split("\n\n").Select(paragraph => paragraph.Replace('\n', ' '))
+        );
 
     /// <summary>Converts <c>runJob</c> to <c>Run job</c>.</summary>
-    private static string ToSentenceCase(string id) => char.ToUpperInvariant(id[0]) + string.Concat(id.Skip(1).Select(c => char.IsUpper(c) ? $" {char.ToLowerInvariant(c)}" : $"{c}"));
+    private static string ToSentenceCase(string id) =>
+        char.ToUpperInvariant(id[0])
+        + string.Concat(id.Skip(1).Select(c => char.IsUpper(c) ? $" {char.ToLowerInvariant(c)}" : $"{c}"));
 }

@@ -10,8 +10,14 @@ internal static class DocumentApi
     public static void Map(IEndpointRouteBuilder app)
     {
         // Built on first request: by then every endpoint is mapped, and most nodes never need it.
-        var document = new Lazy<byte[]>(() => ApiDocument.Write(
-            app.ServiceProvider.GetRequiredService<EndpointDataSource>().Endpoints, app.ServiceProvider.GetRequiredService<ApiSettings>().PublicUrl?.AbsolutePath.TrimEnd('/') ?? ""));
-        app.MapGet(Path, () => Results.Bytes(document.Value, JsonReply.ContentType)).ExcludeFromDescription().WithoutAuthentication();
+        var document = new Lazy<byte[]>(() =>
+            ApiDocument.Write(
+                app.ServiceProvider.GetRequiredService<EndpointDataSource>().Endpoints,
+                app.ServiceProvider.GetRequiredService<ApiSettings>().PublicUrl?.AbsolutePath.TrimEnd('/') ?? ""
+            )
+        );
+        app.MapGet(Path, () => Results.Bytes(document.Value, JsonReply.ContentType))
+            .ExcludeFromDescription()
+            .WithoutAuthentication();
     }
 }

@@ -2,7 +2,11 @@ using Dcron.Api.Http;
 
 namespace Dcron.Api.Description;
 
-/// <summary>The OpenAPI description of one endpoint, declared next to its mapping. <see cref="ApiDocument"/> adds the parts common to all endpoints: path parameters, and the errors for unknown parameters, an unavailable scheduler or an unreadable body.</summary>
+/// <summary>
+/// The OpenAPI description of one endpoint, declared next to its mapping. <see cref="ApiDocument"/> adds the parts
+/// common to all endpoints: path parameters, and the errors for unknown parameters, an unavailable scheduler or an
+/// unreadable body.
+/// </summary>
 /// <param name="Id">The operation ID that generated clients use, such as <c>runJob</c>. Never change it.</param>
 /// <param name="Text">One or a few sentences.</param>
 internal sealed record EndpointDescription(string Id, string Text)
@@ -26,7 +30,8 @@ internal sealed record EndpointDescription(string Id, string Text)
         return this;
     }
 
-    /// <param name="schema">The name of a schema in the <c>Schemas</c> directory, which also provides the body's examples.</param>
+    /// <param name="schema">The name of a schema in the <c>Schemas</c> directory, which also provides the body's
+    /// examples.</param>
     public EndpointDescription WithBody(string schema, string type = JsonReply.ContentType, bool many = false)
     {
         Bodies.Add(new Content(type, schema, many));
@@ -41,7 +46,12 @@ internal sealed record EndpointDescription(string Id, string Text)
     }
 
     /// <param name="when">The description of the status. If null, the standard reason phrase is used.</param>
-    public EndpointDescription Returns(int status, string schema, string? when = null, string type = JsonReply.ContentType)
+    public EndpointDescription Returns(
+        int status,
+        string schema,
+        string? when = null,
+        string type = JsonReply.ContentType
+    )
     {
         Successes.Add((status, when, new Content(type, schema)));
         return this;
@@ -70,7 +80,8 @@ internal sealed record EndpointDescription(string Id, string Text)
 }
 
 /// <summary>The content type and schema of a body.</summary>
-/// <param name="Many">Whether the body is a list: a page with <c>next</c> in a response, or a plain array in a request.</param>
+/// <param name="Many">Whether the body is a list: a page with <c>next</c> in a response, or a plain array in a
+/// request.</param>
 internal sealed record Content(string Type, string Schema, bool Many = false);
 
 internal static class DescribedEndpoints

@@ -4,10 +4,13 @@ using Scalar.AspNetCore;
 
 namespace Dcron.Api.Description;
 
-/// <summary>Serves the API reference page at <c>/docs</c>. All assets come from this node, because many have no internet access.</summary>
+/// <summary>
+/// Serves the API reference page at <c>/docs</c>. All assets come from this node, because many have no internet access.
+/// </summary>
 internal static class ReferencePage
 {
-    public static void Map(IEndpointRouteBuilder app) => app.MapScalarApiReference("/docs", Configure).ExcludeFromDescription().WithoutAuthentication();
+    public static void Map(IEndpointRouteBuilder app) =>
+        app.MapScalarApiReference("/docs", Configure).ExcludeFromDescription().WithoutAuthentication();
 
     private static void Configure(ScalarOptions page, HttpContext http)
     {
@@ -21,7 +24,8 @@ internal static class ReferencePage
         page.Mcp = new ScalarMcpOptions { Disabled = true };
         page.Nonce = RandomNumberGenerator.GetHexString(32);
 
-        // The options stop the page from contacting other hosts. The policy enforces that, even if a later version of the page tries.
+        // The options stop the page from contacting other hosts. The policy enforces that, even if a later version of
+        // the page tries.
         http.Response.Headers.ContentSecurityPolicy =
             $"default-src 'none'; script-src 'self' 'nonce-{page.Nonce}'; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; font-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
     }

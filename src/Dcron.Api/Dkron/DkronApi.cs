@@ -8,45 +8,60 @@ using Dcron.Application.Migration;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>The Dkron v4 API: <c>/v1</c>, <c>/health</c> and <c>/debug/vars</c>. It has its own pipeline, because Dkron clients rely on responses that differ from the native API's.</summary>
+/// <summary>
+/// The Dkron v4 API: <c>/v1</c>, <c>/health</c> and <c>/debug/vars</c>. It has its own pipeline, because Dkron clients
+/// rely on responses that differ from the native API's.
+/// </summary>
 public static class DkronApi
 {
     // Liveness probes call /health, and commonly time out after a second. They must succeed during a failover.
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromMilliseconds(250);
 
-    public static IServiceCollection AddDkronApi(this IServiceCollection services, DkronSettings settings) => services
-        .AddSingleton(settings)
-        .AddSingleton<DkronSubmissions>()
-        .AddScoped<DkronLiveOutput>();
+    public static IServiceCollection AddDkronApi(this IServiceCollection services, DkronSettings settings) =>
+        services.AddSingleton(settings).AddSingleton<DkronSubmissions>().AddScoped<DkronLiveOutput>();
 
     /// <summary>Call this before adding any other middleware that handles requests.</summary>
     public static WebApplication UseDkronApi(this WebApplication app)
     {
-        var guard = new DkronGuard(app.Services.GetRequiredService<ApiSettings>(), app.Services.GetRequiredService<DkronSettings>());
+        var guard = new DkronGuard(
+            app.Services.GetRequiredService<ApiSettings>(),
+            app.Services.GetRequiredService<DkronSettings>()
+        );
         var errors = new DkronErrors(app.Services.GetRequiredService<ILogger<DkronErrors>>());
-        app.MapWhen(http => IsDkronRequest(http.Request), branch =>
-        {
-            // Discard any endpoint that the main pipeline matched, such as its fallback page.
-            branch.Use((http, next) =>
+        app.MapWhen(
+            http => IsDkronRequest(http.Request),
+            branch =>
             {
-                http.SetEndpoint(null);
-                http.Request.RouteValues.Clear();
-                return next(http);
-            });
-            branch.Use(errors.InvokeAsync);
-            branch.Use(guard.InvokeAsync);
-            branch.UseRouting();
-            branch.UseClientLimit(DkronWording.ToReleasedWording);
-            branch.Use(RouteGuard.AuthorizeAsync);
-            branch.Use(AddNodeNameHeader);
-            branch.UseEndpoints(Map);
-        });
+                // Discard any endpoint that the main pipeline matched, such as its fallback page.
+                branch.Use(
+                    (http, next) =>
+                    {
+                        http.SetEndpoint(null);
+                        http.Request.RouteValues.Clear();
+                        return next(http);
+                    }
+                );
+                branch.Use(errors.InvokeAsync);
+                branch.Use(guard.InvokeAsync);
+                branch.UseRouting();
+                branch.UseClientLimit(DkronWording.ToReleasedWording);
+                branch.Use(RouteGuard.AuthorizeAsync);
+                branch.Use(AddNodeNameHeader);
+                branch.UseEndpoints(Map);
+            }
+        );
         return app;
     }
 
     private static bool IsDkronRequest(HttpRequest request) =>
         request.Path.StartsWithSegments("/v1", StringComparison.Ordinal)
-        || (HttpMethods.IsGet(request.Method) && (request.Path.Value is "/health" or "/health/" or "/debug/vars" || request.Path.StartsWithSegments("/ui", StringComparison.Ordinal)));
+        || (
+            HttpMethods.IsGet(request.Method)
+            && (
+                request.Path.Value is "/health" or "/health/" or "/debug/vars"
+                || request.Path.StartsWithSegments("/ui", StringComparison.Ordinal)
+            )
+        );
 
     private static void Map(IEndpointRouteBuilder app)
     {
@@ -64,13 +79,20 @@ public static class DkronApi
 
     private static Task AddNodeNameHeader(HttpContext http, RequestDelegate next)
     {
-        if (http.GetEndpoint() is not null && !http.Request.Path.StartsWithSegments("/health", StringComparison.Ordinal))
+        if (
+            http.GetEndpoint() is not null
+            && !http.Request.Path.StartsWithSegments("/health", StringComparison.Ordinal)
+        )
             http.Response.Headers["X-Whom"] = http.RequestServices.GetRequiredService<DkronSettings>().NodeName;
         return next(http);
     }
 
     private static async Task<IResult> HealthAsync(
-        HttpContext http, [FromKeyedServices(Unguarded.Key)] IDcronClient client, DkronSettings settings, TimeProvider clock)
+        HttpContext http,
+        [FromKeyedServices(Unguarded.Key)] IDcronClient client,
+        DkronSettings settings,
+        TimeProvider clock
+    )
     {
         var isLeader = await IsLeaderAsync(client, settings.NodeName, clock, http.RequestAborted);
         return DkronReply.Json(StatusCodes.Status200OK, json =>
@@ -82,7 +104,12 @@ public static class DkronApi
         });
     }
 
-    private static async Task<bool> IsLeaderAsync(IDcronClient client, string node, TimeProvider clock, CancellationToken cancel)
+    private static async Task<bool> IsLeaderAsync(
+        IDcronClient client,
+        string node,
+        TimeProvider clock,
+        CancellationToken cancel
+    )
     {
         using var timeout = new CancellationTokenSource(LeaderTimeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
@@ -96,10 +123,15 @@ public static class DkronApi
         }
     }
 
-    private static async Task<IResult> GetDebugVarsAsync(HttpContext http, DkronJobs jobs, DkronSettings settings, IDcronClient client)
+    private static async Task<IResult> GetDebugVarsAsync(
+        HttpContext http,
+        DkronJobs jobs,
+        DkronSettings settings,
+        IDcronClient client
+    )
     {
         var entries = 0;
-var isActiveScheduler = false;
+        var isActiveScheduler = false;
         try
         {
             isActiveScheduler = (await client.ShowClusterAsync(http.RequestAborted)).SchedulerNode == settings.NodeName;

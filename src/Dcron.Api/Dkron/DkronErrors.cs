@@ -52,19 +52,31 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
             case OperationCanceledException:
                 return DkronReply.Unavailable(
                     "The answer did not come in time, or this node is stopping. Whether a change was carried out is not known: look before repeating it.",
-                    isSafeToRetry: HttpMethods.IsGet(http.Request.Method));
+                    isSafeToRetry: HttpMethods.IsGet(http.Request.Method)
+                );
             case BadHttpRequestException bad:
                 return DkronReply.Text(bad.StatusCode, bad.Message);
             default:
                 var trace = Activity.Current?.TraceId.ToString() ?? http.TraceIdentifier;
                 Fault(e, http.Request.Method, http.Request.Path, trace);
-                return DkronReply.Text(StatusCodes.Status500InternalServerError, $"A fault in Dcron, not in your request. The node's log tells more under trace id {trace}.");
+                return DkronReply.Text(
+                    StatusCodes.Status500InternalServerError,
+                    $"A fault in Dcron, not in your request. The node's log tells more under trace id {trace}."
+                );
         }
     }
 
-    [LoggerMessage(EventId = 1, Level = LogLevel.Error, Message = "{Method} {Path} failed with an internal error (trace id {TraceId})")]
+    [LoggerMessage(
+        EventId = 1,
+        Level = LogLevel.Error,
+        Message = "{Method} {Path} failed with an internal error (trace id {TraceId})"
+    )]
     private partial void Fault(Exception e, string method, string path, string traceId);
 
-    [LoggerMessage(EventId = 2, Level = LogLevel.Debug, Message = "{Method} {Path}: the client disconnected before the response ({Reason})")]
+    [LoggerMessage(
+        EventId = 2,
+        Level = LogLevel.Debug,
+        Message = "{Method} {Path}: the client disconnected before the response ({Reason})"
+    )]
     private partial void ClientLeft(string method, string path, string reason);
 }

@@ -39,22 +39,52 @@ internal static class DkronExecutionsApi
         v1.MapGet("/stats", GetStatsAsync).Needs(Right.See);
     }
 
-    private static async Task<IResult> ListAsync(HttpContext http, string job, DkronJobs jobs, DkronLiveOutput live, IDcronClient client)
+    private static async Task<IResult> ListAsync(
+        HttpContext http,
+        string job,
+        DkronJobs jobs,
+        DkronLiveOutput live,
+        IDcronClient client
+    )
     {
-        if (await jobs.FindViewAsync(job, http.RequestAborted) is not { } view) return DkronReply.Empty(StatusCodes.Status404NotFound);
+        if (await jobs.FindViewAsync(job, http.RequestAborted) is not { } view)
+            return DkronReply.Empty(StatusCodes.Status404NotFound);
         var query = http.Request.Query;
-        int? limit = int.TryParse(query["output_size_limit"], NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes : null;
+        int? limit = int.TryParse(
+            query["output_size_limit"],
+            NumberStyles.None,
+            CultureInfo.InvariantCulture,
+            out var bytes
+        )
+            ? bytes
+            : null;
         var newest = await ListNewestAsync(view.Definition.Name, client, http.RequestAborted);
-        var executions = Sort(limit == 0 ? [.. newest.SelectMany(ToDkronExecutions).Select(execution => execution.TruncateOutput(limit))] : await LoadOutputAsync(newest, limit, client, http.RequestAborted), query);
-        if (limit != 0) executions = await live.AddOutputAsync(executions, limit, http.RequestAborted);
+        var executions = Sort(
+            limit == 0
+                ? [.. newest.SelectMany(ToDkronExecutions).Select(execution => execution.TruncateOutput(limit))]
+                : await LoadOutputAsync(newest, limit, client, http.RequestAborted),
+            query
+        );
+        if (limit != 0)
+            executions = await live.AddOutputAsync(executions, limit, http.RequestAborted);
         var zone = view.Definition.Schedule.TimeZone is { } id ? TimeZones.Find(id) : null;
         return DkronReply.List(executions, (json, execution) => execution.Write(json, zone, inList: true));
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, string job, string id, DkronLiveOutput live, IDcronClient client)
+    private static async Task<IResult> ShowAsync(
+        HttpContext http,
+        string job,
+        string id,
+        DkronLiveOutput live,
+        IDcronClient client
+    )
     {
-        if (JobId.TryOf(job, out var name) && await FindAsync(name, id, client, http.RequestAborted) is { } found
-            && await client.FindExecutionAsync(found, http.RequestAborted) is { } view && ToDkronExecutions(view).FirstOrDefault(e => e.Id == id) is { } execution)
+        if (
+            JobId.TryOf(job, out var name)
+            && await FindAsync(name, id, client, http.RequestAborted) is { } found
+            && await client.FindExecutionAsync(found, http.RequestAborted) is { } view
+            && ToDkronExecutions(view).FirstOrDefault(e => e.Id == id) is { } execution
+        )
         {
             var shown = await live.AddOutputAsync([execution], limit: null, http.RequestAborted);
             return DkronReply.Json(StatusCodes.Status200OK, json => shown[0].Write(json, zone: null, inList: false));
@@ -63,13 +93,16 @@ internal static class DkronExecutionsApi
         return DkronReply.Empty(StatusCodes.Status404NotFound);
     }
 
-    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobs jobs) => await jobs.DeleteExecutionsAsync(job, http.RequestAborted) is { } left
-        ? DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.Write(json, left))
-        : DkronReply.Empty(StatusCodes.Status404NotFound);
+    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobs jobs) =>
+        await jobs.DeleteExecutionsAsync(job, http.RequestAborted) is { } left
+            ? DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.Write(json, left))
+            : DkronReply.Empty(StatusCodes.Status404NotFound);
 
     private static async Task<IResult> ListRunningAsync(HttpContext http, DkronJobs jobs, DkronLiveOutput live)
     {
-        var attempts = (await jobs.ListOpenAsync(http.RequestAborted)).SelectMany(open => open.Attempts).Where(attempt => attempt.State == AttemptState.Running);
+        var attempts = (await jobs.ListOpenAsync(http.RequestAborted))
+            .SelectMany(open => open.Attempts)
+            .Where(attempt => attempt.State == AttemptState.Running);
         var running = attempts.Select(DkronExecution.From).OfType<DkronExecution>().OrderBy(e => e.Started).ToList();
         var shown = await live.AddOutputAsync(running, MaxBusyOutput, http.RequestAborted);
         return DkronReply.List(shown, (json, execution) => execution.Write(json, zone: null, inList: false));
@@ -77,9 +110,19 @@ internal static class DkronExecutionsApi
 
     private static async Task<IResult> GetStatsAsync(HttpContext http, IDcronClient client, TimeProvider clock)
     {
-        var days = int.TryParse(http.Request.Query["days"], NumberStyles.None, CultureInfo.InvariantCulture, out var asked) && asked > 0 ? Math.Min(asked, MaxDays) : 30;
+        var days =
+            int.TryParse(http.Request.Query["days"], NumberStyles.None, CultureInfo.InvariantCulture, out var asked)
+            && asked > 0
+                ? Math.Min(asked, MaxDays)
+                : 30;
         var tomorrow = new DateTimeOffset(clock.GetUtcNow().UtcDateTime.Date.AddDays(1), TimeSpan.Zero);
-        var chart = await client.ChartAsync(tomorrow.AddDays(-days), tomorrow, TimeSpan.FromDays(1), job: null, http.RequestAborted);
+        var chart = await client.ChartAsync(
+            tomorrow.AddDays(-days),
+            tomorrow,
+            TimeSpan.FromDays(1),
+            job: null,
+            http.RequestAborted
+        );
         return DkronReply.Json(StatusCodes.Status200OK, json =>
         {
             json.WriteStartObject();
@@ -89,7 +132,10 @@ internal static class DkronExecutionsApi
                 json.WriteStartObject();
                 json.WriteString("date"u8, GoTime.Format(day.From));
                 json.WriteNumber("success_count"u8, Count(day, Outcome.Succeeded));
-                json.WriteNumber("failed_count"u8, Count(day, Outcome.Failed) + Count(day, Outcome.TimedOut) + Count(day, Outcome.Lost));
+                json.WriteNumber(
+                    "failed_count"u8,
+                    Count(day, Outcome.Failed) + Count(day, Outcome.TimedOut) + Count(day, Outcome.Lost)
+                );
                 json.WriteEndObject();
             }
 
@@ -100,18 +146,26 @@ internal static class DkronExecutionsApi
         static int Count(ChartStep day, Outcome outcome) => day.Outcomes.GetValueOrDefault(outcome);
     }
 
-    private static IEnumerable<DkronExecution> ToDkronExecutions(ExecutionView view) => view.Attempts.Select(DkronExecution.From).OfType<DkronExecution>();
+    private static IEnumerable<DkronExecution> ToDkronExecutions(ExecutionView view) =>
+        view.Attempts.Select(DkronExecution.From).OfType<DkronExecution>();
 
     // Skips armed executions, which are listed first but have no Dkron equivalent until they start.
-    private static async Task<List<ExecutionView>> ListNewestAsync(JobId job, IDcronClient client, CancellationToken cancel)
+    private static async Task<List<ExecutionView>> ListNewestAsync(
+        JobId job,
+        IDcronClient client,
+        CancellationToken cancel
+    )
     {
         var newest = new List<ExecutionView>();
         string? cursor = null;
         for (var pages = 0; pages < MaxPages && newest.Count < MaxListedExecutions; pages++)
         {
             var page = await client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel);
-            newest.AddRange(page.Items.Where(view => ToDkronExecutions(view).Any()).Take(MaxListedExecutions - newest.Count));
-            if (page.Next is null) break;
+            newest.AddRange(
+                page.Items.Where(view => ToDkronExecutions(view).Any()).Take(MaxListedExecutions - newest.Count)
+            );
+            if (page.Next is null)
+                break;
             cursor = page.Next;
         }
 
@@ -119,24 +173,44 @@ internal static class DkronExecutionsApi
     }
 
     // Lists omit output. Each output is truncated as it is read, because together they may not fit in memory.
-    private static async Task<List<DkronExecution>> LoadOutputAsync(List<ExecutionView> firings, int? limit, IDcronClient client, CancellationToken cancel)
+    private static async Task<List<DkronExecution>> LoadOutputAsync(
+        List<ExecutionView> firings,
+        int? limit,
+        IDcronClient client,
+        CancellationToken cancel
+    )
     {
         var read = new DkronExecution[firings.Count][];
-        await Parallel.ForAsync(0, firings.Count, new ParallelOptions { MaxDegreeOfParallelism = MaxParallelReads, CancellationToken = cancel }, async (i, stop) =>
-            read[i] = [.. ToDkronExecutions(await client.FindExecutionAsync(firings[i].Id, stop) ?? firings[i]).Select(execution => execution.TruncateOutput(limit))]);
+        await Parallel.ForAsync(
+            0,
+            firings.Count,
+            new ParallelOptions { MaxDegreeOfParallelism = MaxParallelReads, CancellationToken = cancel },
+            async (i, stop) =>
+                read[i] = [
+                    .. ToDkronExecutions(await client.FindExecutionAsync(firings[i].Id, stop) ?? firings[i])
+                        .Select(execution => execution.TruncateOutput(limit)),
+                ]
+        );
         return [.. read.SelectMany(executions => executions)];
     }
 
-    private static async Task<ExecutionId?> FindAsync(JobId job, string id, IDcronClient client, CancellationToken cancel)
+    private static async Task<ExecutionId?> FindAsync(
+        JobId job,
+        string id,
+        IDcronClient client,
+        CancellationToken cancel
+    )
     {
         string? cursor = null;
         for (var pages = 0; pages < MaxPages; pages++)
         {
             var page = await client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel);
             foreach (var view in page.Items)
-                if (ToDkronExecutions(view).Any(execution => execution.Id == id)) return view.Id;
+                if (ToDkronExecutions(view).Any(execution => execution.Id == id))
+                    return view.Id;
 
-            if (page.Next is null) return null;
+            if (page.Next is null)
+                return null;
             cursor = page.Next;
         }
 
@@ -153,7 +227,8 @@ internal static class DkronExecutionsApi
             "attempt" => (a, b) => a.Attempt.CompareTo(b.Attempt),
             _ => null,
         };
-        if (order is null) return [];
+        if (order is null)
+            return [];
         var sign = query["_order"].ToString() is "" or "DESC" ? -1 : 1;
         executions.Sort((a, b) => sign * (order(a, b) is var first and not 0 ? first : a.Started.CompareTo(b.Started)));
         return executions;

@@ -8,7 +8,10 @@ namespace Dcron.Api.Dkron;
 /// <summary>Job endpoints of the Dkron API.</summary>
 internal static class DkronJobsApi
 {
-    /// <summary>Dkron responds after the run ends, and its clients then read the result. This wait covers short runs. A longer one could make a client time out and start the job twice.</summary>
+    /// <summary>
+    /// Dkron responds after the run ends, and its clients then read the result. This wait covers short runs. A longer
+    /// one could make a client time out and start the job twice.
+    /// </summary>
     private static readonly TimeSpan MaxRunWait = TimeSpan.FromMilliseconds(500);
 
     private static readonly string[] PostOrPatch = [HttpMethods.Post, HttpMethods.Patch];
@@ -30,18 +33,20 @@ internal static class DkronJobsApi
     private static async Task<IResult> ListAsync(HttpContext http, DkronJobs jobs)
     {
         var query = http.Request.Query;
-var views = await jobs.ListViewsAsync(http.RequestAborted);
+        var views = await jobs.ListViewsAsync(http.RequestAborted);
         var (page, total) = DkronListQuery.IsUnfilteredInNameOrder(query)
             ? (DkronListQuery.Slice(views, query).ConvertAll(jobs.ToDkronJob), views.Count)
             : DkronListQuery.Apply(views.Select(jobs.ToDkronJob), query);
         return DkronReply.List(page, DkronJobWriter.Write, total);
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, string job, DkronJobs jobs) => ToReply(await jobs.FindAsync(job, http.RequestAborted));
+    private static async Task<IResult> ShowAsync(HttpContext http, string job, DkronJobs jobs) =>
+        ToReply(await jobs.FindAsync(job, http.RequestAborted));
 
     private static async Task<IResult> SaveAsync(HttpContext http, DkronJobs jobs, DkronSubmissions submissions)
     {
-        if (submissions.Paused) return DkronReply.Text(StatusCodes.Status503ServiceUnavailable, "New job submissions are currently paused");
+        if (submissions.Paused)
+            return DkronReply.Text(StatusCodes.Status503ServiceUnavailable, "New job submissions are currently paused");
         DkronJob sent;
         try
         {
@@ -57,17 +62,27 @@ var views = await jobs.ListViewsAsync(http.RequestAborted);
         if (query.ContainsKey("dryrun"))
         {
             var (preview, differences) = await jobs.SaveAsync(sent, dryRun: true, http.RequestAborted);
-            return DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.WriteSaved(json, preview, sent), notes: differences);
+            return DkronReply.Json(
+                StatusCodes.Status200OK,
+                json => DkronJobWriter.WriteSaved(json, preview, sent),
+                notes: differences
+            );
         }
 
         var (job, notes) = await jobs.SaveAsync(sent, dryRun: false, http.RequestAborted);
         // The value is ignored: "runoncreate=false" also runs the job.
-        if (query.ContainsKey("runoncreate")) notes = [.. notes, .. await RunNewAsync(jobs, job.Name, http.RequestAborted)];
+        if (query.ContainsKey("runoncreate"))
+            notes = [.. notes, .. await RunNewAsync(jobs, job.Name, http.RequestAborted)];
         return DkronReply.Json(
-            StatusCodes.Status201Created, json => DkronJobWriter.WriteSaved(json, job, sent), location: http.Request.PathBase + "/v1/jobs/" + Uri.EscapeDataString(job.Name), notes: notes);
+            StatusCodes.Status201Created,
+            json => DkronJobWriter.WriteSaved(json, job, sent),
+            location: http.Request.PathBase + "/v1/jobs/" + Uri.EscapeDataString(job.Name),
+            notes: notes
+        );
     }
 
-    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobs jobs) => ToReply(await jobs.DeleteAsync(job, http.RequestAborted));
+    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobs jobs) =>
+        ToReply(await jobs.DeleteAsync(job, http.RequestAborted));
 
     private static async Task<IResult> RunAsync(HttpContext http, string job, DkronJobs jobs) =>
         ToReply(await jobs.RunAsync(job, MaxRunWait, http.RequestAborted), http.Request.PathBase + http.Request.Path);
@@ -77,7 +92,8 @@ var views = await jobs.ListViewsAsync(http.RequestAborted);
 
     private static async Task<IResult> RestoreAsync(HttpContext http, DkronImporter importer)
     {
-        if (await DkronRestore.ReadFormFileAsync(http.Request) is not { } file) return DkronReply.Empty(StatusCodes.Status404NotFound);
+        if (await DkronRestore.ReadFormFileAsync(http.Request) is not { } file)
+            return DkronReply.Empty(StatusCodes.Status404NotFound);
         try
         {
             var results = await DkronRestore.RunAsync(file, importer, http.RequestAborted);
@@ -90,9 +106,15 @@ var views = await jobs.ListViewsAsync(http.RequestAborted);
         }
     }
 
-    private static DkronReply ToReply(DkronJob? job, PathString? location = null) => job is null
-        ? DkronReply.Empty(StatusCodes.Status404NotFound)
-        : DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.Write(json, job), total: null, location?.ToUriComponent());
+    private static DkronReply ToReply(DkronJob? job, PathString? location = null) =>
+        job is null
+            ? DkronReply.Empty(StatusCodes.Status404NotFound)
+            : DkronReply.Json(
+                StatusCodes.Status200OK,
+                json => DkronJobWriter.Write(json, job),
+                total: null,
+                location?.ToUriComponent()
+            );
 
     // The job is already saved, so a failure to run it does not fail the request.
     private static async Task<string[]> RunNewAsync(DkronJobs jobs, string name, CancellationToken cancel)

@@ -36,7 +36,8 @@ internal static class DkronListQuery
 
     /// <summary>If true, the caller only needs to convert the jobs on the requested page.</summary>
     public static bool IsUnfilteredInNameOrder(IQueryCollection query) =>
-        GetText(query, "_sort") is "" or "id" or "name" && GetText(query, "_order") != "DESC"
+        GetText(query, "_sort") is "" or "id" or "name"
+        && GetText(query, "_order") != "DESC"
         && !query.Keys.Any(key => key is "q" or "status" or "disabled" || MetadataName(key) is not null);
 
     public static List<T> Slice<T>(IReadOnlyList<T> jobs, IQueryCollection query)
@@ -44,7 +45,8 @@ internal static class DkronListQuery
         var end = query.ContainsKey("_end") ? Math.Clamp(GetInt(query, "_end"), 0, jobs.Count) : jobs.Count;
         var start = Math.Clamp(GetInt(query, "_start"), 0, end);
         var slice = new List<T>(end - start);
-        for (var i = start; i < end; i++) slice.Add(jobs[i]);
+        for (var i = start; i < end; i++)
+            slice.Add(jobs[i]);
         return slice;
     }
 
@@ -53,13 +55,23 @@ internal static class DkronListQuery
     private static bool Matches(DkronJob job, IQueryCollection query)
     {
         foreach (var (key, values) in query)
-            if (MetadataName(key) is { } name && (job.Metadata?.GetValueOrDefault(name) is not { } value || value != values[0])) return false;
+            if (
+                MetadataName(key) is { } name
+                && (job.Metadata?.GetValueOrDefault(name) is not { } value || value != values[0])
+            )
+                return false;
 
         var q = GetText(query, "q");
-var status = GetText(query, "status");
-var disabled = GetText(query, "disabled");
-        if (q.Length > 0 && !job.Name.Contains(q, StringComparison.Ordinal) && !job.DisplayName.Contains(q, StringComparison.Ordinal)) return false;
-        if (status.Length > 0 && job.Status != (status == "untriggered" ? "" : status)) return false;
+        var status = GetText(query, "status");
+        var disabled = GetText(query, "disabled");
+        if (
+            q.Length > 0
+            && !job.Name.Contains(q, StringComparison.Ordinal)
+            && !job.DisplayName.Contains(q, StringComparison.Ordinal)
+        )
+            return false;
+        if (status.Length > 0 && job.Status != (status == "untriggered" ? "" : status))
+            return false;
         return disabled.Length == 0 || disabled == (job.Disabled ? "true" : "false");
     }
 
@@ -74,12 +86,16 @@ var disabled = GetText(query, "disabled");
     private static void Sort(List<DkronJob> jobs, IQueryCollection query)
     {
         var by = GetText(query, "_sort") is { Length: > 0 } given ? given : "name";
-        if (!Orders.TryGetValue(by, out var order)) throw new DkronRefusal($"_sort is '{by}'; jobs can be sorted by {string.Join(", ", Orders.Keys)}");
+        if (!Orders.TryGetValue(by, out var order))
+            throw new DkronRefusal($"_sort is '{by}'; jobs can be sorted by {string.Join(", ", Orders.Keys)}");
         var sign = GetText(query, "_order") == "DESC" ? -1 : 1;
         jobs.Sort((a, b) => order(a, b) is var first and not 0 ? sign * first : sign * CompareByName(a, b));
     }
 
-    private static int GetInt(IQueryCollection query, string name) => int.TryParse(GetText(query, name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : 0;
+    private static int GetInt(IQueryCollection query, string name) =>
+        int.TryParse(GetText(query, name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : 0;
 
     private static string GetText(IQueryCollection query, string name) => query[name] is [{ } first, ..] ? first : "";
 }

@@ -20,15 +20,28 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
 
     /// <summary>Returns the executions, with the current output added to the running ones.</summary>
     /// <param name="limit">How many trailing bytes of each output to keep, or null for all.</param>
-    public async Task<List<DkronExecution>> AddOutputAsync(List<DkronExecution> executions, int? limit, CancellationToken cancel)
+    public async Task<List<DkronExecution>> AddOutputAsync(
+        List<DkronExecution> executions,
+        int? limit,
+        CancellationToken cancel
+    )
     {
-        var running = Enumerable.Range(0, executions.Count).Where(i => executions[i].Finished is null).Take(MaxExecutionsToRead).ToList();
-        if (running.Count == 0) return executions;
+        var running = Enumerable
+            .Range(0, executions.Count)
+            .Where(i => executions[i].Finished is null)
+            .Take(MaxExecutionsToRead)
+            .ToList();
+        if (running.Count == 0)
+            return executions;
         var shown = executions.ToArray();
         using var timeout = new CancellationTokenSource(ReadTimeout, clock);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
-        await Parallel.ForEachAsync(running, new ParallelOptions { MaxDegreeOfParallelism = MaxParallelReads, CancellationToken = cancel }, async (i, _) =>
-            shown[i] = (shown[i] with { Output = await ReadAsync(shown[i], stop.Token) }).TruncateOutput(limit));
+        await Parallel.ForEachAsync(
+            running,
+            new ParallelOptions { MaxDegreeOfParallelism = MaxParallelReads, CancellationToken = cancel },
+            async (i, _) =>
+                shown[i] = (shown[i] with { Output = await ReadAsync(shown[i], stop.Token) }).TruncateOutput(limit)
+        );
         return [.. shown];
     }
 
@@ -37,14 +50,24 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
         var output = new StringBuilder();
         try
         {
-            await foreach (var part in client.ReadOutputAsync(new AttemptId(execution.Execution, execution.Node, execution.Attempt), 0, stop)) output.Append(part.Text);
+            await foreach (
+                var part in client.ReadOutputAsync(
+                    new AttemptId(execution.Execution, execution.Node, execution.Attempt),
+                    0,
+                    stop
+                )
+            )
+                output.Append(part.Text);
         }
         catch (Exception e) when (e is OperationCanceledException or SchedulerUnavailableException)
         {
             // Return the partial output. All of it is available once the execution ends.
         }
 
-        // Strip the HTTP status line, as for finished executions. Check the job type, because a command could print the same line.
-        return jobs.Current.Find(execution.Execution.Job)?.Definition.Work is HttpWork ? HttpOutput.WithoutStatus(output.ToString()) : output.ToString();
+        // Strip the HTTP status line, as for finished executions. Check the job type, because a command could print the
+        // same line.
+        return jobs.Current.Find(execution.Execution.Job)?.Definition.Work is HttpWork
+            ? HttpOutput.WithoutStatus(output.ToString())
+            : output.ToString();
     }
 }

@@ -12,7 +12,16 @@ namespace Dcron.Api.Dkron;
 internal static class DkronMembersApi
 {
     private static readonly string[] SerfCountersReportedAsZero =
-        ["health_score", "member_time", "event_time", "query_time", "intent_queue", "event_queue", "query_queue", "coordinate_resets"];
+    [
+        "health_score",
+        "member_time",
+        "event_time",
+        "query_time",
+        "intent_queue",
+        "event_queue",
+        "query_queue",
+        "coordinate_resets",
+    ];
 
     public static void Map(IEndpointRouteBuilder v1)
     {
@@ -38,17 +47,21 @@ internal static class DkronMembersApi
             json.WriteString("failed"u8, FormatNumber(nodes.Count(n => GetSerfStatus(n).Number == 4)));
             json.WriteString("left"u8, FormatNumber(nodes.Count(n => GetSerfStatus(n).Number == 3)));
             json.WriteString("encrypted"u8, "false");
-            foreach (var name in SerfCountersReportedAsZero) json.WriteString(name, "0");
+            foreach (var name in SerfCountersReportedAsZero)
+                json.WriteString(name, "0");
             json.WriteEndObject();
             json.WriteStartObject("tags"u8);
-            if (nodes.FirstOrDefault(n => n.Name == settings.NodeName) is { } self) WriteTags(json, self);
+            if (nodes.FirstOrDefault(n => n.Name == settings.NodeName) is { } self)
+                WriteTags(json, self);
             json.WriteEndObject();
             json.WriteEndObject();
         });
     }
 
     private static async Task<IResult> MembersAsync(HttpContext http, IDcronClient client) =>
-        DkronReply.List(await client.ListNodesAsync(http.RequestAborted), static (json, node) => Write(json, node, inList: true));
+        DkronReply.List(await client.ListNodesAsync(http.RequestAborted), static (json, node) =>
+            Write(json, node, inList: true)
+        );
 
     private static async Task<IResult> LeaderAsync(HttpContext http, IDcronClient client) =>
         await FindLeaderAsync(client, http.RequestAborted) is { } leader
@@ -60,17 +73,25 @@ internal static class DkronMembersApi
             ? DkronReply.Json(StatusCodes.Status200OK, json => json.WriteStringValue("I am a leader"))
             : DkronReply.Json(StatusCodes.Status404NotFound, json => json.WriteStringValue("I am a follower"));
 
-    private static async Task<IResult> LeaveAsync(HttpContext http, IDcronClient client, NodeService service, DkronSettings settings)
+    private static async Task<IResult> LeaveAsync(
+        HttpContext http,
+        IDcronClient client,
+        NodeService service,
+        DkronSettings settings
+    )
     {
         var nodes = await client.ListNodesAsync(http.RequestAborted);
         // Dkron has no safety check here, and responds before it leaves.
         var note = new OperatorNote("asked for through the Dkron API", "");
-        http.Response.OnCompleted(() => service.LeaveAsync(settings.NodeName, note, force: true, CancellationToken.None));
+        http.Response.OnCompleted(() =>
+            service.LeaveAsync(settings.NodeName, note, force: true, CancellationToken.None)
+        );
         return DkronReply.Json(StatusCodes.Status200OK, json =>
         {
             json.WriteStartObject();
             json.WriteStartArray("global"u8);
-            foreach (var node in nodes) Write(json, node, inList: false);
+            foreach (var node in nodes)
+                Write(json, node, inList: false);
             json.WriteEndArray();
             json.WriteEndObject();
         });
@@ -128,24 +149,35 @@ internal static class DkronMembersApi
             ["rpc_addr"] = node.Address,
             ["port"] = FormatNumber(ParseAddress(node).Port),
         };
-        if (node.Roles.Contains(NodeRoles.Scheduler)) tags["server"] = "true";
-        foreach (var (name, value) in node.Tags) tags[name] = value;
-        foreach (var (name, value) in tags) json.WriteString(name, value);
+        if (node.Roles.Contains(NodeRoles.Scheduler))
+            tags["server"] = "true";
+        foreach (var (name, value) in node.Tags)
+            tags[name] = value;
+        foreach (var (name, value) in tags)
+            json.WriteString(name, value);
     }
 
-    private static (int Number, string Word) GetSerfStatus(NodeView node) => node.Status switch
-    {
-        "up" => (1, "alive"),
-        "leaving" or "exiting" => (2, "leaving"),
-        "removed" => (3, "left"),
-        "down" or "unreachable" => (4, "failed"),
-        _ => (0, "none"),
-    };
+    private static (int Number, string Word) GetSerfStatus(NodeView node) =>
+        node.Status switch
+        {
+            "up" => (1, "alive"),
+            "leaving" or "exiting" => (2, "leaving"),
+            "removed" => (3, "left"),
+            "down" or "unreachable" => (4, "failed"),
+            _ => (0, "none"),
+        };
 
     private static (string Host, int Port) ParseAddress(NodeView node)
     {
         var colon = node.Address.LastIndexOf(':');
-        return colon > 0 && int.TryParse(node.Address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+        return
+            colon > 0
+            && int.TryParse(
+                node.Address.AsSpan(colon + 1),
+                NumberStyles.None,
+                CultureInfo.InvariantCulture,
+                out var port
+            )
             ? (node.Address[..colon], port)
             : (node.Address, 0);
     }

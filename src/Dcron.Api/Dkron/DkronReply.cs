@@ -5,7 +5,10 @@ using System.Text.Json;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>A Dkron-style response: JSON with <c>&lt; &gt; &amp;</c> escaped, plain text, or only a status code. <c>?pretty</c> with any value indents the JSON.</summary>
+/// <summary>
+/// A Dkron-style response: JSON with <c>&lt; &gt; &amp;</c> escaped, plain text, or only a status code. <c>?pretty</c>
+/// with any value indents the JSON.
+/// </summary>
 internal sealed class DkronReply : IResult
 {
     public const string JsonType = "application/json; charset=utf-8";
@@ -17,12 +20,12 @@ internal sealed class DkronReply : IResult
     private readonly Action<Utf8JsonWriter>? json;
     private readonly string? text;
 
-    private DkronReply(int status, Action<Utf8JsonWriter>? json, string? text) 
-{
-this.status = status;
-this.json = json;
-this.text = text;
-}
+    private DkronReply(int status, Action<Utf8JsonWriter>? json, string? text)
+    {
+        this.status = status;
+        this.json = json;
+        this.text = text;
+    }
 
     /// <summary>The item count before paging, for <c>X-Total-Count</c>. Null omits the header.</summary>
     public int? Total { get; init; }
@@ -35,63 +38,106 @@ this.text = text;
 
     private bool IsSafeToRetry { get; init; } = true;
 
-    public static DkronReply Json(int status, Action<Utf8JsonWriter> write, int? total = null, string? location = null, IReadOnlyCollection<string>? notes = null) =>
-        new(status, write, null) { Total = total, Location = location, Notes = notes ?? [] };
-
-    public static DkronReply List<T>(IReadOnlyCollection<T> items, Action<Utf8JsonWriter, T> write, int? total = null) => Json(
-        StatusCodes.Status200OK,
-        json =>
+    public static DkronReply Json(
+        int status,
+        Action<Utf8JsonWriter> write,
+        int? total = null,
+        string? location = null,
+        IReadOnlyCollection<string>? notes = null
+    ) =>
+        new(status, write, null)
         {
-            json.WriteStartArray();
-            foreach (var item in items) write(json, item);
-            json.WriteEndArray();
-        },
-        total ?? items.Count);
+            Total = total,
+            Location = location,
+            Notes = notes ?? [],
+        };
+
+    public static DkronReply List<T>(
+        IReadOnlyCollection<T> items,
+        Action<Utf8JsonWriter, T> write,
+        int? total = null
+    ) =>
+        Json(
+            StatusCodes.Status200OK,
+            json =>
+            {
+                json.WriteStartArray();
+                foreach (var item in items)
+                    write(json, item);
+                json.WriteEndArray();
+            },
+            total ?? items.Count
+        );
 
     public static DkronReply Text(int status, string text) => new(status, null, DkronWording.ToReleasedWording(text));
 
     public static DkronReply Unavailable(string text, bool isSafeToRetry) =>
-        new(StatusCodes.Status503ServiceUnavailable, null, DkronWording.ToReleasedWording(text)) { IsSafeToRetry = isSafeToRetry };
+        new(StatusCodes.Status503ServiceUnavailable, null, DkronWording.ToReleasedWording(text))
+        {
+            IsSafeToRetry = isSafeToRetry,
+        };
 
-    public static DkronReply Empty(int status, params IReadOnlyCollection<string> notes) => new(status, null, null) { Notes = notes };
+    public static DkronReply Empty(int status, params IReadOnlyCollection<string> notes) =>
+        new(status, null, null) { Notes = notes };
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
         response.StatusCode = status;
-        if (Total is { } total) response.Headers["X-Total-Count"] = total.ToString(CultureInfo.InvariantCulture);
-        if (Location is not null) response.Headers.Location = Location;
-        foreach (var note in Notes.Take(MaxNotes)) response.Headers.Append("X-Dcron-Note", ToHeaderValue(DkronWording.ToReleasedWording(note)));
-        if (status == StatusCodes.Status503ServiceUnavailable && IsSafeToRetry) response.Headers.RetryAfter = "1";
+        if (Total is { } total)
+            response.Headers["X-Total-Count"] = total.ToString(CultureInfo.InvariantCulture);
+        if (Location is not null)
+            response.Headers.Location = Location;
+        foreach (var note in Notes.Take(MaxNotes))
+            response.Headers.Append("X-Dcron-Note", ToHeaderValue(DkronWording.ToReleasedWording(note)));
+        if (status == StatusCodes.Status503ServiceUnavailable && IsSafeToRetry)
+            response.Headers.RetryAfter = "1";
         var body = SerializeBody(httpContext.Request.Query.ContainsKey("pretty"));
         response.ContentLength = body.Length;
-        if (body.IsEmpty) return;
+        if (body.IsEmpty)
+            return;
         response.ContentType = json is null ? "text/plain; charset=utf-8" : JsonType;
         await response.Body.WriteAsync(body, httpContext.RequestAborted);
     }
 
     private ReadOnlyMemory<byte> SerializeBody(bool pretty)
     {
-        if (json is null) return text is null ? default : Encoding.UTF8.GetBytes(text);
+        if (json is null)
+            return text is null ? default : Encoding.UTF8.GetBytes(text);
         var buffer = new ArrayBufferWriter<byte>(1024);
-        using (var writer = new Utf8JsonWriter(buffer, JobDocument.WriterOptions with { Indented = pretty, IndentSize = 4, NewLine = "\n" })) json(writer);
+        using (
+            var writer = new Utf8JsonWriter(
+                buffer,
+                JobDocument.WriterOptions with
+                {
+                    Indented = pretty,
+                    IndentSize = 4,
+                    NewLine = "\n",
+                }
+            )
+        )
+            json(writer);
         return EscapeHtml(buffer.WrittenMemory);
     }
 
     // In JSON these characters occur only inside strings, where escaping is always valid.
     private static ReadOnlyMemory<byte> EscapeHtml(ReadOnlyMemory<byte> written)
     {
-        if (written.Span.IndexOfAny("<>&"u8) < 0) return written;
+        if (written.Span.IndexOfAny("<>&"u8) < 0)
+            return written;
         var escaped = new ArrayBufferWriter<byte>(written.Length + 64);
         foreach (var b in written.Span)
         {
-            if (b is (byte)'<' or (byte)'>' or (byte)'&') escaped.Write(Encoding.ASCII.GetBytes($"\\u00{b:x2}"));
-            else escaped.Write([b]);
+            if (b is (byte)'<' or (byte)'>' or (byte)'&')
+                escaped.Write(Encoding.ASCII.GetBytes($"\\u00{b:x2}"));
+            else
+                escaped.Write([b]);
         }
 
         return escaped.WrittenMemory;
     }
 
     // Header values must be printable ASCII.
-    private static string ToHeaderValue(string note) => new([.. note.Take(MaxNoteLength).Select(c => c is >= ' ' and <= '~' ? c : '?')]);
+    private static string ToHeaderValue(string note) =>
+        new([.. note.Take(MaxNoteLength).Select(c => c is >= ' ' and <= '~' ? c : '?')]);
 }

@@ -13,11 +13,16 @@ internal static class DkronRestore
     /// <summary>Returns the <c>file</c> field of a multipart form, or null if it is missing.</summary>
     public static async Task<IFormFile?> ReadFormFileAsync(HttpRequest request)
     {
-        if (!request.HasFormContentType) return null;
-        if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBytes;
+        if (!request.HasFormContentType)
+            return null;
+        if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
+            size.MaxRequestBodySize = MaxBytes;
         try
         {
-            var form = await request.ReadFormAsync(new FormOptions { MultipartBodyLengthLimit = MaxBytes }, request.HttpContext.RequestAborted);
+            var form = await request.ReadFormAsync(
+                new FormOptions { MultipartBodyLengthLimit = MaxBytes },
+                request.HttpContext.RequestAborted
+            );
             return form.Files["file"];
         }
         catch (Exception e) when (e is InvalidDataException or IOException and not BadHttpRequestException)
@@ -33,14 +38,17 @@ internal static class DkronRestore
     public static async Task<string> RunAsync(IFormFile file, DkronImporter importer, CancellationToken cancel)
     {
         var results = await importer.RestoreAsync(await ReadAsync(file, cancel), cancel);
-        return JsonSerializer.Serialize(results.ConvertAll(job => $"{(job.Saved ? "success" : "fail")} create {job.Name}"));
+        return JsonSerializer.Serialize(
+            results.ConvertAll(job => $"{(job.Saved ? "success" : "fail")} create {job.Name}")
+        );
     }
 
     private static async Task<List<DkronJob>> ReadAsync(IFormFile file, CancellationToken cancel)
     {
         await using var content = file.OpenReadStream();
         using var json = await GoJson.ReadAsync(content, MaxBytes, cancel);
-        if (json.RootElement.ValueKind != JsonValueKind.Array) throw GoJson.TypeMismatch(json.RootElement, "", "[]*dkron.Job");
+        if (json.RootElement.ValueKind != JsonValueKind.Array)
+            throw GoJson.TypeMismatch(json.RootElement, "", "[]*dkron.Job");
         return [.. json.RootElement.EnumerateArray().Select(DkronJobReader.Read)];
     }
 }

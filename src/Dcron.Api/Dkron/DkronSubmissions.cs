@@ -3,7 +3,9 @@ using Dcron.Application.Access;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Pauses job creation and updates through the Dkron API. As in Dkron, the flag is per node and resets on restart.</summary>
+/// <summary>
+/// Pauses job creation and updates through the Dkron API. As in Dkron, the flag is per node and resets on restart.
+/// </summary>
 internal sealed class DkronSubmissions
 {
     private volatile bool paused;
@@ -13,20 +15,31 @@ internal sealed class DkronSubmissions
     public static void Map(IEndpointRouteBuilder v1)
     {
         v1.MapGet("/pause", (DkronSubmissions submissions) => ToReply(submissions.Paused)).Needs(Right.See);
-        v1.MapPost("/pause", (DkronSubmissions submissions, CallerContext access) => submissions.SetAsync(access, pause: true)).Needs(Right.EditAll);
-        v1.MapPost("/unpause", (DkronSubmissions submissions, CallerContext access) => submissions.SetAsync(access, pause: false)).Needs(Right.EditAll);
+        v1.MapPost("/pause", (DkronSubmissions submissions, CallerContext access) =>
+                submissions.SetAsync(access, pause: true)
+            )
+            .Needs(Right.EditAll);
+        v1.MapPost("/unpause", (DkronSubmissions submissions, CallerContext access) =>
+                submissions.SetAsync(access, pause: false)
+            )
+            .Needs(Right.EditAll);
     }
 
     private async Task<IResult> SetAsync(CallerContext access, bool pause)
     {
         var change = new Change(pause ? "submissions.pause" : "submissions.unpause", "dkron/submissions");
-        return await access.ChangeAsync(Right.EditAll, change, () => Task.FromResult(ToReply(paused = pause)), CancellationToken.None);
+        return await access.ChangeAsync(
+            Right.EditAll,
+            change,
+            () => Task.FromResult(ToReply(paused = pause)),
+            CancellationToken.None
+        );
     }
 
     private static DkronReply ToReply(bool paused) => DkronReply.Json(StatusCodes.Status200OK, json =>
-    {
-        json.WriteStartObject();
-        json.WriteBoolean("paused"u8, paused);
-        json.WriteEndObject();
-    });
+        {
+            json.WriteStartObject();
+            json.WriteBoolean("paused"u8, paused);
+            json.WriteEndObject();
+        });
 }

@@ -7,7 +7,8 @@ namespace Dcron.Api.Http;
 /// <param name="Detail">What happened, to which resource, and how to fix it.</param>
 /// <param name="Fields">Validation errors by field. Empty if the error is not about a field.</param>
 /// <param name="TraceId">Identifies the log entry. Set only for internal errors.</param>
-public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<Problem> Fields, string? TraceId = null) : IResult
+public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<Problem> Fields, string? TraceId = null)
+    : IResult
 {
     private const string ContentType = "application/problem+json";
 
@@ -15,40 +16,63 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
     private const string BodyErrorKey = "body";
 
     public ApiProblem(ProblemKind kind, string detail)
-        : this(kind, detail, [])
-    {
-    }
+        : this(kind, detail, []) { }
 
-    public static ApiProblem InvalidName(string name) => InvalidName(name, "job", JobId.WhyInvalid(name), "nightly-backup");
+    public static ApiProblem InvalidName(string name) =>
+        InvalidName(name, "job", JobId.WhyInvalid(name), "nightly-backup");
 
-    public static ApiProblem InvalidCalendarName(string name) => InvalidName(name, "calendar", CalendarId.WhyNot(name), "holidays");
+    public static ApiProblem InvalidCalendarName(string name) =>
+        InvalidName(name, "calendar", CalendarId.WhyNot(name), "holidays");
 
-    public static ApiProblem InvalidChannelName(string name) => InvalidName(name, "channel", ChannelRules.NameRule, "ops-slack");
+    public static ApiProblem InvalidChannelName(string name) =>
+        InvalidName(name, "channel", ChannelRules.NameRule, "ops-slack");
 
-    /// <summary>If false, <c>Retry-After</c> is omitted, because some clients retry automatically when they see it.</summary>
+    /// <summary>
+    /// If false, <c>Retry-After</c> is omitted, because some clients retry automatically when they see it.
+    /// </summary>
     public bool IsSafeToRetry { get; init; } = true;
 
-    public static ApiProblem InvalidQuery(IReadOnlyList<Problem> fields) => new(ProblemKind.InvalidQuery, Problem.Summary(fields), fields);
+    public static ApiProblem InvalidQuery(IReadOnlyList<Problem> fields) =>
+        new(ProblemKind.InvalidQuery, Problem.Summary(fields), fields);
 
-    public static ApiProblem InvalidDocument(IReadOnlyList<Problem> fields) => new(ProblemKind.InvalidDocument, Problem.Summary(fields), fields);
+    public static ApiProblem InvalidDocument(IReadOnlyList<Problem> fields) =>
+        new(ProblemKind.InvalidDocument, Problem.Summary(fields), fields);
 
     public static ApiProblem NotFound(JobId job) => new(ProblemKind.JobNotFound, $"Job '{job}' does not exist.");
 
-    public static ApiProblem NotFound(CalendarId calendar) => new(ProblemKind.CalendarNotFound, $"Calendar '{calendar}' does not exist.");
+    public static ApiProblem NotFound(CalendarId calendar) =>
+        new(ProblemKind.CalendarNotFound, $"Calendar '{calendar}' does not exist.");
 
     public static ApiProblem NotFound(ExecutionId id) =>
-        new(ProblemKind.ExecutionNotFound, $"Execution '{id}' not found. It never existed, or it has been trimmed from the history.");
+        new(
+            ProblemKind.ExecutionNotFound,
+            $"Execution '{id}' not found. It never existed, or it has been trimmed from the history."
+        );
 
     public Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
-        if (IsSafeToRetry && (Kind == ProblemKind.SchedulerUnavailable || Kind == ProblemKind.TooManyRequests)) response.Headers.RetryAfter = "1";
-        var errors = Fields.GroupBy(problem => problem.Field.Length > 0 ? problem.Field : BodyErrorKey, problem => (problem with { Field = "" }).ToString())
+        if (IsSafeToRetry && (Kind == ProblemKind.SchedulerUnavailable || Kind == ProblemKind.TooManyRequests))
+            response.Headers.RetryAfter = "1";
+        var errors = Fields
+            .GroupBy(
+                problem => problem.Field.Length > 0 ? problem.Field : BodyErrorKey,
+                problem => (problem with { Field = "" }).ToString()
+            )
             .ToDictionary(field => field.Key, IReadOnlyList<string> (field) => [.. field]);
-        return JsonReply.Create(new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors), Kind.Status, ContentType)
+        return JsonReply
+            .Create(
+                new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors),
+                Kind.Status,
+                ContentType
+            )
             .ExecuteAsync(httpContext);
     }
 
     private static ApiProblem InvalidName(string name, string what, string rule, string example) =>
-        new(ProblemKind.InvalidName, $"'{Excerpt.Shorten(name)}' is not a valid {what} name: {rule}.", [new Problem("name", "must be " + rule, example)]);
+        new(
+            ProblemKind.InvalidName,
+            $"'{Excerpt.Shorten(name)}' is not a valid {what} name: {rule}.",
+            [new Problem("name", "must be " + rule, example)]
+        );
 }

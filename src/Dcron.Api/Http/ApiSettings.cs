@@ -4,7 +4,8 @@ namespace Dcron.Api.Http;
 
 /// <summary>Node settings that the API needs.</summary>
 /// <param name="Host"><c>dcron.http.host</c>. Requests addressed to this host are accepted.</param>
-/// <param name="AllowInsecure"><c>dcron.security.allow-insecure</c>: accept requests addressed to any host name.</param>
+/// <param name="AllowInsecure"><c>dcron.security.allow-insecure</c>: accept requests addressed to any host
+/// name.</param>
 public sealed record ApiSettings(string Host, bool AllowInsecure)
 {
     /// <summary><c>dcron.http.public-url</c>: the node's URL behind a reverse proxy, or null.</summary>

@@ -2,7 +2,12 @@ using System.Net;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Protects a node without authentication from other sites' pages, which can make a local browser send requests to loopback. The <c>Origin</c> check stops cross-site requests, and the <c>Host</c> check stops DNS rebinding. Other clients send no <c>Origin</c> and are unaffected. Request bodies must also be declared as JSON, which a plain HTML form cannot do.</summary>
+/// <summary>
+/// Protects a node without authentication from other sites' pages, which can make a local browser send requests to
+/// loopback. The <c>Origin</c> check stops cross-site requests, and the <c>Host</c> check stops DNS rebinding. Other
+/// clients send no <c>Origin</c> and are unaffected. Request bodies must also be declared as JSON, which a plain HTML
+/// form cannot do.
+/// </summary>
 internal sealed class BrowserGuard(ApiSettings settings)
 {
     public Task InvokeAsync(HttpContext http, RequestDelegate next)
@@ -13,14 +18,17 @@ internal sealed class BrowserGuard(ApiSettings settings)
 
     public ApiProblem? ValidateHost(HostString host)
     {
-        if (settings.AllowInsecure || IsTrustedHost(host.Host)) return null;
+        if (settings.AllowInsecure || IsTrustedHost(host.Host))
+            return null;
         return new ApiProblem(
             ProblemKind.ForeignHost,
             $"Unrecognized host name '{Excerpt.Shorten(host.Host)}'. Use the node's IP address or localhost. "
-            + "If a reverse proxy forwards that name, set dcron.http.public-url to the proxy's URL.");
+                + "If a reverse proxy forwards that name, set dcron.http.public-url to the proxy's URL."
+        );
     }
 
-    // IP addresses are safe, because DNS rebinding needs a host name. An empty Host means HTTP/1.0, which browsers do not use.
+    // IP addresses are safe, because DNS rebinding needs a host name. An empty Host means HTTP/1.0, which browsers do
+    // not use.
     private bool IsTrustedHost(string host) =>
         host.Length == 0
         || host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
@@ -35,14 +43,16 @@ internal sealed class BrowserGuard(ApiSettings settings)
             if (!IsSameHost(origin, request.Host) && !IsPublicOrigin(origin))
                 return new ApiProblem(
                     ProblemKind.CrossOrigin,
-                    $"Cross-origin request from '{Excerpt.Shorten(origin ?? "")}' rejected. If that is your reverse proxy, set dcron.http.public-url to its URL.");
+                    $"Cross-origin request from '{Excerpt.Shorten(origin ?? "")}' rejected. If that is your reverse proxy, set dcron.http.public-url to its URL."
+                );
 
         return null;
     }
 
     /// <summary>Whether the origin is that of <c>dcron.http.public-url</c>, the node's own behind a proxy.</summary>
     public bool IsPublicOrigin(string? origin) =>
-        settings.PublicUrl is { } url && string.Equals(origin, url.GetLeftPart(UriPartial.Authority), StringComparison.OrdinalIgnoreCase);
+        settings.PublicUrl is { } url
+        && string.Equals(origin, url.GetLeftPart(UriPartial.Authority), StringComparison.OrdinalIgnoreCase);
 
     // The scheme is not compared: behind a TLS-terminating proxy, the page is https and the request is http.
     public static bool IsSameHost(string? origin, HostString host) =>

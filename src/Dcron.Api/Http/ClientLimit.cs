@@ -5,7 +5,10 @@ using Microsoft.Extensions.Options;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Limits concurrent API requests per client address, so that one client cannot starve the others. Streams and the UI are exempt, because they are mostly idle.</summary>
+/// <summary>
+/// Limits concurrent API requests per client address, so that one client cannot starve the others. Streams and the UI
+/// are exempt, because they are mostly idle.
+/// </summary>
 internal static class ClientLimit
 {
     public static IServiceCollection AddClientLimit(this IServiceCollection services)
@@ -20,26 +23,37 @@ internal static class ClientLimit
     {
         var refusal = TooManyRequests(app.ApplicationServices.GetRequiredService<ApiSettings>());
         var reworded = refusal with { Detail = reword(refusal.Detail) };
-        return app.UseRateLimiter(new RateLimiterOptions
-        {
-            GlobalLimiter = app.ApplicationServices.GetRequiredService<IOptions<RateLimiterOptions>>().Value.GlobalLimiter,
-            OnRejected = (rejected, _) => new ValueTask(reworded.ExecuteAsync(rejected.HttpContext)),
-        });
+        return app.UseRateLimiter(
+            new RateLimiterOptions
+            {
+                GlobalLimiter = app
+                    .ApplicationServices.GetRequiredService<IOptions<RateLimiterOptions>>()
+                    .Value.GlobalLimiter,
+                OnRejected = (rejected, _) => new ValueTask(reworded.ExecuteAsync(rejected.HttpContext)),
+            }
+        );
     }
 
     private static void Configure(RateLimiterOptions limits, ApiSettings settings)
     {
         var each = new ConcurrencyLimiterOptions { PermitLimit = settings.RequestsPerClient, QueueLimit = 0 };
-        limits.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, IPAddress>(http => IsApi(http.Request.Path)
-            ? RateLimitPartition.GetConcurrencyLimiter(http.Connection.RemoteIpAddress ?? IPAddress.None, _ => each)
-            : RateLimitPartition.GetNoLimiter(IPAddress.Broadcast));
-        limits.OnRejected = (rejected, _) => new ValueTask(TooManyRequests(settings).ExecuteAsync(rejected.HttpContext));
+        limits.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, IPAddress>(http =>
+            IsApi(http.Request.Path)
+                ? RateLimitPartition.GetConcurrencyLimiter(http.Connection.RemoteIpAddress ?? IPAddress.None, _ => each)
+                : RateLimitPartition.GetNoLimiter(IPAddress.Broadcast)
+        );
+        limits.OnRejected = (rejected, _) =>
+            new ValueTask(TooManyRequests(settings).ExecuteAsync(rejected.HttpContext));
     }
 
-    private static bool IsApi(PathString path) => path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase) || path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase);
+    private static bool IsApi(PathString path) =>
+        path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase)
+        || path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase);
 
-    private static ApiProblem TooManyRequests(ApiSettings settings) => new(
-        ProblemKind.TooManyRequests,
-        $"This address has reached its limit of {settings.RequestsPerClient} concurrent requests (dcron.http.requests-per-client). "
-        + "Wait for a response before sending more.");
+    private static ApiProblem TooManyRequests(ApiSettings settings) =>
+        new(
+            ProblemKind.TooManyRequests,
+            $"This address has reached its limit of {settings.RequestsPerClient} concurrent requests (dcron.http.requests-per-client). "
+                + "Wait for a response before sending more."
+        );
 }

@@ -4,12 +4,17 @@ using Microsoft.AspNetCore.DataProtection;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Encrypts data with the cluster key, so that any API node can decrypt it, such as the sign-in state that a browser brings back from the identity provider. ASP.NET's own keys are per node.</summary>
+/// <summary>
+/// Encrypts data with the cluster key, so that any API node can decrypt it, such as the sign-in state that a browser
+/// brings back from the identity provider. ASP.NET's own keys are per node.
+/// </summary>
 /// <param name="sharedKey">Returns the key that all API nodes share. Empty until this node has received it.</param>
 internal sealed class ClusterProtector(Func<ImmutableArray<byte>> sharedKey, string purposes = "") : IDataProtector
 {
     private ReadOnlySpan<byte> Key =>
-        sharedKey() is { IsEmpty: false } key ? key.AsSpan() : throw new CryptographicException("This node has not received the cluster key yet.");
+        sharedKey() is { IsEmpty: false } key
+            ? key.AsSpan()
+            : throw new CryptographicException("This node has not received the cluster key yet.");
 
     public IDataProtector CreateProtector(string purpose) => new ClusterProtector(sharedKey, $"{purposes}\n{purpose}");
 

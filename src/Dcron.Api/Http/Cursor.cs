@@ -10,7 +10,10 @@ using Microsoft.AspNetCore.DataProtection;
 
 namespace Dcron.Api.Http;
 
-/// <summary>An opaque pagination cursor. A checksum binds it to its list, so a corrupt cursor or one from another list is rejected before it reaches a store.</summary>
+/// <summary>
+/// An opaque pagination cursor. A checksum binds it to its list, so a corrupt cursor or one from another list is
+/// rejected before it reaches a store.
+/// </summary>
 public static class Cursor
 {
     private const int MaxLength = 2048;
@@ -29,28 +32,40 @@ public static class Cursor
     public static bool TryRead(string list, string text, [NotNullWhen(true)] out string? place)
     {
         place = null;
-        if (text.Length > MaxLength || !Base64Url.IsValid(text)) return false;
+        if (text.Length > MaxLength || !Base64Url.IsValid(text))
+            return false;
         var bytes = Base64Url.DecodeFromChars(text);
-        if (bytes.Length < sizeof(uint) || !Utf8.IsValid(bytes.AsSpan(sizeof(uint)))) return false;
+        if (bytes.Length < sizeof(uint) || !Utf8.IsValid(bytes.AsSpan(sizeof(uint))))
+            return false;
         var read = Encoding.UTF8.GetString(bytes.AsSpan(sizeof(uint)));
-        if (BinaryPrimitives.ReadUInt32BigEndian(bytes) != Checksum(list, read)) return false;
+        if (BinaryPrimitives.ReadUInt32BigEndian(bytes) != Checksum(list, read))
+            return false;
         place = read;
         return true;
     }
 
-    /// <summary>Writes a cursor for a list that is filtered after it is read. The position may name an entry that the caller must not see, so it is encrypted for label-restricted callers. Every API node can read it until the active scheduler changes.</summary>
+    /// <summary>
+    /// Writes a cursor for a list that is filtered after it is read. The position may name an entry that the caller
+    /// must not see, so it is encrypted for label-restricted callers. Every API node can read it until the active
+    /// scheduler changes.
+    /// </summary>
     public static string WriteFiltered(HttpContext http, string list, string place) =>
         http.RequestServices.GetRequiredService<CallerContext>().Caller is { IsLimitedToLabels: true }
-            ? Base64Url.EncodeToString(CreateProtector(http, list).Protect(Encoding.UTF8.GetBytes(place.PadRight(PaddedLength, '\0'))))
+            ? Base64Url.EncodeToString(
+                CreateProtector(http, list).Protect(Encoding.UTF8.GetBytes(place.PadRight(PaddedLength, '\0')))
+            )
             : Write(list, place);
 
     /// <summary>Returns null if the text is not an encrypted cursor of this list.</summary>
     public static string? Decrypt(HttpContext http, string list, string text)
     {
-        if (text.Length > MaxLength || !Base64Url.IsValid(text)) return null;
+        if (text.Length > MaxLength || !Base64Url.IsValid(text))
+            return null;
         try
         {
-            return Encoding.UTF8.GetString(CreateProtector(http, list).Unprotect(Base64Url.DecodeFromChars(text))).TrimEnd('\0');
+            return Encoding
+                .UTF8.GetString(CreateProtector(http, list).Unprotect(Base64Url.DecodeFromChars(text)))
+                .TrimEnd('\0');
         }
         catch (CryptographicException)
         {
@@ -59,7 +74,10 @@ public static class Cursor
     }
 
     private static IDataProtector CreateProtector(HttpContext http, string list) =>
-        new ClusterProtector(() => http.RequestServices.GetRequiredService<TokenCopy>().SharedKey, "cursor").CreateProtector(list);
+        new ClusterProtector(
+            () => http.RequestServices.GetRequiredService<TokenCopy>().SharedKey,
+            "cursor"
+        ).CreateProtector(list);
 
     private static uint Checksum(string list, string place) => (uint)StableHash.Compute(list + "\n" + place);
 }

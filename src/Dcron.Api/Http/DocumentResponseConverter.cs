@@ -5,8 +5,12 @@ using System.Text.Json.Serialization;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Writes a document's members followed by its record's members, as one object. JSON extension data would come last and would have to be parsed first.</summary>
-internal sealed class DocumentResponseConverter<T> : JsonConverter<T> where T : DocumentResponse
+/// <summary>
+/// Writes a document's members followed by its record's members, as one object. JSON extension data would come last and
+/// would have to be parsed first.
+/// </summary>
+internal sealed class DocumentResponseConverter<T> : JsonConverter<T>
+    where T : DocumentResponse
 {
     // Reused, because a buffer per listed job would dominate the request's allocations.
     [ThreadStatic]
@@ -29,7 +33,8 @@ internal sealed class DocumentResponseConverter<T> : JsonConverter<T> where T : 
 
         // The record's opening brace becomes a comma, or the closing brace if the record has no members.
         var both = MemoryMarshal.AsMemory(buffer.WrittenMemory).Span;
-        if (both[recordStart..].SequenceEqual("{}"u8)) both = both[..^1];
+        if (both[recordStart..].SequenceEqual("{}"u8))
+            both = both[..^1];
         both[recordStart] = (byte)(both.Length == recordStart + 1 ? '}' : ',');
         writer.WriteRawValue(both, skipInputValidation: true);
     }

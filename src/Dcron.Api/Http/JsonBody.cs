@@ -6,7 +6,10 @@ using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
 
-/// <summary>A request body parsed as one JSON object of at most 1 MiB, or the error to return. The caller checks for duplicate members and invalid Unicode, because it can name the field.</summary>
+/// <summary>
+/// A request body parsed as one JSON object of at most 1 MiB, or the error to return. The caller checks for duplicate
+/// members and invalid Unicode, because it can name the field.
+/// </summary>
 public sealed class JsonBody : IDisposable
 {
     public const int MaxBytes = 1024 * 1024;
@@ -31,30 +34,41 @@ public sealed class JsonBody : IDisposable
 
     public static async Task<JsonBody> ReadAsync(HttpRequest request)
     {
-        if (ValidateHeaders(request) is { } refusal) return new JsonBody(refusal);
+        if (ValidateHeaders(request) is { } refusal)
+            return new JsonBody(refusal);
         return await ReadBytesAsync(request) is { } bytes ? Parse(bytes) : new JsonBody(TooLarge());
     }
 
-    private static ApiProblem? ValidateHeaders(HttpRequest request) => request.ContentLength > MaxBytes ? TooLarge() : ValidateContentType(request, or: null);
+    private static ApiProblem? ValidateHeaders(HttpRequest request) =>
+        request.ContentLength > MaxBytes ? TooLarge() : ValidateContentType(request, or: null);
 
     /// <param name="or">Another accepted media type, which the error message mentions.</param>
     internal static ApiProblem? ValidateContentType(HttpRequest request, string? or)
     {
         if (request.Headers.ContentEncoding.Count > 0)
-            return new ApiProblem(ProblemKind.UnsupportedMediaType,
-                $"Content-Encoding '{Excerpt.Shorten(request.Headers.ContentEncoding.ToString())}' is not supported; send the body uncompressed.");
-        if (IsJson(request.ContentType)) return null;
-        var declared = string.IsNullOrEmpty(request.ContentType) ? "no Content-Type" : $"Content-Type '{Excerpt.Shorten(request.ContentType)}'";
+            return new ApiProblem(
+                ProblemKind.UnsupportedMediaType,
+                $"Content-Encoding '{Excerpt.Shorten(request.Headers.ContentEncoding.ToString())}' is not supported; send the body uncompressed."
+            );
+        if (IsJson(request.ContentType))
+            return null;
+        var declared = string.IsNullOrEmpty(request.ContentType)
+            ? "no Content-Type"
+            : $"Content-Type '{Excerpt.Shorten(request.ContentType)}'";
         return new ApiProblem(
             ProblemKind.UnsupportedMediaType,
-            $"The request has {declared}; send UTF-8 JSON with 'Content-Type: application/json'{(or is null ? "" : $", or JSON lines as {or}")}.");
+            $"The request has {declared}; send UTF-8 JSON with 'Content-Type: application/json'{(or is null ? "" : $", or JSON lines as {or}")}."
+        );
     }
 
     private static bool IsJson(string? contentType)
     {
         const StringComparison ignoreCase = StringComparison.OrdinalIgnoreCase;
-        if (!MediaTypeHeaderValue.TryParse(contentType, out var type)) return false;
-        var isJson = type.MediaType.Equals("application/json", ignoreCase) || (type.Type.Equals("application", ignoreCase) && type.Suffix.Equals("json", ignoreCase));
+        if (!MediaTypeHeaderValue.TryParse(contentType, out var type))
+            return false;
+        var isJson =
+            type.MediaType.Equals("application/json", ignoreCase)
+            || (type.Type.Equals("application", ignoreCase) && type.Suffix.Equals("json", ignoreCase));
         return isJson && (!type.Charset.HasValue || type.Charset.Equals("utf-8", ignoreCase));
     }
 
@@ -80,14 +94,18 @@ public sealed class JsonBody : IDisposable
     private static JsonBody Parse(ReadOnlyMemory<byte> bytes)
     {
         // Windows editors add a byte order mark, and JSON parsers are allowed to skip it.
-        if (bytes.Span.StartsWith(ByteOrderMark)) bytes = bytes[ByteOrderMark.Length..];
-        if (bytes.IsEmpty) return Invalid("The body is empty; send a JSON object.");
-        if (!Utf8.IsValid(bytes.Span)) return Invalid("The body is not valid UTF-8.");
+        if (bytes.Span.StartsWith(ByteOrderMark))
+            bytes = bytes[ByteOrderMark.Length..];
+        if (bytes.IsEmpty)
+            return Invalid("The body is empty; send a JSON object.");
+        if (!Utf8.IsValid(bytes.Span))
+            return Invalid("The body is not valid UTF-8.");
 
         try
         {
             var document = JsonDocument.Parse(bytes, Strict);
-            if (document.RootElement.ValueKind == JsonValueKind.Object) return new JsonBody(document);
+            if (document.RootElement.ValueKind == JsonValueKind.Object)
+                return new JsonBody(document);
             var kind = JsonText.KindOf(document.RootElement);
             document.Dispose();
             return Invalid($"The body is {kind}; send a JSON object.");
@@ -98,7 +116,8 @@ public sealed class JsonBody : IDisposable
         }
     }
 
-    internal static ApiProblem TooLarge() => new(ProblemKind.BodyTooLarge, $"The body exceeds the limit of {MaxBytes} bytes (1 MiB).");
+    internal static ApiProblem TooLarge() =>
+        new(ProblemKind.BodyTooLarge, $"The body exceeds the limit of {MaxBytes} bytes (1 MiB).");
 
     private static JsonBody Invalid(string detail) => new(new ApiProblem(ProblemKind.InvalidJson, detail));
 }

@@ -10,17 +10,27 @@ internal sealed class JsonReply(byte[] body, int status, string contentType) : I
 
     private static readonly JsonSerializerOptions Options = new(ApiJson.WriteOptions)
     {
-        Converters = { new DocumentResponseConverter<JobResponse>(), new DocumentResponseConverter<CalendarResponse>() },
+        Converters =
+        {
+            new DocumentResponseConverter<JobResponse>(),
+            new DocumentResponseConverter<CalendarResponse>(),
+        },
     };
 
-    /// <summary>Serializes the whole response before sending it, so that an error can still be reported as problem details.</summary>
-    public static JsonReply Create<T>(T response, int status = StatusCodes.Status200OK, string contentType = ContentType) =>
-        new(JsonSerializer.SerializeToUtf8Bytes(response, GetTypeInfo<T>()), status, contentType);
+    /// <summary>
+    /// Serializes the whole response before sending it, so that an error can still be reported as problem details.
+    /// </summary>
+    public static JsonReply Create<T>(
+        T response,
+        int status = StatusCodes.Status200OK,
+        string contentType = ContentType
+    ) => new(JsonSerializer.SerializeToUtf8Bytes(response, GetTypeInfo<T>()), status, contentType);
 
     /// <summary>Sends a potentially large response while serializing it.</summary>
     public static IResult Streamed<T>(T response) => TypedResults.Json(response, GetTypeInfo<T>(), ContentType);
 
-    public static IResult List<T>(IEnumerable<T> items, string? next = null) => Streamed(new ListResponse<T>([.. items], next));
+    public static IResult List<T>(IEnumerable<T> items, string? next = null) =>
+        Streamed(new ListResponse<T>([.. items], next));
 
     public Task ExecuteAsync(HttpContext httpContext)
     {

@@ -1,6 +1,9 @@
 namespace Dcron.Api.Http;
 
-/// <summary>The permission that a route or page requires. If there are several, the last applies. With authentication enabled, a route without one is rejected.</summary>
+/// <summary>
+/// The permission that a route or page requires. If there are several, the last applies. With authentication enabled, a
+/// route without one is rejected.
+/// </summary>
 public interface IAccessRequirement
 {
     /// <summary>Null allows anonymous access.</summary>
@@ -21,7 +24,9 @@ internal sealed class OpenAttribute : Attribute, IAccessRequirement
 
 public static class AccessRequirements
 {
-    public static T Needs<T>(this T endpoint, Right right) where T : IEndpointConventionBuilder => endpoint.WithMetadata(new NeedsAttribute(right));
+    public static T Needs<T>(this T endpoint, Right right)
+        where T : IEndpointConventionBuilder => endpoint.WithMetadata(new NeedsAttribute(right));
 
-    public static T WithoutAuthentication<T>(this T endpoint) where T : IEndpointConventionBuilder => endpoint.WithMetadata(new OpenAttribute());
+    public static T WithoutAuthentication<T>(this T endpoint)
+        where T : IEndpointConventionBuilder => endpoint.WithMetadata(new OpenAttribute());
 }

@@ -11,18 +11,29 @@ internal sealed record NoteBody(OperatorNote Note, TextMembers Members)
     public static async Task<NoteBody> ReadAsync(HttpRequest request, params string[] fields)
     {
         var body = await TextMembers.ReadAsync(request, fields);
-        if (body.Refusal is { } refusal) throw new RefusalException(refusal.Kind, refusal.Detail) { Fields = refusal.Fields };
+        if (body.Refusal is { } refusal)
+            throw new RefusalException(refusal.Kind, refusal.Detail) { Fields = refusal.Fields };
         var problems = new List<Problem>();
-        var note = new OperatorNote(body["reason"] ?? "", body["by"] ?? "", body["until"] is { } until ? ReadUntil(until, problems) : null);
-        RefusalException.ThrowIfAny([.. note.Validate(request.HttpContext.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow()), .. problems]);
+        var note = new OperatorNote(
+            body["reason"] ?? "",
+            body["by"] ?? "",
+            body["until"] is { } until ? ReadUntil(until, problems) : null
+        );
+        RefusalException.ThrowIfAny([
+            .. note.Validate(request.HttpContext.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow()),
+            .. problems,
+        ]);
         return new NoteBody(note, body);
     }
 
     private static DateTimeOffset? ReadUntil(string text, List<Problem> problems)
     {
         // The journal has millisecond precision.
-        if (Instants.TryParseInSafeRange(text, out var until)) return until.AddTicks(-(until.Ticks % TimeSpan.TicksPerMillisecond));
-        problems.Add(new Problem("until", $"must be an RFC 3339 time, not '{Excerpt.Shorten(text)}'", "2026-11-24T18:00:00Z"));
+        if (Instants.TryParseInSafeRange(text, out var until))
+            return until.AddTicks(-(until.Ticks % TimeSpan.TicksPerMillisecond));
+        problems.Add(
+            new Problem("until", $"must be an RFC 3339 time, not '{Excerpt.Shorten(text)}'", "2026-11-24T18:00:00Z")
+        );
         return null;
     }
 }

@@ -12,45 +12,105 @@ public sealed record Parameter(string Name, string In, string Description, strin
     public const int DefaultLimit = 100;
     public const int MaxLimit = 1000;
 
-    public static readonly Parameter Limit = Number("limit", "Maximum number of items to return.", DefaultLimit, 1, MaxLimit);
-    public static readonly Parameter Cursor = FreeText("cursor", "The `next` value from the previous page of the same list.", example: null);
+    public static readonly Parameter Limit = Number(
+        "limit",
+        "Maximum number of items to return.",
+        DefaultLimit,
+        1,
+        MaxLimit
+    );
+    public static readonly Parameter Cursor = FreeText(
+        "cursor",
+        "The `next` value from the previous page of the same list.",
+        example: null
+    );
 
     // Keyed by the preceding path segment.
     private static readonly Dictionary<string, Parameter> InPaths = new()
     {
         ["jobs"] = new("name", "path", $"The job's name: {JobId.Rule}.", """{"type": "string"}""", "backup"),
-        ["calendars"] = new("name", "path", $"The calendar's name: {CalendarId.Rule}.", """{"type": "string"}""", "holidays"),
+        ["calendars"] = new(
+            "name",
+            "path",
+            $"The calendar's name: {CalendarId.Rule}.",
+            """{"type": "string"}""",
+            "holidays"
+        ),
         ["channels"] = new("name", "path", "The notification channel's name.", """{"type": "string"}""", "ops"),
-        ["changes"] = new("id", "path", "The change `id`, or `latest` for the caller's most recent change.", """{"type": "string"}""", "latest"),
-        ["executions"] = new("id", "path", "The execution `id`, as shown in execution lists.", """{"type": "string"}""", "backup.20261124T070000Z"),
+        ["changes"] = new(
+            "id",
+            "path",
+            "The change `id`, or `latest` for the caller's most recent change.",
+            """{"type": "string"}""",
+            "latest"
+        ),
+        ["executions"] = new(
+            "id",
+            "path",
+            "The execution `id`, as shown in execution lists.",
+            """{"type": "string"}""",
+            "backup.20261124T070000Z"
+        ),
         ["nodes"] = new("name", "path", "The node's name.", """{"type": "string"}""", "a"),
-        ["tokens"] = new("id", "path", "The `id` of a token, or the name of an API token.", """{"type": "string"}""", "dashboard"),
-        ["silences"] = new("id", "path", "The silence `id`, as shown in the list of silences.", """{"type": "string"}""", "3f9a1c7e52d0"),
-        ["pauses"] = new("id", "path", "The pause `id`, as shown in the list of pauses.", """{"type": "string"}""", "all"),
+        ["tokens"] = new(
+            "id",
+            "path",
+            "The `id` of a token, or the name of an API token.",
+            """{"type": "string"}""",
+            "dashboard"
+        ),
+        ["silences"] = new(
+            "id",
+            "path",
+            "The silence `id`, as shown in the list of silences.",
+            """{"type": "string"}""",
+            "3f9a1c7e52d0"
+        ),
+        ["pauses"] = new(
+            "id",
+            "path",
+            "The pause `id`, as shown in the list of pauses.",
+            """{"type": "string"}""",
+            "all"
+        ),
     };
 
     public bool Required { get; init; }
 
-    public static Parameter FreeText(string name, string text, string? example) => new(name, "query", text, """{"type": "string"}""", example);
+    public static Parameter FreeText(string name, string text, string? example) =>
+        new(name, "query", text, """{"type": "string"}""", example);
 
-    public static Parameter Choice(string name, string text, IReadOnlyList<string> words) => new(name, "query", text, $$"""{"type": "string", "enum": {{JsonSerializer.Serialize(words)}} }""", words[0]);
+    public static Parameter Choice(string name, string text, IReadOnlyList<string> words) =>
+        new(name, "query", text, $$"""{"type": "string", "enum": {{JsonSerializer.Serialize(words)}} }""", words[0]);
 
     /// <summary>A choice that may be repeated.</summary>
     public static Parameter MultipleChoice(string name, string text, IReadOnlyList<string> words) =>
-        new(name, "query", text, $$"""{"type": "array", "items": {"enum": {{JsonSerializer.Serialize(words)}} } }""", $"[\"{words[0]}\"]");
+        new(
+            name,
+            "query",
+            text,
+            $$"""{"type": "array", "items": {"enum": {{JsonSerializer.Serialize(words)}} } }""",
+            $"[\"{words[0]}\"]"
+        );
 
     /// <param name="otherwise">Null if the parameter has no default.</param>
     public static Parameter Number(string name, string text, int? otherwise, int least, int? most)
     {
-        var schema = $"\"type\": \"integer\", \"minimum\": {least}" + (most is null ? "" : $", \"maximum\": {most}") + (otherwise is null ? "" : $", \"default\": {otherwise}");
+        var schema =
+            $"\"type\": \"integer\", \"minimum\": {least}"
+            + (most is null ? "" : $", \"maximum\": {most}")
+            + (otherwise is null ? "" : $", \"default\": {otherwise}");
         return new Parameter(name, "query", text, $"{{{schema}}}", (otherwise ?? least).ToString());
     }
 
-    public static Parameter Time(string name, string text, string example) => new(name, "query", text, """{"type": "string", "format": "date-time"}""", example);
+    public static Parameter Time(string name, string text, string example) =>
+        new(name, "query", text, """{"type": "string", "format": "date-time"}""", example);
 
-    public static Parameter Flag(string name, string text, string example = "true") => new(name, "query", text, """{"type": "boolean", "default": false}""", example);
+    public static Parameter Flag(string name, string text, string example = "true") =>
+        new(name, "query", text, """{"type": "boolean", "default": false}""", example);
 
-    public static Parameter Header(string name, string text, string? example) => new(name, "header", text, """{"type": "string"}""", example);
+    public static Parameter Header(string name, string text, string? example) =>
+        new(name, "header", text, """{"type": "string"}""", example);
 
     /// <summary>Returns the parameters in a route template.</summary>
     /// <exception cref="InvalidOperationException">One of them has no description.</exception>
@@ -62,8 +122,13 @@ public sealed record Parameter(string Name, string In, string Description, strin
             if (part.StartsWith('{'))
             {
                 if (!InPaths.TryGetValue(before, out var known))
-                    throw new InvalidOperationException($"{path}: add the path parameter that follows '{before}/' to {nameof(Parameter)}.{nameof(InPaths)}.");
-                yield return known with { Required = true };
+                    throw new InvalidOperationException(
+                        $"{path}: add the path parameter that follows '{before}/' to {nameof(Parameter)}.{nameof(InPaths)}."
+                    );
+                yield return known with
+                {
+                    Required = true,
+                };
             }
 
             before = part;

@@ -1,17 +1,23 @@
 namespace Dcron.Api.Http;
 
-/// <summary>Parses names in a request path. Each method returns the error to send, or null if the name is valid.</summary>
+/// <summary>
+/// Parses names in a request path. Each method returns the error to send, or null if the name is valid.
+/// </summary>
 internal static class PathNames
 {
-    public static ApiProblem? Validate(string name, out JobId job) => JobId.TryOf(name, out job) ? null : ApiProblem.InvalidName(name);
+    public static ApiProblem? Validate(string name, out JobId job) =>
+        JobId.TryOf(name, out job) ? null : ApiProblem.InvalidName(name);
 
     /// <summary>Also rejects any query parameter.</summary>
-    public static ApiProblem? Validate(HttpContext http, string name, out JobId job) => Validate(name, out job) ?? QueryReader.ValidateNoParameters(http.Request);
+    public static ApiProblem? Validate(HttpContext http, string name, out JobId job) =>
+        Validate(name, out job) ?? QueryReader.ValidateNoParameters(http.Request);
 
-    public static ApiProblem? Validate(string text, out ExecutionId id) => ExecutionId.TryParse(text, out id)
-        ? null
-        : new ApiProblem(
-            ProblemKind.InvalidName,
-            $"'{Excerpt.Shorten(text)}' is not a valid execution id.",
-            [new Problem("id", "must be an 'id' from a list of executions", "backup.20261124T070000Z")]);
+    public static ApiProblem? Validate(string text, out ExecutionId id) =>
+        ExecutionId.TryParse(text, out id)
+            ? null
+            : new ApiProblem(
+                ProblemKind.InvalidName,
+                $"'{Excerpt.Shorten(text)}' is not a valid execution id.",
+                [new Problem("id", "must be an 'id' from a list of executions", "backup.20261124T070000Z")]
+            );
 }

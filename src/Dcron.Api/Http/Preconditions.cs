@@ -4,24 +4,38 @@ using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
 
-/// <summary>A request's preconditions on a job, evaluated as in RFC 9110: first <c>If-Match</c>, then <c>If-None-Match</c>.</summary>
-/// <param name="Match">Null if the header is absent. <see cref="EntityTagHeaderValue.Any"/> only requires that the job exists.</param>
+/// <summary>
+/// A request's preconditions on a job, evaluated as in RFC 9110: first <c>If-Match</c>, then <c>If-None-Match</c>.
+/// </summary>
+/// <param name="Match">Null if the header is absent. <see cref="EntityTagHeaderValue.Any"/> only requires that the job
+/// exists.</param>
 internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<EntityTagHeaderValue>? NoneMatch)
 {
     public static readonly Parameter IfMatch = Parameter.Header(
-        "If-Match", "Apply the change only if the job's current `ETag` is one of these. With `*`, only if the job exists.", example: null);
+        "If-Match",
+        "Apply the change only if the job's current `ETag` is one of these. With `*`, only if the job exists.",
+        example: null
+    );
     public static readonly Parameter IfNoneMatch = Parameter.Header(
-        "If-None-Match", "With `*`, apply the change only if the job does not exist. With `ETag`s, only if none of them matches.", example: null);
+        "If-None-Match",
+        "With `*`, apply the change only if the job does not exist. With `ETag`s, only if none of them matches.",
+        example: null
+    );
     public static readonly Parameter IfNoneMatchForGet = Parameter.Header(
-        "If-None-Match", "An `ETag` from an earlier response. Returns 304 with no body if the job's definition is unchanged.", example: null);
+        "If-None-Match",
+        "An `ETag` from an earlier response. Returns 304 with no body if the job's definition is unchanged.",
+        example: null
+    );
 
     private const int MaxAttempts = 3;
 
     public static ApiProblem? Validate(HttpRequest request, out Preconditions read)
     {
         read = new Preconditions(null, null);
-        if (ParseTags(request.Headers.IfMatch, "If-Match", out var match) is { } badMatch) return badMatch;
-        if (ParseTags(request.Headers.IfNoneMatch, "If-None-Match", out var noneMatch) is { } badNone) return badNone;
+        if (ParseTags(request.Headers.IfMatch, "If-Match", out var match) is { } badMatch)
+            return badMatch;
+        if (ParseTags(request.Headers.IfNoneMatch, "If-None-Match", out var noneMatch) is { } badNone)
+            return badNone;
         read = new Preconditions(match, noneMatch);
         return null;
     }
@@ -29,35 +43,58 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
     /// <param name="present">The job's current <c>ETag</c>, or null if the job does not exist.</param>
     public bool AreMetBy(EntityTagHeaderValue? present)
     {
-        if (present is null) return Match is null;
-        if (Match is not null && !Matches(Match, strong: true)) return false;
+        if (present is null)
+            return Match is null;
+        if (Match is not null && !Matches(Match, strong: true))
+            return false;
         return NoneMatch is null || !Matches(NoneMatch, strong: false);
 
-        bool Matches(IList<EntityTagHeaderValue> tags, bool strong) => tags.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, strong));
+        bool Matches(IList<EntityTagHeaderValue> tags, bool strong) =>
+            tags.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, strong));
     }
 
-    /// <summary>Sends a job change. The scheduler applies it only if the job still has the version that met the preconditions.</summary>
+    /// <summary>
+    /// Sends a job change. The scheduler applies it only if the job still has the version that met the preconditions.
+    /// </summary>
     /// <param name="command">Creates the command for the expected job version. Null means any version.</param>
-    public async Task<JobReply> SendAsync(IDcronClient client, JobId job, Func<JobVersion?, JobCommand> command, CancellationToken cancel)
+    public async Task<JobReply> SendAsync(
+        IDcronClient client,
+        JobId job,
+        Func<JobVersion?, JobCommand> command,
+        CancellationToken cancel
+    )
     {
-        if (Match is null && NoneMatch is null) return await client.SendAsync(command(null), cancel);
+        if (Match is null && NoneMatch is null)
+            return await client.SendAsync(command(null), cancel);
         // The scheduler can evaluate these two cases itself, even when a request is retried after a lost response.
-        if (NoneMatch is null && Match is [var one] && JobETag.TryRead(one, out var version)) return await client.SendAsync(command(version), cancel);
-        if (Match is null && NoneMatch is [var any] && any.Equals(EntityTagHeaderValue.Any)) return await client.SendAsync(command(JobVersion.Absent), cancel);
+        if (NoneMatch is null && Match is [var one] && JobETag.TryRead(one, out var version))
+            return await client.SendAsync(command(version), cancel);
+        if (Match is null && NoneMatch is [var any] && any.Equals(EntityTagHeaderValue.Any))
+            return await client.SendAsync(command(JobVersion.Absent), cancel);
         for (var attempt = 1; ; attempt++)
         {
-            var present = await client.FindJobAsync(job, cancel) is { } view ? JobVersion.FromView(view) : JobVersion.Absent;
-            if (!AreMetBy(present == JobVersion.Absent ? null : JobETag.FromVersion(present))) return new JobReply.Changed(job, present);
+            var present = await client.FindJobAsync(job, cancel) is { } view
+                ? JobVersion.FromView(view)
+                : JobVersion.Absent;
+            if (!AreMetBy(present == JobVersion.Absent ? null : JobETag.FromVersion(present)))
+                return new JobReply.Changed(job, present);
             var reply = await client.SendAsync(command(present), cancel);
-            if (reply is not JobReply.Changed || attempt == MaxAttempts) return reply;
+            if (reply is not JobReply.Changed || attempt == MaxAttempts)
+                return reply;
         }
     }
 
     private static ApiProblem? ParseTags(StringValues values, string header, out IList<EntityTagHeaderValue>? tags)
     {
         tags = null;
-        if (values.Count == 0 || EntityTagHeaderValue.TryParseStrictList(values, out tags)) return null;
-        var message = $"it must be '*' or a comma-separated list of quoted ETags, not '{Excerpt.Shorten(values.ToString())}'";
-        return new ApiProblem(ProblemKind.BadRequest, $"Invalid {header} header: {message}.", [new Problem(header, message)]);
+        if (values.Count == 0 || EntityTagHeaderValue.TryParseStrictList(values, out tags))
+            return null;
+        var message =
+            $"it must be '*' or a comma-separated list of quoted ETags, not '{Excerpt.Shorten(values.ToString())}'";
+        return new ApiProblem(
+            ProblemKind.BadRequest,
+            $"Invalid {header} header: {message}.",
+            [new Problem(header, message)]
+        );
     }
 }

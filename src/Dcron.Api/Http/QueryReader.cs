@@ -2,100 +2,149 @@ using System.Globalization;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Reads a request's query parameters and collects all errors. The values are valid only if <see cref="Refusal"/> is null.</summary>
+/// <summary>
+/// Reads a request's query parameters and collects all errors. The values are valid only if <see cref="Refusal"/> is
+/// null.
+/// </summary>
 internal sealed class QueryReader
 {
     private readonly HttpContext http;
     private readonly IQueryCollection query;
     private readonly List<Problem> problems = [];
 
-    public QueryReader(HttpRequest request, params string[] known) : this(request, [], known)
-    {
-    }
+    public QueryReader(HttpRequest request, params string[] known)
+        : this(request, [], known) { }
 
     /// <param name="repeatable">Additional known parameters, which may be repeated.</param>
     public QueryReader(HttpRequest request, IReadOnlyCollection<string> repeatable, params string[] known)
     {
         http = request.HttpContext;
-query = request.Query;
+        query = request.Query;
         known = [.. repeatable, .. known];
         foreach (var (name, values) in query)
         {
-            if (!known.Contains(name)) problems.Add(UnknownParameter(name, known));
-            else if (values.Count > 1 && !repeatable.Contains(name)) problems.Add(new Problem(name, "is given more than once"));
+            if (!known.Contains(name))
+                problems.Add(UnknownParameter(name, known));
+            else if (values.Count > 1 && !repeatable.Contains(name))
+                problems.Add(new Problem(name, "is given more than once"));
         }
     }
 
     public ApiProblem? Refusal => problems.Count == 0 ? null : ApiProblem.InvalidQuery(problems);
 
-    public static ApiProblem? ValidateNoParameters(HttpRequest request) => request.QueryString.HasValue ? new QueryReader(request).Refusal : null;
+    public static ApiProblem? ValidateNoParameters(HttpRequest request) =>
+        request.QueryString.HasValue ? new QueryReader(request).Refusal : null;
 
     public string? GetText(string name) => query.TryGetValue(name, out var values) ? values[0] ?? "" : null;
 
     public string GetRequiredText(string name, string example)
     {
-        if (GetText(name) is { Length: > 0 } text) return text;
+        if (GetText(name) is { Length: > 0 } text)
+            return text;
         AddError(name, "is missing", example);
         return "";
     }
 
     public int GetNumber(string name, int otherwise, int least, int most)
     {
-        if (GetText(name) is not { } text) return otherwise;
-        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most) return number;
-        AddError(name, $"must be a whole number from {least} to {most}, not '{Excerpt.Shorten(text)}'", otherwise.ToString(CultureInfo.InvariantCulture));
+        if (GetText(name) is not { } text)
+            return otherwise;
+        if (
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            && number >= least
+            && number <= most
+        )
+            return number;
+        AddError(
+            name,
+            $"must be a whole number from {least} to {most}, not '{Excerpt.Shorten(text)}'",
+            otherwise.ToString(CultureInfo.InvariantCulture)
+        );
         return otherwise;
     }
 
     /// <summary>Defaults to false.</summary>
     public bool GetFlag(string name)
     {
-        if (GetText(name) is not { } text || text == "false") return false;
-        if (text != "true") AddError(name, $"must be true or false, not '{Excerpt.Shorten(text)}'", "true");
+        if (GetText(name) is not { } text || text == "false")
+            return false;
+        if (text != "true")
+            AddError(name, $"must be true or false, not '{Excerpt.Shorten(text)}'", "true");
         return true;
     }
 
     /// <summary>Defaults to zero.</summary>
     public TimeSpan GetDurationUpTo(string name, TimeSpan longest)
     {
-        if (GetText(name) is not { } text) return TimeSpan.Zero;
-        if (DurationText.TryParse(text, out var duration) && duration <= longest) return duration;
-        AddError(name, $"must be a duration of at most {DurationText.Format(longest)} ({DurationText.Rule}), not '{Excerpt.Shorten(text)}'", "10m");
+        if (GetText(name) is not { } text)
+            return TimeSpan.Zero;
+        if (DurationText.TryParse(text, out var duration) && duration <= longest)
+            return duration;
+        AddError(
+            name,
+            $"must be a duration of at most {DurationText.Format(longest)} ({DurationText.Rule}), not '{Excerpt.Shorten(text)}'",
+            "10m"
+        );
         return TimeSpan.Zero;
     }
 
     /// <summary>Returns one of <paramref name="words"/>, ignoring case, or null if the parameter is absent.</summary>
     public string? GetChoice(string name, IReadOnlyList<string> words)
     {
-        if (GetText(name) is not { } text) return null;
-        if (words.FirstOrDefault(word => word.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } known) return known;
+        if (GetText(name) is not { } text)
+            return null;
+        if (words.FirstOrDefault(word => word.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } known)
+            return known;
         AddError(name, $"must be one of {string.Join(", ", words)}, not '{Excerpt.Shorten(text)}'");
         return null;
     }
 
     public DateTimeOffset? GetTime(string name)
     {
-        if (GetText(name) is not { } text) return null;
+        if (GetText(name) is not { } text)
+            return null;
         // An unescaped '+' is decoded as a space.
-        if (text is [.., ' ', _, _, ':', _, _]) text = $"{text[..^6]}+{text[^5..]}";
-        if (Instants.TryParseInSafeRange(text, out var time)) return time;
-        AddError(name, $"must be an RFC 3339 time between 1970 and 9000, not '{Excerpt.Shorten(text)}'", "2026-11-24T07:00:00Z");
+        if (text is [.., ' ', _, _, ':', _, _])
+            text = $"{text[..^6]}+{text[^5..]}";
+        if (Instants.TryParseInSafeRange(text, out var time))
+            return time;
+        AddError(
+            name,
+            $"must be an RFC 3339 time between 1970 and 9000, not '{Excerpt.Shorten(text)}'",
+            "2026-11-24T07:00:00Z"
+        );
         return null;
     }
 
     public TimeSpan GetDuration(string name, TimeSpan otherwise, TimeSpan least)
     {
-        if (GetText(name) is not { } text) return otherwise;
-        if (DurationText.TryParse(text, out var duration) && duration >= least && duration.Ticks % TimeSpan.TicksPerSecond == 0) return duration;
-        AddError(name, $"must be a duration of whole seconds, at least {DurationText.Format(least)}, not '{Excerpt.Shorten(text)}'", DurationText.Format(otherwise));
+        if (GetText(name) is not { } text)
+            return otherwise;
+        if (
+            DurationText.TryParse(text, out var duration)
+            && duration >= least
+            && duration.Ticks % TimeSpan.TicksPerSecond == 0
+        )
+            return duration;
+        AddError(
+            name,
+            $"must be a duration of whole seconds, at least {DurationText.Format(least)}, not '{Excerpt.Shorten(text)}'",
+            DurationText.Format(otherwise)
+        );
         return otherwise;
     }
 
     public JobId? GetJobId(string name)
     {
-        if (GetText(name) is not { } text) return null;
-        if (JobId.TryOf(text, out var job)) return job;
-        AddError(name, $"'{Excerpt.Shorten(text)}' is not a valid job name: {JobId.WhyInvalid(text)}", "nightly-backup");
+        if (GetText(name) is not { } text)
+            return null;
+        if (JobId.TryOf(text, out var job))
+            return job;
+        AddError(
+            name,
+            $"'{Excerpt.Shorten(text)}' is not a valid job name: {JobId.WhyInvalid(text)}",
+            "nightly-backup"
+        );
         return null;
     }
 
@@ -105,8 +154,14 @@ query = request.Query;
         var found = new List<string>();
         foreach (var text in query[name])
         {
-            if (words.FirstOrDefault(w => w.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } word) found.Add(word);
-            else AddError(name, $"must be one of {string.Join(", ", words)}, not '{Excerpt.Shorten(text ?? "")}'", words[0]);
+            if (words.FirstOrDefault(w => w.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } word)
+                found.Add(word);
+            else
+                AddError(
+                    name,
+                    $"must be one of {string.Join(", ", words)}, not '{Excerpt.Shorten(text ?? "")}'",
+                    words[0]
+                );
         }
 
         return found;
@@ -115,18 +170,26 @@ query = request.Query;
     /// <summary>Decodes the cursor of <paramref name="list"/>. Null means the first page.</summary>
     public string? GetCursorPosition(string list)
     {
-        if (GetText("cursor") is not { } text) return null;
-        if (Cursor.TryRead(list, text, out var place)) return place;
-        if (Cursor.Decrypt(http, list, text) is { } decrypted) return decrypted;
-        AddError("cursor", "must be the 'next' value from a previous page of the same list; omit it to start from the first page");
+        if (GetText("cursor") is not { } text)
+            return null;
+        if (Cursor.TryRead(list, text, out var place))
+            return place;
+        if (Cursor.Decrypt(http, list, text) is { } decrypted)
+            return decrypted;
+        AddError(
+            "cursor",
+            "must be the 'next' value from a previous page of the same list; omit it to start from the first page"
+        );
         return null;
     }
 
-    public void AddError(string name, string message, string? example = null) => problems.Add(new Problem(name, message, example));
+    public void AddError(string name, string message, string? example = null) =>
+        problems.Add(new Problem(name, message, example));
 
     private static Problem UnknownParameter(string name, string[] known)
     {
-        var remedy = NearestWord.Find(name, known) is { } near ? $"did you mean '{near}'?"
+        var remedy =
+            NearestWord.Find(name, known) is { } near ? $"did you mean '{near}'?"
             : known.Length == 0 ? "this request takes no parameters"
             : "valid parameters: " + string.Join(", ", known);
         return new Problem(Excerpt.Shorten(name), "is not a known parameter; " + remedy);

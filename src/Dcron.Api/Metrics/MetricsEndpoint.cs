@@ -13,38 +13,63 @@ public static class MetricsEndpoint
 {
     // Subscribed by name, because the executor has a separate meter.
     private static readonly string[] Meters =
-        ["Dcron.*", "otel.sdk.*", "Akka.Persistence.Etcd", "System.Runtime", "Microsoft.AspNetCore.Hosting", "Microsoft.AspNetCore.Server.Kestrel"];
+    [
+        "Dcron.*",
+        "otel.sdk.*",
+        "Akka.Persistence.Etcd",
+        "System.Runtime",
+        "Microsoft.AspNetCore.Hosting",
+        "Microsoft.AspNetCore.Server.Kestrel",
+    ];
 
     public static IServiceCollection AddDcronMetrics(this IServiceCollection services, string node)
     {
-        services.AddOpenTelemetry()
+        services
+            .AddOpenTelemetry()
             .ConfigureResource(resource => resource.Clear().AddService("dcron", serviceInstanceId: node))
             .WithMetrics(metrics => metrics.AddDcronMeters().AddPrometheusExporter());
         return services;
     }
 
-    public static MeterProviderBuilder AddDcronMeters(this MeterProviderBuilder metrics) => metrics.AddMeter(Meters)
-        .AddView(instrument => instrument.Meter.Name == JobMeters.Name ? new MetricStreamConfiguration { CardinalityLimit = JobMeters.MaxJobs } : null);
+    public static MeterProviderBuilder AddDcronMeters(this MeterProviderBuilder metrics) =>
+        metrics
+            .AddMeter(Meters)
+            .AddView(instrument =>
+                instrument.Meter.Name == JobMeters.Name
+                    ? new MetricStreamConfiguration { CardinalityLimit = JobMeters.MaxJobs }
+                    : null
+            );
 
     /// <summary>Requires the job read model.</summary>
-    public static IServiceCollection AddJobMetrics(this IServiceCollection services) => services.AddSingleton(provider =>
-    {
-        var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.Key);
-        var clock = provider.GetRequiredService<TimeProvider>();
-        return new JobMeters(jobs, () => new JobWarner(provider.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), jobs, jobs, clock), clock);
-    }).AddHostedService(provider => provider.GetRequiredService<JobMeters>());
+    public static IServiceCollection AddJobMetrics(this IServiceCollection services) =>
+        services
+            .AddSingleton(provider =>
+            {
+                var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.Key);
+                var clock = provider.GetRequiredService<TimeProvider>();
+                return new JobMeters(
+                    jobs,
+                    () =>
+                        new JobWarner(provider.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), jobs, jobs, clock),
+                    clock
+                );
+            })
+            .AddHostedService(provider => provider.GetRequiredService<JobMeters>());
 
     public static WebApplication MapDcronMetrics(this WebApplication app)
     {
         var route = app.MapPrometheusScrapingEndpoint("/metrics").Needs(Right.SeeAll);
-        if (app.Services.GetService<AccessSettings>() is { OpenMetrics: true }) route.WithoutAuthentication();
-        if (app.Services.GetService<JobMeters>() is { } meters) route.Add(endpoint => endpoint.RequestDelegate = PrepareBeforeScrape(meters, endpoint.RequestDelegate!));
+        if (app.Services.GetService<AccessSettings>() is { OpenMetrics: true })
+            route.WithoutAuthentication();
+        if (app.Services.GetService<JobMeters>() is { } meters)
+            route.Add(endpoint => endpoint.RequestDelegate = PrepareBeforeScrape(meters, endpoint.RequestDelegate!));
         return app;
     }
 
-    private static RequestDelegate PrepareBeforeScrape(JobMeters meters, RequestDelegate scrape) => async http =>
-    {
-        await meters.PrepareAsync(http.RequestAborted);
-        await scrape(http);
-    };
+    private static RequestDelegate PrepareBeforeScrape(JobMeters meters, RequestDelegate scrape) =>
+        async http =>
+        {
+            await meters.PrepareAsync(http.RequestAborted);
+            await scrape(http);
+        };
 }

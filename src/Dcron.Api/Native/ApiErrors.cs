@@ -16,7 +16,8 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         try
         {
             await next(http);
-            if (ProblemForEmptyResponse(http) is { } bare) await bare.ExecuteAsync(http);
+            if (ProblemForEmptyResponse(http) is { } bare)
+                await bare.ExecuteAsync(http);
         }
         catch (Exception e) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -42,18 +43,26 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
     private static ApiProblem? ProblemForEmptyResponse(HttpContext http)
     {
         var request = http.Request;
-var response = http.Response;
-        if (response.HasStarted || response.ContentType is not null) return null;
+        var response = http.Response;
+        if (response.HasStarted || response.ContentType is not null)
+            return null;
         return response.StatusCode switch
         {
-            StatusCodes.Status404NotFound =>
-                new ApiProblem(
-                    ProblemKind.PathNotFound,
-                    $"Path {Excerpt.Shorten(request.Path)} not found. The API is at /api, the Dkron API at /v1, health checks at /health and metrics at /metrics."),
-            StatusCodes.Status405MethodNotAllowed =>
-                new ApiProblem(ProblemKind.MethodNotAllowed,
-                    $"Method {request.Method} is not allowed for {Excerpt.Shorten(request.Path)}. Allowed methods: {response.Headers.Allow}."),
-            >= 400 and var status => new ApiProblem(ProblemKind.BadRequest with { Status = status }, "The HTTP server rejected the request."),
+            StatusCodes.Status404NotFound => new ApiProblem(
+                ProblemKind.PathNotFound,
+                $"Path {Excerpt.Shorten(request.Path)} not found. The API is at /api, the Dkron API at /v1, health checks at /health and metrics at /metrics."
+            ),
+            StatusCodes.Status405MethodNotAllowed => new ApiProblem(
+                ProblemKind.MethodNotAllowed,
+                $"Method {request.Method} is not allowed for {Excerpt.Shorten(request.Path)}. Allowed methods: {response.Headers.Allow}."
+            ),
+            >= 400 and var status => new ApiProblem(
+                ProblemKind.BadRequest with
+                {
+                    Status = status,
+                },
+                "The HTTP server rejected the request."
+            ),
             _ => null,
         };
     }
@@ -65,11 +74,15 @@ var response = http.Response;
             case RefusalException refusal:
                 return refusal.ToProblem(http.Response);
             case SchedulerUnavailableException unavailable:
-                return new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message) { IsSafeToRetry = unavailable.IsSafeToRetry };
+                return new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message)
+                {
+                    IsSafeToRetry = unavailable.IsSafeToRetry,
+                };
             case OperationCanceledException:
                 return new ApiProblem(
                     ProblemKind.SchedulerUnavailable,
-                    "The request timed out, or this node is shutting down. A change may or may not have been applied, so check before retrying.")
+                    "The request timed out, or this node is shutting down. A change may or may not have been applied, so check before retrying."
+                )
                 {
                     IsSafeToRetry = HttpMethods.IsGet(http.Request.Method),
                 };
@@ -78,18 +91,33 @@ var response = http.Response;
             default:
                 var trace = Activity.Current?.TraceId.ToString() ?? http.TraceIdentifier;
                 Fault(e, http.Request.Method, http.Request.Path, trace);
-                return new ApiProblem(ProblemKind.Internal,
-                    $"Internal error in Dcron, not caused by your request. Search the node's log for trace id {trace}.", [], trace);
+                return new ApiProblem(
+                    ProblemKind.Internal,
+                    $"Internal error in Dcron, not caused by your request. Search the node's log for trace id {trace}.",
+                    [],
+                    trace
+                );
         }
     }
 
-    [LoggerMessage(EventId = 1, Level = LogLevel.Error, Message = "{Method} {Path} failed with an internal error (trace id {TraceId})")]
+    [LoggerMessage(
+        EventId = 1,
+        Level = LogLevel.Error,
+        Message = "{Method} {Path} failed with an internal error (trace id {TraceId})"
+    )]
     private partial void Fault(Exception e, string method, string path, string traceId);
 
-    [LoggerMessage(EventId = 2, Level = LogLevel.Error, Message =
-        "{Method} {Path} failed with an internal error while sending the response; connection aborted")]
+    [LoggerMessage(
+        EventId = 2,
+        Level = LogLevel.Error,
+        Message = "{Method} {Path} failed with an internal error while sending the response; connection aborted"
+    )]
     private partial void FaultWhileSending(Exception e, string method, string path);
 
-    [LoggerMessage(EventId = 3, Level = LogLevel.Debug, Message = "{Method} {Path}: the client disconnected before the response ({Reason})")]
+    [LoggerMessage(
+        EventId = 3,
+        Level = LogLevel.Debug,
+        Message = "{Method} {Path}: the client disconnected before the response ({Reason})"
+    )]
     private partial void ClientLeft(string method, string path, string reason);
 }

@@ -12,37 +12,60 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints that list and export the audit log.</summary>
 internal static class AuditApi
 {
-    private const string CursorScope = "audit", CsvType = "text/csv";
+    private const string CursorScope = "audit",
+        CsvType = "text/csv";
 
     private static readonly string[] Formats = ["jsonl", "csv"];
 
     private static readonly Parameter[] Filters =
     [
         Parameter.FreeText("who", "Filter by caller name or token id.", "deploy"),
-        Parameter.FreeText("action", "Filter by action, such as `job.put`. `job` matches every action that starts with `job.`.", "job"),
+        Parameter.FreeText(
+            "action",
+            "Filter by action, such as `job.put`. `job` matches every action that starts with `job.`.",
+            "job"
+        ),
         Parameter.FreeText("thing", "Filter by resource, such as `job/backup` or `node/host2`.", "job/backup"),
         Parameter.Choice("outcome", "Filter by outcome.", Enum.GetNames<AuditOutcome>()),
         Parameter.Time("from", "Start of the time range, inclusive.", "2026-11-23T00:00:00Z"),
         Parameter.Time("to", "End of the time range, exclusive.", "2026-11-25T00:00:00Z"),
     ];
 
-    private static readonly ApiProblem AuditDisabled = new(ProblemKind.ClusterRefused, "The audit log is disabled on this node. Start it with dcron.audit.mode = on.");
+    private static readonly ApiProblem AuditDisabled = new(
+        ProblemKind.ClusterRefused,
+        "The audit log is disabled on this node. Start it with dcron.audit.mode = on."
+    );
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/audit", ListAsync).Needs(Right.Administer)
-            .Describe("listAudit", "Lists audit log entries, newest first. A page may have fewer than `limit` items; continue until `next` is null.")
+        api.MapGet("/audit", ListAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "listAudit",
+                "Lists audit log entries, newest first. A page may have fewer than `limit` items; continue until `next` is null."
+            )
             .WithParameters([.. Filters, Parameter.Limit, Parameter.Cursor])
             .ReturnsList("AuditEntry")
             .ReturnsProblems(ProblemKind.ClusterRefused);
-        api.MapGet("/audit:export", ExportAsync).Needs(Right.Administer)
-            .Describe("exportAudit", "Exports all matching entries, one per line, newest first. The connection is aborted if the store fails midway.")
-            .WithParameters([.. Filters, Parameter.Choice("format", "The output format. Defaults to `jsonl`.", Formats)])
+        api.MapGet("/audit:export", ExportAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "exportAudit",
+                "Exports all matching entries, one per line, newest first. The connection is aborted if the store fails midway."
+            )
+            .WithParameters([
+                .. Filters,
+                Parameter.Choice("format", "The output format. Defaults to `jsonl`.", Formats),
+            ])
             .Returns(200, "AuditEntry", type: JobsBulkApi.NdjsonType)
             .Returns(200, "AuditCsv", type: CsvType)
             .ReturnsProblems(ProblemKind.ClusterRefused);
-        api.MapGet("/jobs/{name}/audit", ListForJobAsync).Needs(Right.See)
-            .Describe("listJobAudit", "Lists the job's audit log entries, newest first. Only administrators see addresses, token ids and denied requests.")
+        api.MapGet("/jobs/{name}/audit", ListForJobAsync)
+            .Needs(Right.See)
+            .Describe(
+                "listJobAudit",
+                "Lists the job's audit log entries, newest first. Only administrators see addresses, token ids and denied requests."
+            )
             .WithParameters(Parameter.Limit, Parameter.Cursor)
             .ReturnsList("AuditEntry")
             .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.ClusterRefused);
@@ -52,17 +75,25 @@ internal static class AuditApi
     {
         var (query, wanted) = ReadFilters(http, "limit", "cursor");
         var position = query.GetCursorPosition(CursorScope);
-var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        return Validate(query, audit) ?? ToListResponse(http, await audit.ListAsync(wanted, position, limit, http.RequestAborted));
+        var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
+        return Validate(query, audit)
+            ?? ToListResponse(http, await audit.ListAsync(wanted, position, limit, http.RequestAborted));
     }
 
-    private static async Task<IResult> ListForJobAsync(HttpContext http, string name, AuditReader audit, IDcronClient client)
+    private static async Task<IResult> ListForJobAsync(
+        HttpContext http,
+        string name,
+        AuditReader audit,
+        IDcronClient client
+    )
     {
         var query = new QueryReader(http.Request, "limit", "cursor");
         var position = query.GetCursorPosition(CursorScope);
-var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        if ((PathNames.Validate(name, out JobId job) ?? Validate(query, audit)) is { } refusal) return refusal;
-        if (await client.FindJobAsync(job, http.RequestAborted) is null) return ApiProblem.NotFound(job);
+        var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
+        if ((PathNames.Validate(name, out JobId job) ?? Validate(query, audit)) is { } refusal)
+            return refusal;
+        if (await client.FindJobAsync(job, http.RequestAborted) is null)
+            return ApiProblem.NotFound(job);
         return ToListResponse(http, await audit.ListForJobAsync(job, position, limit, http.RequestAborted));
     }
 
@@ -70,22 +101,31 @@ var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLim
     {
         var (query, wanted) = ReadFilters(http, "format");
         var format = query.GetChoice("format", Formats) ?? Formats[0];
-        if (Validate(query, audit) is { } refusal) return refusal;
+        if (Validate(query, audit) is { } refusal)
+            return refusal;
 
         // Read the first page before responding, so that a store outage returns an error instead of an empty file.
         var cancel = http.RequestAborted;
-var csv = format == "csv";
+        var csv = format == "csv";
         var page = await audit.ListAsync(wanted, null, Parameter.MaxLimit, cancel);
-        return Results.Stream(WriteAsync, csv ? CsvType + "; charset=utf-8" : JobsBulkApi.NdjsonType, "audit." + format);
+        return Results.Stream(
+            WriteAsync,
+            csv ? CsvType + "; charset=utf-8" : JobsBulkApi.NdjsonType,
+            "audit." + format
+        );
 
         async Task WriteAsync(Stream body)
         {
             for (var head = csv ? AuditCsv.HeaderLine : ""; ; head = "")
             {
                 var lines = page.Items.Select(entry =>
-                    csv ? AuditCsv.FormatLine(entry) : JsonSerializer.Serialize(ToResponse(entry), ApiJson.Writer<AuditEntryResponse>()) + "\n");
+                    csv
+                        ? AuditCsv.FormatLine(entry)
+                        : JsonSerializer.Serialize(ToResponse(entry), ApiJson.Writer<AuditEntryResponse>()) + "\n"
+                );
                 await body.WriteAsync(Encoding.UTF8.GetBytes(head + string.Concat(lines)), cancel);
-                if (page.Next is null) return;
+                if (page.Next is null)
+                    return;
                 page = await audit.ListAsync(wanted, page.Next, Parameter.MaxLimit, cancel);
             }
         }
@@ -99,23 +139,47 @@ var csv = format == "csv";
             Who = GetNonEmpty("who"),
             Action = GetNonEmpty("action"),
             Thing = GetNonEmpty("thing"),
-            Outcome = query.GetChoice("outcome", Enum.GetNames<AuditOutcome>()) is { } outcome ? Enum.Parse<AuditOutcome>(outcome) : null,
+            Outcome = query.GetChoice("outcome", Enum.GetNames<AuditOutcome>()) is { } outcome
+                ? Enum.Parse<AuditOutcome>(outcome)
+                : null,
             From = query.GetTime("from"),
             To = query.GetTime("to"),
         };
-        if (wanted.From > wanted.To) query.AddError("from", "must not be after 'to'");
+        if (wanted.From > wanted.To)
+            query.AddError("from", "must not be after 'to'");
         return (query, wanted);
 
         string? GetNonEmpty(string name) => query.GetText(name) is { Length: > 0 } text ? text : null;
     }
 
-    private static ApiProblem? Validate(QueryReader query, AuditReader audit) => query.Refusal ?? (audit.IsEnabled ? null : AuditDisabled);
+    private static ApiProblem? Validate(QueryReader query, AuditReader audit) =>
+        query.Refusal ?? (audit.IsEnabled ? null : AuditDisabled);
 
     private static IResult ToListResponse(HttpContext http, Page<AuditEntry> page) =>
-        JsonReply.List(page.Items.Select(ToResponse), page.Next is null ? null : Cursor.WriteFiltered(http, CursorScope, page.Next));
+        JsonReply.List(
+            page.Items.Select(ToResponse),
+            page.Next is null ? null : Cursor.WriteFiltered(http, CursorScope, page.Next)
+        );
 
-    private static AuditEntryResponse ToResponse(AuditEntry entry) => new(
-        entry.Id, entry.At.UtcDateTime, entry.Who.Name, entry.Who.Kind, entry.Who.TokenId, entry.Who.From, entry.Who.Door, entry.Node, entry.Action,
-        entry.Thing, entry.Outcome.ToString(), entry.Detail, entry.Count, entry.Labels, entry.RevisionBefore, entry.RevisionAfter,
-        entry.Before is null ? null : JsonElement.Parse(entry.Before), entry.After is null ? null : JsonElement.Parse(entry.After));
+    private static AuditEntryResponse ToResponse(AuditEntry entry) =>
+        new(
+            entry.Id,
+            entry.At.UtcDateTime,
+            entry.Who.Name,
+            entry.Who.Kind,
+            entry.Who.TokenId,
+            entry.Who.From,
+            entry.Who.Door,
+            entry.Node,
+            entry.Action,
+            entry.Thing,
+            entry.Outcome.ToString(),
+            entry.Detail,
+            entry.Count,
+            entry.Labels,
+            entry.RevisionBefore,
+            entry.RevisionAfter,
+            entry.Before is null ? null : JsonElement.Parse(entry.Before),
+            entry.After is null ? null : JsonElement.Parse(entry.After)
+        );
 }

@@ -8,91 +8,146 @@ using Dcron.Core.Findings;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Serves an SVG status badge for the jobs with a label, for a wiki or README. It reveals no job names.</summary>
+/// <summary>
+/// Serves an SVG status badge for the jobs with a label, for a wiki or README. It reveals no job names.
+/// </summary>
 internal static class BadgeApi
 {
     private const string Svg = "image/svg+xml";
-    private const string Grey = "#57617a", Amber = "#a04a00", Red = "#c81e1e";
+    private const string Grey = "#57617a",
+        Amber = "#a04a00",
+        Red = "#c81e1e";
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/badge", ShowAsync).Needs(Right.See)
+        api.MapGet("/badge", ShowAsync)
+            .Needs(Right.See)
             .Describe("showBadge", "Returns a status badge that shows how many jobs are failing.")
             .WithParameters(RunReportApi.Label)
             .Returns(200, "Badge", type: Svg);
-        api.MapGet("/badge:public", ShowPublicAsync).WithoutAuthentication()
-            .Describe("showPublicBadge",
-                "Returns the status badge without authentication, for labels in `dcron.http.public-badges`. Any other badge reads \"not public\".")
+        api.MapGet("/badge:public", ShowPublicAsync)
+            .WithoutAuthentication()
+            .Describe(
+                "showPublicBadge",
+                "Returns the status badge without authentication, for labels in `dcron.http.public-badges`. Any other badge reads \"not public\"."
+            )
             .WithParameters(RunReportApi.Label)
             .Returns(200, "Badge", type: Svg);
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, CallerContext access, CallerViews sights, HealthReader reader)
+    private static async Task<IResult> ShowAsync(
+        HttpContext http,
+        CallerContext access,
+        CallerViews sights,
+        HealthReader reader
+    )
     {
         var query = new QueryReader(http.Request, "label");
         var label = RunReportApi.ReadLabel(query);
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
         return await DrawStatusAsync(label, access.Demand(Right.See), sights, reader, http.RequestAborted);
     }
 
-    private static async Task<IResult> DrawStatusAsync(JobLabel? label, Caller caller, CallerViews sights, HealthReader reader, CancellationToken cancel)
+    private static async Task<IResult> DrawStatusAsync(
+        JobLabel? label,
+        Caller caller,
+        CallerViews sights,
+        HealthReader reader,
+        CancellationToken cancel
+    )
     {
         var view = sights.GetView(caller);
-var findings = (await reader.ReadAsync(caller, cancel)).GetNonJobProblems(isLabelView: label is not null);
+        var findings = (await reader.ReadAsync(caller, cancel)).GetNonJobProblems(isLabelView: label is not null);
         if (findings is [{ Severity: Severity.Critical } first, ..])
         {
             var isUnresponsive = findings.Any(one => one.Code == "no-response");
-            return isUnresponsive ? Draw(label, "no scheduler", Amber) : Draw(label, first.Check == "work" ? "stalled" : "unhealthy", Red);
+            return isUnresponsive
+                ? Draw(label, "no scheduler", Amber)
+                : Draw(label, first.Check == "work" ? "stalled" : "unhealthy", Red);
         }
 
         var jobs = (await view.Jobs.FreshAsync(cancel)).Jobs.Where(job => label?.IsSetOn(job.Definition) != false);
         var health = JobsHealth.Evaluate(jobs, await view.Warner.ReadBlockersAsync(cancel));
         return health switch
         {
-            { Failing: [{ IsUnreported: true }, ..] } => Draw(label, $"{health.Failing.Length:N0} of {health.Total:N0} unreported", Amber),
+            { Failing: [{ IsUnreported: true }, ..] } => Draw(
+                label,
+                $"{health.Failing.Length:N0} of {health.Total:N0} unreported",
+                Amber
+            ),
             { Failing.Length: > 0 and var failing } => Draw(label, $"{failing:N0} of {health.Total:N0} failing", Red),
             _ when !findings.IsEmpty => Draw(label, "degraded", Amber),
             { Healthy: 0 } => Draw(label, health.Total == 0 ? "no jobs" : "paused", Grey),
-            _ => Draw(label, $"{health.Healthy:N0} ok" + (health.Paused > 0 ? $", {health.Paused:N0} paused" : ""), "#167a3b"),
+            _ => Draw(
+                label,
+                $"{health.Healthy:N0} ok" + (health.Paused > 0 ? $", {health.Paused:N0} paused" : ""),
+                "#167a3b"
+            ),
         };
     }
 
     // An image embedded in another site cannot send a token.
-    private static async Task<IResult> ShowPublicAsync(HttpContext http, ApiSettings settings, CallerViews sights, HealthReader reader)
+    private static async Task<IResult> ShowPublicAsync(
+        HttpContext http,
+        ApiSettings settings,
+        CallerViews sights,
+        HealthReader reader
+    )
     {
         var query = new QueryReader(http.Request, "label");
         var label = RunReportApi.ReadLabel(query);
-        if (query.Refusal is { } refusal) return refusal;
-        if (label is not { } asked || !settings.PublicBadges.Contains(asked.ToString())) return Draw(null, "not public", Grey);
-        return await DrawStatusAsync(label, Caller.Anonymous with { Role = Role.Viewer, Labels = [asked] }, sights, reader, http.RequestAborted);
+        if (query.Refusal is { } refusal)
+            return refusal;
+        if (label is not { } asked || !settings.PublicBadges.Contains(asked.ToString()))
+            return Draw(null, "not public", Grey);
+        return await DrawStatusAsync(
+            label,
+            Caller.Anonymous with
+            {
+                Role = Role.Viewer,
+                Labels = [asked],
+            },
+            sights,
+            reader,
+            http.RequestAborted
+        );
     }
 
     private static IResult Draw(JobLabel? label, string state, string colour)
     {
-        var name = XmlText.ReplaceInvalid(Excerpt.Shorten(OutputLines.StripControlSequences(label?.ToString() ?? "jobs")));
+        var name = XmlText.ReplaceInvalid(
+            Excerpt.Shorten(OutputLines.StripControlSequences(label?.ToString() ?? "jobs"))
+        );
         var left = EstimateWidth(name);
-var right = EstimateWidth(state);
-var text = WebUtility.HtmlEncode(name);
+        var right = EstimateWidth(state);
+        var text = WebUtility.HtmlEncode(name);
         return Results.Text(
             $"""
-            <svg xmlns="http://www.w3.org/2000/svg" width="{left + right}" height="20" role="img"><title>{text}: {state}</title>
+            <svg xmlns="http://www.w3.org/2000/svg" width="{left
+                + right}" height="20" role="img"><title>{text}: {state}</title>
             <clipPath id="r"><rect width="{left + right}" height="20" rx="4"/></clipPath>
             <g clip-path="url(#r)"><rect width="{left}" height="20" fill="#2b3550"/><rect x="{left}" width="{right}" height="20" fill="{colour}"/></g>
             <g fill="#fff" font-family="Verdana,'DejaVu Sans',sans-serif" font-size="11">
-            <text x="7" y="14" textLength="{left - 14}">{text}</text><text x="{left + 7}" y="14" textLength="{right - 14}">{state}</text></g></svg>
+            <text x="7" y="14" textLength="{left - 14}">{text}</text><text x="{left + 7}" y="14" textLength="{right
+                - 14}">{state}</text></g></svg>
             """,
-            Svg);
+            Svg
+        );
     }
 
     // Approximates Verdana's character widths. The textLength attribute corrects the difference.
     private static int EstimateWidth(string text)
     {
         const int padding = 14;
-        return padding + text.Sum(c => c switch
-        {
-            _ when "fijlrt.,:- ".Contains(c) => 4,
-            'm' or 'w' or '=' or > '\u2e80' => 10,
-            _ => 7,
-        });
+        return padding
+            + text.Sum(c =>
+                c switch
+                {
+                    _ when "fijlrt.,:- ".Contains(c) => 4,
+                    'm' or 'w' or '=' or > '\u2e80' => 10,
+                    _ => 7,
+                }
+            );
     }
 }

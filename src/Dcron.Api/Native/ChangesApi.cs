@@ -9,32 +9,52 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints that preview, apply and undo changes.</summary>
 internal static class ChangesApi
 {
-    private static readonly Parameter DryRun = Parameter.Flag("dryRun", "Preview the effect on the next 24 hours without changing anything.");
+    private static readonly Parameter DryRun = Parameter.Flag(
+        "dryRun",
+        "Preview the effect on the next 24 hours without changing anything."
+    );
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapPost("/changes", ApplyAsync).Needs(Right.Operate)
-            .Describe("makeChange", """
+        api.MapPost("/changes", ApplyAsync)
+            .Needs(Right.Operate)
+            .Describe(
+                "makeChange",
+                """
                 Makes a change that can be undone: edits, pauses, resumes, deletes or spreads many jobs, saves a calendar, or drains a node. Returns
                 when the change is complete. The change continues if the client disconnects. A failure for one job does not affect the others, so
                 check `state` and `refused`.
-                """)
+                """
+            )
             .WithParameters(DryRun)
             .WithBody("ChangeRequest")
             .Returns(200, "Forecast", "With `dryRun`.")
             .Returns(201, "MadeChange")
-            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.NodeNotFound, ProblemKind.ClusterRefused, ProblemKind.Refused);
-        api.MapGet("/changes", ListAsync).Needs(Right.Operate)
-            .Describe("listChanges", """
+            .ReturnsProblems(
+                ProblemKind.JobNotFound,
+                ProblemKind.NodeNotFound,
+                ProblemKind.ClusterRefused,
+                ProblemKind.Refused
+            );
+        api.MapGet("/changes", ListAsync)
+            .Needs(Right.Operate)
+            .Describe(
+                "listChanges",
+                """
                 Lists the cluster's recent changes, newest first. These were made through any interface, by callers with no more permissions than
                 the current caller. Each lists at most 50 items in `refused` and `leftOut`.
-                """)
+                """
+            )
             .ReturnsList("MadeChange");
-        api.MapPost("/changes/{id}/undo", UndoAsync).Needs(Right.Operate)
-            .Describe("undoChange", """
+        api.MapPost("/changes/{id}/undo", UndoAsync)
+            .Needs(Right.Operate)
+            .Describe(
+                "undoChange",
+                """
                 Reverts a change, except for fields that have been modified since. Repeat the request to retry the remaining items. The `id` `latest`
                 is the caller's newest change that is not fully undone.
-                """)
+                """
+            )
             .WithParameters(DryRun)
             .Returns(200, "Forecast", "With `dryRun`.")
             .Returns(201, "MadeChange")
@@ -43,20 +63,26 @@ internal static class ChangesApi
 
     private static async Task<IResult> ListAsync(HttpContext http, UndoService undo) =>
         QueryReader.ValidateNoParameters(http.Request)
-        ?? JsonReply.List((await undo.ListAsync(ChangeHistory.MaxChanges, http.RequestAborted)).Select(change => change.ToResponse()));
+        ?? JsonReply.List(
+            (await undo.ListAsync(ChangeHistory.MaxChanges, http.RequestAborted)).Select(change => change.ToResponse())
+        );
 
     private static async Task<IResult> ApplyAsync(HttpContext http, ChangeService service, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "dryRun");
-var cancel = http.RequestAborted;
+        var cancel = http.RequestAborted;
         var dryRun = query.GetFlag("dryRun");
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody) return badBody;
-        if (!ChangeRequest.TryRead(body.Root, clock.GetUtcNow(), out var request, out var problems)) return ApiProblem.InvalidDocument(problems);
+        if (body.Refusal is { } badBody)
+            return badBody;
+        if (!ChangeRequest.TryRead(body.Root, clock.GetUtcNow(), out var request, out var problems))
+            return ApiProblem.InvalidDocument(problems);
 
         var (proposal, spread) = await service.ProposeAsync(request, cancel);
-        if (!dryRun) return await RespondWhenCompleteAsync(service.Start(proposal, request.By, request.Fingerprint), cancel);
+        if (!dryRun)
+            return await RespondWhenCompleteAsync(service.Start(proposal, request.By, request.Fingerprint), cancel);
         var (foreseen, impacts) = await service.PreviewAsync(proposal, cancel);
         return JsonReply.Create(ChangeResponses.ToForecast(foreseen, impacts, spread, undoes: null));
     }
@@ -65,10 +91,13 @@ var cancel = http.RequestAborted;
     {
         var query = new QueryReader(http.Request, "dryRun");
         var dryRun = query.GetFlag("dryRun");
-        if (query.Refusal is { } refusal) return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        if (query.Refusal is { } refusal)
+            return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+            return badBody;
         var cancel = http.RequestAborted;
-        if (!dryRun) return await RespondWhenCompleteAsync(await undo.UndoAsync(id, cancel), cancel);
+        if (!dryRun)
+            return await RespondWhenCompleteAsync(await undo.UndoAsync(id, cancel), cancel);
         var change = await undo.FindAsync(id, cancel);
         var (foreseen, impacts) = await service.PreviewAsync(await undo.ProposeAsync(change, cancel), cancel);
         return JsonReply.Create(ChangeResponses.ToForecast(foreseen, impacts, spread: null, change));

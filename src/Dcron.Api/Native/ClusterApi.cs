@@ -12,28 +12,39 @@ internal static class ClusterApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/cluster", ShowAsync).Needs(Right.See)
+        api.MapGet("/cluster", ShowAsync)
+            .Needs(Right.See)
             .Describe("showCluster", "Returns the active scheduler, the start of its term, and the cluster members.")
             .Returns(200, "Cluster");
-        api.MapPost("/cluster/reset-clock", ResetClockAsync).Needs(Right.Administer)
-            .Describe("resetClock", """
+        api.MapPost("/cluster/reset-clock", ResetClockAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "resetClock",
+                """
                 Schedules the jobs that a wrong clock has moved far ahead from the present time again. Due times that ran under the wrong clock
                 run again when they come. Other jobs are not affected.
-                """)
+                """
+            )
             .Returns(200, "ClockReset");
     }
 
     private static async Task<IResult> ResetClockAsync(HttpContext http, JobService service, IJobProjection jobs)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
-        var reset = await service.ResetClockAsync((await jobs.LatestAsync(http.RequestAborted)).Jobs, http.RequestAborted);
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+            return badBody;
+        var reset = await service.ResetClockAsync(
+            (await jobs.LatestAsync(http.RequestAborted)).Jobs,
+            http.RequestAborted
+        );
         return JsonReply.Create(new ClockResetResponse(reset.Names()));
     }
 
     private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         var cluster = await client.ShowClusterAsync(http.RequestAborted);
         var seen = await client.CompareMembersAsync(http.RequestAborted);
         return JsonReply.Create(cluster.ToResponse(seen, jobs.Current.AwaitedNodes));

@@ -14,19 +14,27 @@ internal static class DeletedJobsApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/jobs:deleted", ListAsync).Needs(Right.See)
-            .Describe("listDeletedJobs", """
+        api.MapGet("/jobs:deleted", ListAsync)
+            .Needs(Right.See)
+            .Describe(
+                "listDeletedJobs",
+                """
                 Lists the jobs in the trash by name. A deleted job can be restored for `dcron.trash.max-age` (30 days by default). If a name was
                 deleted more than once, only the last job is kept. Ephemeral jobs are not kept. If deleted definitions exceed 16 MiB in one partition,
                 the oldest are purged early.
-                """)
+                """
+            )
             .WithParameters(Parameter.Limit, Parameter.Cursor)
             .ReturnsList("DeletedJob");
-        api.MapPost("/jobs/{name}/restore", RestoreAsync).Needs(Right.Edit)
-            .Describe("restoreJob", """
+        api.MapPost("/jobs/{name}/restore", RestoreAsync)
+            .Needs(Right.Edit)
+            .Describe(
+                "restoreJob",
+                """
                 Restores a deleted job with its definition, its own pause, its last outcomes and its revisions. Due times that passed while it was
                 deleted are not run. Rejected if another job has since been created with the same name.
-                """)
+                """
+            )
             .Returns(200, "Job", "The job already exists.")
             .Returns(201, "Job")
             .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
@@ -37,25 +45,43 @@ internal static class DeletedJobsApi
         var query = new QueryReader(http.Request, "limit", "cursor");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         var position = query.GetCursorPosition(CursorScope);
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
 
-        var page = await client.ListDeletedAsync(position is null ? null : JobId.Of(position), limit, http.RequestAborted);
-        return JsonReply.List(page.Items.Select(job => job.ToResponse()), page.Next is null ? null : Cursor.Write(CursorScope, page.Next));
+        var page = await client.ListDeletedAsync(
+            position is null ? null : JobId.Of(position),
+            limit,
+            http.RequestAborted
+        );
+        return JsonReply.List(
+            page.Items.Select(job => job.ToResponse()),
+            page.Next is null ? null : Cursor.Write(CursorScope, page.Next)
+        );
     }
 
-    private static async Task<IResult> RestoreAsync(HttpContext http, string name, JobService jobs, IDcronClient client, JobWarner warner)
+    private static async Task<IResult> RestoreAsync(
+        HttpContext http,
+        string name,
+        JobService jobs,
+        IDcronClient client,
+        JobWarner warner
+    )
     {
-        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        if (PathNames.Validate(http, name, out var job) is { } refusal)
+            return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+            return badBody;
 
         return await jobs.RestoreAsync(job, http.RequestAborted) switch
         {
             JobReply.NotFound => new ApiProblem(
                 ProblemKind.JobNotFound,
-                $"Job '{job}' is not in the trash. GET /api/jobs:deleted lists the jobs that can be restored."),
+                $"Job '{job}' is not in the trash. GET /api/jobs:deleted lists the jobs that can be restored."
+            ),
             JobReply.Changed => new ApiProblem(
                 ProblemKind.Refused,
-                $"Another job named '{job}' now exists. To replace it, get the deleted job's definition from GET /api/jobs:deleted and PUT it."),
+                $"Another job named '{job}' now exists. To replace it, get the deleted job's definition from GET /api/jobs:deleted and PUT it."
+            ),
             var reply => await JobsApi.RespondWithJobAsync(http, client, warner, job, reply),
         };
     }

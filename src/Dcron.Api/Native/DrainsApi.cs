@@ -9,26 +9,48 @@ internal static class DrainsApi
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromHours(24);
 
-    public static async Task<IResult> DrainAsync(HttpContext http, string name, NodeService nodes, TimeProvider clock, IHostApplicationLifetime lifetime)
+    public static async Task<IResult> DrainAsync(
+        HttpContext http,
+        string name,
+        NodeService nodes,
+        TimeProvider clock,
+        IHostApplicationLifetime lifetime
+    )
     {
         var query = new QueryReader(http.Request, "wait");
         var wait = query.GetDurationUpTo("wait", MaxWait);
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
 
         // The drained node may be this one. Stop waiting when it shuts down, so that this request does not delay it.
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(
+            http.RequestAborted,
+            lifetime.ApplicationStopping
+        );
         var until = clock.GetUtcNow() + wait;
         var (answer, tied) = await nodes.DrainAsync(name, note, http.RequestAborted);
         var left = await nodes.WaitUntilEmptyAsync(name, until, stop.Token);
-        return JsonReply.Create(new NodeDrainedResponse(
-            name, answer.Change.ToApiName(), answer.Drain?.ToResponse(), left?.Running, left?.Queued, left?.Armed, left is { IsEmpty: true }, tied?.Names()));
+        return JsonReply.Create(
+            new NodeDrainedResponse(
+                name,
+                answer.Change.ToApiName(),
+                answer.Drain?.ToResponse(),
+                left?.Running,
+                left?.Queued,
+                left?.Armed,
+                left is { IsEmpty: true },
+                tied?.Names()
+            )
+        );
     }
 
     public static async Task<IResult> UndrainAsync(HttpContext http, string name, NodeService nodes)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+            return badBody;
         var answer = await nodes.UndrainAsync(name, http.RequestAborted);
         return JsonReply.Create(new NodeUndrainedResponse(name, answer.Change.ToApiName()));
     }

@@ -3,11 +3,23 @@ using Dcron.Application.Events;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Streams server-sent events to one client until it disconnects or the node stops. It resumes after <c>Last-Event-ID</c> if the ring buffer still has the later events. Otherwise a <c>missed</c> event tells the client to reload its state.</summary>
+/// <summary>
+/// Streams server-sent events to one client until it disconnects or the node stops. It resumes after
+/// <c>Last-Event-ID</c> if the ring buffer still has the later events. Otherwise a <c>missed</c> event tells the client
+/// to reload its state.
+/// </summary>
 /// <param name="visible">Null if the client may see all jobs.</param>
-internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilter filter, VisibleUpdates? visible, CancellationToken stopping) : IResult
+internal sealed class EventStream(
+    UpdateRing ring,
+    TimeProvider clock,
+    EventFilter filter,
+    VisibleUpdates? visible,
+    CancellationToken stopping
+) : IResult
 {
-    /// <summary>Interval of keep-alive lines on an idle stream, so that both ends and any proxy see a live connection.</summary>
+    /// <summary>
+    /// Interval of keep-alive lines on an idle stream, so that both ends and any proxy see a live connection.
+    /// </summary>
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
 
     // Updates arrive in bursts. Batching them saves packets.
@@ -36,8 +48,11 @@ internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilt
     private (long Place, bool Missed) GetStartPosition(HttpRequest request)
     {
         var last = request.Headers["Last-Event-ID"].ToString();
-        if (last.Length == 0) return (ring.LastNumber, false);
-        return EventPosition.Read(ring.Generation, last) is { } number && number <= ring.LastNumber ? (number, false) : (ring.LastNumber, true);
+        if (last.Length == 0)
+            return (ring.LastNumber, false);
+        return EventPosition.Read(ring.Generation, last) is { } number && number <= ring.LastNumber
+            ? (number, false)
+            : (ring.LastNumber, true);
     }
 
     private async Task SendAsync(HttpResponse response, long place, bool missed, CancellationToken ended)
@@ -46,15 +61,20 @@ internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilt
         while (true)
         {
             var found = ring.ReadAfter(place, MaxBatchSize, out var gap, out var changed);
-            if (found.Count > 0) place = found[^1].Number;
-            if (FormatEvents(visible is null ? found : await visible.FilterAsync(found, ended), place, missed || gap) is { Length: > 0 } text)
+            if (found.Count > 0)
+                place = found[^1].Number;
+            if (
+                FormatEvents(visible is null ? found : await visible.FilterAsync(found, ended), place, missed || gap) is
+                { Length: > 0 } text
+            )
             {
                 await WriteAsync(response, text, ended);
                 lastWrite = clock.GetTimestamp();
             }
 
             missed = false;
-            if (found.Count == MaxBatchSize && clock.GetElapsedTime(lastWrite) < Heartbeat) continue;
+            if (found.Count == MaxBatchSize && clock.GetElapsedTime(lastWrite) < Heartbeat)
+                continue;
             // Filtered-out events do not postpone the heartbeat, because this client never receives them.
             var untilHeartbeat = Heartbeat - clock.GetElapsedTime(lastWrite);
             if (untilHeartbeat > TimeSpan.Zero && await WaitForUpdateAsync(changed, untilHeartbeat, ended))
@@ -86,13 +106,20 @@ internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilt
     {
         var text = new StringBuilder();
         if (missed)
-            text.Append("event: missed\nid: ").Append(EventPosition.Write(ring.Generation, found.Count > 0 ? found[0].Number - 1 : place))
+            text.Append("event: missed\nid: ")
+                .Append(EventPosition.Write(ring.Generation, found.Count > 0 ? found[0].Number - 1 : place))
                 .Append("\ndata: {\"type\":\"missed\"}\n\n");
         foreach (var one in found)
         {
-            if (!filter.Matches(one)) continue;
-            text.Append("event: ").Append(UpdateJson.TypeOf(one.Update)).Append("\nid: ").Append(EventPosition.Write(ring.Generation, one.Number))
-                .Append("\ndata: ").Append(one.Json).Append("\n\n");
+            if (!filter.Matches(one))
+                continue;
+            text.Append("event: ")
+                .Append(UpdateJson.TypeOf(one.Update))
+                .Append("\nid: ")
+                .Append(EventPosition.Write(ring.Generation, one.Number))
+                .Append("\ndata: ")
+                .Append(one.Json)
+                .Append("\n\n");
         }
 
         return text.ToString();

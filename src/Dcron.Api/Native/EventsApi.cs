@@ -10,33 +10,60 @@ namespace Dcron.Api.Native;
 internal static class EventsApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
-        api.MapGet("/events", Watch).DisableRateLimiting().Needs(Right.See)
-            .Describe("watchEvents", "Streams events as they happen. Events can be missed, so read authoritative state from the other endpoints.")
+        api.MapGet("/events", Watch)
+            .DisableRateLimiting()
+            .Needs(Right.See)
+            .Describe(
+                "watchEvents",
+                "Streams events as they happen. Events can be missed, so read authoritative state from the other endpoints."
+            )
             .WithParameters(
-                Parameter.FreeText("type", $"Comma-separated event types: {string.Join(", ", UpdateJson.Types)}.", "attempt-finished,node-gone"),
+                Parameter.FreeText(
+                    "type",
+                    $"Comma-separated event types: {string.Join(", ", UpdateJson.Types)}.",
+                    "attempt-finished,node-gone"
+                ),
                 Parameter.FreeText("job", "Filter by job.", "backup"),
-                Parameter.Header("Last-Event-ID", "Resume after this event.", "5f0c21aa-4711"))
+                Parameter.Header("Last-Event-ID", "Resume after this event.", "5f0c21aa-4711")
+            )
             .Returns(200, "EventStream", type: "text/event-stream");
 
-    private static IResult Watch(HttpContext http, CallerContext access, UpdateRing ring, TimeProvider clock, IHostApplicationLifetime lifetime)
+    private static IResult Watch(
+        HttpContext http,
+        CallerContext access,
+        UpdateRing ring,
+        TimeProvider clock,
+        IHostApplicationLifetime lifetime
+    )
     {
         var query = new QueryReader(http.Request, "type", "job");
         var types = ReadTypes(query);
         var job = ReadJob(query);
-        if (query.Refusal is { } refusal) return refusal;
-        var visible = access.Demand(Right.See).IsLimitedToLabels ? ActivatorUtilities.CreateInstance<VisibleUpdates>(http.RequestServices) : null;
+        if (query.Refusal is { } refusal)
+            return refusal;
+        var visible = access.Demand(Right.See).IsLimitedToLabels
+            ? ActivatorUtilities.CreateInstance<VisibleUpdates>(http.RequestServices)
+            : null;
         return new EventStream(ring, clock, new EventFilter(types, job), visible, lifetime.ApplicationStopping);
     }
 
     private static IReadOnlyCollection<string>? ReadTypes(QueryReader query)
     {
-        if (query.GetText("type") is not { } text) return null;
+        if (query.GetText("type") is not { } text)
+            return null;
         var types = text.Split(',', StringSplitOptions.TrimEntries);
         foreach (var type in types)
         {
-            if (UpdateJson.Types.Contains(type)) continue;
-            var remedy = NearestWord.Find(type, UpdateJson.Types) is { } near ? $"did you mean '{near}'?" : "valid types: " + string.Join(", ", UpdateJson.Types);
-            query.AddError("type", $"must be a comma-separated list of event types, not '{Excerpt.Shorten(type)}'; {remedy}", "attempt-started,attempt-finished");
+            if (UpdateJson.Types.Contains(type))
+                continue;
+            var remedy = NearestWord.Find(type, UpdateJson.Types) is { } near
+                ? $"did you mean '{near}'?"
+                : "valid types: " + string.Join(", ", UpdateJson.Types);
+            query.AddError(
+                "type",
+                $"must be a comma-separated list of event types, not '{Excerpt.Shorten(type)}'; {remedy}",
+                "attempt-started,attempt-finished"
+            );
         }
 
         return types;
@@ -44,8 +71,10 @@ internal static class EventsApi
 
     private static JobId? ReadJob(QueryReader query)
     {
-        if (query.GetText("job") is not { } text) return null;
-        if (JobId.TryOf(text, out var job)) return job;
+        if (query.GetText("job") is not { } text)
+            return null;
+        if (JobId.TryOf(text, out var job))
+            return job;
         query.AddError("job", "must be " + JobId.WhyInvalid(text), "nightly-backup");
         return null;
     }
@@ -55,19 +84,27 @@ internal static class EventsApi
 internal sealed record EventFilter(IReadOnlyCollection<string>? Types, JobId? Job)
 {
     public bool Matches(NumberedUpdate one) =>
-        (Types is null || Types.Contains(UpdateJson.TypeOf(one.Update))) && (Job is null || UpdateJson.JobOf(one.Update) == Job);
+        (Types is null || Types.Contains(UpdateJson.TypeOf(one.Update)))
+        && (Job is null || UpdateJson.JobOf(one.Update) == Job);
 }
 
 /// <summary>A position in the event stream, sent as <c>id:</c> and returned in <c>Last-Event-ID</c>.</summary>
 internal static class EventPosition
 {
-    public static string Write(string generation, long number) => string.Create(CultureInfo.InvariantCulture, $"{generation}-{number}");
+    public static string Write(string generation, long number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{generation}-{number}");
 
     /// <summary>Returns null if the id is malformed or came from another process.</summary>
     public static long? Read(string generation, string text) =>
         text.Length > generation.Length + 1
-        && text.StartsWith(generation, StringComparison.Ordinal) && text[generation.Length] == '-'
-        && long.TryParse(text.AsSpan(generation.Length + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && text.StartsWith(generation, StringComparison.Ordinal)
+        && text[generation.Length] == '-'
+        && long.TryParse(
+            text.AsSpan(generation.Length + 1),
+            NumberStyles.None,
+            CultureInfo.InvariantCulture,
+            out var number
+        )
             ? number
             : null;
 }

@@ -15,17 +15,26 @@ internal static class HealthApi
 
     public static void Map(IEndpointRouteBuilder app)
     {
-        app.MapGet("/api/findings", ListFindingsAsync).Needs(Right.See)
-            .Describe("listFindings", "Returns the findings of all health checks. It responds even if no scheduler does.")
+        app.MapGet("/api/findings", ListFindingsAsync)
+            .Needs(Right.See)
+            .Describe(
+                "listFindings",
+                "Returns the findings of all health checks. It responds even if no scheduler does."
+            )
             .Returns(200, "Findings");
-        app.MapMethods("/health/live", Methods, CheckLiveness).WithoutAuthentication()
+        app.MapMethods("/health/live", Methods, CheckLiveness)
+            .WithoutAuthentication()
             .Describe("showLive", "Liveness probe. Succeeds as long as the process responds.")
             .Returns(200, "Health");
-        app.MapMethods("/health/ready", Methods, CheckReadinessAsync).WithoutAuthentication()
-            .Describe("showReady", """
+        app.MapMethods("/health/ready", Methods, CheckReadinessAsync)
+            .WithoutAuthentication()
+            .Describe(
+                "showReady",
+                """
                 Readiness probe. The node is ready if it is a cluster member, and the active scheduler responds within 2 s and can write to the
                 journal. Warnings do not affect readiness.
-                """)
+                """
+            )
             .Returns(200, "Health")
             .Returns(503, "Health", "The node is not ready. See `checks` for the reason.");
     }
@@ -40,14 +49,18 @@ internal static class HealthApi
     private static async Task<IResult> CheckReadinessAsync(HttpContext http, HealthReader health)
     {
         var ready = (await health.ProbeAsync(http.RequestAborted)).ToReadiness(await IsAuthenticatedAsync(http));
-        return JsonReply.Create(ready, ready.Status == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
+        return JsonReply.Create(
+            ready,
+            ready.Status == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable
+        );
     }
 
     private static async Task<bool> IsAuthenticatedAsync(HttpContext http)
     {
         try
         {
-            return (await http.RequestServices.GetRequiredService<RequestAuthentication>().IdentifyAsync(http))?.Caller is not null;
+            return (await http.RequestServices.GetRequiredService<RequestAuthentication>().IdentifyAsync(http))?.Caller
+                is not null;
         }
         catch (SchedulerUnavailableException)
         {

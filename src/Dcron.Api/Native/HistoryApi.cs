@@ -19,57 +19,102 @@ internal static class HistoryApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/executions", ListAsync).Needs(Right.See)
-            .Describe("searchExecutions", """
+        api.MapGet("/executions", ListAsync)
+            .Needs(Right.See)
+            .Describe(
+                "searchExecutions",
+                """
                 Searches the executions of all jobs, without output. Unfinished executions come first, then finished ones, each sorted by newest due
                 time. A page may have fewer than `limit` items; continue until `next` is null.
-                """)
+                """
+            )
             .WithParameters(
-                Parameter.Choice("state", "`open`: only armed, running or waiting executions. `ended`: only finished executions in the history.", States),
+                Parameter.Choice(
+                    "state",
+                    "`open`: only armed, running or waiting executions. `ended`: only finished executions in the history.",
+                    States
+                ),
                 Parameter.MultipleChoice("outcome", "Filter by outcome. Can be repeated.", Enum.GetNames<Outcome>()),
                 Parameter.FreeText("job", "Filter by job.", "backup"),
                 Parameter.FreeText("node", "Only executions with an attempt on this node.", "a"),
                 Parameter.Choice("trigger", "Filter by trigger.", Triggers),
-                Parameter.Time("from", "Earliest due time, inclusive. A backfilled execution has its original due time.", "2026-11-23T00:00:00Z"),
+                Parameter.Time(
+                    "from",
+                    "Earliest due time, inclusive. A backfilled execution has its original due time.",
+                    "2026-11-23T00:00:00Z"
+                ),
                 Parameter.Time("to", "Latest due time, inclusive.", "2026-11-25T00:00:00Z"),
                 Parameter.Limit,
-                Parameter.Cursor)
+                Parameter.Cursor
+            )
             .ReturnsList("Execution");
-        api.MapGet("/timeline", ShowTimelineAsync).Needs(Right.See)
-            .Describe("showTimeline", """
+        api.MapGet("/timeline", ShowTimelineAsync)
+            .Needs(Right.See)
+            .Describe(
+                "showTimeline",
+                """
                 Returns the number of past executions and upcoming due times in equal time steps. An execution is counted once it has finished, in the
                 step in which it was due.
-                """)
+                """
+            )
             .WithParameters(
                 Parameter.Time("from", "Start of the time range. Defaults to 12 hours ago.", "2026-11-24T00:00:00Z"),
                 Parameter.Time("to", "End of the time range. Defaults to a day after `from`.", "2026-11-25T00:00:00Z"),
-                Parameter.FreeText("step", "The step length in whole seconds, at most `366d`. Defaults to `15m`. The range can have up to 2,000 steps.", "1h"),
-                Parameter.FreeText("job", "Filter by job.", "backup"))
+                Parameter.FreeText(
+                    "step",
+                    "The step length in whole seconds, at most `366d`. Defaults to `15m`. The range can have up to 2,000 steps.",
+                    "1h"
+                ),
+                Parameter.FreeText("job", "Filter by job.", "backup")
+            )
             .Returns(200, "Timeline");
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, ExecutionList executions)
     {
-        var query = new QueryReader(http.Request, repeatable: ["outcome"], "job", "node", "trigger", "state", "from", "to", "limit", "cursor");
+        var query = new QueryReader(
+            http.Request,
+            repeatable: ["outcome"],
+            "job",
+            "node",
+            "trigger",
+            "state",
+            "from",
+            "to",
+            "limit",
+            "cursor"
+        );
         var wanted = new ExecutionQuery
         {
             Job = query.GetJobId("job"),
             Node = query.GetText("node"),
             Outcomes = [.. query.GetChoices("outcome", Enum.GetNames<Outcome>()).Select(Enum.Parse<Outcome>)],
-            Trigger = query.GetChoice("trigger", Triggers) is { } word ? Enum.GetValues<Trigger>().First(t => ExecutionResponses.ToApiName(t) == word) : null,
+            Trigger = query.GetChoice("trigger", Triggers) is { } word
+                ? Enum.GetValues<Trigger>().First(t => ExecutionResponses.ToApiName(t) == word)
+                : null,
             From = query.GetTime("from"),
             To = query.GetTime("to"),
         };
         var state = query.GetChoice("state", States);
-        if (wanted.From > wanted.To) query.AddError("from", "must not be after 'to'");
-        if (state == "open" && !wanted.Outcomes.IsEmpty) query.AddError("outcome", "applies only to finished executions and cannot be combined with state=open");
+        if (wanted.From > wanted.To)
+            query.AddError("from", "must not be after 'to'");
+        if (state == "open" && !wanted.Outcomes.IsEmpty)
+            query.AddError("outcome", "applies only to finished executions and cannot be combined with state=open");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         // A cursor into the open executions is invalid for a list without them, so that list has its own scope.
         var list = state == "ended" || !wanted.Outcomes.IsEmpty ? "ended " + CursorScope : CursorScope;
         var position = query.GetCursorPosition(list);
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
 
-        var page = await executions.ReadAsync(wanted, open: state != "ended", ended: state != "open", position, limit, http.RequestAborted);
+        var page = await executions.ReadAsync(
+            wanted,
+            open: state != "ended",
+            ended: state != "open",
+            position,
+            limit,
+            http.RequestAborted
+        );
         var next = page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next);
         return JsonReply.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
     }
@@ -78,26 +123,45 @@ internal static class HistoryApi
     {
         var query = new QueryReader(http.Request, "from", "to", "step", "job");
         var step = query.GetDuration("step", DefaultStep, TimeSpan.FromSeconds(1));
-        if (step > MaxStep) query.AddError("step", $"must be at most {DurationText.Format(MaxStep)}", "1d");
+        if (step > MaxStep)
+            query.AddError("step", $"must be at most {DurationText.Format(MaxStep)}", "1d");
         // Align to whole steps, so that a slightly later request gets the same buckets.
         var from = query.GetTime("from") ?? Floor(query.GetTime("to") - Day ?? clock.GetUtcNow() - (Day / 2), step);
         var to = query.GetTime("to") ?? from + Day;
         var job = query.GetJobId("job");
         from = Floor(from, TimeSpan.FromSeconds(1));
-        if (query.Refusal is null && from >= to) query.AddError("from", "must be before 'to'");
+        if (query.Refusal is null && from >= to)
+            query.AddError("from", "must be before 'to'");
         else if (query.Refusal is null && (to - from).Ticks > step.Ticks * HistoryChart.MaxSteps)
-            query.AddError("step", $"gives more than {HistoryChart.MaxSteps} steps between 'from' and 'to'; use a longer step or a shorter range", "1h");
-        if (query.Refusal is { } refusal) return refusal;
+            query.AddError(
+                "step",
+                $"gives more than {HistoryChart.MaxSteps} steps between 'from' and 'to'; use a longer step or a shorter range",
+                "1h"
+            );
+        if (query.Refusal is { } refusal)
+            return refusal;
 
         var view = await timeline.ReadAsync(from, to, step, job, http.RequestAborted);
-        return JsonReply.Streamed(new TimelineResponse(DurationText.Format(view.Step), view.JobsLeftOut, [.. view.Steps.Select(ToResponse)], Next: null));
+        return JsonReply.Streamed(
+            new TimelineResponse(
+                DurationText.Format(view.Step),
+                view.JobsLeftOut,
+                [.. view.Steps.Select(ToResponse)],
+                Next: null
+            )
+        );
     }
 
-    private static DateTimeOffset Floor(DateTimeOffset instant, TimeSpan step) => instant.AddTicks(-(instant.UtcTicks % step.Ticks));
+    private static DateTimeOffset Floor(DateTimeOffset instant, TimeSpan step) =>
+        instant.AddTicks(-(instant.UtcTicks % step.Ticks));
 
-    private static TimelineBucket ToResponse(TimelineStep step) => new(
-        step.From,
-        step.Past.Outcomes.ToDictionary(count => count.Key.ToString(), count => count.Value),
-        step.Past.Lateness is { } late ? new StartDelays(late.Median.InMilliseconds(), late.P99.InMilliseconds(), late.Worst.InMilliseconds()) : null,
-        step.Planned);
+    private static TimelineBucket ToResponse(TimelineStep step) =>
+        new(
+            step.From,
+            step.Past.Outcomes.ToDictionary(count => count.Key.ToString(), count => count.Value),
+            step.Past.Lateness is { } late
+                ? new StartDelays(late.Median.InMilliseconds(), late.P99.InMilliseconds(), late.Worst.InMilliseconds())
+                : null,
+            step.Planned
+        );
 }

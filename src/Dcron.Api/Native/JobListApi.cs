@@ -11,42 +11,73 @@ internal static class JobListApi
 {
     private const string CursorScope = "jobs";
 
-    private static readonly string[] Sorts = [.. Enum.GetNames<JobSort>().Select(s => s.ToLowerInvariant()).SelectMany(s => new[] { s, "-" + s })];
+    private static readonly string[] Sorts =
+    [
+        .. Enum.GetNames<JobSort>().Select(s => s.ToLowerInvariant()).SelectMany(s => new[] { s, "-" + s }),
+    ];
 
     public static readonly Parameter[] Parameters =
     [
         Parameter.FreeText(
-            "q", "Search for jobs with all of these words in the name, description, labels, or command (the URL for HTTP jobs). Case-insensitive.", "backup"),
+            "q",
+            "Search for jobs with all of these words in the name, description, labels, or command (the URL for HTTP jobs). Case-insensitive.",
+            "backup"
+        ),
         Parameter.FreeText("label", "Filter by label, as `name=value`.", "team=payroll"),
         Parameter.Choice("state", "Filter by state.", JobView.States),
         Parameter.Choice("outcome", "Filter by the outcome of the latest execution.", Enum.GetNames<Outcome>()),
         Parameter.FreeText("node", "Only jobs with an attempt armed or running on this node.", "a"),
-        Parameter.Flag("blocked", "Only enabled jobs that are not running, for example for lack of a node or because of an error in their crontab."),
+        Parameter.Flag(
+            "blocked",
+            "Only enabled jobs that are not running, for example for lack of a node or because of an error in their crontab."
+        ),
         Parameter.Choice(
             "sort",
-            "`next` sorts by next due time, `last` by when the latest execution finished, and `state` puts jobs that need attention first. " +
-            "Prefix with `-` to reverse the order. Jobs without such a time always come last.",
-            Sorts),
+            "`next` sorts by next due time, `last` by when the latest execution finished, and `state` puts jobs that need attention first. "
+                + "Prefix with `-` to reverse the order. Jobs without such a time always come last.",
+            Sorts
+        ),
         Parameter.Limit,
         Parameter.Cursor,
     ];
 
-    public static async Task<IResult> ListAsync(HttpContext http, IJobProjection projection, JobWarner warner, TimeProvider clock)
+    public static async Task<IResult> ListAsync(
+        HttpContext http,
+        IJobProjection projection,
+        JobWarner warner,
+        TimeProvider clock
+    )
     {
-        var query = new QueryReader(http.Request, "limit", "cursor", "q", "label", "state", "outcome", "node", "blocked", "sort");
+        var query = new QueryReader(
+            http.Request,
+            "limit",
+            "cursor",
+            "q",
+            "label",
+            "state",
+            "outcome",
+            "node",
+            "blocked",
+            "sort"
+        );
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         var wanted = ReadJobQuery(query);
-var onlyBlocked = query.GetFlag("blocked");
+        var onlyBlocked = query.GetFlag("blocked");
         // A cursor is valid only for the sort order that produced it.
-        var list = wanted is { Sort: JobSort.Name, Descending: false } ? CursorScope : $"{CursorScope} {wanted.Sort} {wanted.Descending}";
+        var list = wanted is { Sort: JobSort.Name, Descending: false }
+            ? CursorScope
+            : $"{CursorScope} {wanted.Sort} {wanted.Descending}";
         var after = query.GetCursorPosition(list) is { } place ? ParsePosition(place) : null;
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
 
         var jobs = await JobReads.ReadAllAsync(http, projection, clock);
         if (onlyBlocked && await warner.ReadBlockersAsync(http.RequestAborted) is var blockers)
             wanted = wanted with { Where = job => blockers.Find(job) is not null };
         var found = jobs.Select(wanted, after, limit);
-        var next = found.Next is { } rest ? Cursor.Write(list, string.Create(CultureInfo.InvariantCulture, $"{rest.Key} {rest.Job}")) : null;
+        var next = found.Next is { } rest
+            ? Cursor.Write(list, string.Create(CultureInfo.InvariantCulture, $"{rest.Key} {rest.Job}"))
+            : null;
         var warnings = await warner.CreateStoredJobCheckAsync(http.RequestAborted);
         var items = found.Items.Select(job => job.ToResponse(warnings(job)));
         return JsonReply.Streamed(new JobListResponse(found.Total, [.. items], next));
@@ -62,18 +93,23 @@ var onlyBlocked = query.GetFlag("blocked");
             query.GetChoice("outcome", Enum.GetNames<Outcome>()),
             query.GetText("node"),
             Enum.Parse<JobSort>(sort.TrimStart('-'), ignoreCase: true),
-            sort[0] == '-');
+            sort[0] == '-'
+        );
     }
 
     private static JobLabel? ReadLabel(QueryReader query)
     {
-        if (query.GetText("label") is not { } text) return null;
-        if (JobLabel.TryParse(text, out var label)) return label;
+        if (query.GetText("label") is not { } text)
+            return null;
+        if (JobLabel.TryParse(text, out var label))
+            return label;
         query.AddError("label", $"must be name=value, not '{Excerpt.Shorten(text)}'", "team=payroll");
         return null;
     }
 
     // The cursor's checksum shows that this API wrote it, so it needs no further validation.
     private static JobPlace? ParsePosition(string place) =>
-        place.Split(' ') is [var key, var job] ? new JobPlace(long.Parse(key, CultureInfo.InvariantCulture), JobId.Of(job)) : null;
+        place.Split(' ') is [var key, var job]
+            ? new JobPlace(long.Parse(key, CultureInfo.InvariantCulture), JobId.Of(job))
+            : null;
 }

@@ -5,25 +5,37 @@ using Dcron.Application.Nodes;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Endpoints that remove or down nodes and hand over the scheduler. Unsafe requests are rejected unless forced.</summary>
+/// <summary>
+/// Endpoints that remove or down nodes and hand over the scheduler. Unsafe requests are rejected unless forced.
+/// </summary>
 internal static class MembershipApi
 {
-    private static readonly Parameter Force = Parameter.Flag("force", "Override the safety check that would reject the request.");
+    private static readonly Parameter Force = Parameter.Flag(
+        "force",
+        "Override the safety check that would reject the request."
+    );
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapPost("/cluster/leave", LeaveAsync).Needs(Right.Administer)
-            .Describe("leaveCluster", """
+        api.MapPost("/cluster/leave", LeaveAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "leaveCluster",
+                """
                 Shuts a node down gracefully and removes it from the cluster, like SIGTERM. Returns once the shutdown has started. The process exits
                 with code 0, and its service manager decides whether to restart it. Rejected for the last scheduler node that is up, and for an
                 unreachable node.
-                """)
+                """
+            )
             .WithParameters(Force)
             .WithBody("LeaveRequest")
             .Returns(202, "NodesNamed")
             .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
-        api.MapPost("/cluster/down", DownAsync).Needs(Right.Administer)
-            .Describe("downNode", """
+        api.MapPost("/cluster/down", DownAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "downNode",
+                """
                 Marks an unreachable node as down immediately. Attempts that it had started become `Lost`, and its planned attempts move to other
                 nodes. If the node is still alive, it exits when it learns that it was downed. The cluster normally does this automatically after a
                 few seconds; use this request when it cannot decide.
@@ -33,25 +45,34 @@ internal static class MembershipApi
 
                 Rejected for a reachable node. Also rejected if half or more of the scheduler nodes are unreachable, because they may be the surviving
                 side of a network partition.
-                """)
+                """
+            )
             .WithParameters(Force)
             .WithBody("DownRequest")
             .Returns(200, "NodesNamed")
             .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
-        api.MapPost("/cluster/down-unreachable", DownUnreachableAsync).Needs(Right.Administer)
-            .Describe("downUnreachableNodes", "Marks all unreachable nodes as down immediately. The same safety checks apply as for a single node.")
+        api.MapPost("/cluster/down-unreachable", DownUnreachableAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "downUnreachableNodes",
+                "Marks all unreachable nodes as down immediately. The same safety checks apply as for a single node."
+            )
             .WithParameters(Force)
             .WithOptionalBody("OperationReason")
             .Returns(200, "NodesNamed")
             .ReturnsProblems(ProblemKind.ClusterRefused);
-        api.MapPost("/cluster/handover", HandOverAsync).Needs(Right.Administer)
-            .Describe("handOverScheduler", """
+        api.MapPost("/cluster/handover", HandOverAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "handOverScheduler",
+                """
                 Moves the active scheduler to the standby node with the longest uptime. The current scheduler's node leaves and rejoins the cluster
                 without restarting its process. For a few seconds, its HTTP API is unavailable and its executor starts nothing.
 
                 Returns once the handover has started. It is complete when `/api/cluster` shows a higher `term`. Rejected if no other scheduler node
                 is up, or while the node is running jobs.
-                """)
+                """
+            )
             .WithParameters(Force)
             .WithOptionalBody("OperationReason")
             .Returns(202, "HandedOver")
@@ -67,7 +88,8 @@ internal static class MembershipApi
 
     private static Task<IResult> DownAsync(HttpContext http, NodeService nodes) => DownNodesAsync(http, nodes, "node");
 
-    private static Task<IResult> DownUnreachableAsync(HttpContext http, NodeService nodes) => DownNodesAsync(http, nodes);
+    private static Task<IResult> DownUnreachableAsync(HttpContext http, NodeService nodes) =>
+        DownNodesAsync(http, nodes);
 
     private static async Task<IResult> DownNodesAsync(HttpContext http, NodeService nodes, params string[] fields)
     {
@@ -80,18 +102,27 @@ internal static class MembershipApi
     {
         var (_, note, force) = await ReadAsync(http);
         var cluster = await nodes.HandOverAsync(note, force, http.RequestAborted);
-        return JsonReply.Create(new HandedOverResponse(cluster.SchedulerNode, cluster.Term), StatusCodes.Status202Accepted);
+        return JsonReply.Create(
+            new HandedOverResponse(cluster.SchedulerNode, cluster.Term),
+            StatusCodes.Status202Accepted
+        );
     }
 
     /// <param name="fields">Either <c>node</c>, which is then required, or empty.</param>
-    private static async Task<(string? Node, OperatorNote Note, bool Force)> ReadAsync(HttpContext http, params string[] fields)
+    private static async Task<(string? Node, OperatorNote Note, bool Force)> ReadAsync(
+        HttpContext http,
+        params string[] fields
+    )
     {
         var query = new QueryReader(http.Request, "force");
         var force = query.GetFlag("force");
-        if (query.Refusal is { } refusal) throw new RefusalException(refusal.Kind, refusal.Detail) { Fields = refusal.Fields };
+        if (query.Refusal is { } refusal)
+            throw new RefusalException(refusal.Kind, refusal.Detail) { Fields = refusal.Fields };
         var (note, body) = await NoteBody.ReadAsync(http.Request, [.. fields, "reason", "by"]);
         if (fields.Length > 0 && body["node"] is null)
-            throw RefusalException.Invalid(new Problem("node", "is missing; specify a node name from GET /api/nodes", "worker-3"));
+            throw RefusalException.Invalid(
+                new Problem("node", "is missing; specify a node name from GET /api/nodes", "worker-3")
+            );
         return (body["node"], note, force);
     }
 }

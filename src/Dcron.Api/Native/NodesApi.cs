@@ -13,37 +13,71 @@ internal static class NodesApi
 {
     private static readonly Parameter[] Filters =
     [
-        Parameter.FreeText("q", "Search for nodes with all of these words in the name, address, version or tags. Case-insensitive.", "eu"),
-        Parameter.FreeText("tag", "Filter by tag: `name=value`, `name` for any value, or `name=` for no value. Can be repeated.", "dc=eu"),
+        Parameter.FreeText(
+            "q",
+            "Search for nodes with all of these words in the name, address, version or tags. Case-insensitive.",
+            "eu"
+        ),
+        Parameter.FreeText(
+            "tag",
+            "Filter by tag: `name=value`, `name` for any value, or `name=` for no value. Can be repeated.",
+            "dc=eu"
+        ),
         Parameter.Choice("role", "Filter by role.", NodeRoles.All),
-        Parameter.Choice("status", "Filter by status. `warned`: the node has a `warning`. `busy`: it has running attempts.", NodeQuery.Statuses),
+        Parameter.Choice(
+            "status",
+            "Filter by status. `warned`: the node has a `warning`. `busy`: it has running attempts.",
+            NodeQuery.Statuses
+        ),
     ];
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/nodes", ListAsync).Needs(Right.See)
-            .Describe("listNodes", "Lists the nodes by name, as seen by the responding node. Works without an active scheduler.")
+        api.MapGet("/nodes", ListAsync)
+            .Needs(Right.See)
+            .Describe(
+                "listNodes",
+                "Lists the nodes by name, as seen by the responding node. Works without an active scheduler."
+            )
             .WithParameters(Filters)
             .ReturnsList("Node");
-        api.MapGet("/node-groups", GroupAsync).Needs(Right.See)
+        api.MapGet("/node-groups", GroupAsync)
+            .Needs(Right.See)
             .Describe("groupNodes", "Returns node totals grouped by the value of a tag.")
-            .WithParameters([Parameter.FreeText("by", "The tag to group by.", "dc") with { Required = true }, .. Filters])
+            .WithParameters([
+                Parameter.FreeText("by", "The tag to group by.", "dc") with
+                {
+                    Required = true,
+                },
+                .. Filters,
+            ])
             .ReturnsList("NodeGroup");
-        api.MapGet("/nodes/{name}", ShowAsync).Needs(Right.See)
+        api.MapGet("/nodes/{name}", ShowAsync)
+            .Needs(Right.See)
             .Describe("showNode", "Returns a node with its running, queued and armed attempts.")
             .Returns(200, "NodeWithAttempts")
             .ReturnsProblems(ProblemKind.NodeNotFound);
-        api.MapPost("/nodes/{name}/drain", DrainsApi.DrainAsync).Needs(Right.Administer)
-            .Describe("drainNode", """
+        api.MapPost("/nodes/{name}/drain", DrainsApi.DrainAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "drainNode",
+                """
                 Drains the node. It gets no new work, running attempts are allowed to finish, and armed or queued attempts move to other nodes. It
                 stays drained across restarts and scheduler failovers until it is undrained. Rejected for a node without the executor role.
-                """)
-            .WithParameters(Parameter.FreeText("wait", "Wait up to this long for the node to become empty. At most `24h`.", "10m"))
+                """
+            )
+            .WithParameters(
+                Parameter.FreeText("wait", "Wait up to this long for the node to become empty. At most `24h`.", "10m")
+            )
             .WithOptionalBody("OperationReason")
             .Returns(200, "NodeDrained")
             .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
-        api.MapPost("/nodes/{name}/undrain", DrainsApi.UndrainAsync).Needs(Right.Administer)
-            .Describe("undrainNode", "Undrains the node so that it gets work again. The node does not have to be online.")
+        api.MapPost("/nodes/{name}/undrain", DrainsApi.UndrainAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "undrainNode",
+                "Undrains the node so that it gets work again. The node does not have to be online."
+            )
             .Returns(200, "NodeUndrained")
             .ReturnsProblems(ProblemKind.NodeNotFound);
     }
@@ -52,26 +86,41 @@ internal static class NodesApi
     {
         var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status");
         var wanted = ReadNodeQuery(query, http.Request);
-        if (query.Refusal is { } refusal) return refusal;
-        return JsonReply.List(wanted.Select(await client.ListNodesAsync(http.RequestAborted)).Select(node => node.ToResponse()));
+        if (query.Refusal is { } refusal)
+            return refusal;
+        return JsonReply.List(
+            wanted.Select(await client.ListNodesAsync(http.RequestAborted)).Select(node => node.ToResponse())
+        );
     }
 
     private static async Task<IResult> GroupAsync(HttpContext http, IDcronClient client)
     {
         var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status", "by");
         var wanted = ReadNodeQuery(query, http.Request);
-var by = query.GetRequiredText("by", "dc");
-        if (query.Refusal is { } refusal) return refusal;
+        var by = query.GetRequiredText("by", "dc");
+        if (query.Refusal is { } refusal)
+            return refusal;
         var found = wanted.Select(await client.ListNodesAsync(http.RequestAborted));
         return JsonReply.List(NodeGroup.GroupByTag(by, found).Select(group => group.ToResponse()));
     }
 
     private static NodeQuery ReadNodeQuery(QueryReader query, HttpRequest request) =>
-        new(query.GetText("q"), [.. request.Query["tag"].OfType<string>()], query.GetChoice("role", NodeRoles.All), query.GetChoice("status", NodeQuery.Statuses));
+        new(
+            query.GetText("q"),
+            [.. request.Query["tag"].OfType<string>()],
+            query.GetChoice("role", NodeRoles.All),
+            query.GetChoice("status", NodeQuery.Statuses)
+        );
 
-    private static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, IJobProjection jobs)
+    private static async Task<IResult> ShowAsync(
+        HttpContext http,
+        string name,
+        IDcronClient client,
+        IJobProjection jobs
+    )
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         var node = (await client.ListNodesAsync(http.RequestAborted)).GetByName(name, jobs);
         var attempts = await client.ShowAttemptsAsync(name, http.RequestAborted);
         return JsonReply.Create(node.ToResponse(attempts));

@@ -10,16 +10,24 @@ internal static class OutputApi
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    public static async Task<IResult> ReadAsync(HttpContext http, string id, IDcronClient client, TimeProvider clock, IHostApplicationLifetime lifetime)
+    public static async Task<IResult> ReadAsync(
+        HttpContext http,
+        string id,
+        IDcronClient client,
+        TimeProvider clock,
+        IHostApplicationLifetime lifetime
+    )
     {
-        if (PathNames.Validate(id, out ExecutionId execution) is { } badId) return badId;
+        if (PathNames.Validate(id, out ExecutionId execution) is { } badId)
+            return badId;
         var query = new QueryReader(http.Request, "follow", "node", "attempt", "offset");
         // A HEAD response has no body, so there is nothing to follow.
         var follow = query.GetFlag("follow") && !HttpMethods.IsHead(http.Request.Method);
         var node = query.GetText("node");
         var number = query.GetText("attempt") is null ? (int?)null : query.GetNumber("attempt", 1, 1, int.MaxValue);
         var offset = ReadOffset(http.Request, query);
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
 
         var ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
         http.Response.RegisterForDispose(ended);
@@ -31,9 +39,13 @@ internal static class OutputApi
             found = await client.FindExecutionAsync(execution, http.RequestAborted);
         }
 
-        if (found is not { } view) return ApiProblem.NotFound(execution);
-        if (FindAttempt(view, node, number) is not { Id: var attempt }) return AttemptNotFound(view, node, number);
-        var parts = follow ? client.FollowOutputAsync(attempt, offset, ended.Token) : client.ReadOutputAsync(attempt, offset, ended.Token);
+        if (found is not { } view)
+            return ApiProblem.NotFound(execution);
+        if (FindAttempt(view, node, number) is not { Id: var attempt })
+            return AttemptNotFound(view, node, number);
+        var parts = follow
+            ? client.FollowOutputAsync(attempt, offset, ended.Token)
+            : client.ReadOutputAsync(attempt, offset, ended.Token);
         return new OutputStream(attempt, parts, clock, ended.Token);
     }
 
@@ -41,26 +53,44 @@ internal static class OutputApi
     private static AttemptView? FindAttempt(ExecutionView execution, string? node, int? number)
     {
         var placed = execution.Attempts.Where(a => a.Id.Node.Length > 0);
-        var matching = placed.Where(a => (node is null || a.Id.Node == node) && (number is null || a.Id.Number == number));
-        return matching.OrderBy(a => a.StartedAt ?? a.StartAt ?? DateTimeOffset.MaxValue).ThenBy(a => a.Id.Number).LastOrDefault();
+        var matching = placed.Where(a =>
+            (node is null || a.Id.Node == node) && (number is null || a.Id.Number == number)
+        );
+        return matching
+            .OrderBy(a => a.StartedAt ?? a.StartAt ?? DateTimeOffset.MaxValue)
+            .ThenBy(a => a.Id.Number)
+            .LastOrDefault();
     }
 
     private static long ReadOffset(HttpRequest request, QueryReader query)
     {
         // A reconnecting browser repeats the original query, so Last-Event-ID takes precedence over 'offset'.
-        if (request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } last && long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var seen)) return seen;
-        if (query.GetText("offset") is not { } text) return 0;
-        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)) return offset;
+        if (
+            request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } last
+            && long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var seen)
+        )
+            return seen;
+        if (query.GetText("offset") is not { } text)
+            return 0;
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
+            return offset;
         query.AddError("offset", $"must be a whole number of bytes, not '{Excerpt.Shorten(text)}'", "4096");
         return 0;
     }
 
     private static ApiProblem AttemptNotFound(ExecutionView execution, string? node, int? number)
     {
-        var attempts = execution.Attempts.Where(a => a.Id.Node.Length > 0).Select(a => $"{a.Id.Number} on {a.Id.Node}").ToList();
-        var wanted = (number is null ? "attempt" : $"attempt {number}") + (node is null ? "" : $" on node '{Excerpt.Shorten(node)}'");
-        var available = attempts.Count > 0 ? $"its attempts are {string.Join(", ", attempts)}"
-            : execution.Outcome is null ? "it has no attempts yet" : "it finished without any attempts";
+        var attempts = execution
+            .Attempts.Where(a => a.Id.Node.Length > 0)
+            .Select(a => $"{a.Id.Number} on {a.Id.Node}")
+            .ToList();
+        var wanted =
+            (number is null ? "attempt" : $"attempt {number}")
+            + (node is null ? "" : $" on node '{Excerpt.Shorten(node)}'");
+        var available =
+            attempts.Count > 0 ? $"its attempts are {string.Join(", ", attempts)}"
+            : execution.Outcome is null ? "it has no attempts yet"
+            : "it finished without any attempts";
         return new ApiProblem(ProblemKind.AttemptNotFound, $"Execution '{execution.Id}' has no {wanted}: {available}.");
     }
 }

@@ -7,32 +7,51 @@ namespace Dcron.Api.Native;
 
 internal static class OutputDeletionApi
 {
-    private const string DescriptionSuffix = "and the excerpts of it in alerts and pending notifications. The request is safe to repeat.";
+    private const string DescriptionSuffix =
+        "and the excerpts of it in alerts and pending notifications. The request is safe to repeat.";
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapDelete("/executions/{id}/output", DeleteForExecutionAsync).Needs(Right.Edit)
+        api.MapDelete("/executions/{id}/output", DeleteForExecutionAsync)
+            .Needs(Right.Edit)
             .Describe("deleteExecutionOutput", $"Deletes an execution's recorded output, {DescriptionSuffix}")
             .Returns(200, "OutputDeleted")
             .ReturnsProblems(ProblemKind.ExecutionNotFound, ProblemKind.Refused);
-        api.MapDelete("/jobs/{name}/output", DeleteForJobAsync).Needs(Right.Edit)
-            .Describe("deleteJobOutput", $"Deletes the recorded output of all executions of a job, even a deleted one, {DescriptionSuffix}")
+        api.MapDelete("/jobs/{name}/output", DeleteForJobAsync)
+            .Needs(Right.Edit)
+            .Describe(
+                "deleteJobOutput",
+                $"Deletes the recorded output of all executions of a job, even a deleted one, {DescriptionSuffix}"
+            )
             .Returns(200, "OutputDeleted")
             .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
     }
 
     private static async Task<IResult> DeleteForExecutionAsync(HttpContext http, string id, IDcronClient client) =>
-        PathNames.Validate(id, out ExecutionId execution) ?? await DeleteAsync(http, client, execution.Job, execution) ?? ApiProblem.NotFound(execution);
+        PathNames.Validate(id, out ExecutionId execution)
+        ?? await DeleteAsync(http, client, execution.Job, execution)
+        ?? ApiProblem.NotFound(execution);
 
     private static async Task<IResult> DeleteForJobAsync(HttpContext http, string name, IDcronClient client) =>
-        PathNames.Validate(name, out JobId job) ?? await DeleteAsync(http, client, job, execution: null) ?? ApiProblem.NotFound(job);
+        PathNames.Validate(name, out JobId job)
+        ?? await DeleteAsync(http, client, job, execution: null)
+        ?? ApiProblem.NotFound(job);
 
-    private static async Task<IResult?> DeleteAsync(HttpContext http, IDcronClient client, JobId job, ExecutionId? execution)
+    private static async Task<IResult?> DeleteAsync(
+        HttpContext http,
+        IDcronClient client,
+        JobId job,
+        ExecutionId? execution
+    )
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+            return badBody;
         return await client.DeleteOutputAsync(job, execution, http.RequestAborted) is { } deleted
-            ? JsonReply.Create(new OutputDeletedResponse(deleted.Executions, [.. deleted.Running.Select(id => id.ToString())]))
+            ? JsonReply.Create(
+                new OutputDeletedResponse(deleted.Executions, [.. deleted.Running.Select(id => id.ToString())])
+            )
             : null;
     }
 }

@@ -4,8 +4,16 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Streams an attempt's output as plain text, or as server-sent events if the client accepts them. An event's id is the offset of the next event, so a client can resume from it.</summary>
-internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPart> parts, TimeProvider clock, CancellationToken ended) : IResult
+/// <summary>
+/// Streams an attempt's output as plain text, or as server-sent events if the client accepts them. An event's id is the
+/// offset of the next event, so a client can resume from it.
+/// </summary>
+internal sealed class OutputStream(
+    AttemptId attempt,
+    IAsyncEnumerable<OutputPart> parts,
+    TimeProvider clock,
+    CancellationToken ended
+) : IResult
 {
     private const string EventStreamType = "text/event-stream";
 
@@ -14,7 +22,9 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
-        var events = httpContext.Request.Headers.Accept.ToString().Contains(EventStreamType, StringComparison.OrdinalIgnoreCase);
+        var events = httpContext
+            .Request.Headers.Accept.ToString()
+            .Contains(EventStreamType, StringComparison.OrdinalIgnoreCase);
         await using var reader = parts.GetAsyncEnumerator(ended);
         var next = reader.MoveNextAsync().AsTask();
         try
@@ -27,7 +37,8 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
                 next = reader.MoveNextAsync().AsTask();
             }
 
-            if (events) await WriteAsync(response, "event: end\ndata: {}\n\n");
+            if (events)
+                await WriteAsync(response, "event: end\ndata: {}\n\n");
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
@@ -44,7 +55,10 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
     {
         response.ContentType = events ? EventStreamType : "text/plain; charset=utf-8";
         response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
-        response.Headers["X-Dcron-Attempt"] = string.Create(CultureInfo.InvariantCulture, $"{Uri.EscapeDataString(attempt.Node)}/{attempt.Number}");
+        response.Headers["X-Dcron-Attempt"] = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{Uri.EscapeDataString(attempt.Node)}/{attempt.Number}"
+        );
     }
 
     private async Task<bool> HasNextAsync(HttpResponse response, Task<bool> next, bool events)
@@ -58,16 +72,21 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
             // The next part may arrive just as the timeout expires.
             catch (TimeoutException) when (!next.IsFaulted)
             {
-                if (events) await WriteAsync(response, ": still here\n\n");
+                if (events)
+                    await WriteAsync(response, ": still here\n\n");
             }
         }
     }
 
-    private static string FormatText(OutputPart part) => part.Skipped > 0 ? RecordedOutput.FormatTruncationMarker(part.Skipped) + part.Text : part.Text;
+    private static string FormatText(OutputPart part) =>
+        part.Skipped > 0 ? RecordedOutput.FormatTruncationMarker(part.Skipped) + part.Text : part.Text;
 
     private static string FormatEvent(OutputPart part)
     {
-        var data = JsonSerializer.Serialize(new OutputEvent(part.Offset, part.Skipped, part.Text), ApiJson.Writer<OutputEvent>());
+        var data = JsonSerializer.Serialize(
+            new OutputEvent(part.Offset, part.Skipped, part.Text),
+            ApiJson.Writer<OutputEvent>()
+        );
         return string.Create(CultureInfo.InvariantCulture, $"event: output\nid: {part.Next}\ndata: {data}\n\n");
     }
 

@@ -14,74 +14,106 @@ internal static class PausesApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/pauses", ListAsync).Needs(Right.See)
+        api.MapGet("/pauses", ListAsync)
+            .Needs(Right.See)
             .Describe("listPauses", "Lists label pauses and the cluster-wide pause.")
             .ReturnsList("Pause");
-        api.MapPost("/pauses", PauseAsync).Needs(Right.Operate)
-            .Describe("pauseJobs", """
+        api.MapPost("/pauses", PauseAsync)
+            .Needs(Right.Operate)
+            .Describe(
+                "pauseJobs",
+                """
                 Pauses every job with a label, including jobs that get the label later. There is one pause per label; another request for the same
                 label replaces `reason`, `by` and `until`. A job resumes when no pause covers it, including its own.
-                """)
+                """
+            )
             .WithBody("PauseOfLabel")
             .Returns(200, "Pause")
             .Returns(201, "Pause", "The pause was created.");
-        api.MapDelete("/pauses/{id}", LiftAsync).Needs(Right.Operate)
+        api.MapDelete("/pauses/{id}", LiftAsync)
+            .Needs(Right.Operate)
             .Describe("liftPause", "Removes a pause and resumes the jobs that it covered.")
             .Returns(200, "Pause")
             .ReturnsProblems(ProblemKind.PauseNotFound);
-        api.MapPost("/cluster/pause", PauseAllAsync).Needs(Right.EditAll)
+        api.MapPost("/cluster/pause", PauseAllAsync)
+            .Needs(Right.EditAll)
             .Describe("pauseCluster", "Pauses all jobs. This cluster-wide pause has the id `all`.")
             .WithOptionalBody("PauseRequest")
             .Returns(200, "Pause")
             .Returns(201, "Pause", "The pause was created.");
-        api.MapPost("/cluster/resume", ResumeAllAsync).Needs(Right.EditAll)
+        api.MapPost("/cluster/resume", ResumeAllAsync)
+            .Needs(Right.EditAll)
             .Describe("resumeCluster", "Removes the cluster-wide pause.")
             .Returns(200, "Resumed");
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, IDcronClient client)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         return JsonReply.List((await client.ListPausesAsync(http.RequestAborted)).Select(rule => rule.ToResponse()));
     }
 
     private static async Task<IResult> PauseAsync(HttpContext http, IDcronClient client)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         var (note, body) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until", "label");
         if (body["label"] is not { } text)
-            return ApiProblem.InvalidDocument([new Problem("label", "is missing; to pause all jobs, use POST /api/cluster/pause", "pool=db")]);
+            return ApiProblem.InvalidDocument([
+                new Problem("label", "is missing; to pause all jobs, use POST /api/cluster/pause", "pool=db"),
+            ]);
         RefusalException.ThrowIfAny(OperatorNote.ValidateLine("label", text, MaxLabelLength, "pool=db"));
-        if (!JobLabel.TryParse(text, out var label)) return ApiProblem.InvalidDocument([new Problem("label", "must be name=value", "pool=db")]);
-        return ToReply(await client.PauseJobsAsync(new SetPause(label, note.Reason, note.By, note.Until), http.RequestAborted));
+        if (!JobLabel.TryParse(text, out var label))
+            return ApiProblem.InvalidDocument([new Problem("label", "must be name=value", "pool=db")]);
+        return ToReply(
+            await client.PauseJobsAsync(new SetPause(label, note.Reason, note.By, note.Until), http.RequestAborted)
+        );
     }
 
     private static async Task<IResult> PauseAllAsync(HttpContext http, IDcronClient client)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until");
-        return ToReply(await client.PauseJobsAsync(new SetPause(null, note.Reason, note.By, note.Until), http.RequestAborted));
+        return ToReply(
+            await client.PauseJobsAsync(new SetPause(null, note.Reason, note.By, note.Until), http.RequestAborted)
+        );
     }
 
     private static async Task<IResult> LiftAsync(HttpContext http, string id, IDcronClient client)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+            return badBody;
         var answer = await client.LiftPauseAsync(id, http.RequestAborted);
-        return answer.Rule is null ? new ApiProblem(ProblemKind.PauseNotFound, $"Pause '{Excerpt.Shorten(id)}' not found. GET /api/pauses lists the current pauses.")
+        return answer.Rule is null
+            ? new ApiProblem(
+                ProblemKind.PauseNotFound,
+                $"Pause '{Excerpt.Shorten(id)}' not found. GET /api/pauses lists the current pauses."
+            )
             : ToReply(answer);
     }
 
     // Idempotent, like resuming a job.
     private static async Task<IResult> ResumeAllAsync(HttpContext http, IDcronClient client)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+            return badBody;
         var answer = await client.LiftPauseAsync(PauseRule.AllJobs, http.RequestAborted);
         return answer.Rule is not null ? ToReply(answer) : JsonReply.Create(new NotPaused());
     }
 
-    private static JsonReply ToReply(PauseAnswer answer) => JsonReply.Create(
-        answer.Rule!.ToResponse() with { Change = answer.Change.ToApiName(), Unreached = answer.Unreached },
-        answer.Change == JobChange.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+    private static JsonReply ToReply(PauseAnswer answer) =>
+        JsonReply.Create(
+            answer.Rule!.ToResponse() with
+            {
+                Change = answer.Change.ToApiName(),
+                Unreached = answer.Unreached,
+            },
+            answer.Change == JobChange.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK
+        );
 }

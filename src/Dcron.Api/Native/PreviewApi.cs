@@ -11,41 +11,78 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Previews an unsaved job: its due times under the current calendars, and the nodes that could run it.</summary>
+/// <summary>
+/// Previews an unsaved job: its due times under the current calendars, and the nodes that could run it.
+/// </summary>
 internal static class PreviewApi
 {
-    public static void Map(IEndpointRouteBuilder api) => api.MapPost("/preview", PreviewAsync).Needs(Right.See)
-        .Describe("previewJob", """
-            Previews a job without saving it: its due times under the current calendars and blackouts, and the nodes that could run it now. `name` and
-            `work` are optional.
-            """)
-        .WithParameters(ScheduleApi.Count, ScheduleApi.From)
-        .WithBody("PreviewRequest")
-        .Returns(200, "JobPreview");
+    public static void Map(IEndpointRouteBuilder api) =>
+        api.MapPost("/preview", PreviewAsync)
+            .Needs(Right.See)
+            .Describe(
+                "previewJob",
+                """
+                Previews a job without saving it: its due times under the current calendars and blackouts, and the nodes that could run it now. `name` and
+                `work` are optional.
+                """
+            )
+            .WithParameters(ScheduleApi.Count, ScheduleApi.From)
+            .WithBody("PreviewRequest")
+            .Returns(200, "JobPreview");
 
-    private static async Task<IResult> PreviewAsync(HttpContext http, IDcronClient client, JobWarner warner, TimeProvider clock)
+    private static async Task<IResult> PreviewAsync(
+        HttpContext http,
+        IDcronClient client,
+        JobWarner warner,
+        TimeProvider clock
+    )
     {
         var query = new QueryReader(http.Request, "count", "from");
         var count = query.GetNumber("count", ScheduleApi.DefaultCount, 1, ScheduleApi.MaxCount);
         var from = query.GetTime("from") ?? clock.GetUtcNow();
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody) return badBody;
-        if (!TryRead(body.Root, out var job, out var problems)) return ApiProblem.InvalidDocument(problems);
+        if (body.Refusal is { } badBody)
+            return badBody;
+        if (!TryRead(body.Root, out var job, out var problems))
+            return ApiProblem.InvalidDocument(problems);
 
         var calendars = await LoadCalendarsAsync(client, job, http.RequestAborted);
         if (job.Calendars.Except(calendars.All.Keys).ToList() is { Count: > 0 } missing)
-            return ApiProblem.InvalidDocument([.. missing.Select(c => new Problem("calendars", $"refers to calendar '{c}', which does not exist"))]);
+            return ApiProblem.InvalidDocument([
+                .. missing.Select(c => new Problem("calendars", $"refers to calendar '{c}', which does not exist")),
+            ]);
         var bound = job.BindCalendars(calendars);
         var due = ScheduleApi.NextDueTimes(bound.NextDue, from, count, http.RequestAborted);
-        var candidates = FindCandidates(job.EffectiveTarget, await client.ListNodesAsync(http.RequestAborted), clock.GetUtcNow());
+        var candidates = FindCandidates(
+            job.EffectiveTarget,
+            await client.ListNodesAsync(http.RequestAborted),
+            clock.GetUtcNow()
+        );
         var warnings = await warner.GetWarningsAsync(job, http.RequestAborted);
-        return JsonReply.Streamed(new JobPreviewResponse(
-            job.Schedule.Text, job.Schedule.TimeZone ?? "UTC", from, candidates.ToResponse(), warnings, [.. due.Select(bound.DueTimeAt)], Next: null));
+        return JsonReply.Streamed(
+            new JobPreviewResponse(
+                job.Schedule.Text,
+                job.Schedule.TimeZone ?? "UTC",
+                from,
+                candidates.ToResponse(),
+                warnings,
+                [.. due.Select(bound.DueTimeAt)],
+                Next: null
+            )
+        );
     }
 
-    /// <summary>Reads a job document in which name and work are optional. Only 'H' and jitter use the name, and the work affects neither due times nor nodes.</summary>
-    internal static bool TryRead(JsonElement root, [NotNullWhen(true)] out JobDefinition? job, out IReadOnlyList<Problem> problems)
+    /// <summary>
+    /// Reads a job document in which name and work are optional. Only 'H' and jitter use the name, and the work affects
+    /// neither due times nor nodes.
+    /// </summary>
+    internal static bool TryRead(
+        JsonElement root,
+        [NotNullWhen(true)] out JobDefinition? job,
+        out IReadOnlyList<Problem> problems
+    )
     {
         using var document = JsonText.FindMember(root, "work") is null ? WithNoopWork(root) : null;
         var name = JsonText.FindMember(root, "name") is null ? ScheduleApi.DefaultName : (JobId?)null;
@@ -53,31 +90,54 @@ internal static class PreviewApi
     }
 
     // Copies the other members verbatim, and replaces a missing or null "work" with a no-op.
-    private static JsonDocument WithNoopWork(JsonElement root) => JsonDocument.Parse(
-        "{\"work\":{\"kind\":\"noop\"}"
-        + string.Concat(root.EnumerateObject().Select(member => member.ToString()).Where(member => !member.StartsWith("\"work\"", StringComparison.Ordinal)).Select(member => "," + member))
-        + "}");
+    private static JsonDocument WithNoopWork(JsonElement root) =>
+        JsonDocument.Parse(
+            "{\"work\":{\"kind\":\"noop\"}"
+                + string.Concat(
+                    root.EnumerateObject()
+                        .Select(member => member.ToString())
+                        .Where(member => !member.StartsWith("\"work\"", StringComparison.Ordinal))
+                        .Select(member => "," + member)
+                )
+                + "}"
+        );
 
-    private static async Task<CalendarCatalogue> LoadCalendarsAsync(IDcronClient client, JobDefinition job, CancellationToken cancel)
+    private static async Task<CalendarCatalogue> LoadCalendarsAsync(
+        IDcronClient client,
+        JobDefinition job,
+        CancellationToken cancel
+    )
     {
         var known = new List<CalendarDefinition>();
-        foreach (var calendar in (await client.ListCalendarsAsync(cancel)).Where(c => c.Blackout || job.Calendars.Contains(c.Name)))
-            if (await client.FindCalendarAsync(calendar.Name, cancel) is { } definition) known.Add(definition);
+        foreach (
+            var calendar in (await client.ListCalendarsAsync(cancel)).Where(c =>
+                c.Blackout || job.Calendars.Contains(c.Name)
+            )
+        )
+            if (await client.FindCalendarAsync(calendar.Name, cancel) is { } definition)
+                known.Add(definition);
         return CalendarCatalogue.Create(0, known);
     }
 
     private static Candidates FindCandidates(Target target, ImmutableArray<NodeView> nodes, DateTimeOffset now)
     {
-        var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor)).ToDictionary(n => n.Name, n => new RosterChange(now, n.Name, GetStanding(n), n.Tags), StringComparer.Ordinal);
+        var executors = nodes
+            .Where(n => n.Roles.Contains(NodeRoles.Executor))
+            .ToDictionary(
+                n => n.Name,
+                n => new RosterChange(now, n.Name, GetStanding(n), n.Tags),
+                StringComparer.Ordinal
+            );
         return Candidates.Evaluate(target, executors, nodes.Select(n => n.Name), _ => null);
     }
 
-    private static NodeStanding GetStanding(NodeView node) => node switch
-    {
-        { Drain: not null } => NodeStanding.Draining,
-        { Status: "up" } => NodeStanding.Able,
-        { Status: "leaving" or "exiting" } => NodeStanding.Draining,
-        { Status: "joining" or "weaklyup" } => NodeStanding.Unheard,
-        _ => NodeStanding.Unreachable,
-    };
+    private static NodeStanding GetStanding(NodeView node) =>
+        node switch
+        {
+            { Drain: not null } => NodeStanding.Draining,
+            { Status: "up" } => NodeStanding.Able,
+            { Status: "leaving" or "exiting" } => NodeStanding.Draining,
+            { Status: "joining" or "weaklyup" } => NodeStanding.Unheard,
+            _ => NodeStanding.Unreachable,
+        };
 }

@@ -8,8 +8,12 @@ namespace Dcron.Api.Native;
 internal static class QueueApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
-        api.MapGet("/queue", ShowAsync).Needs(Right.See)
-            .Describe("showQueue", "Returns the concurrency limits and the executions that are waiting for a slot, in queue order.")
+        api.MapGet("/queue", ShowAsync)
+            .Needs(Right.See)
+            .Describe(
+                "showQueue",
+                "Returns the concurrency limits and the executions that are waiting for a slot, in queue order."
+            )
             .WithParameters(Parameter.Limit)
             .Returns(200, "Queue");
 
@@ -17,11 +21,24 @@ internal static class QueueApi
     {
         var query = new QueryReader(http.Request, "limit");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
         var queue = await client.ShowQueueAsync(limit, http.RequestAborted);
-        return JsonReply.Streamed(new QueueResponse(
-            [.. queue.Limits.Select(one => new QueueLimit(one.Name, one.Max, one.Taken, one.Waiting))],
-            [.. queue.Waiting.Select(one => new QueueItem(one.Position, $"{one.Execution}", one.Execution.Job.Value, one.Priority, one.Since, one.Reason))],
-            Next: null));
+        return JsonReply.Streamed(
+            new QueueResponse(
+                [.. queue.Limits.Select(one => new QueueLimit(one.Name, one.Max, one.Taken, one.Waiting))],
+                [
+                    .. queue.Waiting.Select(one => new QueueItem(
+                        one.Position,
+                        $"{one.Execution}",
+                        one.Execution.Job.Value,
+                        one.Priority,
+                        one.Since,
+                        one.Reason
+                    )),
+                ],
+                Next: null
+            )
+        );
     }
 }

@@ -17,58 +17,111 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints for the run report and for reruns of its failed due times.</summary>
 internal static class RunReportApi
 {
-    public static readonly Parameter Label = Parameter.FreeText("label", "Filter jobs by label, as `name=value`.", "team=billing");
+    public static readonly Parameter Label = Parameter.FreeText(
+        "label",
+        "Filter jobs by label, as `name=value`.",
+        "team=billing"
+    );
 
     private const string ExampleDueTime = "backup.20261124T070000Z";
 
     private static readonly string[] Formats = ["json", "text", "html"];
-    private static readonly JsonSerializerOptions Strict = new(JsonSerializerDefaults.Web) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
+    private static readonly JsonSerializerOptions Strict = new(JsonSerializerDefaults.Web)
+    {
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    };
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/night", ShowAsync).Needs(Right.See)
-            .Describe("showNight", "Returns the run report: the outcomes of all due times in a time window, with failures grouped by root cause.")
+        api.MapGet("/night", ShowAsync)
+            .Needs(Right.See)
+            .Describe(
+                "showNight",
+                "Returns the run report: the outcomes of all due times in a time window, with failures grouped by root cause."
+            )
             .WithParameters(
-                Parameter.FreeText("when", $"The time window, such as {RunReportWindow.Examples}. Defaults to last night, 18:00 to 09:00.", "since friday"),
+                Parameter.FreeText(
+                    "when",
+                    $"The time window, such as {RunReportWindow.Examples}. Defaults to last night, 18:00 to 09:00.",
+                    "since friday"
+                ),
                 Parameter.FreeText("timezone", "The IANA time zone for `when`. Defaults to UTC.", "Europe/Berlin"),
                 Label,
                 Parameter.FreeText("owner", "Filter jobs by the owner's name or email address.", "ada@example.org"),
-                Parameter.Choice("format", "The output format. `text` and `html` are the two versions of the email digest.", Formats))
+                Parameter.Choice(
+                    "format",
+                    "The output format. `text` and `html` are the two versions of the email digest.",
+                    Formats
+                )
+            )
             .Returns(200, "Night")
             .Returns(200, "NightLetter", type: "text/plain")
             .Returns(200, "NightLetter", type: "text/html");
-        api.MapPost("/night:rerun", RerunAsync).Needs(Right.Operate)
-            .Describe("rerunDueTimes",
-                "Reruns due times that failed or did not run, followed by their skipped dependent jobs. Each is accepted or rejected separately.")
+        api.MapPost("/night:rerun", RerunAsync)
+            .Needs(Right.Operate)
+            .Describe(
+                "rerunDueTimes",
+                "Reruns due times that failed or did not run, followed by their skipped dependent jobs. Each is accepted or rejected separately."
+            )
             .WithBody("RerunRequest")
             .ReturnsList("Rerun");
     }
 
     public static JobLabel? ReadLabel(QueryReader query)
     {
-        if (query.GetText("label") is not { } text) return null;
-        if (JobLabel.TryParse(text, out var label)) return label;
+        if (query.GetText("label") is not { } text)
+            return null;
+        if (JobLabel.TryParse(text, out var label))
+            return label;
         query.AddError("label", $"must be name=value, not '{Excerpt.Shorten(text)}'", Label.Example);
         return null;
     }
 
     private static async Task<IResult> ShowAsync(
-        HttpContext http, IDcronClient client, IJobProjection jobs, AuditReader audit, CallerContext access, ApiSettings settings, TimeProvider clock,
-        IAlertClient alerts)
+        HttpContext http,
+        IDcronClient client,
+        IJobProjection jobs,
+        AuditReader audit,
+        CallerContext access,
+        ApiSettings settings,
+        TimeProvider clock,
+        IAlertClient alerts
+    )
     {
         var query = new QueryReader(http.Request, "when", "timezone", "label", "owner", "format");
         var label = ReadLabel(query);
-var format = query.GetChoice("format", Formats);
-var name = query.GetText("timezone") ?? "UTC";
-        var zone = name.Length < 100 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '+') ? TimeZones.Find(name) : null;
-        if (zone is null) query.AddError("timezone", $"must be an IANA time zone, not '{Excerpt.Shorten(name)}'", "Europe/Berlin");
-        if (!RunReportWindow.TryParse(query.GetText("when") ?? "", clock.GetUtcNow(), zone ?? TimeZoneInfo.Utc, out var window, out var problem))
+        var format = query.GetChoice("format", Formats);
+        var name = query.GetText("timezone") ?? "UTC";
+        var zone =
+            name.Length < 100 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '+')
+                ? TimeZones.Find(name)
+                : null;
+        if (zone is null)
+            query.AddError("timezone", $"must be an IANA time zone, not '{Excerpt.Shorten(name)}'", "Europe/Berlin");
+        if (
+            !RunReportWindow.TryParse(
+                query.GetText("when") ?? "",
+                clock.GetUtcNow(),
+                zone ?? TimeZoneInfo.Utc,
+                out var window,
+                out var problem
+            )
+        )
             query.AddError("when", problem);
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
 
-        var question = new RunReportQuestion(window!) { Label = label, Owner = query.GetText("owner") is { Length: > 0 } owner ? owner : null };
+        var question = new RunReportQuestion(window!)
+        {
+            Label = label,
+            Owner = query.GetText("owner") is { Length: > 0 } owner ? owner : null,
+        };
         var cancel = http.RequestAborted;
-        var reader = new RunReportReader(client, audit.ListForJobAsync, clock) { IsLimited = access.Caller is { IsLimitedToLabels: true }, Alerts = alerts };
+        var reader = new RunReportReader(client, audit.ListForJobAsync, clock)
+        {
+            IsLimited = access.Caller is { IsLimitedToLabels: true },
+            Alerts = alerts,
+        };
         var report = await reader.ReadAsync(question, await jobs.LatestAsync(cancel), cancel);
         return format switch
         {
@@ -80,14 +133,19 @@ var name = query.GetText("timezone") ?? "UTC";
 
     private static async Task<IResult> RerunAsync(HttpContext http, RerunService repair)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody) return badBody;
+        if (body.Refusal is { } badBody)
+            return badBody;
 
         var problems = new List<Problem>();
         var (dueTimes, by) = ReadRerunRequest(body.Root, problems);
-        if (problems.Count > 0) return ApiProblem.InvalidDocument(problems);
-        return JsonReply.List((await repair.RunAsync(dueTimes, by, http.RequestAborted)).Select(rerun => rerun.ToResponse()));
+        if (problems.Count > 0)
+            return ApiProblem.InvalidDocument(problems);
+        return JsonReply.List(
+            (await repair.RunAsync(dueTimes, by, http.RequestAborted)).Select(rerun => rerun.ToResponse())
+        );
     }
 
     private static (List<ExecutionId> DueTimes, string By) ReadRerunRequest(JsonElement body, List<Problem> problems)
@@ -95,23 +153,38 @@ var name = query.GetText("timezone") ?? "UTC";
         try
         {
             var asked = body.Deserialize<RerunRequest>(Strict);
-var found = new List<ExecutionId>();
+            var found = new List<ExecutionId>();
             if (asked?.DueTimes?.Length is not (> 0 and <= RunReportGroup.MaxReruns))
-                problems.Add(new Problem("dueTimes", $"must list 1 to {RunReportGroup.MaxReruns} due times", $"[\"{ExampleDueTime}\"]"));
+                problems.Add(
+                    new Problem(
+                        "dueTimes",
+                        $"must list 1 to {RunReportGroup.MaxReruns} due times",
+                        $"[\"{ExampleDueTime}\"]"
+                    )
+                );
             foreach (var (i, text) in (asked?.DueTimes ?? []).Take(RunReportGroup.MaxReruns).Index())
             {
-                if (ExecutionId.TryParse(text, out var id)) found.Add(id);
-                else problems.Add(new Problem($"dueTimes[{i}]", "must be a job name and a due time", ExampleDueTime));
+                if (ExecutionId.TryParse(text, out var id))
+                    found.Add(id);
+                else
+                    problems.Add(new Problem($"dueTimes[{i}]", "must be a job name and a due time", ExampleDueTime));
             }
 
-            problems.AddRange(OperatorNote.ValidateLine("by", asked?.By ?? "", OperatorNote.MaxAuthorLength, "ada@example.org"));
+            problems.AddRange(
+                OperatorNote.ValidateLine("by", asked?.By ?? "", OperatorNote.MaxAuthorLength, "ada@example.org")
+            );
             return (found, asked?.By ?? "");
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             var field = Excerpt.Shorten((e as JsonException)?.Path?.TrimStart('$', '.') ?? "");
-            problems.Add(new Problem(
-                field, "is not valid; the body must have 'dueTimes', a list of strings, and may have 'by'", $"{{\"dueTimes\": [\"{ExampleDueTime}\"]}}"));
+            problems.Add(
+                new Problem(
+                    field,
+                    "is not valid; the body must have 'dueTimes', a list of strings, and may have 'by'",
+                    $"{{\"dueTimes\": [\"{ExampleDueTime}\"]}}"
+                )
+            );
             return ([], "");
         }
     }

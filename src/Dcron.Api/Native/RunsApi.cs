@@ -17,16 +17,20 @@ internal static class RunsApi
 
     public static readonly Parameter IdempotencyKey = Parameter.Header(
         KeyHeader,
-        "A client-chosen key of 1 to 255 visible ASCII characters, such as a UUID. Repeating a request with the same key returns the same run, for 24 " +
-        "hours and while it is among the job's last 100 runs. Reusing a key with a different body is rejected.",
-        "4b1e6d1e-release-17");
+        "A client-chosen key of 1 to 255 visible ASCII characters, such as a UUID. Repeating a request with the same key returns the same run, for 24 "
+            + "hours and while it is among the job's last 100 runs. Reusing a key with a different body is rejected.",
+        "4b1e6d1e-release-17"
+    );
 
     public static async Task<IResult> RunAsync(HttpContext http, string name, JobService jobs)
     {
-        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
-        if (ReadKey(http.Request, out var key) is { } badKey) return badKey;
+        if (PathNames.Validate(http, name, out var job) is { } refusal)
+            return refusal;
+        if (ReadKey(http.Request, out var key) is { } badKey)
+            return badKey;
         var (wanted, badBody) = await ReadRunRequestAsync(http.Request);
-        if (badBody is not null) return badBody;
+        if (badBody is not null)
+            return badBody;
 
         var run = new JobCommand.Run(job, key is null ? RunSuffix.Manual() : RunSuffix.FromIdempotencyKey(key))
         {
@@ -36,17 +40,32 @@ internal static class RunsApi
             By = wanted.By,
         };
         var send = () => jobs.RunAsync(run, http.RequestAborted);
-        var reply = await (key is not null ? send() : SchedulerUnavailableException.SendOnceAsync(
-            send,
-            $"Job '{job}' may or may not have started, so retrying could run it twice. Check /api/jobs/{job}/executions first, "
-                + $"and send the {KeyHeader} header to make retries safe."));
-        return reply is JobReply.RunAccepted accepted ? ToStartedReply(http, accepted.Execution) : JobsApi.ToProblemOrThrow(reply);
+        var reply = await (
+            key is not null
+                ? send()
+                : SchedulerUnavailableException.SendOnceAsync(
+                    send,
+                    $"Job '{job}' may or may not have started, so retrying could run it twice. Check /api/jobs/{job}/executions first, "
+                        + $"and send the {KeyHeader} header to make retries safe."
+                )
+        );
+        return reply is JobReply.RunAccepted accepted
+            ? ToStartedReply(http, accepted.Execution)
+            : JobsApi.ToProblemOrThrow(reply);
     }
 
-    public static async Task<IResult> KillAsync(HttpContext http, string id, IDcronClient client, JobService jobs, IJobProjection projection)
+    public static async Task<IResult> KillAsync(
+        HttpContext http,
+        string id,
+        IDcronClient client,
+        JobService jobs,
+        IJobProjection projection
+    )
     {
-        if (PathNames.Validate(id, out ExecutionId execution) is { } badId) return badId;
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (PathNames.Validate(id, out ExecutionId execution) is { } badId)
+            return badId;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
         var reply = await jobs.KillAsync(execution, note, http.RequestAborted);
         return reply switch
@@ -59,8 +78,10 @@ internal static class RunsApi
 
     public static async Task<IResult> MarkAsync(HttpContext http, string id, MarkService marks)
     {
-        if (PathNames.Validate(id, out ExecutionId execution) is { } badId) return badId;
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (PathNames.Validate(id, out ExecutionId execution) is { } badId)
+            return badId;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
 
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
         return await marks.MarkAsync(execution, note, http.RequestAborted) is { } mark
@@ -70,23 +91,36 @@ internal static class RunsApi
 
     private static async Task<IResult> ExplainNothingToKillAsync(HttpContext http, IDcronClient client, ExecutionId id)
     {
-        if (await client.FindExecutionAsync(id, http.RequestAborted) is not { } view) return ApiProblem.NotFound(id);
-        return new ApiProblem(ProblemKind.Refused, $"'{id}' has ended already{(view.Outcome is { } outcome ? $", as {outcome}" : "")}; there is nothing to kill.");
+        if (await client.FindExecutionAsync(id, http.RequestAborted) is not { } view)
+            return ApiProblem.NotFound(id);
+        return new ApiProblem(
+            ProblemKind.Refused,
+            $"'{id}' has ended already{(view.Outcome is { } outcome ? $", as {outcome}" : "")}; there is nothing to kill."
+        );
     }
 
     private static JsonReply ToKilledReply(JobReply.KillAccepted killed, JobReadModel jobs)
     {
-        var awaited = jobs.GetOpenExecutions(killed.Execution.Job).Where(open => open.Id == killed.Execution).SelectMany(open => open.Attempts)
-            .Where(attempt => attempt.AwaitedUntil is not null).Select(attempt => attempt.Id.Node).ToList();
-        var response = new KilledResponse(killed.Execution.ToString(), [.. killed.Nodes]) { Awaited = awaited.Count == 0 ? null : awaited };
+        var awaited = jobs.GetOpenExecutions(killed.Execution.Job)
+            .Where(open => open.Id == killed.Execution)
+            .SelectMany(open => open.Attempts)
+            .Where(attempt => attempt.AwaitedUntil is not null)
+            .Select(attempt => attempt.Id.Node)
+            .ToList();
+        var response = new KilledResponse(killed.Execution.ToString(), [.. killed.Nodes])
+        {
+            Awaited = awaited.Count == 0 ? null : awaited,
+        };
         return JsonReply.Create(response, StatusCodes.Status202Accepted);
     }
 
     private static async Task<(RunDocument Wanted, ApiProblem? Refusal)> ReadRunRequestAsync(HttpRequest request)
     {
-        if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }) return (RunDocument.Default, null);
+        if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false })
+            return (RunDocument.Default, null);
         using var body = await JsonBody.ReadAsync(request);
-        if (body.Refusal is { } refusal) return (RunDocument.Default, refusal);
+        if (body.Refusal is { } refusal)
+            return (RunDocument.Default, refusal);
         var read = RunDocument.Read(body.Root, out var problems);
         return (read, problems.Count > 0 ? ApiProblem.InvalidDocument(problems) : null);
     }
@@ -96,10 +130,17 @@ internal static class RunsApi
         var values = request.Headers[KeyHeader];
         key = values.Count == 0 ? null : values.ToString();
         // The draft standard quotes the value, but most clients do not.
-        if (key is ['"', .. var inner, '"']) key = inner;
-        if (key is null || (values.Count == 1 && key.Length is > 0 and <= MaxKeyLength && key.All(c => c is >= ' ' and <= '~'))) return null;
-        return new ApiProblem(ProblemKind.BadRequest,
-            $"The {KeyHeader} header must appear once and contain 1 to {MaxKeyLength} visible ASCII characters, such as a UUID.");
+        if (key is ['"', .. var inner, '"'])
+            key = inner;
+        if (
+            key is null
+            || (values.Count == 1 && key.Length is > 0 and <= MaxKeyLength && key.All(c => c is >= ' ' and <= '~'))
+        )
+            return null;
+        return new ApiProblem(
+            ProblemKind.BadRequest,
+            $"The {KeyHeader} header must appear once and contain 1 to {MaxKeyLength} visible ASCII characters, such as a UUID."
+        );
     }
 
     private static JsonReply ToStartedReply(HttpContext http, ExecutionId execution)

@@ -13,41 +13,71 @@ internal static class ScheduleApi
     internal const int DefaultCount = 10;
     internal const int MaxCount = 1000;
 
-    internal static readonly Parameter Count = Parameter.Number("count", "Maximum number of due times to return.", DefaultCount, 1, MaxCount);
-    internal static readonly Parameter From = Parameter.Time("from", "Return due times after this time. Defaults to now.", "2026-11-24T07:00:00Z");
+    internal static readonly Parameter Count = Parameter.Number(
+        "count",
+        "Maximum number of due times to return.",
+        DefaultCount,
+        1,
+        MaxCount
+    );
+    internal static readonly Parameter From = Parameter.Time(
+        "from",
+        "Return due times after this time. Defaults to now.",
+        "2026-11-24T07:00:00Z"
+    );
 
     // The job name to use when the request has none. It affects only the value of 'H'.
     internal static readonly JobId DefaultName = JobId.Of("preview");
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/schedule/preview", Preview).Needs(Right.See)
+        api.MapGet("/schedule/preview", Preview)
+            .Needs(Right.See)
             .Describe("previewSchedule", "Returns the next due times of any schedule, without creating a job.")
             .WithParameters(
-                Parameter.FreeText("schedule", "A schedule, in the same syntax as in a job document.", "0 3 * * MON-FRI") with { Required = true },
+                Parameter.FreeText(
+                    "schedule",
+                    "A schedule, in the same syntax as in a job document.",
+                    "0 3 * * MON-FRI"
+                ) with
+                {
+                    Required = true,
+                },
                 Parameter.FreeText("timezone", "An IANA time zone. Defaults to UTC.", "Europe/Berlin"),
                 Parameter.FreeText("name", "The job name, which determines the value of `H`.", "backup"),
                 Count,
-                From)
+                From
+            )
             .Returns(200, "SchedulePreview");
-        api.MapGet("/jobs/{name}/next", ListDueTimesAsync).Needs(Right.See)
+        api.MapGet("/jobs/{name}/next", ListDueTimesAsync)
+            .Needs(Right.See)
             .Describe("listDueTimes", "Returns the job's next due times, with its calendars applied.")
             .WithParameters(Count, From)
             .ReturnsList("DueTime")
             .ReturnsProblems(ProblemKind.JobNotFound);
     }
 
-    private static async Task<IResult> ListDueTimesAsync(HttpContext http, string name, IDcronClient client, TimeProvider clock)
+    private static async Task<IResult> ListDueTimesAsync(
+        HttpContext http,
+        string name,
+        IDcronClient client,
+        TimeProvider clock
+    )
     {
-        if (PathNames.Validate(name, out JobId job) is { } badName) return badName;
+        if (PathNames.Validate(name, out JobId job) is { } badName)
+            return badName;
         var query = new QueryReader(http.Request, "count", "from");
         var count = query.GetNumber("count", DefaultCount, 1, MaxCount);
         var from = query.GetTime("from") ?? clock.GetUtcNow();
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
 
-        if (await client.FindJobAsync(job, http.RequestAborted) is not { } view) return ApiProblem.NotFound(job);
+        if (await client.FindJobAsync(job, http.RequestAborted) is not { } view)
+            return ApiProblem.NotFound(job);
         var definition = view.Definition;
-        return JsonReply.List(NextDueTimes(definition.NextDue, from, count, http.RequestAborted).Select(view.DueTimeAt));
+        return JsonReply.List(
+            NextDueTimes(definition.NextDue, from, count, http.RequestAborted).Select(view.DueTimeAt)
+        );
     }
 
     private static IResult Preview(HttpContext http, TimeProvider clock)
@@ -60,25 +90,36 @@ internal static class ScheduleApi
         var from = query.GetTime("from") ?? clock.GetUtcNow();
         Schedule? schedule = null;
         if (text.Length > 0 && !ScheduleParser.TryParse(text, zone, name, out schedule, out var problems))
-            foreach (var problem in problems) query.AddError(problem.Field, problem.Message, problem.Example);
+            foreach (var problem in problems)
+                query.AddError(problem.Field, problem.Message, problem.Example);
 
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is { } refusal)
+            return refusal;
         var due = NextDueTimes(schedule!.Next, from, count, http.RequestAborted);
-        return JsonReply.Streamed(new SchedulePreviewResponse(schedule.Text, schedule.TimeZone ?? "UTC", from, due, Next: null)
-        {
-            Warnings = [.. JobWarnings.ForSchedule(schedule)],
-        });
+        return JsonReply.Streamed(
+            new SchedulePreviewResponse(schedule.Text, schedule.TimeZone ?? "UTC", from, due, Next: null)
+            {
+                Warnings = [.. JobWarnings.ForSchedule(schedule)],
+            }
+        );
     }
 
     private static JobId ReadName(QueryReader query)
     {
-        if (query.GetText("name") is not { } text) return DefaultName;
-        if (JobId.TryOf(text, out var name)) return name;
+        if (query.GetText("name") is not { } text)
+            return DefaultName;
+        if (JobId.TryOf(text, out var name))
+            return name;
         query.AddError("name", "must be " + JobId.WhyInvalid(text), "nightly-backup");
         return DefaultName;
     }
 
-    internal static ImmutableArray<DateTimeOffset> NextDueTimes(Func<DateTimeOffset, DateTimeOffset?> nextAfter, DateTimeOffset after, int count, CancellationToken cancel)
+    internal static ImmutableArray<DateTimeOffset> NextDueTimes(
+        Func<DateTimeOffset, DateTimeOffset?> nextAfter,
+        DateTimeOffset after,
+        int count,
+        CancellationToken cancel
+    )
     {
         var due = ImmutableArray.CreateBuilder<DateTimeOffset>();
         while (due.Count < count && !cancel.IsCancellationRequested && nextAfter(after) is { } next)

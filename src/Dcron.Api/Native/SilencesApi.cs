@@ -12,62 +12,93 @@ internal static class SilencesApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapPost("/alerts/acknowledge", AcknowledgeAsync).Needs(Right.Operate)
-            .Describe("acknowledgeAlerts", "Acknowledges the firing alerts of a job or node, which stops their reminders. The list is empty if none is firing.")
+        api.MapPost("/alerts/acknowledge", AcknowledgeAsync)
+            .Needs(Right.Operate)
+            .Describe(
+                "acknowledgeAlerts",
+                "Acknowledges the firing alerts of a job or node, which stops their reminders. The list is empty if none is firing."
+            )
             .WithBody("AcknowledgeRequest")
             .ReturnsList("Alert")
             .ReturnsProblems(ProblemKind.ClusterRefused);
-        api.MapPost("/alerts/unacknowledge", UnacknowledgeAsync).Needs(Right.Operate)
+        api.MapPost("/alerts/unacknowledge", UnacknowledgeAsync)
+            .Needs(Right.Operate)
             .Describe("unacknowledgeAlerts", "Removes the acknowledgement from the firing alerts of a job or node.")
             .WithBody("UnacknowledgeRequest")
             .ReturnsList("Alert")
             .ReturnsProblems(ProblemKind.ClusterRefused);
-        api.MapGet("/silences", ListAsync).Needs(Right.See)
+        api.MapGet("/silences", ListAsync)
+            .Needs(Right.See)
             .Describe("listSilences", "Lists the active silences.")
             .ReturnsList("Silence");
-        api.MapPost("/silences", AddAsync).Needs(Right.Operate)
-            .Describe("createSilence", "Holds back the notifications of matching alerts until a given time. A caller's label restrictions are added to it.")
+        api.MapPost("/silences", AddAsync)
+            .Needs(Right.Operate)
+            .Describe(
+                "createSilence",
+                "Holds back the notifications of matching alerts until a given time. A caller's label restrictions are added to it."
+            )
             .WithBody("SilenceRequest")
             .Returns(201, "Silence", "The silence was created.")
             .ReturnsProblems(ProblemKind.ClusterRefused);
-        api.MapDelete("/silences/{id}", RemoveAsync).Needs(Right.Operate)
+        api.MapDelete("/silences/{id}", RemoveAsync)
+            .Needs(Right.Operate)
             .Describe("deleteSilence", "Ends a silence early. Alerts that are still firing are then notified.")
             .Returns(200, "Silence")
             .ReturnsProblems(ProblemKind.SilenceNotFound, ProblemKind.ClusterRefused);
     }
 
-    private static Task<IResult> AcknowledgeAsync(HttpContext http, SilenceService service) => SetAcknowledgedAsync(http, service, acknowledges: true);
+    private static Task<IResult> AcknowledgeAsync(HttpContext http, SilenceService service) =>
+        SetAcknowledgedAsync(http, service, acknowledges: true);
 
-    private static Task<IResult> UnacknowledgeAsync(HttpContext http, SilenceService service) => SetAcknowledgedAsync(http, service, acknowledges: false);
+    private static Task<IResult> UnacknowledgeAsync(HttpContext http, SilenceService service) =>
+        SetAcknowledgedAsync(http, service, acknowledges: false);
 
     private static async Task<IResult> SetAcknowledgedAsync(HttpContext http, SilenceService service, bool acknowledges)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
-        var (note, body) = await NoteBody.ReadAsync(http.Request, acknowledges ? ["job", "node", "reason", "by"] : ["job", "node"]);
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        var (note, body) = await NoteBody.ReadAsync(
+            http.Request,
+            acknowledges ? ["job", "node", "reason", "by"] : ["job", "node"]
+        );
         var job = body["job"];
-var node = body["node"];
-        if (job is null == node is null) throw RefusalException.Invalid(new Problem("job", "or node is required, but not both", "backup"));
-        var alerts = await service.AcknowledgeAsync(job ?? node!, isNode: job is null, acknowledges ? note : null, http.RequestAborted);
+        var node = body["node"];
+        if (job is null == node is null)
+            throw RefusalException.Invalid(new Problem("job", "or node is required, but not both", "backup"));
+        var alerts = await service.AcknowledgeAsync(
+            job ?? node!,
+            isNode: job is null,
+            acknowledges ? note : null,
+            http.RequestAborted
+        );
         return JsonReply.List(alerts.Select(alert => alert.ToResponse()));
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, SilenceService service) =>
-        QueryReader.ValidateNoParameters(http.Request) ?? JsonReply.List((await service.ListAsync(http.RequestAborted)).Select(silence => silence.ToResponse()));
+        QueryReader.ValidateNoParameters(http.Request)
+        ?? JsonReply.List((await service.ListAsync(http.RequestAborted)).Select(silence => silence.ToResponse()));
 
     private static async Task<IResult> AddAsync(HttpContext http, SilenceService service)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody) return badBody;
+        if (body.Refusal is { } badBody)
+            return badBody;
         var request = SilenceDocument.Read(body.Root, out var problems);
         RefusalException.ThrowIfAny(problems);
-        return JsonReply.Create((await service.AddAsync(request, http.RequestAborted)).ToResponse(), StatusCodes.Status201Created);
+        return JsonReply.Create(
+            (await service.AddAsync(request, http.RequestAborted)).ToResponse(),
+            StatusCodes.Status201Created
+        );
     }
 
     private static async Task<IResult> RemoveAsync(HttpContext http, string id, SilenceService service)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+            return badBody;
         return JsonReply.Create((await service.RemoveAsync(id, http.RequestAborted)).ToResponse());
     }
 }

@@ -11,59 +11,102 @@ internal static class TokensApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/whoami", ShowCaller).Needs(Right.See)
+        api.MapGet("/whoami", ShowCaller)
+            .Needs(Right.See)
             .Describe("showCaller", "Returns the caller's identity and permissions.")
             .Returns(200, "Caller");
-        api.MapGet("/tokens", ListAsync).Needs(Right.OwnTokens)
-            .Describe("listTokens",
-                "Lists the caller's tokens and sessions, oldest first. Administrators see everyone's. Expired and revoked ones are listed for a week.")
+        api.MapGet("/tokens", ListAsync)
+            .Needs(Right.OwnTokens)
+            .Describe(
+                "listTokens",
+                "Lists the caller's tokens and sessions, oldest first. Administrators see everyone's. Expired and revoked ones are listed for a week."
+            )
             .ReturnsList("Token");
-        api.MapPost("/tokens", CreateAsync).Needs(Right.OwnTokens)
-            .Describe("createToken", """
+        api.MapPost("/tokens", CreateAsync)
+            .Needs(Right.OwnTokens)
+            .Describe(
+                "createToken",
+                """
                 Creates an API token with no more permissions than the caller. The token appears only in this response; the cluster stores a hash. If
                 a non-administrator authenticates with a token to create it, the new token stops working when that token expires or is revoked.
-                """)
+                """
+            )
             .WithBody("TokenRequest")
             .Returns(201, "Token")
             .ReturnsProblems(ProblemKind.TokenRefused);
-        api.MapDelete("/tokens/{id}", RevokeAsync).Needs(Right.OwnTokens)
-            .Describe("revokeToken", "Revokes a token and its sessions. Waits for every API node to confirm, and lists any that did not.")
+        api.MapDelete("/tokens/{id}", RevokeAsync)
+            .Needs(Right.OwnTokens)
+            .Describe(
+                "revokeToken",
+                "Revokes a token and its sessions. Waits for every API node to confirm, and lists any that did not."
+            )
             .Returns(200, "TokensRevoked")
             .ReturnsProblems(ProblemKind.TokenNotFound);
     }
 
     private static IResult ShowCaller(HttpContext http, CallerContext access)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         var caller = access.Demand(Right.See);
-        var rights = Enum.GetValues<Right>().Where(caller.HasRight).Select(right => JsonNamingPolicy.KebabCaseLower.ConvertName($"{right}"));
-        return JsonReply.Create(new CallerResponse(
-            caller.Kind.ToString().ToLowerInvariant(), caller.Name, caller.Role.ToName(), GetLabels(caller), caller.ExpiresAt, caller.TokenId, access.RemoteAddress,
-            [.. rights]));
+        var rights = Enum.GetValues<Right>()
+            .Where(caller.HasRight)
+            .Select(right => JsonNamingPolicy.KebabCaseLower.ConvertName($"{right}"));
+        return JsonReply.Create(
+            new CallerResponse(
+                caller.Kind.ToString().ToLowerInvariant(),
+                caller.Name,
+                caller.Role.ToName(),
+                GetLabels(caller),
+                caller.ExpiresAt,
+                caller.TokenId,
+                access.RemoteAddress,
+                [.. rights]
+            )
+        );
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, TokenService service, TimeProvider clock)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         return JsonReply.List((await service.ListAsync(http.RequestAborted)).Select(token => ToResponse(token, clock)));
     }
 
     private static async Task<IResult> CreateAsync(HttpContext http, TokenService service, TimeProvider clock)
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody) return badBody;
-        if (TokenRequest.Read(body.Root, out var problems) is not { } request) return ApiProblem.InvalidDocument(problems);
-        var issued = await service.CreateAsync(request.Name, request.Role, request.Labels, request.Lasts, http.RequestAborted);
+        if (body.Refusal is { } badBody)
+            return badBody;
+        if (TokenRequest.Read(body.Root, out var problems) is not { } request)
+            return ApiProblem.InvalidDocument(problems);
+        var issued = await service.CreateAsync(
+            request.Name,
+            request.Role,
+            request.Labels,
+            request.Lasts,
+            http.RequestAborted
+        );
         return JsonReply.Create(ToResponse(issued.Token, clock, issued.Text), StatusCodes.Status201Created);
     }
 
-    private static async Task<IResult> RevokeAsync(HttpContext http, string id, TokenService service, TimeProvider clock)
+    private static async Task<IResult> RevokeAsync(
+        HttpContext http,
+        string id,
+        TokenService service,
+        TimeProvider clock
+    )
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+            return badBody;
         var answer = await service.RevokeAsync(id, http.RequestAborted);
-        return JsonReply.Create(new TokensRevokedResponse([.. answer.Tokens.Select(token => ToResponse(token, clock))], answer.Unreached));
+        return JsonReply.Create(
+            new TokensRevokedResponse([.. answer.Tokens.Select(token => ToResponse(token, clock))], answer.Unreached)
+        );
     }
 
     private static TokenResponse ToResponse(AccessToken token, TimeProvider clock, string? text = null)
@@ -72,8 +115,19 @@ internal static class TokensApi
         var invalidState = token.RevokedAt is null ? "expired" : "revoked";
         var state = token.IsValidAt(clock.GetUtcNow()) ? "valid" : invalidState;
         return new(
-            text, token.Id, TokenFactory.KindOf(token.Use), caller.Name, caller.Role.ToName(), GetLabels(caller), caller.ExpiresAt, state,
-            token.Maker, token.CreatedAt, token.LastUsedAt, token.RevokedAt);
+            text,
+            token.Id,
+            TokenFactory.KindOf(token.Use),
+            caller.Name,
+            caller.Role.ToName(),
+            GetLabels(caller),
+            caller.ExpiresAt,
+            state,
+            token.Maker,
+            token.CreatedAt,
+            token.LastUsedAt,
+            token.RevokedAt
+        );
     }
 
     private static Dictionary<string, string> GetLabels(Caller caller) =>

@@ -11,15 +11,24 @@ namespace Dcron.Api.Native;
 /// <summary>Explains why a job did or did not run.</summary>
 internal static class WhyApi
 {
-    public static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, JobWarner warner, TimeProvider clock)
+    public static async Task<IResult> ShowAsync(
+        HttpContext http,
+        string name,
+        IDcronClient client,
+        JobWarner warner,
+        TimeProvider clock
+    )
     {
-        if (PathNames.Validate(name, out JobId job) is { } badName) return badName;
+        if (PathNames.Validate(name, out JobId job) is { } badName)
+            return badName;
         var query = new QueryReader(http.Request, "at", "from", "to");
         var question = new WhyQuestion(query.GetTime("at"), query.GetTime("from"), query.GetTime("to"));
         if (query.Refusal is null && question.At is not null && (question.From ?? question.To) is not null)
             query.AddError("at", "cannot be combined with 'from' or 'to'");
-        if (query.Refusal is null && question.From > (question.To ?? clock.GetUtcNow())) query.AddError("from", "must not be after 'to', which defaults to now");
-        if (query.Refusal is { } refusal) return refusal;
+        if (query.Refusal is null && question.From > (question.To ?? clock.GetUtcNow()))
+            query.AddError("from", "must not be after 'to', which defaults to now");
+        if (query.Refusal is { } refusal)
+            return refusal;
 
         try
         {
@@ -34,10 +43,18 @@ internal static class WhyApi
         }
     }
 
-    private static WhyResponse ToResponse(WhyAnswer answer, JobBlockers blockers) => new(
-        answer.Job.Definition.Name.Value, answer.Job.Definition.Schedule.Text, answer.Job.Definition.Schedule.TimeZone ?? "UTC", answer.Next, answer.Now,
-        answer.At, answer.NothingDue, [.. answer.Entries.Select(entry => entry.ToResponse())])
-    {
-        Finding = JobFindings.Evaluate(answer.Job, blockers.Find(answer.Job))?.Finding.ToResponse(),
-    };
+    private static WhyResponse ToResponse(WhyAnswer answer, JobBlockers blockers) =>
+        new(
+            answer.Job.Definition.Name.Value,
+            answer.Job.Definition.Schedule.Text,
+            answer.Job.Definition.Schedule.TimeZone ?? "UTC",
+            answer.Next,
+            answer.Now,
+            answer.At,
+            answer.NothingDue,
+            [.. answer.Entries.Select(entry => entry.ToResponse())]
+        )
+        {
+            Finding = JobFindings.Evaluate(answer.Job, blockers.Find(answer.Job))?.Finding.ToResponse(),
+        };
 }

@@ -13,71 +13,145 @@ public static class DcronPalette
 {
     private static readonly OpsArgument Job = new("job", "-j", "job name");
 
-    public static OpsPalette Create(IDcronClient client, NodeService nodes) => new("dcron", "manage jobs",
-    [
-        new OpsCommand("jobs", "list all jobs with their state and next due time", [], (_, cancel) => ListAsync(client, cancel)).Needs(Right.See),
-        OpsCommand.Create("run", "run a job now", (values, cancel) => RunAsync(client, values, cancel), Job).Needs(Right.Operate),
-        OpsCommand.Create(
-            "pause",
-            "pause a job until it is resumed",
-            (values, cancel) => SendCommandAsync(client, new JobCommand.Pause(ParseJob(values), values.Find("reason") ?? "") { By = "ops" }, "paused", cancel),
-            Job,
-            new OpsArgument("reason", "-r", "reason for the pause", Required: false)).Needs(Right.Operate),
-        OpsCommand.Create("resume", "resume a paused job", (values, cancel) => SendCommandAsync(client, new JobCommand.Resume(ParseJob(values)), "resumed", cancel), Job)
-            .Needs(Right.Operate),
-        OpsCommand.Create(
-            "why",
-            "show a job's recent due times and anything that prevents it from running",
-            (values, cancel) => ExplainAsync(client, ParseJob(values), cancel),
-            Job).Needs(Right.See),
-        OpsCommand.Create("leader", "show the active scheduler", async (_, cancel) => [(await client.ShowClusterAsync(cancel)).SchedulerNode]).Needs(Right.See),
-        .. MemberCommands.DrainCommands(client, nodes),
-    ]);
+    public static OpsPalette Create(IDcronClient client, NodeService nodes) =>
+        new(
+            "dcron",
+            "manage jobs",
+            [
+                new OpsCommand("jobs", "list all jobs with their state and next due time", [], (_, cancel) =>
+                    ListAsync(client, cancel)
+                ).Needs(Right.See),
+                OpsCommand
+                    .Create("run", "run a job now", (values, cancel) => RunAsync(client, values, cancel), Job)
+                    .Needs(Right.Operate),
+                OpsCommand
+                    .Create(
+                        "pause",
+                        "pause a job until it is resumed",
+                        (values, cancel) =>
+                            SendCommandAsync(
+                                client,
+                                new JobCommand.Pause(ParseJob(values), values.Find("reason") ?? "") { By = "ops" },
+                                "paused",
+                                cancel
+                            ),
+                        Job,
+                        new OpsArgument("reason", "-r", "reason for the pause", Required: false)
+                    )
+                    .Needs(Right.Operate),
+                OpsCommand
+                    .Create(
+                        "resume",
+                        "resume a paused job",
+                        (values, cancel) =>
+                            SendCommandAsync(client, new JobCommand.Resume(ParseJob(values)), "resumed", cancel),
+                        Job
+                    )
+                    .Needs(Right.Operate),
+                OpsCommand
+                    .Create(
+                        "why",
+                        "show a job's recent due times and anything that prevents it from running",
+                        (values, cancel) => ExplainAsync(client, ParseJob(values), cancel),
+                        Job
+                    )
+                    .Needs(Right.See),
+                OpsCommand
+                    .Create("leader", "show the active scheduler", async (_, cancel) =>
+                        [(await client.ShowClusterAsync(cancel)).SchedulerNode]
+                    )
+                    .Needs(Right.See),
+                .. MemberCommands.DrainCommands(client, nodes),
+            ]
+        );
 
     private static JobId ParseJob(OpsValues values) =>
         JobId.TryOf(values["job"], out var job)
             ? job
-            : throw new OpsRefusedException($"'{values["job"]}' is not a valid job name: it must be {JobId.WhyInvalid(values["job"])}.");
+            : throw new OpsRefusedException(
+                $"'{values["job"]}' is not a valid job name: it must be {JobId.WhyInvalid(values["job"])}."
+            );
 
-    private static async IAsyncEnumerable<string> ListAsync(IDcronClient client, [EnumeratorCancellation] CancellationToken cancel)
+    private static async IAsyncEnumerable<string> ListAsync(
+        IDcronClient client,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
-        for (JobId? after = null; ;)
+        for (JobId? after = null; ; )
         {
             var page = await client.ListJobsAsync(after, Parameter.MaxLimit, cancel);
-            foreach (var line in OpsTable.Format(["JOB", "SCHEDULE", "STATE", "NEXT DUE"], page.Items.Select(ToRow)).Skip(after is null ? 0 : 1)) yield return line;
-            if (page.Next is null || page.Items.IsEmpty) yield break;
+            foreach (
+                var line in OpsTable
+                    .Format(["JOB", "SCHEDULE", "STATE", "NEXT DUE"], page.Items.Select(ToRow))
+                    .Skip(after is null ? 0 : 1)
+            )
+                yield return line;
+            if (page.Next is null || page.Items.IsEmpty)
+                yield break;
             after = page.Items[^1].Definition.Name;
         }
     }
 
     private static string[] ToRow(JobView job) =>
-        [job.Definition.Name.Value, job.Definition.Schedule.Text, job.State, job.Next.IsEmpty ? "" : FormatTime(job.Next[0])];
+        [
+            job.Definition.Name.Value,
+            job.Definition.Schedule.Text,
+            job.State,
+            job.Next.IsEmpty ? "" : FormatTime(job.Next[0]),
+        ];
 
-    private static async Task<IEnumerable<string>> RunAsync(IDcronClient client, OpsValues values, CancellationToken cancel)
+    private static async Task<IEnumerable<string>> RunAsync(
+        IDcronClient client,
+        OpsValues values,
+        CancellationToken cancel
+    )
     {
         var run = new JobCommand.Run(ParseJob(values), RunSuffix.Manual()) { By = "ops" };
         var reply = await SchedulerUnavailableException.SendOnceAsync(
             () => client.SendAsync(run, cancel),
-            $"Job '{run.Job}' may or may not have started, so retrying could run it twice. Check 'dcron job history {run.Job}' first.");
-        return reply is JobReply.RunAccepted accepted ? [accepted.Execution.ToString()] : throw RefusalException.FromReply(reply);
+            $"Job '{run.Job}' may or may not have started, so retrying could run it twice. Check 'dcron job history {run.Job}' first."
+        );
+        return reply is JobReply.RunAccepted accepted
+            ? [accepted.Execution.ToString()]
+            : throw RefusalException.FromReply(reply);
     }
 
-    private static async Task<IEnumerable<string>> SendCommandAsync(IDcronClient client, JobCommand command, string done, CancellationToken cancel)
+    private static async Task<IEnumerable<string>> SendCommandAsync(
+        IDcronClient client,
+        JobCommand command,
+        string done,
+        CancellationToken cancel
+    )
     {
-        if (await client.SendAsync(command, cancel) is var reply && reply is not JobReply.Accepted accepted) throw RefusalException.FromReply(reply);
+        if (await client.SendAsync(command, cancel) is var reply && reply is not JobReply.Accepted accepted)
+            throw RefusalException.FromReply(reply);
         string[] lines = [$"{done} {command.Job}"];
         return accepted.Unreached.Count == 0
             ? lines
-            : [.. lines, $"not confirmed by {string.Join(", ", accepted.Unreached)}: armed attempts and watched crontab lines may still start there"];
+            :
+            [
+                .. lines,
+                $"not confirmed by {string.Join(", ", accepted.Unreached)}: armed attempts and watched crontab lines may still start there",
+            ];
     }
 
-    private static async Task<IEnumerable<string>> ExplainAsync(IDcronClient client, JobId job, CancellationToken cancel)
+    private static async Task<IEnumerable<string>> ExplainAsync(
+        IDcronClient client,
+        JobId job,
+        CancellationToken cancel
+    )
     {
-        var answer = await client.ExplainRunsAsync(job, new WhyQuestion(null, null, null), cancel) ?? throw RefusalException.NotFound(job);
+        var answer = await client.ExplainRunsAsync(job, new WhyQuestion(null, null, null), cancel)
+            ?? throw RefusalException.NotFound(job);
         var rows = answer.Entries.Select(e => (string[])[FormatTime(e.Due), e.Outcome, e.Node ?? "", e.Reason]);
-        var table = answer.Entries.IsEmpty ? ["no due times yet"] : OpsTable.Format(["DUE", "OUTCOME", "NODE", "WHY"], rows);
+        var table = answer.Entries.IsEmpty
+            ? ["no due times yet"]
+            : OpsTable.Format(["DUE", "OUTCOME", "NODE", "WHY"], rows);
         // Earlier releases stored reasons with control characters, which a terminal would interpret.
-        return answer.Now.Select(reason => "now: " + reason).Concat(table).Select(line => OperatorNote.Sanitize(line, line.Length));
+        return answer
+            .Now.Select(reason => "now: " + reason)
+            .Concat(table)
+            .Select(line => OperatorNote.Sanitize(line, line.Length));
     }
 
     private static string FormatTime(DateTimeOffset time) => Instants.Text(time);

@@ -5,13 +5,32 @@ internal static class LogPalette
 {
     private const int DefaultPeekLines = 50;
 
-    public static OpsPalette Create(LogRing log) => new("log", "read this node's log",
-    [
-        OpsCommand.Create(
-            "peek",
-            $"show the most recent lines (default {DefaultPeekLines})",
-            (values, cancel) => Task.FromResult(log.ReadAfter(log.LastNumber - values.GetNumber("lines", DefaultPeekLines, LogRing.Capacity), LogRing.Capacity, out _, out _).Select(line => line.Text)),
-            new OpsArgument("lines", "-n", "number of lines", Required: false)),
-        new OpsCommand("tail", "follow the log", [], (_, cancel) => OpsTail.FollowAsync(log, log.LastNumber, line => line.Text, cancel)) { IsEndless = true },
-    ]);
+    public static OpsPalette Create(LogRing log) =>
+        new(
+            "log",
+            "read this node's log",
+            [
+                OpsCommand.Create(
+                    "peek",
+                    $"show the most recent lines (default {DefaultPeekLines})",
+                    (values, cancel) =>
+                        Task.FromResult(
+                            log.ReadAfter(
+                                    log.LastNumber - values.GetNumber("lines", DefaultPeekLines, LogRing.Capacity),
+                                    LogRing.Capacity,
+                                    out _,
+                                    out _
+                                )
+                                .Select(line => line.Text)
+                        ),
+                    new OpsArgument("lines", "-n", "number of lines", Required: false)
+                ),
+                new OpsCommand("tail", "follow the log", [], (_, cancel) =>
+                    OpsTail.FollowAsync(log, log.LastNumber, line => line.Text, cancel)
+                )
+                {
+                    IsEndless = true,
+                },
+            ]
+        );
 }

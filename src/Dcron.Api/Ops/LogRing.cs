@@ -6,7 +6,9 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>Keeps this node's latest log lines, with passwords masked, for operators who cannot read its standard output.</summary>
+/// <summary>
+/// Keeps this node's latest log lines, with passwords masked, for operators who cannot read its standard output.
+/// </summary>
 public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
 {
     public const int Capacity = 1000;
@@ -14,7 +16,10 @@ public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
     // Exception texts can be very long.
     private const int MaxLineLength = 4000;
 
-    private readonly MessageTemplateTextFormatter formatter = new("{Level:u3} {Message:lj}{NewLine}{Exception}", CultureInfo.InvariantCulture);
+    private readonly MessageTemplateTextFormatter formatter = new(
+        "{Level:u3} {Message:lj}{NewLine}{Exception}",
+        CultureInfo.InvariantCulture
+    );
 
     public void Emit(LogEvent logEvent)
     {
@@ -22,7 +27,9 @@ public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
         text.Write($"{Instants.TextInMilliseconds(logEvent.Timestamp)} ");
         formatter.Format(logEvent, text);
         var line = Redaction.HideInText(text.ToString().TrimEnd());
-        Add([line.Length > MaxLineLength ? line[..MaxLineLength] + "..." : line], (number, one) => new LogLine(number, one));
+        Add([line.Length > MaxLineLength ? line[..MaxLineLength] + "..." : line], (number, one) =>
+            new LogLine(number, one)
+        );
     }
 }
 

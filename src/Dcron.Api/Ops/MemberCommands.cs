@@ -4,55 +4,110 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>Ops commands that change membership or drain nodes. Unsafe requests are rejected; only <c>dcron cluster ... --force</c> overrides that.</summary>
+/// <summary>
+/// Ops commands that change membership or drain nodes. Unsafe requests are rejected; only <c>dcron cluster ...
+/// --force</c> overrides that.
+/// </summary>
 internal static class MemberCommands
 {
     private static readonly OpsArgument Node = new("node", "-n", "node name");
     private static readonly OpsArgument Reason = new("reason", "-r", "reason for the action", Required: false);
 
     public static ImmutableArray<OpsCommand> MembershipCommands(NodeService nodes) =>
-    [
-        OpsCommand.Create(
-            "join",
-            "join another node's cluster, if this node has not discovered one",
-            (values, cancel) => JoinAsync(nodes, values["address"], cancel),
-            new OpsArgument("address", "-a", "host:port of the other node")),
-        OpsCommand.Create("leave", "shut a node down gracefully and remove it", (values, cancel) => LeaveAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Create("down", "mark an unreachable node as down", (values, cancel) => DownAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Create("down-unreachable", "mark all unreachable nodes as down", (values, cancel) => DownAsync(nodes, values, cancel), Reason),
-    ];
+        [
+            OpsCommand.Create(
+                "join",
+                "join another node's cluster, if this node has not discovered one",
+                (values, cancel) => JoinAsync(nodes, values["address"], cancel),
+                new OpsArgument("address", "-a", "host:port of the other node")
+            ),
+            OpsCommand.Create(
+                "leave",
+                "shut a node down gracefully and remove it",
+                (values, cancel) => LeaveAsync(nodes, values, cancel),
+                Node,
+                Reason
+            ),
+            OpsCommand.Create(
+                "down",
+                "mark an unreachable node as down",
+                (values, cancel) => DownAsync(nodes, values, cancel),
+                Node,
+                Reason
+            ),
+            OpsCommand.Create(
+                "down-unreachable",
+                "mark all unreachable nodes as down",
+                (values, cancel) => DownAsync(nodes, values, cancel),
+                Reason
+            ),
+        ];
 
     public static ImmutableArray<OpsCommand> DrainCommands(IDcronClient client, NodeService nodes) =>
-    [
-        OpsCommand.Create("drain", "drain a node; running attempts will finish", (values, cancel) => DrainAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Create("undrain", "let a drained node accept work again", (values, cancel) => UndrainAsync(client, values["node"], cancel), Node),
-    ];
+        [
+            OpsCommand.Create(
+                "drain",
+                "drain a node; running attempts will finish",
+                (values, cancel) => DrainAsync(nodes, values, cancel),
+                Node,
+                Reason
+            ),
+            OpsCommand.Create(
+                "undrain",
+                "let a drained node accept work again",
+                (values, cancel) => UndrainAsync(client, values["node"], cancel),
+                Node
+            ),
+        ];
 
-    private static async Task<IEnumerable<string>> JoinAsync(NodeService nodes, string address, CancellationToken cancel)
+    private static async Task<IEnumerable<string>> JoinAsync(
+        NodeService nodes,
+        string address,
+        CancellationToken cancel
+    )
     {
         await nodes.JoinAsync(address, cancel);
         return [$"joining {address}; run 'cluster status' to check progress"];
     }
 
     // Unlike the HTTP API, this command succeeds for an unknown node, and scripts may rely on that.
-    private static async Task<IEnumerable<string>> UndrainAsync(IDcronClient client, string node, CancellationToken cancel) =>
+    private static async Task<IEnumerable<string>> UndrainAsync(
+        IDcronClient client,
+        string node,
+        CancellationToken cancel
+    ) =>
         [(await client.UndrainNodeAsync(node, cancel)).Drain is null ? $"{node} was not drained" : $"undrained {node}"];
 
-    private static async Task<IEnumerable<string>> LeaveAsync(NodeService nodes, OpsValues values, CancellationToken cancel)
+    private static async Task<IEnumerable<string>> LeaveAsync(
+        NodeService nodes,
+        OpsValues values,
+        CancellationToken cancel
+    )
     {
         await nodes.LeaveAsync(values["node"], CreateNote(values), force: false, cancel);
         return [$"{values["node"]} is leaving"];
     }
 
-    private static async Task<IEnumerable<string>> DownAsync(NodeService nodes, OpsValues values, CancellationToken cancel) =>
-        (await nodes.DownAsync(values.Find("node"), CreateNote(values), force: false, cancel)).Select(node => $"{node} is marked as down")
+    private static async Task<IEnumerable<string>> DownAsync(
+        NodeService nodes,
+        OpsValues values,
+        CancellationToken cancel
+    ) =>
+        (await nodes.DownAsync(values.Find("node"), CreateNote(values), force: false, cancel))
+            .Select(node => $"{node} is marked as down")
             .DefaultIfEmpty("all nodes are reachable");
 
-    private static async Task<IEnumerable<string>> DrainAsync(NodeService nodes, OpsValues values, CancellationToken cancel)
+    private static async Task<IEnumerable<string>> DrainAsync(
+        NodeService nodes,
+        OpsValues values,
+        CancellationToken cancel
+    )
     {
         var (_, pinned) = await nodes.DrainAsync(values["node"], CreateNote(values), cancel);
         var message = $"drained {values["node"]}; run 'cluster show' to see its remaining attempts";
-        return PinnedJobs.GetDrainWarning(values["node"], [.. (pinned ?? []).Select(job => job.Value)]) is { } warning ? [message, warning] : [message];
+        return PinnedJobs.GetDrainWarning(values["node"], [.. (pinned ?? []).Select(job => job.Value)]) is { } warning
+            ? [message, warning]
+            : [message];
     }
 
     private static OperatorNote CreateNote(OpsValues values) => new(values.Find("reason") ?? "", "ops");

@@ -14,10 +14,13 @@ internal static class OpsApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/ops", List).Needs(Right.See)
+        api.MapGet("/ops", List)
+            .Needs(Right.See)
             .Describe("listOpsCommands", "Lists the operator commands and their arguments, grouped into palettes.")
             .ReturnsList("OpsPalette");
-        api.MapPost("/ops", RunAsync).DisableRateLimiting().Needs(Right.See)
+        api.MapPost("/ops", RunAsync)
+            .DisableRateLimiting()
+            .Needs(Right.See)
             .Describe("runOpsCommand", "Runs an operator command and streams its human-readable output line by line.")
             .WithBody("OpsLine")
             .Returns(200, "OpsText", type: "text/plain")
@@ -28,9 +31,8 @@ internal static class OpsApi
     public static OpsConsole CreateConsole(IServiceProvider services)
     {
         var client = services.GetRequiredService<IDcronClient>();
-var nodes = services.GetRequiredService<NodeService>();
-        return new OpsConsole(
-        [
+        var nodes = services.GetRequiredService<NodeService>();
+        return new OpsConsole([
             ClusterPalette.Create(client, nodes, services.GetRequiredService<UpdateRing>()),
             DcronPalette.Create(client, nodes),
             ActorPalette.Create(services.GetService<ActorSystem>()),
@@ -41,12 +43,20 @@ var nodes = services.GetRequiredService<NodeService>();
     private static IResult List(HttpContext http, OpsConsole console) =>
         QueryReader.ValidateNoParameters(http.Request) ?? JsonReply.List(console.Palettes.Select(ToResponse));
 
-    private static async Task<IResult> RunAsync(HttpContext http, CallerContext access, OpsConsole console, IHostApplicationLifetime lifetime)
+    private static async Task<IResult> RunAsync(
+        HttpContext http,
+        CallerContext access,
+        OpsConsole console,
+        IHostApplicationLifetime lifetime
+    )
     {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
         var body = await TextMembers.ReadAsync(http.Request, "line");
-        if (body.Refusal is { } badBody) return badBody;
-        if (body["line"] is not { } line) return ApiProblem.InvalidDocument([new Problem("line", "is missing", "cluster show")]);
+        if (body.Refusal is { } badBody)
+            return badBody;
+        if (body["line"] is not { } line)
+            return ApiProblem.InvalidDocument([new Problem("line", "is missing", "cluster show")]);
         try
         {
             var (command, values) = console.Parse(line);
@@ -59,9 +69,21 @@ var nodes = services.GetRequiredService<NodeService>();
         }
     }
 
-    private static OpsPaletteResponse ToResponse(OpsPalette palette) => new(palette.Name, palette.Description, [.. palette.Commands.Select(ToResponse)]);
+    private static OpsPaletteResponse ToResponse(OpsPalette palette) =>
+        new(palette.Name, palette.Description, [.. palette.Commands.Select(ToResponse)]);
 
-    private static OpsCommandItem ToResponse(OpsCommand command) => new(
-        command.Name, command.Description, command.IsEndless,
-        [.. command.Arguments.Select(argument => new OpsArgumentItem(argument.Name, argument.Switch, argument.Description, argument.Required))]);
+    private static OpsCommandItem ToResponse(OpsCommand command) =>
+        new(
+            command.Name,
+            command.Description,
+            command.IsEndless,
+            [
+                .. command.Arguments.Select(argument => new OpsArgumentItem(
+                    argument.Name,
+                    argument.Switch,
+                    argument.Description,
+                    argument.Required
+                )),
+            ]
+        );
 }

@@ -14,12 +14,20 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
     public (OpsCommand Command, OpsValues Values) Parse(string line)
     {
         var words = SplitWords(line);
-        if (words is [] or [Help, ..]) return (CreateHelpCommand(words.ElementAtOrDefault(1)), new OpsValues(ImmutableDictionary<string, string>.Empty));
+        if (words is [] or [Help, ..])
+            return (
+                CreateHelpCommand(words.ElementAtOrDefault(1)),
+                new OpsValues(ImmutableDictionary<string, string>.Empty)
+            );
         var palette = GetPalette(words[0]);
         if (words.Length == 1)
-            throw new OpsRefusedException($"'{palette.Name}' requires a command: {string.Join(", ", palette.Commands.Select(c => c.Name))}.");
+            throw new OpsRefusedException(
+                $"'{palette.Name}' requires a command: {string.Join(", ", palette.Commands.Select(c => c.Name))}."
+            );
         var command = palette.Commands.FirstOrDefault(c => c.Name == words[1])
-            ?? throw new OpsRefusedException($"'{palette.Name}' has no command '{words[1]}'{Suggest(words[1], palette.Commands.Select(c => c.Name))}.");
+            ?? throw new OpsRefusedException(
+                $"'{palette.Name}' has no command '{words[1]}'{Suggest(words[1], palette.Commands.Select(c => c.Name))}."
+            );
         return (command, ParseArguments(palette, command, words.AsSpan()[2..]));
     }
 
@@ -28,7 +36,9 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
         try
         {
             var words = ShellWords.Split(line, out var cutAt);
-            return cutAt is null ? words : throw new OpsRefusedException($"Unexpected '{cutAt}'. Put it in quotes if it is part of a value.");
+            return cutAt is null
+                ? words
+                : throw new OpsRefusedException($"Unexpected '{cutAt}'. Put it in quotes if it is part of a value.");
         }
         catch (FormatException e)
         {
@@ -38,12 +48,16 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
 
     private OpsPalette GetPalette(string name) =>
         Palettes.FirstOrDefault(p => p.Name == name)
-            ?? throw new OpsRefusedException($"Unknown command group '{name}'{Suggest(name, Palettes.Select(p => p.Name))}.");
+        ?? throw new OpsRefusedException(
+            $"Unknown command group '{name}'{Suggest(name, Palettes.Select(p => p.Name))}."
+        );
 
     private static string Suggest(string word, IEnumerable<string> known)
     {
         var all = known.ToList();
-        return NearestWord.Find(word, all) is { } near ? $"; did you mean '{near}'?" : $"; available: {string.Join(", ", all)}";
+        return NearestWord.Find(word, all) is { } near
+            ? $"; did you mean '{near}'?"
+            : $"; available: {string.Join(", ", all)}";
     }
 
     private static OpsValues ParseArguments(OpsPalette palette, OpsCommand command, ReadOnlySpan<string> words)
@@ -52,22 +66,37 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
         for (var i = 0; i < words.Length; i++)
         {
             var word = words[i];
-            var named = command.Arguments.FirstOrDefault(a => a.Switch.Equals(word, StringComparison.OrdinalIgnoreCase) || "--" + a.Name == word);
-            if (named is not null && ++i == words.Length) throw UsageError($"Option {word} requires a value");
-            if (named is null && word.StartsWith('-')) throw UsageError($"Unknown option {word}");
-            var argument = named ?? command.Arguments.FirstOrDefault(a => !values.ContainsKey(a.Name)) ?? throw UsageError($"Unexpected argument '{word}'");
-            if (!values.TryAdd(argument.Name, words[i])) throw UsageError($"Option {word} is given twice");
+            var named = command.Arguments.FirstOrDefault(a =>
+                a.Switch.Equals(word, StringComparison.OrdinalIgnoreCase) || "--" + a.Name == word
+            );
+            if (named is not null && ++i == words.Length)
+                throw UsageError($"Option {word} requires a value");
+            if (named is null && word.StartsWith('-'))
+                throw UsageError($"Unknown option {word}");
+            var argument = named
+                ?? command.Arguments.FirstOrDefault(a => !values.ContainsKey(a.Name))
+                ?? throw UsageError($"Unexpected argument '{word}'");
+            if (!values.TryAdd(argument.Name, words[i]))
+                throw UsageError($"Option {word} is given twice");
         }
 
         foreach (var argument in command.Arguments)
-            if (argument.Required && !values.ContainsKey(argument.Name)) throw UsageError($"Missing argument '{argument.Name}'");
+            if (argument.Required && !values.ContainsKey(argument.Name))
+                throw UsageError($"Missing argument '{argument.Name}'");
         return new OpsValues(values);
 
         OpsRefusedException UsageError(string what) => new($"{what}. Usage: {FormatUsage(palette, command)}");
     }
 
     private static string FormatUsage(OpsPalette palette, OpsCommand command) =>
-        string.Join(' ', command.Arguments.Select(a => a.Required ? $"{a.Switch} {a.Name.ToUpperInvariant()}" : $"[{a.Switch} {a.Name.ToUpperInvariant()}]").Prepend($"{palette.Name} {command.Name}"));
+        string.Join(
+            ' ',
+            command
+                .Arguments.Select(a =>
+                    a.Required ? $"{a.Switch} {a.Name.ToUpperInvariant()}" : $"[{a.Switch} {a.Name.ToUpperInvariant()}]"
+                )
+                .Prepend($"{palette.Name} {command.Name}")
+        );
 
     private OpsCommand CreateHelpCommand(string? name)
     {
@@ -76,7 +105,9 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
         foreach (var palette in wanted)
         {
             lines.Add($"{palette.Name}: {palette.Description}");
-            var usages = palette.Commands.Select(command => (Usage: FormatUsage(palette, command), Command: command)).ToList();
+            var usages = palette
+                .Commands.Select(command => (Usage: FormatUsage(palette, command), Command: command))
+                .ToList();
             var width = usages.Max(u => u.Usage.Length) + 2;
             lines.AddRange(usages.Select(u => "  " + u.Usage.PadRight(width) + u.Command.Description));
         }

@@ -12,15 +12,27 @@ internal sealed class OpsOutputStream : IResult
     private OpsOutputStream(OpsCommand command, OpsValues values, CancellationTokenSource ended)
     {
         this.ended = ended;
-isEndless = command.IsEndless;
+        isEndless = command.IsEndless;
         lines = command.Run(values, ended.Token).GetAsyncEnumerator(ended.Token);
     }
 
-    /// <summary>Waits for the first line, unless the command is endless, so that an early error becomes a problem response instead of a truncated one.</summary>
+    /// <summary>
+    /// Waits for the first line, unless the command is endless, so that an early error becomes a problem response
+    /// instead of a truncated one.
+    /// </summary>
     /// <exception cref="OpsRefusedException">The command cannot be executed.</exception>
-    public static async Task<IResult> BeginAsync(OpsCommand command, OpsValues values, CancellationToken aborted, CancellationToken stopping)
+    public static async Task<IResult> BeginAsync(
+        OpsCommand command,
+        OpsValues values,
+        CancellationToken aborted,
+        CancellationToken stopping
+    )
     {
-        var answer = new OpsOutputStream(command, values, CancellationTokenSource.CreateLinkedTokenSource(aborted, stopping));
+        var answer = new OpsOutputStream(
+            command,
+            values,
+            CancellationTokenSource.CreateLinkedTokenSource(aborted, stopping)
+        );
         try
         {
             return answer.isEndless || await answer.lines.MoveNextAsync() ? answer : Results.Text("");
@@ -39,12 +51,15 @@ isEndless = command.IsEndless;
         response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
         try
         {
-            if (isEndless) await response.Body.FlushAsync(ended.Token);
-            else await response.WriteAsync(lines.Current + "\n", ended.Token);
+            if (isEndless)
+                await response.Body.FlushAsync(ended.Token);
+            else
+                await response.WriteAsync(lines.Current + "\n", ended.Token);
             while (await lines.MoveNextAsync())
             {
                 await response.WriteAsync(lines.Current + "\n", ended.Token);
-                if (isEndless) await response.Body.FlushAsync(ended.Token);
+                if (isEndless)
+                    await response.Body.FlushAsync(ended.Token);
             }
         }
         catch (SchedulerUnavailableException e)

@@ -5,9 +5,14 @@ namespace Dcron.Api.Ops;
 /// <summary>A group of ops commands, defined once for all clients. The term comes from Petabridge.Cmd.</summary>
 public sealed record OpsPalette(string Name, string Description, ImmutableArray<OpsCommand> Commands);
 
-/// <param name="Run">Streams the output lines. Throws <see cref="OpsRefusedException"/> if the command cannot be executed.</param>
-public sealed record OpsCommand(string Name, string Description, ImmutableArray<OpsArgument> Arguments,
-    Func<OpsValues, CancellationToken, IAsyncEnumerable<string>> Run)
+/// <param name="Run">Streams the output lines. Throws <see cref="OpsRefusedException"/> if the command cannot be
+/// executed.</param>
+public sealed record OpsCommand(
+    string Name,
+    string Description,
+    ImmutableArray<OpsArgument> Arguments,
+    Func<OpsValues, CancellationToken, IAsyncEnumerable<string>> Run
+)
 {
     /// <summary>Whether the command runs until the client disconnects.</summary>
     public bool IsEndless { get; init; }
@@ -18,16 +23,22 @@ public sealed record OpsCommand(string Name, string Description, ImmutableArray<
     public OpsCommand Needs(Right right) => this with { Right = right };
 
     /// <summary>Creates a command that returns all of its output at once.</summary>
-    public static OpsCommand Create(string name, string description, Func<OpsValues, CancellationToken, Task<IEnumerable<string>>> answer, params ImmutableArray<OpsArgument> arguments) =>
-        new(name, description, arguments, (values, cancel) => StreamLinesAsync(answer(values, cancel)));
+    public static OpsCommand Create(
+        string name,
+        string description,
+        Func<OpsValues, CancellationToken, Task<IEnumerable<string>>> answer,
+        params ImmutableArray<OpsArgument> arguments
+    ) => new(name, description, arguments, (values, cancel) => StreamLinesAsync(answer(values, cancel)));
 
     private static async IAsyncEnumerable<string> StreamLinesAsync(Task<IEnumerable<string>> answer)
     {
-        foreach (var line in await answer) yield return line;
+        foreach (var line in await answer)
+            yield return line;
     }
 }
 
-/// <param name="Switch">An option such as <c>-j</c>, followed by the value. Values without one are matched by position.</param>
+/// <param name="Switch">An option such as <c>-j</c>, followed by the value. Values without one are matched by
+/// position.</param>
 public sealed record OpsArgument(string Name, string Switch, string Description, bool Required = true);
 
 /// <summary>The argument values of one command invocation.</summary>
@@ -42,8 +53,11 @@ public sealed class OpsValues(IReadOnlyDictionary<string, string> values)
     /// <exception cref="OpsRefusedException">The value is not a number from 1 to <paramref name="most"/>.</exception>
     public int GetNumber(string name, int otherwise, int most)
     {
-        if (Find(name) is not { } text) return otherwise;
-        return int.TryParse(text, out var number) && number >= 1 && number <= most ? number : throw new OpsRefusedException($"{name} must be a number from 1 to {most}, not '{text}'.");
+        if (Find(name) is not { } text)
+            return otherwise;
+        return int.TryParse(text, out var number) && number >= 1 && number <= most
+            ? number
+            : throw new OpsRefusedException($"{name} must be a number from 1 to {most}, not '{text}'.");
     }
 }
 

@@ -7,6 +7,9 @@ internal static class OpsTable
     {
         List<string[]> all = [headings, .. rows];
         var widths = headings.Select((_, column) => all.Max(row => row[column].Length)).ToArray();
-        return all.Select(row => string.Join("  ", row.Select((cell, column) => (cell.Length == 0 ? "-" : cell).PadRight(widths[column]))).TrimEnd());
+        return all.Select(row =>
+            string.Join("  ", row.Select((cell, column) => (cell.Length == 0 ? "-" : cell).PadRight(widths[column])))
+                .TrimEnd()
+        );
     }
 }

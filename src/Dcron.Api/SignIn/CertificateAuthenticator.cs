@@ -6,11 +6,20 @@ using Dcron.Core.Trust;
 namespace Dcron.Api.SignIn;
 
 /// <summary>Authenticates a user by a client certificate from the CA that is configured for users.</summary>
-internal sealed class CertificateAuthenticator(ClientCertificateSettings settings, NodeOrigin site, TimeProvider clock) : IAuthenticator
+internal sealed class CertificateAuthenticator(ClientCertificateSettings settings, NodeOrigin site, TimeProvider clock)
+    : IAuthenticator
 {
-    private static readonly Dictionary<string, string> Attributes = new() { ["2.5.4.3"] = "CN", ["2.5.4.10"] = "O", ["2.5.4.11"] = "OU" };
+    private static readonly Dictionary<string, string> Attributes = new()
+    {
+        ["2.5.4.3"] = "CN",
+        ["2.5.4.10"] = "O",
+        ["2.5.4.11"] = "OU",
+    };
 
-    /// <summary>Makes the TLS handshake accept any client certificate, or none. Validation happens per request, where the error response can give the reason.</summary>
+    /// <summary>
+    /// Makes the TLS handshake accept any client certificate, or none. Validation happens per request, where the error
+    /// response can give the reason.
+    /// </summary>
     public static void RequestClientCertificate(SslServerAuthenticationOptions handshake)
     {
         handshake.ClientCertificateRequired = true;
@@ -26,26 +35,48 @@ internal sealed class CertificateAuthenticator(ClientCertificateSettings setting
     }
 
     public ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http) =>
-        new(http.Connection.ClientCertificate is { } shown && !site.IsCrossOrigin(http.Request) ? Authenticate(shown) : null);
+        new(
+            http.Connection.ClientCertificate is { } shown && !site.IsCrossOrigin(http.Request)
+                ? Authenticate(shown)
+                : null
+        );
 
     private AuthenticationResult Authenticate(X509Certificate2 certificate)
     {
         var name = Chains.NameOf(certificate);
         if (WhyInvalid(certificate) is { } problem)
-            return AuthenticationResult.Refused($"The client '{name}' could not be authenticated: {problem}. Use another certificate or an API token.");
-        var groups = certificate.SubjectName.EnumerateRelativeDistinguishedNames()
+            return AuthenticationResult.Refused(
+                $"The client '{name}' could not be authenticated: {problem}. Use another certificate or an API token."
+            );
+        var groups = certificate
+            .SubjectName.EnumerateRelativeDistinguishedNames()
             .Where(part => !part.HasMultipleElements && Attributes.ContainsKey(part.GetSingleElementType().Value!))
             .Select(part => $"{Attributes[part.GetSingleElementType().Value!]}={part.GetSingleElementValue()}")
             .ToList();
         return settings.Roles.FindGrants(groups) is [var grant, ..]
-            ? AuthenticationResult.Success(grant.ToCaller(CallerKind.Certificate, name, certificate.Subject) with { ExpiresAt = Chains.ValidUntil(certificate) })
+            ? AuthenticationResult.Success(
+                grant.ToCaller(CallerKind.Certificate, name, certificate.Subject) with
+                {
+                    ExpiresAt = Chains.ValidUntil(certificate),
+                }
+            )
             : AuthenticationResult.Refused(settings.Roles.ExplainNoRole(name, "the certificate's subject", groups));
     }
 
     private string? WhyInvalid(X509Certificate2 certificate)
     {
-        if (Chains.Validate(certificate, settings.Authorities.Where(Chains.IsRoot), settings.Authorities, clock.GetUtcNow()) is { } problem) return problem;
-        if (settings.Revoked.Contains(ClientCertificateSettings.NormalizeSerial(certificate.SerialNumber))) return "its certificate is revoked";
+        if (
+            Chains.Validate(
+                certificate,
+                settings.Authorities.Where(Chains.IsRoot),
+                settings.Authorities,
+                clock.GetUtcNow()
+            ) is
+            { } problem
+        )
+            return problem;
+        if (settings.Revoked.Contains(ClientCertificateSettings.NormalizeSerial(certificate.SerialNumber)))
+            return "its certificate is revoked";
         var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
         // Node certificates have both usages. That keeps them out even if one corporate CA signs for nodes and users.
         return uses?[Chains.ClientAuthOid.Value!] is null || uses[Chains.ServerAuthOid.Value!] is not null

@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>A user's claims from an identity provider. The first document that contains a claim supplies its value.</summary>
+/// <summary>
+/// A user's claims from an identity provider. The first document that contains a claim supplies its value.
+/// </summary>
 internal sealed class ClaimSet(params IReadOnlyList<JsonElement> documents)
 {
     /// <param name="payload">The payload segment of a validated JWT.</param>
@@ -12,32 +14,45 @@ internal sealed class ClaimSet(params IReadOnlyList<JsonElement> documents)
     public ClaimSet WithDocument(JsonElement document) => new([.. documents, document.Clone()]);
 
     /// <summary>Returns the first value of any of these claims, or an empty string.</summary>
-    public string GetFirstValue(params IEnumerable<string> claims) => claims.SelectMany(GetValues).FirstOrDefault() ?? "";
+    public string GetFirstValue(params IEnumerable<string> claims) =>
+        claims.SelectMany(GetValues).FirstOrDefault() ?? "";
 
     /// <param name="claim">A claim name, or a path such as <c>realm_access.roles</c>.</param>
-    public IReadOnlyList<string> GetValues(string claim) => documents.Select(document => ReadClaim(document, claim)).FirstOrDefault(found => found.Count > 0) ?? [];
+    public IReadOnlyList<string> GetValues(string claim) =>
+        documents.Select(document => ReadClaim(document, claim)).FirstOrDefault(found => found.Count > 0) ?? [];
 
     private static List<string> ReadClaim(JsonElement document, string claim)
     {
         // Many providers let users enter any email address, so only a verified one is trusted.
-        if (claim == "email" && ReadClaim(document, "email_verified") is not ["true"]) return [];
+        if (claim == "email" && ReadClaim(document, "email_verified") is not ["true"])
+            return [];
         var values = Find(document, claim) is { } found ? ToStrings(found) : [];
-        return [.. (claim is "scope" or "scp" ? values.SelectMany(value => value.Split(' ')) : values).Where(value => value.Length > 0)];
+        return
+        [
+            .. (claim is "scope" or "scp" ? values.SelectMany(value => value.Split(' ')) : values).Where(value =>
+                value.Length > 0
+            ),
+        ];
     }
 
     // Try the whole path as a name first: claim names that are URLs contain dots.
     private static JsonElement? Find(JsonElement within, string path)
     {
-        if (within.ValueKind != JsonValueKind.Object) return null;
-        if (within.TryGetProperty(path, out var whole)) return whole;
-        return path.Split('.', 2) is [var first, var rest] && within.TryGetProperty(first, out var inner) ? Find(inner, rest) : null;
+        if (within.ValueKind != JsonValueKind.Object)
+            return null;
+        if (within.TryGetProperty(path, out var whole))
+            return whole;
+        return path.Split('.', 2) is [var first, var rest] && within.TryGetProperty(first, out var inner)
+            ? Find(inner, rest)
+            : null;
     }
 
-    private static IEnumerable<string> ToStrings(JsonElement value) => value.ValueKind switch
-    {
-        JsonValueKind.Array => value.EnumerateArray().SelectMany(ToStrings),
-        JsonValueKind.String => [value.GetString()!],
-        JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => [value.GetRawText()],
-        _ => [],
-    };
+    private static IEnumerable<string> ToStrings(JsonElement value) =>
+        value.ValueKind switch
+        {
+            JsonValueKind.Array => value.EnumerateArray().SelectMany(ToStrings),
+            JsonValueKind.String => [value.GetString()!],
+            JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => [value.GetRawText()],
+            _ => [],
+        };
 }

@@ -5,26 +5,40 @@ using Microsoft.Extensions.Options;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>Registers the authentication methods besides API tokens: browser sessions, OpenID Connect, JWTs and client certificates.</summary>
+/// <summary>
+/// Registers the authentication methods besides API tokens: browser sessions, OpenID Connect, JWTs and client
+/// certificates.
+/// </summary>
 public static class DcronSignIn
 {
     /// <param name="cluster">Distinguishes this cluster from others on the same host.</param>
-    public static IServiceCollection AddDcronSignIn(this IServiceCollection services, SignInSettings settings, string cluster)
+    public static IServiceCollection AddDcronSignIn(
+        this IServiceCollection services,
+        SignInSettings settings,
+        string cluster
+    )
     {
         services.AddSingleton(settings).AddSingleton<NodeOrigin>();
         services.AddSingleton(s => ActivatorUtilities.CreateInstance<SessionCookie>(s, cluster));
-        if (settings.Issuer is { } issuer) services.AddSingleton(s => ActivatorUtilities.CreateInstance<OidcProvider>(s, issuer));
+        if (settings.Issuer is { } issuer)
+            services.AddSingleton(s => ActivatorUtilities.CreateInstance<OidcProvider>(s, issuer));
         if (settings.People is { } people)
         {
-            services.AddSingleton(people).AddSingleton<OidcFlow>().AddWebEncoders().AddTransient<OpenIdConnectHandler, OidcHandler>();
+            services
+                .AddSingleton(people)
+                .AddSingleton<OidcFlow>()
+                .AddWebEncoders()
+                .AddTransient<OpenIdConnectHandler, OidcHandler>();
             services.AddSingleton<IConfigureOptions<OpenIdConnectOptions>>(s => s.GetRequiredService<OidcFlow>());
             services.AddSingleton<IPostConfigureOptions<OpenIdConnectOptions>, OpenIdConnectPostConfigureOptions>();
         }
 
         // Explicit credentials take precedence over those that a browser sends automatically.
-        if (settings.Machines is { } machines) services.AddSingleton(machines).AddSingleton<IAuthenticator, JwtAuthenticator>();
+        if (settings.Machines is { } machines)
+            services.AddSingleton(machines).AddSingleton<IAuthenticator, JwtAuthenticator>();
         services.AddSingleton<IAuthenticator>(s => s.GetRequiredService<SessionCookie>());
-        if (settings.Certificates is not { } certificates) return services;
+        if (settings.Certificates is not { } certificates)
+            return services;
         services.Configure<SslServerAuthenticationOptions>(CertificateAuthenticator.RequestClientCertificate);
         return services.AddSingleton(certificates).AddSingleton<IAuthenticator, CertificateAuthenticator>();
     }

@@ -26,45 +26,71 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
     public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
         // "eyJ" starts a Base64-encoded JSON object. Other credentials may be meant for a proxy.
-        if (RequestCredentials.FromHeaders(http.Request) is not { } text || !text.StartsWith("eyJ", StringComparison.Ordinal)) return null;
+        if (
+            RequestCredentials.FromHeaders(http.Request) is not { } text
+            || !text.StartsWith("eyJ", StringComparison.Ordinal)
+        )
+            return null;
         // A provider outage is not the caller's fault, so report a retryable error.
-        if (await provider.WhyUnavailableAsync(http.RequestAborted) is { } problem) throw new SchedulerUnavailableException(problem);
+        if (await provider.WhyUnavailableAsync(http.RequestAborted) is { } problem)
+            throw new SchedulerUnavailableException(problem);
         var result = await handler.ValidateTokenAsync(text, rules);
         if (!result.IsValid || result.SecurityToken is not JsonWebToken jwt)
             return AuthenticationResult.Refused(await ExplainFailureAsync(result.Exception, http.RequestAborted));
-        if (WhyNotNow(jwt) is { } lifetimeError) return AuthenticationResult.Refused(lifetimeError);
+        if (WhyNotNow(jwt) is { } lifetimeError)
+            return AuthenticationResult.Refused(lifetimeError);
 
         var claims = ClaimSet.FromPayload(jwt.EncodedPayload);
         var name = claims.GetFirstValue("sub", "client_id");
-var groups = claims.GetValues(settings.RoleClaim);
-        if (name.Length == 0) return AuthenticationResult.Refused("The JWT has no subject. Configure the identity provider to include the 'sub' claim.");
+        var groups = claims.GetValues(settings.RoleClaim);
+        if (name.Length == 0)
+            return AuthenticationResult.Refused(
+                "The JWT has no subject. Configure the identity provider to include the 'sub' claim."
+            );
         return settings.Roles.FindGrants(groups) is [var grant, ..]
-            ? AuthenticationResult.Success(grant.ToCaller(CallerKind.Machine, name, $"{jwt.Issuer} {name}") with { ExpiresAt = AsUtc(jwt.ValidTo) })
+            ? AuthenticationResult.Success(
+                grant.ToCaller(CallerKind.Machine, name, $"{jwt.Issuer} {name}") with
+                {
+                    ExpiresAt = AsUtc(jwt.ValidTo),
+                }
+            )
             : AuthenticationResult.Refused(
-                settings.Roles.ExplainNoRole(name, $"the claim '{settings.RoleClaim}'", groups, new MissingClaim().Explain(claims, settings.RoleClaim)));
+                settings.Roles.ExplainNoRole(
+                    name,
+                    $"the claim '{settings.RoleClaim}'",
+                    groups,
+                    new MissingClaim().Explain(claims, settings.RoleClaim)
+                )
+            );
     }
 
-    private async Task<string> ExplainFailureAsync(Exception? fault, CancellationToken cancel) => fault switch
-    {
-        SecurityTokenInvalidAudienceException => $"The JWT has the wrong audience. Request a token with the audience '{settings.Audience}'.",
-        SecurityTokenInvalidIssuerException wrong =>
-            $"The JWT has the issuer '{Sanitize(wrong.InvalidIssuer)}', but this cluster expects "
-            + $"'{(await provider.Discovery.GetConfigurationAsync(cancel)).Issuer}' (dcron.auth.oidc.issuer). Request the token from that issuer. "
-            + "With Entra ID, set requestedAccessTokenVersion to 2 in the manifest of the API.",
-        SecurityTokenInvalidSignatureException =>
-            "The JWT is not signed by this cluster's identity provider (dcron.auth.oidc.issuer). Request a new token from that provider.",
-        _ => "The JWT cannot be read: it is truncated, corrupt or encrypted. Send a complete token that is signed but not encrypted.",
-    };
+    private async Task<string> ExplainFailureAsync(Exception? fault, CancellationToken cancel) =>
+        fault switch
+        {
+            SecurityTokenInvalidAudienceException =>
+                $"The JWT has the wrong audience. Request a token with the audience '{settings.Audience}'.",
+            SecurityTokenInvalidIssuerException wrong =>
+                $"The JWT has the issuer '{Sanitize(wrong.InvalidIssuer)}', but this cluster expects "
+                    + $"'{(await provider.Discovery.GetConfigurationAsync(cancel)).Issuer}' (dcron.auth.oidc.issuer). Request the token from that issuer. "
+                    + "With Entra ID, set requestedAccessTokenVersion to 2 in the manifest of the API.",
+            SecurityTokenInvalidSignatureException =>
+                "The JWT is not signed by this cluster's identity provider (dcron.auth.oidc.issuer). Request a new token from that provider.",
+            _ =>
+                "The JWT cannot be read: it is truncated, corrupt or encrypted. Send a complete token that is signed but not encrypted.",
+        };
 
     private string? WhyNotNow(JsonWebToken jwt)
     {
         var now = clock.GetUtcNow();
-var issued = AsUtc(jwt.IssuedAt);
-var end = AsUtc(jwt.ValidTo);
+        var issued = AsUtc(jwt.IssuedAt);
+        var end = AsUtc(jwt.ValidTo);
         var start = jwt.ValidFrom > jwt.IssuedAt ? AsUtc(jwt.ValidFrom) : issued;
-        if (end == default || issued == default) return "The JWT has no lifetime. Configure the identity provider to include 'iat' and 'exp'.";
-        if (end <= now) return $"The JWT expired at {Instants.Text(end)}; this node's time is {Instants.Text(now)}. Request a new token.";
-        if (start > now + MaxClockSkew) return $"The JWT is not valid before {Instants.Text(start)}; this node's time is {Instants.Text(now)}. Check for clock skew.";
+        if (end == default || issued == default)
+            return "The JWT has no lifetime. Configure the identity provider to include 'iat' and 'exp'.";
+        if (end <= now)
+            return $"The JWT expired at {Instants.Text(end)}; this node's time is {Instants.Text(now)}. Request a new token.";
+        if (start > now + MaxClockSkew)
+            return $"The JWT is not valid before {Instants.Text(start)}; this node's time is {Instants.Text(now)}. Check for clock skew.";
         return end - issued > settings.MaxLifetime
             ? $"The JWT is valid for {(end - issued).TotalMinutes:0} minutes. JWTs cannot be revoked, so the limit is {settings.MaxLifetime.TotalMinutes:0} "
                 + "minutes (dcron.auth.oidc.machines.max-lifetime). Configure a shorter token lifetime at the identity provider."
@@ -72,7 +98,8 @@ var end = AsUtc(jwt.ValidTo);
     }
 
     // The issuer of a rejected token is untrusted input.
-    private static string Sanitize(string? issuer) => string.Concat((issuer ?? "").Take(MaxIssuerLength).Select(c => char.IsControl(c) ? '?' : c));
+    private static string Sanitize(string? issuer) =>
+        string.Concat((issuer ?? "").Take(MaxIssuerLength).Select(c => char.IsControl(c) ? '?' : c));
 
     private static DateTimeOffset AsUtc(DateTime time) => new(time.Ticks, TimeSpan.Zero);
 }

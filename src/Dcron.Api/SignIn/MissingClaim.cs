@@ -3,7 +3,8 @@ using System.Text.Json;
 namespace Dcron.Api.SignIn;
 
 /// <summary>Explains why the role claim is absent, where the provider's tokens show the cause.</summary>
-/// <param name="AccessToken">Unvalidated and meant for another audience. It is read only for the explanation, never to assign a role.</param>
+/// <param name="AccessToken">Unvalidated and meant for another audience. It is read only for the explanation, never to
+/// assign a role.</param>
 internal sealed record MissingClaim(string? AccessToken = null, bool UserInfoFailed = false)
 {
     /// <returns>A clause with the cause and the remedy, or null if the cause is unknown.</returns>
@@ -14,14 +15,17 @@ internal sealed record MissingClaim(string? AccessToken = null, bool UserInfoFai
                 + "have it send only the groups assigned to the application, or use app roles";
         if (IsInAccessToken(claim))
             return $"the claim '{claim}' is only in the access token; have the provider add it to the ID token (in Keycloak, 'Add to ID token' in its mapper)";
-        return UserInfoFailed ? $"the ID token lacks the claim '{claim}', and the user info endpoint failed; have the provider add it to the ID token" : null;
+        return UserInfoFailed
+            ? $"the ID token lacks the claim '{claim}', and the user info endpoint failed; have the provider add it to the ID token"
+            : null;
     }
 
     private bool IsInAccessToken(string claim)
     {
         try
         {
-            return AccessToken?.Split('.') is [_, var payload, _] && ClaimSet.FromPayload(payload).GetValues(claim).Count > 0;
+            return AccessToken?.Split('.') is [_, var payload, _]
+                && ClaimSet.FromPayload(payload).GetValues(claim).Count > 0;
         }
         catch (Exception e) when (e is FormatException or JsonException)
         {

@@ -5,11 +5,13 @@ using Microsoft.IdentityModel.Tokens;
 namespace Dcron.Api.SignIn;
 
 /// <summary>
-/// Caches the provider's endpoints and signing keys. The library's own cache refreshes either in the background, which rejects the first token
-/// of a new key, or blocks every request while the provider is down. Here only the requests that need the refresh wait for it.
+/// Caches the provider's endpoints and signing keys. The library's own cache refreshes either in the background, which
+/// rejects the first token of a new key, or blocks every request while the provider is down. Here only the requests
+/// that need the refresh wait for it.
 /// </summary>
 public sealed class OidcDiscovery(Uri issuer, IDocumentRetriever documents, TimeProvider clock, ILogger log)
-    : BaseConfigurationManager, IConfigurationManager<OpenIdConnectConfiguration>
+    : BaseConfigurationManager,
+        IConfigurationManager<OpenIdConnectConfiguration>
 {
     public static readonly TimeSpan MaxAge = TimeSpan.FromHours(1);
 
@@ -27,15 +29,18 @@ public sealed class OidcDiscovery(Uri issuer, IDocumentRetriever documents, Time
     {
         if (cached is { } known)
         {
-            if (clock.GetElapsedTime(known.At) >= MaxAge) RequestRefresh();
+            if (clock.GetElapsedTime(known.At) >= MaxAge)
+                RequestRefresh();
             return known.Configuration;
         }
 
         var failure = await StartFetch().WaitAsync(cancel);
-        return cached?.Configuration ?? throw new InvalidOperationException($"Cannot fetch the configuration of {issuer}.", failure);
+        return cached?.Configuration
+            ?? throw new InvalidOperationException($"Cannot fetch the configuration of {issuer}.", failure);
     }
 
-    public override async Task<BaseConfiguration> GetBaseConfigurationAsync(CancellationToken cancel) => await GetConfigurationAsync(cancel);
+    public override async Task<BaseConfiguration> GetBaseConfigurationAsync(CancellationToken cancel) =>
+        await GetConfigurationAsync(cancel);
 
     public override void RequestRefresh() => _ = RefreshAsync();
 
@@ -44,7 +49,8 @@ public sealed class OidcDiscovery(Uri issuer, IDocumentRetriever documents, Time
     {
         lock (gate)
         {
-            if (lastRefresh is { } last && clock.GetElapsedTime(last) < MinRefreshGap) return fetch;
+            if (lastRefresh is { } last && clock.GetElapsedTime(last) < MinRefreshGap)
+                return fetch;
             lastRefresh = clock.GetTimestamp();
             return StartFetch();
         }
@@ -52,7 +58,8 @@ public sealed class OidcDiscovery(Uri issuer, IDocumentRetriever documents, Time
 
     private Task<Exception?> StartFetch()
     {
-        lock (gate) return fetch.IsCompleted ? fetch = Task.Run(FetchAsync, CancellationToken.None) : fetch;
+        lock (gate)
+            return fetch.IsCompleted ? fetch = Task.Run(FetchAsync, CancellationToken.None) : fetch;
     }
 
     private async Task<Exception?> FetchAsync()
@@ -60,7 +67,10 @@ public sealed class OidcDiscovery(Uri issuer, IDocumentRetriever documents, Time
         try
         {
             var address = issuer.AbsoluteUri.TrimEnd('/') + "/.well-known/openid-configuration";
-            cached = new Cached(await OpenIdConnectConfigurationRetriever.GetAsync(address, documents, CancellationToken.None), clock.GetTimestamp());
+            cached = new Cached(
+                await OpenIdConnectConfigurationRetriever.GetAsync(address, documents, CancellationToken.None),
+                clock.GetTimestamp()
+            );
             failing = false;
             return null;
         }
@@ -68,7 +78,11 @@ public sealed class OidcDiscovery(Uri issuer, IDocumentRetriever documents, Time
         {
             // Network, TLS and parsing errors have no common type. Without a cache the caller reports the failure.
             if (cached is not null && !failing)
-                log.LogWarning("Cannot refresh the signing keys of {Issuer}; the cached keys stay in use: {Reason}", issuer, e.GetBaseException().Message);
+                log.LogWarning(
+                    "Cannot refresh the signing keys of {Issuer}; the cached keys stay in use: {Reason}",
+                    issuer,
+                    e.GetBaseException().Message
+                );
             failing = true;
             return e;
         }

@@ -9,12 +9,22 @@ namespace Dcron.Api.SignIn;
 
 /// <summary>The result of an OpenID Connect sign-in.</summary>
 /// <param name="ReturnUrl">The page that the user originally requested.</param>
-/// <param name="Roles">The identities that the user may assume, each with the group that grants it. Empty if access is denied.</param>
+/// <param name="Roles">The identities that the user may assume, each with the group that grants it. Empty if access is
+/// denied.</param>
 public sealed record OidcResult(string? ReturnUrl, IReadOnlyList<(string Group, Caller Caller)> Roles, string? Refusal);
 
-/// <summary>The authorization code flow with PKCE. Two routes call ASP.NET's handler directly instead of as middleware, because the result is a cluster session and not an ASP.NET cookie.</summary>
-public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessions sessions, NodeOrigin site, TimeProvider clock, ILogger<OidcFlow> log)
-    : IConfigureOptions<OpenIdConnectOptions>
+/// <summary>
+/// The authorization code flow with PKCE. Two routes call ASP.NET's handler directly instead of as middleware, because
+/// the result is a cluster session and not an ASP.NET cookie.
+/// </summary>
+public sealed class OidcFlow(
+    OidcSettings settings,
+    OidcProvider provider,
+    Sessions sessions,
+    NodeOrigin site,
+    TimeProvider clock,
+    ILogger<OidcFlow> log
+) : IConfigureOptions<OpenIdConnectOptions>
 {
     public const string CallbackPath = "/sign-in/callback";
 
@@ -27,9 +37,13 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
     /// <param name="group">Selects the role of a user who has several. Null if none was selected.</param>
     public async Task<string?> BeginAsync(HttpContext http, string to, string? group)
     {
-        if (sessions.SharedKey.IsEmpty) return "This node has not connected to the active scheduler yet. Try again in a moment.";
-        if (await provider.WhyUnavailableAsync(http.RequestAborted) is { } problem) return problem;
-        await (await CreateHandlerAsync(http)).ChallengeAsync(new AuthenticationProperties { RedirectUri = to, Items = { [GroupItem] = group } });
+        if (sessions.SharedKey.IsEmpty)
+            return "This node has not connected to the active scheduler yet. Try again in a moment.";
+        if (await provider.WhyUnavailableAsync(http.RequestAborted) is { } problem)
+            return problem;
+        await (await CreateHandlerAsync(http)).ChallengeAsync(
+            new AuthenticationProperties { RedirectUri = to, Items = { [GroupItem] = group } }
+        );
         return null;
     }
 
@@ -37,36 +51,38 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
     public static async Task<OidcResult> FinishAsync(HttpContext http)
     {
         await (await CreateHandlerAsync(http)).HandleRequestAsync();
-        return http.Features.Get<OidcResult>() ?? new OidcResult(null, [], $"The identity provider must redirect to exactly {CallbackPath}.");
+        return http.Features.Get<OidcResult>()
+            ?? new OidcResult(null, [], $"The identity provider must redirect to exactly {CallbackPath}.");
     }
 
     public void Configure(OpenIdConnectOptions options)
     {
         options.ClientId = settings.ClientId;
-options.ClientSecret = settings.ClientSecret.Length > 0 ? settings.ClientSecret : null;
+        options.ClientSecret = settings.ClientSecret.Length > 0 ? settings.ClientSecret : null;
         options.ConfigurationManager = provider.Discovery;
-options.Backchannel = provider.Http;
-options.TimeProvider = clock;
+        options.Backchannel = provider.Http;
+        options.TimeProvider = clock;
         options.TokenHandler = new KeyRefreshingTokenHandler(provider.Discovery);
         // A form_post response would be a cross-site POST, which browsers send without our cookies.
         options.ResponseType = OpenIdConnectResponseType.Code;
-options.ResponseMode = OpenIdConnectResponseMode.Query;
-options.UsePkce = true;
+        options.ResponseMode = OpenIdConnectResponseMode.Query;
+        options.UsePkce = true;
         options.CallbackPath = CallbackPath;
-options.RemoteAuthenticationTimeout = SignInTimeout;
-options.ProtocolValidator.NonceLifetime = SignInTimeout;
+        options.RemoteAuthenticationTimeout = SignInTimeout;
+        options.ProtocolValidator.NonceLifetime = SignInTimeout;
         options.GetClaimsFromUserInfoEndpoint = true;
-options.DisableTelemetry = true;
+        options.DisableTelemetry = true;
         // Otherwise any anonymous request would make this node call the provider.
         options.PushedAuthorizationBehavior = PushedAuthorizationBehavior.Disable;
         options.DataProtectionProvider = new ClusterProtector(() => sessions.SharedKey);
         options.Scope.Clear();
-        foreach (var scope in settings.Scopes.Prepend(OpenIdConnectScope.OpenId)) options.Scope.Add(scope);
+        foreach (var scope in settings.Scopes.Prepend(OpenIdConnectScope.OpenId))
+            options.Scope.Add(scope);
         foreach (var cookie in new[] { options.NonceCookie, options.CorrelationCookie })
-            {
-cookie.SameSite = SameSiteMode.Lax;
-cookie.SecurePolicy = site.IsBehindHttps ? CookieSecurePolicy.Always : CookieSecurePolicy.SameAsRequest;
-}
+        {
+            cookie.SameSite = SameSiteMode.Lax;
+            cookie.SecurePolicy = site.IsBehindHttps ? CookieSecurePolicy.Always : CookieSecurePolicy.SameAsRequest;
+        }
         options.Events = new OpenIdConnectEvents
         {
             OnRedirectToIdentityProvider = sent =>
@@ -74,8 +90,13 @@ cookie.SecurePolicy = site.IsBehindHttps ? CookieSecurePolicy.Always : CookieSec
                 sent.ProtocolMessage.RedirectUri = site.GetBaseUrl(sent.Request) + CallbackPath;
                 return Task.CompletedTask;
             },
-            OnTokenValidated = told => SetFeature(told.HttpContext, ClaimSet.FromPayload(told.SecurityToken.RawPayload)),
-            OnUserInformationReceived = told => SetFeature(told.HttpContext, told.HttpContext.Features.Get<ClaimSet>()!.WithDocument(told.User.RootElement)),
+            OnTokenValidated = told =>
+                SetFeature(told.HttpContext, ClaimSet.FromPayload(told.SecurityToken.RawPayload)),
+            OnUserInformationReceived = told =>
+                SetFeature(
+                    told.HttpContext,
+                    told.HttpContext.Features.Get<ClaimSet>()!.WithDocument(told.User.RootElement)
+                ),
             OnTicketReceived = HandleTicket,
             OnRemoteFailure = HandleFailure,
         };
@@ -86,25 +107,48 @@ cookie.SecurePolicy = site.IsBehindHttps ? CookieSecurePolicy.Always : CookieSec
         ticket.HandleResponse();
         var claims = ticket.HttpContext.Features.Get<ClaimSet>()!;
         var name = claims.GetFirstValue(settings.NameClaim, "email", "sub");
-var groups = claims.GetValues(settings.RoleClaim);
+        var groups = claims.GetValues(settings.RoleClaim);
         var grants = settings.Roles.FindGrants(groups);
-        if (grants.FirstOrDefault(grant => grant.Group == ticket.Properties?.GetString(GroupItem)) is { } chosen) grants = [chosen];
-        var roles = grants.Select(grant => (grant.Group, grant.ToCaller(CallerKind.Person, name, $"{claims.GetFirstValue("iss")} {claims.GetFirstValue("sub")}")));
-        var refusal = grants.Count > 0 ? null : settings.Roles.ExplainNoRole(
-            name, $"the claim '{settings.RoleClaim}'", groups, ticket.HttpContext.Features.Get<MissingClaim>()?.Explain(claims, settings.RoleClaim));
+        if (grants.FirstOrDefault(grant => grant.Group == ticket.Properties?.GetString(GroupItem)) is { } chosen)
+            grants = [chosen];
+        var roles = grants.Select(grant =>
+            (
+                grant.Group,
+                grant.ToCaller(CallerKind.Person, name, $"{claims.GetFirstValue("iss")} {claims.GetFirstValue("sub")}")
+            )
+        );
+        var refusal =
+            grants.Count > 0
+                ? null
+                : settings.Roles.ExplainNoRole(
+                    name,
+                    $"the claim '{settings.RoleClaim}'",
+                    groups,
+                    ticket.HttpContext.Features.Get<MissingClaim>()?.Explain(claims, settings.RoleClaim)
+                );
         return SetFeature(ticket.HttpContext, new OidcResult(ticket.ReturnUri, [.. roles], refusal));
     }
 
     private Task HandleFailure(RemoteFailureContext failed)
     {
         failed.HandleResponse();
-        log.LogWarning("Sign-in with {Provider} failed: {Reason}", settings.Title, failed.Failure?.Message.ReplaceLineEndings(" "));
+        log.LogWarning(
+            "Sign-in with {Provider} failed: {Reason}",
+            settings.Title,
+            failed.Failure?.Message.ReplaceLineEndings(" ")
+        );
         // The handler has no exception type for a missing correlation cookie.
         var hasValidState = failed.Properties is not null && failed.Failure?.Message != "Correlation failed.";
-        var why = !hasValidState ? "This sign-in has expired, or was started in another browser or before a scheduler failover. Sign in again."
-            : failed.Request.Query["error"] == "access_denied" ? $"{settings.Title} denied access. Sign in again, or contact its administrator."
+        var why =
+            !hasValidState
+                ? "This sign-in has expired, or was started in another browser or before a scheduler failover. Sign in again."
+            : failed.Request.Query["error"] == "access_denied"
+                ? $"{settings.Title} denied access. Sign in again, or contact its administrator."
             : $"Sign-in with {settings.Title} failed. Try again. If the problem persists, ask an administrator to check this node's log.";
-        return SetFeature(failed.HttpContext, new OidcResult(hasValidState ? failed.Properties?.RedirectUri : null, [], why));
+        return SetFeature(
+            failed.HttpContext,
+            new OidcResult(hasValidState ? failed.Properties?.RedirectUri : null, [], why)
+        );
     }
 
     private static Task SetFeature<T>(HttpContext http, T found)

@@ -9,20 +9,31 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 namespace Dcron.Api.SignIn;
 
 /// <summary>
-/// ASP.NET's handler, except that it calls the user info endpoint only for a claim that the ID token lacks, and goes on if that call fails.
-/// AD FS, and Entra ID with an API scope, reject the access token there.
+/// ASP.NET's handler, except that it calls the user info endpoint only for a claim that the ID token lacks, and goes on
+/// if that call fails. AD FS, and Entra ID with an API scope, reject the access token there.
 /// </summary>
 public sealed class OidcHandler(
-    IOptionsMonitor<OpenIdConnectOptions> options, ILoggerFactory logs, HtmlEncoder html, UrlEncoder urls, OidcSettings settings)
-    : OpenIdConnectHandler(options, logs, html, urls)
+    IOptionsMonitor<OpenIdConnectOptions> options,
+    ILoggerFactory logs,
+    HtmlEncoder html,
+    UrlEncoder urls,
+    OidcSettings settings
+) : OpenIdConnectHandler(options, logs, html, urls)
 {
     protected override async Task<HandleRequestResult> GetUserInformationAsync(
-        OpenIdConnectMessage message, JwtSecurityToken jwt, ClaimsPrincipal principal, AuthenticationProperties properties)
+        OpenIdConnectMessage message,
+        JwtSecurityToken jwt,
+        ClaimsPrincipal principal,
+        AuthenticationProperties properties
+    )
     {
         var withIdToken = HandleRequestResult.Success(new AuthenticationTicket(principal, properties, Scheme.Name));
         var claims = Context.Features.Get<ClaimSet>()!;
-        var missing = new[] { settings.RoleClaim, settings.NameClaim }.Where(claim => claims.GetValues(claim).Count == 0).ToList();
-        if (missing.Count == 0) return withIdToken;
+        var missing = new[] { settings.RoleClaim, settings.NameClaim }
+            .Where(claim => claims.GetValues(claim).Count == 0)
+            .ToList();
+        if (missing.Count == 0)
+            return withIdToken;
 
         Context.Features.Set(new MissingClaim(message.AccessToken));
         try
@@ -33,7 +44,10 @@ public sealed class OidcHandler(
         {
             Logger.LogWarning(
                 "The ID token of {Provider} lacks {Claims}, and its user info endpoint failed: {Reason}",
-                settings.Title, string.Join(" and ", missing), e.Message);
+                settings.Title,
+                string.Join(" and ", missing),
+                e.Message
+            );
             Context.Features.Set(new MissingClaim(message.AccessToken, UserInfoFailed: true));
             return withIdToken;
         }

@@ -3,7 +3,10 @@ using Microsoft.IdentityModel.Protocols;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>The identity provider's endpoints and keys. They are fetched on first use, so a node can start while the provider is down.</summary>
+/// <summary>
+/// The identity provider's endpoints and keys. They are fetched on first use, so a node can start while the provider is
+/// down.
+/// </summary>
 public sealed class OidcProvider : IDisposable
 {
     private readonly Uri issuer;
@@ -12,9 +15,18 @@ public sealed class OidcProvider : IDisposable
     public OidcProvider(Uri issuer, TimeProvider clock, ILogger<OidcProvider> log)
     {
         this.issuer = issuer;
-this.log = log;
-        var handler = new SocketsHttpHandler { UseProxy = !issuer.IsLoopback, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
-        Http = new HttpClient(new ConnectionResetHandler(handler)) { Timeout = TimeSpan.FromSeconds(20), MaxResponseContentBufferSize = 1 << 20 };
+        this.log = log;
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = !issuer.IsLoopback,
+            UseCookies = false,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        };
+        Http = new HttpClient(new ConnectionResetHandler(handler))
+        {
+            Timeout = TimeSpan.FromSeconds(20),
+            MaxResponseContentBufferSize = 1 << 20,
+        };
         Http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
         var documents = new HttpDocumentRetriever(Http) { RequireHttps = issuer.Scheme == Uri.UriSchemeHttps };
         // Stop accepting a key once the provider has withdrawn it.
@@ -37,7 +49,11 @@ this.log = log;
         }
         catch (InvalidOperationException e)
         {
-            log.LogWarning("Cannot use identity provider {Issuer} (dcron.auth.oidc.issuer): {Reason}", issuer, e.GetBaseException().Message);
+            log.LogWarning(
+                "Cannot use identity provider {Issuer} (dcron.auth.oidc.issuer): {Reason}",
+                issuer,
+                e.GetBaseException().Message
+            );
             return $"This node cannot reach the identity provider {issuer}; see the node's log for the cause. Try again later, or use an API token.";
         }
     }

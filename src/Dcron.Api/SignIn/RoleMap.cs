@@ -10,7 +10,10 @@ public sealed record Grant(string Group, Role Role, ImmutableArray<JobLabel> Lab
 
     /// <param name="name">Untrusted input, which is sanitized for logs and lists.</param>
     public Caller ToCaller(CallerKind kind, string name, string subject) =>
-        new(kind, string.Concat(name.Take(MaxNameLength).Select(c => char.IsControl(c) ? '?' : c)), Role, Labels) { Subject = $"{kind}:{subject}" };
+        new(kind, string.Concat(name.Take(MaxNameLength).Select(c => char.IsControl(c) ? '?' : c)), Role, Labels)
+        {
+            Subject = $"{kind}:{subject}",
+        };
 }
 
 /// <summary>Maps groups to roles.</summary>
@@ -19,13 +22,22 @@ public sealed record RoleMap(string Key, ImmutableArray<Grant> Grants)
 {
     private const int MaxGroupsInMessage = 10;
 
-    /// <summary>Returns the groups' grants, highest first, without those that a higher one includes. Grants are never merged: an editor of some jobs who may view all jobs must not become an editor of all.</summary>
+    /// <summary>
+    /// Returns the groups' grants, highest first, without those that a higher one includes. Grants are never merged: an
+    /// editor of some jobs who may view all jobs must not become an editor of all.
+    /// </summary>
     public IReadOnlyList<Grant> FindGrants(IReadOnlyCollection<string> groups)
     {
         var found = new List<Grant>();
         var theirs = Grants.Where(grant => groups.Contains(grant.Group));
-        foreach (var grant in theirs.OrderByDescending(g => g.Role).ThenBy(g => g.Labels.Length).ThenBy(g => g.Group, StringComparer.Ordinal))
-            if (!found.Exists(higher => higher.Includes(grant))) found.Add(grant);
+        foreach (
+            var grant in theirs
+                .OrderByDescending(g => g.Role)
+                .ThenBy(g => g.Labels.Length)
+                .ThenBy(g => g.Group, StringComparer.Ordinal)
+        )
+            if (!found.Exists(higher => higher.Includes(grant)))
+                found.Add(grant);
         return found;
     }
 
@@ -33,8 +45,12 @@ public sealed record RoleMap(string Key, ImmutableArray<Grant> Grants)
     /// <param name="whyEmpty">Why there are no groups, if that is known.</param>
     public string ExplainNoRole(string name, string source, IReadOnlyCollection<string> groups, string? whyEmpty = null)
     {
-        var named = string.Join(", ", groups.Take(MaxGroupsInMessage)) + (groups.Count > MaxGroupsInMessage ? $" and {groups.Count - MaxGroupsInMessage} more" : "");
+        var named =
+            string.Join(", ", groups.Take(MaxGroupsInMessage))
+            + (groups.Count > MaxGroupsInMessage ? $" and {groups.Count - MaxGroupsInMessage} more" : "");
         var found = groups.Count == 0 ? whyEmpty ?? $"{source} is missing or empty" : $"{source} contains only {named}";
-        return $"'{name}' has no role in this cluster: {found}. Ask an administrator to assign one in {Key}.".ReplaceLineEndings(" ");
+        return $"'{name}' has no role in this cluster: {found}. Ask an administrator to assign one in {Key}.".ReplaceLineEndings(
+            " "
+        );
     }
 }

@@ -4,9 +4,14 @@ using Dcron.Core.Access;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>Holds a browser's session token. It authenticates reads and the UI's own requests; a change through the API needs a header.</summary>
-/// <param name="cluster">Part of the cookie name. Cookies ignore ports, so two clusters on one host would otherwise sign each other out.</param>
-public sealed class SessionCookie(string cluster, NodeOrigin site, FailedAttempts failed, TimeProvider clock) : IAuthenticator
+/// <summary>
+/// Holds a browser's session token. It authenticates reads and the UI's own requests; a change through the API needs a
+/// header.
+/// </summary>
+/// <param name="cluster">Part of the cookie name. Cookies ignore ports, so two clusters on one host would otherwise
+/// sign each other out.</param>
+public sealed class SessionCookie(string cluster, NodeOrigin site, FailedAttempts failed, TimeProvider clock)
+    : IAuthenticator
 {
     public const string SignInPath = "/sign-in";
     public const string SignOutPath = "/sign-out";
@@ -15,11 +20,14 @@ public sealed class SessionCookie(string cluster, NodeOrigin site, FailedAttempt
 
     public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
-        if (http.Request.Cookies[name] is not { Length: > 0 } text || !IsAcceptedFor(http.Request)) return null;
+        if (http.Request.Cookies[name] is not { Length: > 0 } text || !IsAcceptedFor(http.Request))
+            return null;
         var result = await http.RequestServices.GetRequiredService<RequestAuthentication>().CheckTokenAsync(http, text);
-        if (result.Caller is not null) return result;
+        if (result.Caller is not null)
+            return result;
         // An ended session does not count as a failed attempt, because many open tabs may still send it.
-        if (result.Refusal == TokenState.UnknownTokenMessage) failed.RecordFailure(http);
+        if (result.Refusal == TokenState.UnknownTokenMessage)
+            failed.RecordFailure(http);
         Remove(http);
         return null;
     }
@@ -27,35 +35,51 @@ public sealed class SessionCookie(string cluster, NodeOrigin site, FailedAttempt
     public bool Challenge(HttpContext http)
     {
         var request = http.Request;
-        if (!HttpMethods.IsGet(request.Method) || http.GetEndpoint()?.Metadata.GetMetadata<RedirectsToSignIn>() is null) return false;
+        if (!HttpMethods.IsGet(request.Method) || http.GetEndpoint()?.Metadata.GetMetadata<RedirectsToSignIn>() is null)
+            return false;
         var to = NodeOrigin.SafeReturnPath(request.Path + request.QueryString);
         var query = to == "/" ? QueryString.Empty : QueryString.Create("to", to);
-        http.Response.Redirect(request.PathBase.Add(SignInPath) + (request.Cookies.ContainsKey(name) ? query.Add("session", "ended") : query));
+        http.Response.Redirect(
+            request.PathBase.Add(SignInPath)
+                + (request.Cookies.ContainsKey(name) ? query.Add("session", "ended") : query)
+        );
         return true;
     }
 
     public void Set(HttpContext http, IssuedToken session) =>
-        http.Response.Cookies.Append(name, session.Text, CreateOptions(http.Request, session.Token.ExpiresAt - clock.GetUtcNow()));
+        http.Response.Cookies.Append(
+            name,
+            session.Text,
+            CreateOptions(http.Request, session.Token.ExpiresAt - clock.GetUtcNow())
+        );
 
     public void Remove(HttpContext http) => http.Response.Cookies.Delete(name, CreateOptions(http.Request, null));
 
     private bool IsAcceptedFor(HttpRequest request)
     {
-        if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)) return !site.IsCrossOrigin(request);
+        if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
+            return !site.IsCrossOrigin(request);
         var path = request.Path;
         return site.IsSameOrigin(request)
-            && (path.StartsWithSegments("/_blazor", StringComparison.Ordinal) || path == SignInPath || path == SignOutPath);
+            && (
+                path.StartsWithSegments("/_blazor", StringComparison.Ordinal)
+                || path == SignInPath
+                || path == SignOutPath
+            );
     }
 
-    private CookieOptions CreateOptions(HttpRequest request, TimeSpan? lasts) => new()
-    {
-        HttpOnly = true,
-        Secure = request.IsHttps || site.IsBehindHttps,
-        SameSite = SameSiteMode.Lax,
-        Path = request.PathBase.HasValue ? request.PathBase.ToUriComponent() : "/",
-        MaxAge = lasts,
-    };
+    private CookieOptions CreateOptions(HttpRequest request, TimeSpan? lasts) =>
+        new()
+        {
+            HttpOnly = true,
+            Secure = request.IsHttps || site.IsBehindHttps,
+            SameSite = SameSiteMode.Lax,
+            Path = request.PathBase.HasValue ? request.PathBase.ToUriComponent() : "/",
+            MaxAge = lasts,
+        };
 }
 
-/// <summary>Marks a UI page: an unauthenticated request is redirected to the sign-in page instead of being rejected.</summary>
+/// <summary>
+/// Marks a UI page: an unauthenticated request is redirected to the sign-in page instead of being rejected.
+/// </summary>
 public sealed class RedirectsToSignIn;

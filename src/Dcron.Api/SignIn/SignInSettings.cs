@@ -4,13 +4,25 @@ namespace Dcron.Api.SignIn;
 
 /// <summary>Settings of the authentication methods besides API tokens. Each is null if it is not configured.</summary>
 /// <param name="Issuer">The OpenID Connect provider, for both users and machine clients.</param>
-public sealed record SignInSettings(Uri? Issuer, OidcSettings? People, JwtSettings? Machines, ClientCertificateSettings? Certificates);
+public sealed record SignInSettings(
+    Uri? Issuer,
+    OidcSettings? People,
+    JwtSettings? Machines,
+    ClientCertificateSettings? Certificates
+);
 
 /// <summary><c>dcron.auth.oidc</c>.</summary>
 /// <param name="Title">The provider's name on the sign-in page.</param>
 /// <param name="ClientSecret">Empty for a public client.</param>
 public sealed record OidcSettings(
-    string Title, string ClientId, string ClientSecret, ImmutableArray<string> Scopes, string NameClaim, string RoleClaim, RoleMap Roles);
+    string Title,
+    string ClientId,
+    string ClientSecret,
+    ImmutableArray<string> Scopes,
+    string NameClaim,
+    string RoleClaim,
+    RoleMap Roles
+);
 
 /// <summary><c>dcron.auth.oidc.machines</c>.</summary>
 public sealed record JwtSettings(string Audience, TimeSpan MaxLifetime, string RoleClaim, RoleMap Roles);
@@ -18,8 +30,13 @@ public sealed record JwtSettings(string Audience, TimeSpan MaxLifetime, string R
 /// <summary><c>dcron.auth.certificates</c>.</summary>
 /// <param name="Authorities">Root and intermediate CA certificates.</param>
 /// <param name="Revoked">Serial numbers, normalized by <see cref="NormalizeSerial"/>.</param>
-public sealed record ClientCertificateSettings(ImmutableArray<X509Certificate2> Authorities, ImmutableHashSet<string> Revoked, RoleMap Roles)
+public sealed record ClientCertificateSettings(
+    ImmutableArray<X509Certificate2> Authorities,
+    ImmutableHashSet<string> Revoked,
+    RoleMap Roles
+)
 {
     /// <summary>Normalizes the formats in which OpenSSL and browsers show serial numbers.</summary>
-    public static string NormalizeSerial(string text) => string.Concat(text.Where(c => c is not (':' or ' '))).TrimStart('0').ToUpperInvariant();
+    public static string NormalizeSerial(string text) =>
+        string.Concat(text.Where(c => c is not (':' or ' '))).TrimStart('0').ToUpperInvariant();
 }

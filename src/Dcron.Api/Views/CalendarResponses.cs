@@ -7,14 +7,27 @@ namespace Dcron.Api.Views;
 internal static class CalendarResponses
 {
     public static CalendarResponse ToResponse(this CalendarDefinition calendar) =>
-        new(Change: null, Unreached: [], Imported: null) { WriteDocument = json => CalendarDocument.Write(json, calendar) };
+        new(Change: null, Unreached: [], Imported: null)
+        {
+            WriteDocument = json => CalendarDocument.Write(json, calendar),
+        };
 
-    public static CalendarSummaryResponse ToResponse(this CalendarSummary calendar) => new(
-        calendar.Name.Value, calendar.Description, calendar.TimeZone, calendar.Dates, calendar.Yearly, [.. CalendarDocument.FormatWeekdays(calendar.Weekly)],
-        calendar.Windows, calendar.Blackout);
+    public static CalendarSummaryResponse ToResponse(this CalendarSummary calendar) =>
+        new(
+            calendar.Name.Value,
+            calendar.Description,
+            calendar.TimeZone,
+            calendar.Dates,
+            calendar.Yearly,
+            [.. CalendarDocument.FormatWeekdays(calendar.Weekly)],
+            calendar.Windows,
+            calendar.Blackout
+        );
 
-    public static CalendarPreviewResponse ToResponse(this CalendarPreview preview) => new(
-        preview.TimeZone,
-        [.. preview.Days.Select(day => new PreviewDay(day.Day, day.Reason))],
-        [.. preview.Windows.Select(window => new PreviewWindow(window.Start, window.End))]);
+    public static CalendarPreviewResponse ToResponse(this CalendarPreview preview) =>
+        new(
+            preview.TimeZone,
+            [.. preview.Days.Select(day => new PreviewDay(day.Day, day.Reason))],
+            [.. preview.Windows.Select(window => new PreviewWindow(window.Start, window.End))]
+        );
 }

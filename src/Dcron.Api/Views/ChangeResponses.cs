@@ -6,35 +6,73 @@ namespace Dcron.Api.Views;
 /// <summary>Maps forecasts and changes to responses.</summary>
 internal static class ChangeResponses
 {
-    public static ForecastResponse ToForecast(Proposal proposal, IEnumerable<Impact> impacts, Spread? spread, ChangeSummary? undoes) => new(
-        proposal.Title, undoes?.PendingItems ?? proposal.Steps.Length, GetChangedNames(proposal), undoes is null ? proposal.Fingerprint() : null, undoes?.Header.Id,
-        [.. impacts.Select(ToResponse)], ToRemarks(proposal.LeftOut), spread?.Before, spread?.After);
+    public static ForecastResponse ToForecast(
+        Proposal proposal,
+        IEnumerable<Impact> impacts,
+        Spread? spread,
+        ChangeSummary? undoes
+    ) =>
+        new(
+            proposal.Title,
+            undoes?.PendingItems ?? proposal.Steps.Length,
+            GetChangedNames(proposal),
+            undoes is null ? proposal.Fingerprint() : null,
+            undoes?.Header.Id,
+            [.. impacts.Select(ToResponse)],
+            ToRemarks(proposal.LeftOut),
+            spread?.Before,
+            spread?.After
+        );
 
     public static MadeChangeResponse ToResponse(this ChangeSummary change)
     {
         var run = change.LatestProgress;
         return new(
-            change.Header.Id, change.Title, change.Header.At, change.Header.By, change.State, run.Count, run.Done, change.CanUndo, ToRemarks(run.Refused),
-            ToRemarks(change.Doing?.LeftOut ?? []), run.Unreached);
+            change.Header.Id,
+            change.Title,
+            change.Header.At,
+            change.Header.By,
+            change.State,
+            run.Count,
+            run.Done,
+            change.CanUndo,
+            ToRemarks(run.Refused),
+            ToRemarks(change.Doing?.LeftOut ?? []),
+            run.Unreached
+        );
     }
 
-    private static ForecastImpact ToResponse(Impact impact) => new(
-        JsonNamingPolicy.KebabCaseLower.ConvertName(impact.Kind.ToString()), impact.Text, impact.IsHarmful, impact.Jobs, impact.Runs,
-        [.. impact.ListedJobs.Select(job => new ForecastJob(job.Name.Value, job.Before, job.After))]);
+    private static ForecastImpact ToResponse(Impact impact) =>
+        new(
+            JsonNamingPolicy.KebabCaseLower.ConvertName(impact.Kind.ToString()),
+            impact.Text,
+            impact.IsHarmful,
+            impact.Jobs,
+            impact.Runs,
+            [.. impact.ListedJobs.Select(job => new ForecastJob(job.Name.Value, job.Before, job.After))]
+        );
 
     // A step that would be rejected appears in both the steps and the remarks, so exclude it.
     private static string[] GetChangedNames(Proposal proposal)
     {
         var unchanged = proposal.LeftOut.Where(remark => !remark.IsPartial).Select(remark => remark.Thing);
-        return [.. proposal.Steps.ExceptBy(unchanged, step => step.Subject).Select(GetResourceName).Order(StringComparer.Ordinal)];
+        return
+        [
+            .. proposal
+                .Steps.ExceptBy(unchanged, step => step.Subject)
+                .Select(GetResourceName)
+                .Order(StringComparer.Ordinal),
+        ];
     }
 
-    private static string GetResourceName(ChangeStep step) => step switch
-    {
-        ChangeStep.Calendar calendar => calendar.Name.Value,
-        ChangeStep.NodeDrain drain => drain.Node,
-        _ => step.Subject,
-    };
+    private static string GetResourceName(ChangeStep step) =>
+        step switch
+        {
+            ChangeStep.Calendar calendar => calendar.Name.Value,
+            ChangeStep.NodeDrain drain => drain.Node,
+            _ => step.Subject,
+        };
 
-    private static ChangeRemark[] ToRemarks(IEnumerable<Remark> remarks) => [.. remarks.Select(remark => new ChangeRemark(remark.Thing, remark.Text))];
+    private static ChangeRemark[] ToRemarks(IEnumerable<Remark> remarks) =>
+        [.. remarks.Select(remark => new ChangeRemark(remark.Thing, remark.Text))];
 }

@@ -9,48 +9,119 @@ namespace Dcron.Api.Views;
 /// <summary>Maps nodes and the cluster to responses.</summary>
 internal static class ClusterResponses
 {
-    public static NodeResponse ToResponse(this NodeView node) => new(
-        node.Name, node.Address, node.Roles, node.Tags, node.Status, node.Armed, node.Running, node.Queued, node.MaxRunning,
-        node.ClockOffset?.InMilliseconds(), node.Version, node.Warning, node.Drain?.ToResponse())
-    {
-        MaxRequests = node.MaxRequests > 0 ? node.MaxRequests : null,
-        RunningRequests = node.MaxRequests > 0 ? node.RunningRequests : null,
-        Linked = node.IsLinked,
-        InheritsAllVariables = node.InheritsAllVariables,
-        CouldAdopt = node.CouldAdopt,
-        Problems = node.Problems.IsEmpty ? null : node.Problems,
-    };
+    public static NodeResponse ToResponse(this NodeView node) =>
+        new(
+            node.Name,
+            node.Address,
+            node.Roles,
+            node.Tags,
+            node.Status,
+            node.Armed,
+            node.Running,
+            node.Queued,
+            node.MaxRunning,
+            node.ClockOffset?.InMilliseconds(),
+            node.Version,
+            node.Warning,
+            node.Drain?.ToResponse()
+        )
+        {
+            MaxRequests = node.MaxRequests > 0 ? node.MaxRequests : null,
+            RunningRequests = node.MaxRequests > 0 ? node.RunningRequests : null,
+            Linked = node.IsLinked,
+            InheritsAllVariables = node.InheritsAllVariables,
+            CouldAdopt = node.CouldAdopt,
+            Problems = node.Problems.IsEmpty ? null : node.Problems,
+        };
 
-    /// <param name="attempts">More recent than the node's own counts. Null if the node has no executor or does not respond.</param>
-    public static NodeWithAttemptsResponse ToResponse(this NodeView node, NodeAttempts? attempts) => attempts is null
-        ? new(node.ToResponse(), attempts: null)
-        : new(node.ToResponse() with { Armed = attempts.Armed, Running = attempts.Running, Queued = attempts.Queued }, [.. attempts.Items.Select(ToResponse)]);
+    /// <param name="attempts">More recent than the node's own counts. Null if the node has no executor or does not
+    /// respond.</param>
+    public static NodeWithAttemptsResponse ToResponse(this NodeView node, NodeAttempts? attempts) =>
+        attempts is null
+            ? new(node.ToResponse(), attempts: null)
+            : new(
+                node.ToResponse() with
+                {
+                    Armed = attempts.Armed,
+                    Running = attempts.Running,
+                    Queued = attempts.Queued,
+                },
+                [.. attempts.Items.Select(ToResponse)]
+            );
 
     public static DrainedResponse ToResponse(this Drain drain) => new(drain.At, drain.Reason, drain.By);
 
     public static NodeGroupResponse ToResponse(this NodeGroup group) =>
         new(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
 
-    public static ClusterResponse ToResponse(this ClusterView cluster, IEnumerable<MembersSeen> seen, IReadOnlyList<AwaitedNode> awaited)
+    public static ClusterResponse ToResponse(
+        this ClusterView cluster,
+        IEnumerable<MembersSeen> seen,
+        IReadOnlyList<AwaitedNode> awaited
+    )
     {
-        var scheduler = new ClusterScheduler(cluster.SchedulerNode, cluster.SchedulerAddress, cluster.Term, cluster.Since);
+        var scheduler = new ClusterScheduler(
+            cluster.SchedulerNode,
+            cluster.SchedulerAddress,
+            cluster.Term,
+            cluster.Since
+        );
         var members = cluster.Members.Select(node => node.ToResponse());
         var pauses = cluster.Pauses.Select(rule => rule.ToResponse());
-        var stalls = cluster.Stalls?.Select(stall => new ClusterStall(stall.Node, stall.Cause, stall.Since, stall.Detail, stall.Jobs.Names(), stall.Remedy));
+        var stalls = cluster.Stalls?.Select(stall => new ClusterStall(
+            stall.Node,
+            stall.Cause,
+            stall.Since,
+            stall.Detail,
+            stall.Jobs.Names(),
+            stall.Remedy
+        ));
         var terms = cluster.Terms.Select(term => new ClusterTerm(term.Term, term.Node, term.Since));
-        var journals = cluster.Journals.Select(journal => new ClusterJournal(journal.Id, journal.SequenceNr, journal.Snapshot, journal.LastWrite?.InMilliseconds()));
+        var journals = cluster.Journals.Select(journal => new ClusterJournal(
+            journal.Id,
+            journal.SequenceNr,
+            journal.Snapshot,
+            journal.LastWrite?.InMilliseconds()
+        ));
         var observers = seen.Select(view => new ClusterObserver(view.By, view.Members));
         return new(
-            scheduler, [.. members], cluster.Partitions, [.. pauses], stalls?.ToList(), [.. terms], [.. journals], [.. observers],
-            cluster.List is { } list ? new(list.Number, [.. list.Members.Select(node => node.Name)], [.. list.Changes.Select(ToResponse)]) : null)
+            scheduler,
+            [.. members],
+            cluster.Partitions,
+            [.. pauses],
+            stalls?.ToList(),
+            [.. terms],
+            [.. journals],
+            [.. observers],
+            cluster.List is { } list
+                ? new(list.Number, [.. list.Members.Select(node => node.Name)], [.. list.Changes.Select(ToResponse)])
+                : null
+        )
         {
-            Awaited = awaited.Count == 0 ? null : [.. awaited.Select(node => new ClusterAwaitedNode(node.Name, node.Until, node.Attempts))],
+            Awaited =
+                awaited.Count == 0
+                    ? null
+                    : [.. awaited.Select(node => new ClusterAwaitedNode(node.Name, node.Until, node.Attempts))],
         };
     }
 
     private static ClusterMembershipChange ToResponse(ListChange change) =>
-        new(change.Number, change.At, ListChange.FormatKind(change.Kind), [.. change.Nodes.Select(node => node.Name)], change.By, change.Why);
+        new(
+            change.Number,
+            change.At,
+            ListChange.FormatKind(change.Kind),
+            [.. change.Nodes.Select(node => node.Name)],
+            change.By,
+            change.Why
+        );
 
     private static NodeAttempt ToResponse(AttemptView attempt) =>
-        new(attempt.Id.Execution.ToString(), attempt.Id.Execution.Job.Value, attempt.Id.Number, attempt.State.ToWireName(), attempt.StartAt, attempt.StartedAt);
+        new(
+            attempt.Id.Execution.ToString(),
+            attempt.Id.Execution.Job.Value,
+            attempt.Id.Number,
+            attempt.State.ToWireName(),
+            attempt.StartAt,
+            attempt.StartedAt
+        );
 }

@@ -6,48 +6,103 @@ namespace Dcron.Api.Views;
 /// <summary>Maps executions and the accounting of due times to responses.</summary>
 internal static class ExecutionResponses
 {
-    public static ExecutionResponse ToResponse(this ExecutionView execution, bool withOutput) => new(
-        execution.Id.ToString(), execution.Id.Job.Value, execution.Id.Due, ToApiName(execution.Trigger), execution.Revision, execution.Outcome?.ToString(),
-        execution.Reason, execution.InPlaceOf?.ToString(), execution.Request.By, execution.Request.Forced, execution.Request.Overrides.Masked().Environment,
-        execution.Request.Overrides.Arguments, [.. execution.Attempts.Select(attempt => ToResponse(attempt, withOutput))])
-    {
-        Marked = StoredReason.IsMark(execution.Outcome, execution.Reason),
-    };
+    public static ExecutionResponse ToResponse(this ExecutionView execution, bool withOutput) =>
+        new(
+            execution.Id.ToString(),
+            execution.Id.Job.Value,
+            execution.Id.Due,
+            ToApiName(execution.Trigger),
+            execution.Revision,
+            execution.Outcome?.ToString(),
+            execution.Reason,
+            execution.InPlaceOf?.ToString(),
+            execution.Request.By,
+            execution.Request.Forced,
+            execution.Request.Overrides.Masked().Environment,
+            execution.Request.Overrides.Arguments,
+            [.. execution.Attempts.Select(attempt => ToResponse(attempt, withOutput))]
+        )
+        {
+            Marked = StoredReason.IsMark(execution.Outcome, execution.Reason),
+        };
 
     /// <summary>The short form that is embedded in a job response.</summary>
     public static OpenExecutionResponse ToOpenResponse(ExecutionView execution)
     {
         var full = execution.ToResponse(withOutput: false);
-        return new(full.Id, full.Due, full.Trigger, full.By, full.Forced, full.Environment, full.Arguments, full.Attempts);
+        return new(
+            full.Id,
+            full.Due,
+            full.Trigger,
+            full.By,
+            full.Forced,
+            full.Environment,
+            full.Arguments,
+            full.Attempts
+        );
     }
 
     /// <summary>A due time that was marked as succeeded is reported as Skipped, as in the history.</summary>
-    public static LastOutcomeResponse ToResponse(this LastOutcome last) => StoredReason.IsMark(last.Outcome, last.Reason)
-        ? new(last.Execution.ToString(), nameof(Outcome.Skipped), last.Reason, last.At) { Marked = true }
-        : new(last.Execution.ToString(), last.Outcome.ToString(), last.Reason, last.At);
+    public static LastOutcomeResponse ToResponse(this LastOutcome last) =>
+        StoredReason.IsMark(last.Outcome, last.Reason)
+            ? new(last.Execution.ToString(), nameof(Outcome.Skipped), last.Reason, last.At) { Marked = true }
+            : new(last.Execution.ToString(), last.Outcome.ToString(), last.Reason, last.At);
 
-    public static AccountingEntryResponse ToResponse(this AccountingEntry entry) => new(
-        entry.Due, entry.Suffix, entry.Outcome, entry.Reason, entry.Node, entry.Execution?.ToString(), entry.StartedAt, entry.Lateness?.InMilliseconds(),
-        entry.DecidedAt, entry.Candidates?.ToResponse());
+    public static AccountingEntryResponse ToResponse(this AccountingEntry entry) =>
+        new(
+            entry.Due,
+            entry.Suffix,
+            entry.Outcome,
+            entry.Reason,
+            entry.Node,
+            entry.Execution?.ToString(),
+            entry.StartedAt,
+            entry.Lateness?.InMilliseconds(),
+            entry.DecidedAt,
+            entry.Candidates?.ToResponse()
+        );
 
     public static CandidatesResponse ToResponse(this Candidates candidates) =>
-        new(candidates.Count, candidates.Names, candidates.OtherCount, [.. candidates.Others.Select(other => new IneligibleNode(other.Node, other.Reason))]);
+        new(
+            candidates.Count,
+            candidates.Names,
+            candidates.OtherCount,
+            [.. candidates.Others.Select(other => new IneligibleNode(other.Node, other.Reason))]
+        );
 
     public static string InMilliseconds(this TimeSpan duration) => $"{(long)Math.Round(duration.TotalMilliseconds)}ms";
 
     /// <exception cref="ArgumentOutOfRangeException">The trigger has no API name.</exception>
-    public static string ToApiName(Trigger trigger) => trigger switch
-    {
-        Trigger.Schedule => "schedule",
-        Trigger.CatchUp => "catch-up",
-        Trigger.Manual => "manual",
-        Trigger.After => "after",
-        Trigger.Backfill => "backfill",
-        _ => throw new ArgumentOutOfRangeException(nameof(trigger), trigger, "This trigger has no name in the HTTP API."),
-    };
+    public static string ToApiName(Trigger trigger) =>
+        trigger switch
+        {
+            Trigger.Schedule => "schedule",
+            Trigger.CatchUp => "catch-up",
+            Trigger.Manual => "manual",
+            Trigger.After => "after",
+            Trigger.Backfill => "backfill",
+            _ => throw new ArgumentOutOfRangeException(
+                nameof(trigger),
+                trigger,
+                "This trigger has no name in the HTTP API."
+            ),
+        };
 
-    private static AttemptResponse ToResponse(AttemptView attempt, bool withOutput) => new(
-        attempt.Id.Node, attempt.Id.Number, attempt.State.ToWireName(), attempt.StartAt, attempt.StartedAt, attempt.Result?.FinishedAt,
-        attempt.Result?.Outcome.ToString(), attempt.Result?.ExitCode, attempt.Reason, (long?)attempt.Result?.Usage?.Cpu.TotalMilliseconds,
-        attempt.Result?.Usage?.PeakMemory, withOutput ? attempt.Output : null, withOutput ? attempt.OutputCut : null, attempt.AwaitedUntil);
+    private static AttemptResponse ToResponse(AttemptView attempt, bool withOutput) =>
+        new(
+            attempt.Id.Node,
+            attempt.Id.Number,
+            attempt.State.ToWireName(),
+            attempt.StartAt,
+            attempt.StartedAt,
+            attempt.Result?.FinishedAt,
+            attempt.Result?.Outcome.ToString(),
+            attempt.Result?.ExitCode,
+            attempt.Reason,
+            (long?)attempt.Result?.Usage?.Cpu.TotalMilliseconds,
+            attempt.Result?.Usage?.PeakMemory,
+            withOutput ? attempt.Output : null,
+            withOutput ? attempt.OutputCut : null,
+            attempt.AwaitedUntil
+        );
 }

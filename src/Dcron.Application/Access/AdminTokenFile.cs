@@ -3,7 +3,10 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;
 
-/// <summary>A file in a scheduler node's data directory with the hash of an administrator token to import. It provides a cluster's first token, and recovery when all tokens are lost.</summary>
+/// <summary>
+/// A file in a scheduler node's data directory with the hash of an administrator token to import. It provides a
+/// cluster's first token, and recovery when all tokens are lost.
+/// </summary>
 public static class AdminTokenFile
 {
     private const string Prefix = "admin-token.";
@@ -23,24 +26,31 @@ public static class AdminTokenFile
 
         // The hash is not secret, and the service account must be able to read a file that root wrote.
         if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(draft, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+            File.SetUnixFileMode(
+                draft,
+                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead
+            );
         File.Move(draft, GetPath(dataDir, token.Id));
         return token.Text;
     }
 
     public static string GetPath(string dataDir, string id) => Path.Combine(dataDir, Prefix + id);
 
-    /// <summary>Returns the ids of the tokens to import. Job output files, which end in <c>.log</c>, never match.</summary>
+    /// <summary>
+    /// Returns the ids of the tokens to import. Job output files, which end in <c>.log</c>, never match.
+    /// </summary>
     public static IReadOnlyList<string> ListPending(string dataDir) =>
-    [
-        .. Directory.GetFiles(dataDir, Prefix + "*", new EnumerationOptions())
-            .Select(path => Path.GetFileName(path)[Prefix.Length..])
-            .Where(id => id.Length == IdLength && id.All(char.IsAsciiLetterOrDigit)),
-    ];
+        [
+            .. Directory
+                .GetFiles(dataDir, Prefix + "*", new EnumerationOptions())
+                .Select(path => Path.GetFileName(path)[Prefix.Length..])
+                .Where(id => id.Length == IdLength && id.All(char.IsAsciiLetterOrDigit)),
+        ];
 
     /// <exception cref="InvalidDataException">The file contains no hash.</exception>
     public static async Task<TokenCommand.Adopt> ReadAsync(string dataDir, string id, CancellationToken cancel) =>
-        (await File.ReadAllTextAsync(GetPath(dataDir, id), cancel)).Trim() is { Length: 64 } hash && hash.All(char.IsAsciiHexDigitLower)
+        (await File.ReadAllTextAsync(GetPath(dataDir, id), cancel)).Trim() is { Length: 64 } hash
+        && hash.All(char.IsAsciiHexDigitLower)
             ? new TokenCommand.Adopt(id, hash)
             : throw new InvalidDataException("The file does not contain a token hash.");
 }

@@ -4,9 +4,17 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Sends each <see cref="AdminTokenFile"/> on a scheduler node to the token store, and deletes the file once the token is in the journal.</summary>
+/// <summary>
+/// Sends each <see cref="AdminTokenFile"/> on a scheduler node to the token store, and deletes the file once the token
+/// is in the journal.
+/// </summary>
 /// <param name="tokenClient">Resolved lazily, because it does not exist until the actors have started.</param>
-public sealed class AdminTokenImporter(string dataDir, Func<ITokenClient> tokenClient, TimeProvider clock, ILogger<AdminTokenImporter> log) : BackgroundService
+public sealed class AdminTokenImporter(
+    string dataDir,
+    Func<ITokenClient> tokenClient,
+    TimeProvider clock,
+    ILogger<AdminTokenImporter> log
+) : BackgroundService
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
@@ -17,7 +25,8 @@ public sealed class AdminTokenImporter(string dataDir, Func<ITokenClient> tokenC
     public async Task ImportAsync(string id, CancellationToken cancel)
     {
         var path = AdminTokenFile.GetPath(dataDir, id);
-        if (failedIds.ContainsKey(id) || !File.Exists(path)) return;
+        if (failedIds.ContainsKey(id) || !File.Exists(path))
+            return;
         try
         {
             await tokenClient().SendAsync(await AdminTokenFile.ReadAsync(dataDir, id, cancel), cancel);
@@ -27,7 +36,11 @@ public sealed class AdminTokenImporter(string dataDir, Func<ITokenClient> tokenC
         {
             // If the file is gone, a concurrent request has imported it.
             if (File.Exists(path) && failedIds.TryAdd(id, true))
-                log.LogWarning("Cannot import and delete {Path}: {Reason} Delete the file and run 'dcrond admin-token' again", path, e.Message);
+                log.LogWarning(
+                    "Cannot import and delete {Path}: {Reason} Delete the file and run 'dcrond admin-token' again",
+                    path,
+                    e.Message
+                );
         }
     }
 
@@ -37,7 +50,8 @@ public sealed class AdminTokenImporter(string dataDir, Func<ITokenClient> tokenC
         {
             try
             {
-                foreach (var id in AdminTokenFile.ListPending(dataDir)) await ImportAsync(id, stoppingToken);
+                foreach (var id in AdminTokenFile.ListPending(dataDir))
+                    await ImportAsync(id, stoppingToken);
             }
             catch (Exception e) when (e is SchedulerUnavailableException or IOException or OperationCanceledException)
             {

@@ -4,13 +4,22 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Access;
 
-/// <summary>The caller of one request or open UI page. All permission checks go through it. With authentication enabled, it grants nothing until <see cref="SetCaller"/> is called.</summary>
-public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, TimeProvider clock, IAccessObserver? observer = null) : IDisposable
+/// <summary>
+/// The caller of one request or open UI page. All permission checks go through it. With authentication enabled, it
+/// grants nothing until <see cref="SetCaller"/> is called.
+/// </summary>
+public sealed class CallerContext(
+    AccessSettings settings,
+    TokenCopy tokens,
+    TimeProvider clock,
+    IAccessObserver? observer = null
+) : IDisposable
 {
     public const string UnauthenticatedMessage =
         "Authentication is required. Send a token as 'Authorization: Bearer TOKEN'. An administrator can create one with 'dcron token create'.";
 
-    private const string StaleTokensMessage = "This node cannot validate tokens because it has been out of contact with the scheduler for too long. Try another node.";
+    private const string StaleTokensMessage =
+        "This node cannot validate tokens because it has been out of contact with the scheduler for too long. Try another node.";
 
     private readonly Lock gate = new();
     private SignInWatch? watch;
@@ -24,13 +33,19 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
     /// <summary>The interface that the caller uses: <c>api</c>, <c>dkron</c>, <c>ops</c> or <c>ui</c>.</summary>
     public string Interface { get; private set; } = "";
 
-    /// <summary>Cancelled when the caller's credentials expire or are revoked. Use it to end work that outlives a request.</summary>
+    /// <summary>
+    /// Cancelled when the caller's credentials expire or are revoked. Use it to end work that outlives a request.
+    /// </summary>
     public CancellationToken CredentialsExpired
     {
         get
         {
-            if (!settings.Required) return CancellationToken.None;
-            lock (gate) return disposed ? new CancellationToken(canceled: true) : (watch ??= new SignInWatch(AreCredentialsInvalid, tokens, clock)).Ended;
+            if (!settings.Required)
+                return CancellationToken.None;
+            lock (gate)
+                return disposed
+                    ? new CancellationToken(canceled: true)
+                    : (watch ??= new SignInWatch(AreCredentialsInvalid, tokens, clock)).Ended;
         }
     }
 
@@ -41,25 +56,30 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
 
     public DateTimeOffset Now => clock.GetUtcNow();
 
-    public void SetCaller(Caller? caller, string from, string door) 
-{
-Caller = caller;
-RemoteAddress = from;
-Interface = door;
-}
+    public void SetCaller(Caller? caller, string from, string door)
+    {
+        Caller = caller;
+        RemoteAddress = from;
+        Interface = door;
+    }
 
     public bool May(Right right) => Caller?.HasRight(right) == true && !AreCredentialsInvalid();
 
     /// <param name="change">The change to audit if access is denied. If null, only the permission is recorded.</param>
-    /// <exception cref="RefusalException">The caller lacks the permission, or the credentials are no longer valid.</exception>
+    /// <exception cref="RefusalException">The caller lacks the permission, or the credentials are no longer
+    /// valid.</exception>
     public Caller Demand(Right right, Change? change = null)
     {
-        if (Caller is not { } caller) throw Deny(UnauthenticatedMessage, ProblemKind.Unauthenticated);
-        if (IsStale(caller)) throw new SchedulerUnavailableException(StaleTokensMessage);
-        if (tokens.Tokens.WhyNotValid(caller, clock.GetUtcNow()) is { } ended) throw Deny(ended, ProblemKind.Unauthenticated);
+        if (Caller is not { } caller)
+            throw Deny(UnauthenticatedMessage, ProblemKind.Unauthenticated);
+        if (IsStale(caller))
+            throw new SchedulerUnavailableException(StaleTokensMessage);
+        if (tokens.Tokens.WhyNotValid(caller, clock.GetUtcNow()) is { } ended)
+            throw Deny(ended, ProblemKind.Unauthenticated);
         return caller.HasRight(right) ? caller : throw Deny(caller.DescribeMissingRight(right), ProblemKind.Forbidden);
 
-        RefusalException Deny(string why, ProblemKind kind) => RecordDenial(change ?? new Change("request", $"right/{right}"), why, kind);
+        RefusalException Deny(string why, ProblemKind kind) =>
+            RecordDenial(change ?? new Change("request", $"right/{right}"), why, kind);
     }
 
     /// <summary>Authorizes, audits and runs a change. Every change by a caller must go through this method.</summary>
@@ -77,12 +97,18 @@ Interface = door;
         return new RefusalException(kind ?? ProblemKind.Forbidden, why);
     }
 
-    /// <summary>The author to record for a pause, run or drain: the authenticated name, then any name that the request supplied.</summary>
+    /// <summary>
+    /// The author to record for a pause, run or drain: the authenticated name, then any name that the request supplied.
+    /// </summary>
     public string FormatAuthor(string supplied)
     {
-        if (Caller is not { Kind: not CallerKind.Anonymous, Name: var name }) return supplied;
+        if (Caller is not { Kind: not CallerKind.Anonymous, Name: var name })
+            return supplied;
         var who = TokenCreator is { } creator ? $"{creator}'s token {name}" : name;
-        return Excerpt.Truncate(supplied.Length == 0 || supplied == name || supplied == who ? who : $"{who} ({supplied})", OperatorNote.MaxAuthorLength);
+        return Excerpt.Truncate(
+            supplied.Length == 0 || supplied == name || supplied == who ? who : $"{who} ({supplied})",
+            OperatorNote.MaxAuthorLength
+        );
     }
 
     /// <summary>Returns the note with the caller's name added.</summary>
@@ -94,7 +120,13 @@ Interface = door;
         return signed;
     }
 
-    internal CallerContext Unaudited() => new(settings, tokens, clock) { Caller = Caller, RemoteAddress = RemoteAddress, Interface = Interface };
+    internal CallerContext Unaudited() =>
+        new(settings, tokens, clock)
+        {
+            Caller = Caller,
+            RemoteAddress = RemoteAddress,
+            Interface = Interface,
+        };
 
     public void Dispose()
     {
@@ -107,5 +139,6 @@ Interface = door;
 
     private bool IsStale(Caller caller) => caller.TokenId is not null && !tokens.IsFresh;
 
-    private bool AreCredentialsInvalid() => Caller is { } caller && (IsStale(caller) || tokens.Tokens.WhyNotValid(caller, clock.GetUtcNow()) is not null);
+    private bool AreCredentialsInvalid() =>
+        Caller is { } caller && (IsStale(caller) || tokens.Tokens.WhyNotValid(caller, clock.GetUtcNow()) is not null);
 }

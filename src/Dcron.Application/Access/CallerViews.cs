@@ -6,13 +6,23 @@ using Dcron.Actors.Projection;
 
 namespace Dcron.Application.Access;
 
-/// <summary>A read-only view of the cluster for callers with the same labels and the same access to masked values. It performs no authentication.</summary>
+/// <summary>
+/// A read-only view of the cluster for callers with the same labels and the same access to masked values. It performs
+/// no authentication.
+/// </summary>
 /// <param name="Client">A client with the viewer role.</param>
 public sealed record CallerView(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, JobWarner Warner);
 
-/// <summary>Shares one <see cref="CallerView"/> among callers with the same visibility, so that filtering and aggregation are done once.</summary>
+/// <summary>
+/// Shares one <see cref="CallerView"/> among callers with the same visibility, so that filtering and aggregation are
+/// done once.
+/// </summary>
 public sealed class CallerViews(
-    [FromKeyedServices(Unguarded.Key)] IDcronClient client, [FromKeyedServices(Unguarded.Key)] IJobProjection jobs, TokenCopy tokens, TimeProvider clock)
+    [FromKeyedServices(Unguarded.Key)] IDcronClient client,
+    [FromKeyedServices(Unguarded.Key)] IJobProjection jobs,
+    TokenCopy tokens,
+    TimeProvider clock
+)
 {
     // Bounded, because any user can create tokens with new label sets.
     private const int MaxCachedViews = 256;
@@ -21,19 +31,31 @@ public sealed class CallerViews(
 
     public CallerView GetView(Caller caller)
     {
-        var labels = caller.IsLimitedToLabels ? JsonSerializer.Serialize(caller.Labels.OrderBy(label => label.Name, StringComparer.Ordinal)) : "";
+        var labels = caller.IsLimitedToLabels
+            ? JsonSerializer.Serialize(caller.Labels.OrderBy(label => label.Name, StringComparer.Ordinal))
+            : "";
         var key = (labels, caller.HasRight(Right.SeeValues));
-        if (cache.TryGetValue(key, out var view)) return view;
-        if (cache.Count >= MaxCachedViews) cache.Clear();
+        if (cache.TryGetValue(key, out var view))
+            return view;
+        if (cache.Count >= MaxCachedViews)
+            cache.Clear();
         return cache.GetOrAdd(key, CreateView(caller));
     }
 
     private CallerView CreateView(Caller caller)
     {
-        var visible = caller.HasRight(Right.SeeValues) && !caller.IsLimitedToLabels ? jobs : new JobReadModelFilter(jobs, caller.FilterVisible, caller.FilterVisible);
+        var visible =
+            caller.HasRight(Right.SeeValues) && !caller.IsLimitedToLabels
+                ? jobs
+                : new JobReadModelFilter(jobs, caller.FilterVisible, caller.FilterVisible);
         var access = new CallerContext(AccessSettings.Open, tokens, clock);
         access.SetCaller(Caller.Anonymous with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
         var reader = new GuardedClient(client, jobs, visible, access);
-        return new CallerView(reader, visible, new Timeline(reader, visible, clock), new JobWarner(reader, visible, jobs, clock));
+        return new CallerView(
+            reader,
+            visible,
+            new Timeline(reader, visible, clock),
+            new JobWarner(reader, visible, jobs, clock)
+        );
     }
 }

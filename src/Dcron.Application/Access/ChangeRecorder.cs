@@ -5,7 +5,9 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Records one caller's commands for undo, and groups them into changes. In the UI, each command is a separate change.</summary>
+/// <summary>
+/// Records one caller's commands for undo, and groups them into changes. In the UI, each command is a separate change.
+/// </summary>
 public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
 {
     private const int IdLength = 10;
@@ -18,28 +20,59 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
     public int Steps => Volatile.Read(ref steps);
 
     /// <summary>Makes all commands of this request one change.</summary>
-    /// <param name="key">Requests by one caller with the same key form one change. If null or empty, the request is a change by itself.</param>
+    /// <param name="key">Requests by one caller with the same key form one change. If null or empty, the request is a
+    /// change by itself.</param>
     public void GroupBy(string? key) => groupKey = string.IsNullOrEmpty(key) ? NewId() : key;
 
     internal static string NewId() => RandomNumberGenerator.GetHexString(IdLength, lowercase: true);
 
     internal static ChangeHeader NewHeader(string id, CallerContext access, string by, string title) =>
-        new(id, access.Demand(Right.Operate) with { TokenId = null, ExpiresAt = null }, access.FormatAuthor(by), access.Now, title);
+        new(
+            id,
+            access.Demand(Right.Operate) with
+            {
+                TokenId = null,
+                ExpiresAt = null,
+            },
+            access.FormatAuthor(by),
+            access.Now,
+            title
+        );
 
-    internal ChangeRecorder AsOneChange() => groupKey is null && bulkChange is null ? new ChangeRecorder(log, access) { groupKey = NewId() } : this;
+    internal ChangeRecorder AsOneChange() =>
+        groupKey is null && bulkChange is null ? new ChangeRecorder(log, access) { groupKey = NewId() } : this;
 
     internal ChangeRecorder For(ChangeHeader header) => new(log, access) { bulkChange = header };
 
-    /// <summary>Stores the expected steps while the command runs, so the usual case needs one write and no extra wait. If the reply is lost, they are kept: the command may have been applied, and undoing a step that was not applied does nothing.</summary>
+    /// <summary>
+    /// Stores the expected steps while the command runs, so the usual case needs one write and no extra wait. If the
+    /// reply is lost, they are kept: the command may have been applied, and undoing a step that was not applied does
+    /// nothing.
+    /// </summary>
     /// <param name="actual">Returns the steps that the reply confirms.</param>
-    internal async Task<T> RecordAsync<T>(IReadOnlyList<RecordedStep> expected, Func<Task<T>> send, Func<T, IReadOnlyList<RecordedStep>> actual)
+    internal async Task<T> RecordAsync<T>(
+        IReadOnlyList<RecordedStep> expected,
+        Func<Task<T>> send,
+        Func<T, IReadOnlyList<RecordedStep>> actual
+    )
     {
-        var header = bulkChange is null ? NewHeader(GetChangeId(access.Caller!), access, by: "", title: "") : bulkChange with { At = access.Now };
+        var header = bulkChange is null
+            ? NewHeader(GetChangeId(access.Caller!), access, by: "", title: "")
+            : bulkChange with
+            {
+                At = access.Now,
+            };
         var ahead = new ChangeUpdate(header) { Steps = [.. expected.Select(WithId)] };
         var stored = Add(ahead);
         var answer = await send();
         if (actual(answer) is var made && !made.SequenceEqual(expected))
-            stored = Add(new ChangeUpdate(header) { Steps = [.. made.Select(WithId)], Withdrawn = [.. ahead.Steps.Select(step => step.Id)] });
+            stored = Add(
+                new ChangeUpdate(header)
+                {
+                    Steps = [.. made.Select(WithId)],
+                    Withdrawn = [.. ahead.Steps.Select(step => step.Id)],
+                }
+            );
         await stored;
         return answer;
     }
@@ -52,7 +85,12 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
         return update is { Steps: [], Withdrawn: [] } ? Task.CompletedTask : log.AddAsync(update);
     }
 
-    private string GetChangeId(Caller caller) => groupKey is null
-        ? NewId()
-        : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{caller.Subject}\n{caller.RoleDescription}\n{groupKey}")), 0, IdLength / 2);
+    private string GetChangeId(Caller caller) =>
+        groupKey is null
+            ? NewId()
+            : Convert.ToHexStringLower(
+                SHA256.HashData(Encoding.UTF8.GetBytes($"{caller.Subject}\n{caller.RoleDescription}\n{groupKey}")),
+                0,
+                IdLength / 2
+            );
 }

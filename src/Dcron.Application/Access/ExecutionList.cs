@@ -3,7 +3,9 @@ using Dcron.Actors.Projection;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Lists the executions of all jobs: first the open ones from the read model, then the finished ones from the history.</summary>
+/// <summary>
+/// Lists the executions of all jobs: first the open ones from the read model, then the finished ones from the history.
+/// </summary>
 public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
 {
     // A position starts with one of these prefixes, which says which part of the list it points into.
@@ -11,27 +13,45 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
     private const string HistoryPrefix = "ended ";
 
     /// <param name="position"><see cref="Page{T}.Next"/> of the same query, or null for the first page.</param>
-    /// <exception cref="SchedulerUnavailableException">The history does not respond, or this node has not received the job list since it started.</exception>
-    public async Task<Page<ExecutionView>> ReadAsync(ExecutionQuery query, bool open, bool ended, string? position, int limit, CancellationToken cancel)
+    /// <exception cref="SchedulerUnavailableException">The history does not respond, or this node has not received the
+    /// job list since it started.</exception>
+    public async Task<Page<ExecutionView>> ReadAsync(
+        ExecutionQuery query,
+        bool open,
+        bool ended,
+        string? position,
+        int limit,
+        CancellationToken cancel
+    )
     {
         var all = await jobs.FreshAsync(cancel);
         var found = new List<ExecutionView>();
         if (open && query.Outcomes.IsEmpty && position?.StartsWith(HistoryPrefix, StringComparison.Ordinal) != true)
         {
             var after = position is null ? (ExecutionId?)null : ExecutionId.Parse(position[OpenPrefix.Length..]);
-            var rest = FindOpen(all, query).Where(o => after is not { } last || CompareNewestFirst(o.Id, last) > 0)
-                .OrderBy(o => o.Id, Comparer<ExecutionId>.Create(CompareNewestFirst)).Take(limit + 1).ToList();
-            found.AddRange(rest.Take(limit).Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false)));
-            if (rest.Count > limit) return new Page<ExecutionView>([.. found], OpenPrefix + found[^1].Id);
+            var rest = FindOpen(all, query)
+                .Where(o => after is not { } last || CompareNewestFirst(o.Id, last) > 0)
+                .OrderBy(o => o.Id, Comparer<ExecutionId>.Create(CompareNewestFirst))
+                .Take(limit + 1)
+                .ToList();
+            found.AddRange(
+                rest.Take(limit).Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false))
+            );
+            if (rest.Count > limit)
+                return new Page<ExecutionView>([.. found], OpenPrefix + found[^1].Id);
             position = null;
         }
 
-        if (!ended) return new Page<ExecutionView>([.. found], null);
-        if (found.Count == limit) return new Page<ExecutionView>([.. found], HistoryPrefix);
-        var cursor = position is null || position.Length == HistoryPrefix.Length ? null : position[HistoryPrefix.Length..];
+        if (!ended)
+            return new Page<ExecutionView>([.. found], null);
+        if (found.Count == limit)
+            return new Page<ExecutionView>([.. found], HistoryPrefix);
+        var cursor =
+            position is null || position.Length == HistoryPrefix.Length ? null : position[HistoryPrefix.Length..];
         var page = await client.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
 
-        // An execution that awaits a retry is also in the history. It was already listed as open, unless it is newer than the read model.
+        // An execution that awaits a retry is also in the history. It was already listed as open, unless it is newer
+        // than the read model.
         found.AddRange(page.Items.Where(e => !all.IsOpen(e.Id) && (open || e.Outcome is not null)));
         return new Page<ExecutionView>([.. found], page.Next is null ? null : HistoryPrefix + page.Next);
     }
@@ -43,8 +63,10 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
 
         bool Matches(ExecutionView open)
         {
-            if (query.Node is not null && !open.Attempts.Any(a => a.Id.Node == query.Node)) return false;
-            if (query.Trigger is { } trigger && open.Trigger != trigger) return false;
+            if (query.Node is not null && !open.Attempts.Any(a => a.Id.Node == query.Node))
+                return false;
+            if (query.Trigger is { } trigger && open.Trigger != trigger)
+                return false;
             return !(open.Id.Due < query.From || open.Id.Due > query.To);
         }
     }
@@ -52,7 +74,8 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
     private static int CompareNewestFirst(ExecutionId a, ExecutionId b)
     {
         var order = b.Due.CompareTo(a.Due);
-        if (order == 0) order = a.Job.CompareTo(b.Job);
+        if (order == 0)
+            order = a.Job.CompareTo(b.Job);
         return order != 0 ? order : string.CompareOrdinal(a.Suffix, b.Suffix);
     }
 }

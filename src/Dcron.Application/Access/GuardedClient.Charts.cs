@@ -7,40 +7,65 @@ public sealed partial class GuardedClient
     private const int MaxParallelCharts = 4;
     private const int MaxEarlyRunsCharted = 500;
 
-    public async Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel)
+    public async Task<HistoryChart> ChartAsync(
+        DateTimeOffset from,
+        DateTimeOffset to,
+        TimeSpan step,
+        JobId? job,
+        CancellationToken cancel
+    )
     {
-        if (!AuthorizedReader.IsLimitedToLabels) return await unguarded.ChartAsync(from, to, step, job, cancel);
-        if (job is { } name && await FindJobAsync(name, cancel) is { } one) return await ChartOwnRunsAsync(from, to, step, one, cancel);
+        if (!AuthorizedReader.IsLimitedToLabels)
+            return await unguarded.ChartAsync(from, to, step, job, cancel);
+        if (job is { } name && await FindJobAsync(name, cancel) is { } one)
+            return await ChartOwnRunsAsync(from, to, step, one, cancel);
         var sum = new ChartBuilder(from, to, step).Build();
         var own = job is null ? (await jobs.FreshAsync(cancel)).Jobs : [];
         if (own.Count > MaxJobsCharted)
-            throw access.RecordDenial(new Change("request", "chart"),
-                $"With label-restricted access, a chart can cover at most {MaxJobsCharted} jobs. Specify a job.");
+            throw access.RecordDenial(
+                new Change("request", "chart"),
+                $"With label-restricted access, a chart can cover at most {MaxJobsCharted} jobs. Specify a job."
+            );
         foreach (var some in own.Chunk(MaxParallelCharts))
-            foreach (var chart in await Task.WhenAll(some.Select(view => ChartOwnRunsAsync(from, to, step, view, cancel))))
-                sum = sum with { Steps = [.. sum.Steps.Zip(chart.Steps, AddOutcomes)] };
+        foreach (var chart in await Task.WhenAll(some.Select(view => ChartOwnRunsAsync(from, to, step, view, cancel))))
+            sum = sum with { Steps = [.. sum.Steps.Zip(chart.Steps, AddOutcomes)] };
         return sum;
     }
 
-    // Runs that were due no later than the job's creation are either its own backfills or belong to an earlier job with the same name. Each must be checked individually.
-    private async Task<HistoryChart> ChartOwnRunsAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobView job, CancellationToken cancel)
+    // Runs that were due no later than the job's creation are either its own backfills or belong to an earlier job with
+    // the same name. Each must be checked individually.
+    private async Task<HistoryChart> ChartOwnRunsAsync(
+        DateTimeOffset from,
+        DateTimeOffset to,
+        TimeSpan step,
+        JobView job,
+        CancellationToken cancel
+    )
     {
         var name = job.Definition.Name;
-var created = DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds());
+        var created = DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds());
         var chart = await unguarded.ChartAsync(from, to, step, name, cancel);
-        if (!chart.Steps.Any(one => one.From <= created && one.Total > 0)) return chart;
+        if (!chart.Steps.Any(one => one.From <= created && one.Total > 0))
+            return chart;
 
         var last = chart.Steps.Count(one => one.From <= created) - 1;
         var end = chart.Steps[last].From + step;
         var split = created < end ? created.AddSeconds(1) : end;
-        var query = new ExecutionQuery { Job = name, From = from, To = split.AddSeconds(-1) };
+        var query = new ExecutionQuery
+        {
+            Job = name,
+            From = from,
+            To = split.AddSeconds(-1),
+        };
         var early = await unguarded.FindExecutionsAsync(query, cursor: null, MaxEarlyRunsCharted, cancel);
         var own = early.Items.Where(run => AuthorizedReader.FilterVisible(run, job) is not null).ToList();
-        if (early.Next is null && own.Count == early.Items.Length) return chart;
+        if (early.Next is null && own.Count == early.Items.Length)
+            return chart;
 
         var recount = new ChartBuilder(from, end, step);
         foreach (var run in own)
-            if (run.Outcome is { } outcome) recount.Add((int)((run.Id.Due - from).Ticks / step.Ticks), outcome, lateness: null, count: 1);
+            if (run.Outcome is { } outcome)
+                recount.Add((int)((run.Id.Due - from).Ticks / step.Ticks), outcome, lateness: null, count: 1);
         var steps = recount.Build().Steps;
         if (split < end)
         {
@@ -48,12 +73,20 @@ var created = DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds
             steps = steps.SetItem(last, AddOutcomes(rest with { From = steps[last].From }, steps[last]));
         }
 
-        return chart with { Steps = [.. steps, .. chart.Steps.Skip(last + 1)] };
+        return chart with
+        {
+            Steps = [.. steps, .. chart.Steps.Skip(last + 1)],
+        };
     }
 
     // Medians cannot be summed, so lateness is not added up.
-    private static ChartStep AddOutcomes(ChartStep sum, ChartStep more) => sum with
-    {
-        Outcomes = sum.Outcomes.SetItems(more.Outcomes.Select(one => KeyValuePair.Create(one.Key, one.Value + sum.Outcomes.GetValueOrDefault(one.Key)))),
-    };
+    private static ChartStep AddOutcomes(ChartStep sum, ChartStep more) =>
+        sum with
+        {
+            Outcomes = sum.Outcomes.SetItems(
+                more.Outcomes.Select(one =>
+                    KeyValuePair.Create(one.Key, one.Value + sum.Outcomes.GetValueOrDefault(one.Key))
+                )
+            ),
+        };
 }

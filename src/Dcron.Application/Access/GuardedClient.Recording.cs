@@ -10,17 +10,23 @@ public sealed partial class GuardedClient
     public GuardedClient AsOneChange() => WithRecorder(recorder?.AsOneChange());
 
     /// <param name="other">Null disables recording.</param>
-    internal GuardedClient WithRecorder(ChangeRecorder? other) => new(unguarded, allJobs, jobs, access, other) { simulation = simulation, snapshot = snapshot };
+    internal GuardedClient WithRecorder(ChangeRecorder? other) =>
+        new(unguarded, allJobs, jobs, access, other) { simulation = simulation, snapshot = snapshot };
 
     private async Task<JobReply> SendRecordedAsync(JobCommand command, JobView? known, CancellationToken cancel)
     {
         Func<Task<JobReply>> send = () => unguarded.SendAsync(command, cancel);
-        if (recorder is null || command is not (JobCommand.Put or JobCommand.Delete or JobCommand.Pause or JobCommand.Resume)) return await send();
+        if (
+            recorder is null
+            || command is not (JobCommand.Put or JobCommand.Delete or JobCommand.Pause or JobCommand.Resume)
+        )
+            return await send();
         var present = known;
-var isRead = true;
+        var isRead = true;
         try
         {
-            if (command is not JobCommand.Put { Expected.Revision: 0 }) present ??= await unguarded.FindJobAsync(command.Job, cancel);
+            if (command is not JobCommand.Put { Expected.Revision: 0 })
+                present ??= await unguarded.FindJobAsync(command.Job, cancel);
         }
         catch (SchedulerUnavailableException e) when (e.InnerException is null)
         {
@@ -29,45 +35,79 @@ var isRead = true;
         }
 
         var expected = isRead ? RecordedStep.PredictSteps(command, present) : [];
-        return await recorder.RecordAsync(expected, send, reply => RecordedStep.GetActualSteps(command, present, expected, reply));
+        return await recorder.RecordAsync(expected, send, reply =>
+            RecordedStep.GetActualSteps(command, present, expected, reply)
+        );
     }
 
     private async Task<CalendarReply> SendRecordedAsync(CalendarCommand command, CancellationToken cancel)
     {
-        if (recorder is null) return await unguarded.SendAsync(command, cancel);
+        if (recorder is null)
+            return await unguarded.SendAsync(command, cancel);
         var before = await unguarded.FindCalendarAsync(command.Calendar, cancel);
         var decision = CalendarRules.Decide(CalendarCatalogue.Create(0, before is null ? [] : [before]), command);
-        var steps = decision.Change == JobChange.None ? [] : RecordedStep.ForCalendar(command.Calendar, before, decision.Put);
+        var steps =
+            decision.Change == JobChange.None ? [] : RecordedStep.ForCalendar(command.Calendar, before, decision.Put);
         return await recorder.RecordAsync(
-            steps, () => unguarded.SendAsync(command, cancel), reply => reply is CalendarReply.Accepted { Change: not JobChange.None } ? steps : []);
+            steps,
+            () => unguarded.SendAsync(command, cancel),
+            reply => reply is CalendarReply.Accepted { Change: not JobChange.None } ? steps : []
+        );
     }
 
     private async Task<PauseAnswer> SendRecordedAsync(SetPause pause, CancellationToken cancel)
     {
-        if (recorder is null) return await unguarded.PauseJobsAsync(pause, cancel);
+        if (recorder is null)
+            return await unguarded.PauseJobsAsync(pause, cancel);
         var before = new PauseRules(0, await unguarded.ListPausesAsync(cancel)).Find(PauseRule.GetId(pause.Label));
-        var steps = RecordedStep.ForLabelPause(pause.Label, Holds.FromRule(before), new Pause(default, pause.Reason) { By = pause.By, Until = pause.Until });
-        return await recorder.RecordAsync(steps, () => unguarded.PauseJobsAsync(pause, cancel), answer => answer.Change == JobChange.None ? [] : steps);
+        var steps = RecordedStep.ForLabelPause(
+            pause.Label,
+            Holds.FromRule(before),
+            new Pause(default, pause.Reason) { By = pause.By, Until = pause.Until }
+        );
+        return await recorder.RecordAsync(
+            steps,
+            () => unguarded.PauseJobsAsync(pause, cancel),
+            answer => answer.Change == JobChange.None ? [] : steps
+        );
     }
 
     private async Task<PauseAnswer> LiftRecordedAsync(string id, CancellationToken cancel)
     {
-        if (recorder is null) return await unguarded.LiftPauseAsync(id, cancel);
+        if (recorder is null)
+            return await unguarded.LiftPauseAsync(id, cancel);
         var before = new PauseRules(0, await unguarded.ListPausesAsync(cancel)).Find(id);
-        return await recorder.RecordAsync(ToLiftSteps(before), () => unguarded.LiftPauseAsync(id, cancel), answer => ToLiftSteps(answer.Rule));
+        return await recorder.RecordAsync(
+            ToLiftSteps(before),
+            () => unguarded.LiftPauseAsync(id, cancel),
+            answer => ToLiftSteps(answer.Rule)
+        );
 
-        static IReadOnlyList<RecordedStep> ToLiftSteps(PauseRule? rule) => RecordedStep.ForLabelPause(rule?.Label, Holds.FromRule(rule), null);
+        static IReadOnlyList<RecordedStep> ToLiftSteps(PauseRule? rule) =>
+            RecordedStep.ForLabelPause(rule?.Label, Holds.FromRule(rule), null);
     }
 
     private Task<DrainAnswer> SendRecordedAsync(DrainNode drain, Drain? before, CancellationToken cancel)
     {
-        var steps = RecordedStep.ForDrain(drain.Node, Holds.FromDrain(before), new Pause(default, drain.Reason) { By = drain.By });
-        return recorder?.RecordAsync(steps, () => unguarded.DrainNodeAsync(drain, cancel), answer => answer.Change == JobChange.None ? [] : steps)
+        var steps = RecordedStep.ForDrain(
+            drain.Node,
+            Holds.FromDrain(before),
+            new Pause(default, drain.Reason) { By = drain.By }
+        );
+        return recorder?.RecordAsync(
+            steps,
+            () => unguarded.DrainNodeAsync(drain, cancel),
+            answer => answer.Change == JobChange.None ? [] : steps
+        )
             ?? unguarded.DrainNodeAsync(drain, cancel);
     }
 
     // The node list lags behind drains, so only the reply shows the previous state.
     private Task<DrainAnswer> UndrainRecordedAsync(string node, CancellationToken cancel) =>
-        recorder?.RecordAsync([], () => unguarded.UndrainNodeAsync(node, cancel), answer => RecordedStep.ForDrain(node, Holds.FromDrain(answer.Drain), null))
+        recorder?.RecordAsync(
+            [],
+            () => unguarded.UndrainNodeAsync(node, cancel),
+            answer => RecordedStep.ForDrain(node, Holds.FromDrain(answer.Drain), null)
+        )
         ?? unguarded.UndrainNodeAsync(node, cancel);
 }

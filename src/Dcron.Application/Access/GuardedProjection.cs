@@ -9,7 +9,8 @@ public sealed class GuardedProjection(CallerContext access, CallerViews views) :
 
     private IJobProjection Visible => views.GetView(access.Demand(Right.See)).Jobs;
 
-    public async Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) => await Visible.NextAsync(seen, cancel);
+    public async Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) =>
+        await Visible.NextAsync(seen, cancel);
 
     public async Task<JobReadModel> FreshAsync(CancellationToken cancel) => await Visible.FreshAsync(cancel);
 

@@ -4,9 +4,18 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Computes <see cref="JobWarnings"/> from the nodes and jobs that this node knows. All of a node's interfaces share it.</summary>
-/// <param name="all">Unfiltered, because an administrator may have given the caller's job an upstream job that the caller cannot see.</param>
-public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKeyedServices(Unguarded.Key)] IJobProjection all, TimeProvider clock)
+/// <summary>
+/// Computes <see cref="JobWarnings"/> from the nodes and jobs that this node knows. All of a node's interfaces share
+/// it.
+/// </summary>
+/// <param name="all">Unfiltered, because an administrator may have given the caller's job an upstream job that the
+/// caller cannot see.</param>
+public sealed class JobWarner(
+    IDcronClient client,
+    IJobProjection jobs,
+    [FromKeyedServices(Unguarded.Key)] IJobProjection all,
+    TimeProvider clock
+)
 {
     // Job lists are read far more often than membership changes.
     private static readonly TimeSpan NodeCacheLifetime = TimeSpan.FromSeconds(2);
@@ -16,48 +25,82 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
 
     private volatile CachedNodes nodes = new([], DateTimeOffset.MinValue);
 
-    /// <summary>Returns the warnings of one job, which may have just been saved. Upstream jobs are read from the scheduler, because the read model may not have them yet.</summary>
+    /// <summary>
+    /// Returns the warnings of one job, which may have just been saved. Upstream jobs are read from the scheduler,
+    /// because the read model may not have them yet.
+    /// </summary>
     public async Task<ImmutableArray<string>> GetWarningsAsync(JobDefinition job, CancellationToken cancel)
     {
-        if (job.Crontab is not null) return jobs.Current.Find(job.Name) is { } watched ? (await CreateStoredJobCheckAsync(cancel))(watched) : [];
-        var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
+        if (job.Crontab is not null)
+            return jobs.Current.Find(job.Name) is { } watched ? (await CreateStoredJobCheckAsync(cancel))(watched) : [];
+        var parents = job.Schedule is AfterSchedule after
+            ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel)))
+            : [];
         var known = await GetCachedNodesAsync(cancel);
-        var warnings = JobWarnings.Collect(job.EffectiveTarget, job.Schedule, known, Exists).AddRange(JobWarnings.ForOldExecutors(job, known));
-        return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.GetWarnings(job.Work), .. GetHealthWarnings(jobs.Current.Find(job.Name))];
+        var warnings = JobWarnings
+            .Collect(job.EffectiveTarget, job.Schedule, known, Exists)
+            .AddRange(JobWarnings.ForOldExecutors(job, known));
+        return
+        [
+            .. warnings,
+            .. WarnIfPassed(job.Name, job.Schedule),
+            .. SecretReferences.GetWarnings(job.Work),
+            .. GetHealthWarnings(jobs.Current.Find(job.Name)),
+        ];
 
         // Only the stored job's upstream jobs count, so that a preview cannot probe for the names of hidden jobs.
-        bool Exists(JobId name) => parents.Any(parent => parent?.Definition.Name == name)
-            || (jobs.Current.Find(job.Name)?.Definition.Schedule is AfterSchedule stored && stored.Jobs.Contains(name) && IsHidden(name));
+        bool Exists(JobId name) =>
+            parents.Any(parent => parent?.Definition.Name == name)
+            || (
+                jobs.Current.Find(job.Name)?.Definition.Schedule is AfterSchedule stored
+                && stored.Jobs.Contains(name)
+                && IsHidden(name)
+            );
 
         bool IsHidden(JobId name) => jobs.Current.Find(name) is null && all.Current.Find(name) is not null;
     }
 
-    /// <summary>Returns a function that computes warnings for stored or accepted jobs from the latest read model. Call it once per batch.</summary>
-    /// <param name="exists">Overrides whether a job exists. If it is null or returns null, the read model decides.</param>
-    public async Task<Func<Target, Schedule, ImmutableArray<string>>> CreateTargetCheckAsync(CancellationToken cancel, Func<JobId, bool?>? exists = null)
+    /// <summary>
+    /// Returns a function that computes warnings for stored or accepted jobs from the latest read model. Call it once
+    /// per batch.
+    /// </summary>
+    /// <param name="exists">Overrides whether a job exists. If it is null or returns null, the read model
+    /// decides.</param>
+    public async Task<Func<Target, Schedule, ImmutableArray<string>>> CreateTargetCheckAsync(
+        CancellationToken cancel,
+        Func<JobId, bool?>? exists = null
+    )
     {
         var known = await GetCachedNodesAsync(cancel);
-var readModel = all.Current;
-        return (target, schedule) => JobWarnings.Collect(target, schedule, known, parent => exists?.Invoke(parent) ?? readModel.Find(parent) is not null);
+        var readModel = all.Current;
+        return (target, schedule) =>
+            JobWarnings.Collect(target, schedule, known, parent =>
+                exists?.Invoke(parent) ?? readModel.Find(parent) is not null
+            );
     }
 
     /// <summary>Returns a function that computes all warnings of a stored job. Call it once per list.</summary>
     public async Task<Func<JobView, ImmutableArray<string>>> CreateStoredJobCheckAsync(CancellationToken cancel)
     {
         var warn = await CreateTargetCheckAsync(cancel);
-var known = await GetCachedNodesAsync(cancel);
+        var known = await GetCachedNodesAsync(cancel);
         var availability = new NodeAvailability(known, clock.GetUtcNow());
         return view =>
         {
             var job = view.Definition;
-            var warnings = job.Crontab is null ? warn(job.EffectiveTarget, job.Schedule) : JobWarnings.ForWatchedJob(view, availability);
-            warnings = warnings.AddRange(JobWarnings.ForOldExecutors(job, known)).AddRange(WarnIfPassed(job.Name, job.Schedule));
+            var warnings = job.Crontab is null
+                ? warn(job.EffectiveTarget, job.Schedule)
+                : JobWarnings.ForWatchedJob(view, availability);
+            warnings = warnings
+                .AddRange(JobWarnings.ForOldExecutors(job, known))
+                .AddRange(WarnIfPassed(job.Name, job.Schedule));
             return [.. warnings, .. SecretReferences.GetWarnings(job.Work), .. GetHealthWarnings(view)];
         };
     }
 
     /// <summary>Call this once per list, not once per job.</summary>
-    public async Task<JobBlockers> ReadBlockersAsync(CancellationToken cancel) => CreateBlockers(await GetCachedNodesAsync(cancel));
+    public async Task<JobBlockers> ReadBlockersAsync(CancellationToken cancel) =>
+        CreateBlockers(await GetCachedNodesAsync(cancel));
 
     /// <summary>Does not wait: uses the cached nodes, and refreshes them in the background for the next call.</summary>
     public JobBlockers LatestBlockers()
@@ -78,15 +121,17 @@ var known = await GetCachedNodesAsync(cancel);
 
     // Omits problems that job lists already show as the last outcome or as the state.
     private static IEnumerable<string> GetHealthWarnings(JobView? job) =>
-        job is { Pause: null, Fault: null } && JobFindings.Evaluate(job, null) is { Finding: { Code: not ("failed" or "lost" or "no-node") } finding }
+        job is { Pause: null, Fault: null }
+        && JobFindings.Evaluate(job, null) is { Finding: { Code: not ("failed" or "lost" or "no-node") } finding }
             ? [$"health: {finding.Cause}"]
             : [];
 
     private async Task<ImmutableArray<NodeView>> GetCachedNodesAsync(CancellationToken cancel)
     {
         var before = nodes;
-var now = clock.GetUtcNow();
-        if (now - before.At < NodeCacheLifetime && now >= before.At) return before.All;
+        var now = clock.GetUtcNow();
+        if (now - before.At < NodeCacheLifetime && now >= before.At)
+            return before.All;
         try
         {
             nodes = new CachedNodes(await client.ListNodesAsync(cancel).WaitAsync(NodeListTimeout, clock, cancel), now);

@@ -10,25 +10,36 @@ public static class Lookups
     /// <exception cref="RefusalException">No node has that name.</exception>
     public static NodeView GetByName(this ImmutableArray<NodeView> nodes, string name, IJobProjection jobs)
     {
-        if (nodes.FirstOrDefault(node => node.Name == name) is { } found) return found;
+        if (nodes.FirstOrDefault(node => node.Name == name) is { } found)
+            return found;
         var remedy = jobs.Current.AwaitedNodes.FirstOrDefault(node => node.Name == name) is { } awaited
             ? $"it is away, and its attempts are awaited until {Instants.Text(awaited.Until)}. Start dcrond on it."
             : Suggestion(name, nodes);
-        throw new RefusalException(ProblemKind.NodeNotFound, $"Node '{Excerpt.Shorten(name)}' is not in the cluster; {remedy}");
+        throw new RefusalException(
+            ProblemKind.NodeNotFound,
+            $"Node '{Excerpt.Shorten(name)}' is not in the cluster; {remedy}"
+        );
     }
 
     public static async Task<CalendarCatalogue> ReadCalendarsAsync(this IDcronClient client, CancellationToken cancel)
     {
-        var found = await Task.WhenAll((await client.ListCalendarsAsync(cancel)).Select(calendar => client.FindCalendarAsync(calendar.Name, cancel)));
+        var found = await Task.WhenAll(
+            (await client.ListCalendarsAsync(cancel)).Select(calendar =>
+                client.FindCalendarAsync(calendar.Name, cancel)
+            )
+        );
         return CalendarCatalogue.Create(0, found.OfType<CalendarDefinition>());
     }
 
     private static string Suggestion(string name, ImmutableArray<NodeView> nodes)
     {
         const string listNodes = "list nodes with dcron node list or GET /api/nodes";
-        if (NearestWord.Find(name, [.. nodes.Select(node => node.Name)]) is not { } near) return listNodes;
+        if (NearestWord.Find(name, [.. nodes.Select(node => node.Name)]) is not { } near)
+            return listNodes;
         // Nodes are usually numbered, so another number is more likely a node that has left than a typo.
-        return WithoutDigits(near).SequenceEqual(WithoutDigits(name)) ? $"it may have left or be restarting; {listNodes}" : $"did you mean '{near}'?";
+        return WithoutDigits(near).SequenceEqual(WithoutDigits(name))
+            ? $"it may have left or be restarting; {listNodes}"
+            : $"did you mean '{near}'?";
 
         static IEnumerable<char> WithoutDigits(string text) => text.Where(c => !char.IsAsciiDigit(c));
     }

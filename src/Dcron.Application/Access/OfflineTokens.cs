@@ -5,27 +5,40 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Keeps the hashes of valid API tokens in a file. They grant only one thing: reading why the node runs without its store. Only a cluster's sole scheduler node may keep them, because no token can be revoked while that node is down.</summary>
+/// <summary>
+/// Keeps the hashes of valid API tokens in a file. They grant only one thing: reading why the node runs without its
+/// store. Only a cluster's sole scheduler node may keep them, because no token can be revoked while that node is down.
+/// </summary>
 public sealed class OfflineTokens(string dataDir, TimeProvider clock)
 {
     private readonly Lock gate = new();
     private readonly string path = Path.Combine(dataDir, "keys", "token-hashes");
 
-    public void SaveOnChange(TokenCopy copy) => copy.Changed += (_, _) => _ = Task.Run(() =>
-    {
-        lock (gate) Save(copy.Tokens);
-    });
+    public void SaveOnChange(TokenCopy copy) =>
+        copy.Changed += (_, _) =>
+            _ = Task.Run(() =>
+            {
+                lock (gate)
+                    Save(copy.Tokens);
+            });
 
     public void Save(TokenState tokens)
     {
-        var valid = tokens.All.Where(token => token.Use == TokenUse.Api && token.WhyNotValid(clock.GetUtcNow()) is null);
-        var text = string.Concat(valid.Select(token => $"{token.Hash} {(token.ExpiresAt ?? DateTimeOffset.MaxValue).ToUnixTimeSeconds()}\n"));
-        if (text == Read()) return;
+        var valid = tokens.All.Where(token =>
+            token.Use == TokenUse.Api && token.WhyNotValid(clock.GetUtcNow()) is null
+        );
+        var text = string.Concat(
+            valid.Select(token => $"{token.Hash} {(token.ExpiresAt ?? DateTimeOffset.MaxValue).ToUnixTimeSeconds()}\n")
+        );
+        if (text == Read())
+            return;
         try
         {
             // Delete first, so that a full disk cannot leave a revoked token in the file.
-            if (File.Exists(path)) File.Delete(path);
-            if (text.Length == 0) return;
+            if (File.Exists(path))
+                File.Delete(path);
+            if (text.Length == 0)
+                return;
             PrivateFile.CreateFolder(Path.GetDirectoryName(path)!);
             PrivateFile.Write(path, text);
         }
@@ -37,11 +50,17 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
 
     public bool Accepts(string? text)
     {
-        if (!Token.TryParse(text, out var token, out _)) return false;
+        if (!Token.TryParse(text, out var token, out _))
+            return false;
         foreach (var line in Read().Split('\n'))
         {
-            if (line.Split(' ') is not [var hash, var expiry] || !token.Matches(hash)) continue;
-            if (long.TryParse(expiry, CultureInfo.InvariantCulture, out var seconds) && clock.GetUtcNow().ToUnixTimeSeconds() < seconds) return true;
+            if (line.Split(' ') is not [var hash, var expiry] || !token.Matches(hash))
+                continue;
+            if (
+                long.TryParse(expiry, CultureInfo.InvariantCulture, out var seconds)
+                && clock.GetUtcNow().ToUnixTimeSeconds() < seconds
+            )
+                return true;
         }
 
         return false;

@@ -3,7 +3,11 @@ using Dcron.Actors.Projection;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Simulates the scheduler for one dry run: it applies the scheduler's rules and changes nothing. Later commands see the calendars, dependencies and job names of earlier ones. Definitions are not kept, because one request may carry a gigabyte of them.</summary>
+/// <summary>
+/// Simulates the scheduler for one dry run: it applies the scheduler's rules and changes nothing. Later commands see
+/// the calendars, dependencies and job names of earlier ones. Definitions are not kept, because one request may carry a
+/// gigabyte of them.
+/// </summary>
 /// <param name="jobs">All jobs, regardless of the caller's labels.</param>
 internal sealed class SchedulerSimulation(IDcronClient unguarded, IJobProjection jobs, DateTimeOffset now)
 {
@@ -19,20 +23,29 @@ internal sealed class SchedulerSimulation(IDcronClient unguarded, IJobProjection
         var context = new PlanningContext(now, TimeSpan.Zero, TimeSpan.Zero, [])
         {
             Calendars = wanted?.Calendars.Any() == true ? await GetCalendarsAsync(cancel) : CalendarCatalogue.Empty,
-            PauseRules = command is JobCommand.Resume ? new(0, await ReadOnceAsync(ref pauses, () => unguarded.ListPausesAsync(cancel))) : PauseRules.None,
+            PauseRules =
+                command is JobCommand.Resume
+                    ? new(0, await ReadOnceAsync(ref pauses, () => unguarded.ListPausesAsync(cancel)))
+                    : PauseRules.None,
             Fault = present?.Fault,
         };
-        var graph = (wanted?.Schedule as AfterSchedule ?? present?.Definition.Schedule) is AfterSchedule && wanted is not null
-            ? await ReadOnceAsync(ref dependencies, () => ReadDependenciesAsync(cancel))
-            : null;
+        var graph =
+            (wanted?.Schedule as AfterSchedule ?? present?.Definition.Schedule) is AfterSchedule && wanted is not null
+                ? await ReadOnceAsync(ref dependencies, () => ReadDependenciesAsync(cancel))
+                : null;
         var state = ToJobState(present);
-        var reply = WatchedJobs.RefuseIfRestricted(command, state, hasDeclared: _ => true) ?? JobDecisions.Decide(state, command, context).Reply!;
+        var reply = WatchedJobs.RefuseIfRestricted(command, state, hasDeclared: _ => true)
+            ?? JobDecisions.Decide(state, command, context).Reply!;
         lock (gate)
         {
-            if (wanted is null) return created.Contains(command.Job) ? new JobReply.Accepted(JobChange.Updated, 1, []) : reply;
-            if (graph?.RefuseIfCyclic(wanted.Name, ParentsOf(wanted)) is { } cycle) return cycle;
-            if (reply is JobReply.Accepted) graph?.Commit(wanted.Name, 0, ParentsOf(wanted));
-            if (reply is JobReply.Accepted { Change: JobChange.Created }) created.Add(wanted.Name);
+            if (wanted is null)
+                return created.Contains(command.Job) ? new JobReply.Accepted(JobChange.Updated, 1, []) : reply;
+            if (graph?.RefuseIfCyclic(wanted.Name, ParentsOf(wanted)) is { } cycle)
+                return cycle;
+            if (reply is JobReply.Accepted)
+                graph?.Commit(wanted.Name, 0, ParentsOf(wanted));
+            if (reply is JobReply.Accepted { Change: JobChange.Created })
+                created.Add(wanted.Name);
             return reply;
         }
     }
@@ -43,36 +56,53 @@ internal sealed class SchedulerSimulation(IDcronClient unguarded, IJobProjection
         var decision = CalendarRules.Decide(known, command);
         if (decision.Change == JobChange.Deleted)
         {
-            var users = (await jobs.FreshAsync(cancel)).Jobs.Select(job => job.Definition).Where(job => job.Calendars.Contains(command.Calendar)).ToList();
-            if (CalendarRules.WhyNotDelete(command.Calendar, users.Count, users.Select(job => job.Name)) is { } why) return new CalendarReply.Refused(why);
+            var users = (await jobs.FreshAsync(cancel))
+                .Jobs.Select(job => job.Definition)
+                .Where(job => job.Calendars.Contains(command.Calendar))
+                .ToList();
+            if (CalendarRules.WhyNotDelete(command.Calendar, users.Count, users.Select(job => job.Name)) is { } why)
+                return new CalendarReply.Refused(why);
         }
 
         if (decision.Put is { } put)
-            lock (gate) calendars = Task.FromResult(known.With(0, [put], []));
+            lock (gate)
+                calendars = Task.FromResult(known.With(0, [put], []));
         return decision.Reply ?? new CalendarReply.Accepted(decision.Change, []);
     }
 
-    private static ImmutableArray<JobId> ParentsOf(JobDefinition job) => job.Schedule is AfterSchedule after ? after.Jobs : [];
+    private static ImmutableArray<JobId> ParentsOf(JobDefinition job) =>
+        job.Schedule is AfterSchedule after ? after.Jobs : [];
 
-    private JobState? ToJobState(JobView? job) => job is null ? null : new JobState
-    {
-        Definition = job.Definition, Revision = job.Revision, CreatedAt = job.CreatedAt, UpdatedAt = job.UpdatedAt, Pause = job.Pause,
-        Cursor = Instants.Later(now, job.Cursor), Backfill = job.Backfill,
-    };
+    private JobState? ToJobState(JobView? job) =>
+        job is null
+            ? null
+            : new JobState
+            {
+                Definition = job.Definition,
+                Revision = job.Revision,
+                CreatedAt = job.CreatedAt,
+                UpdatedAt = job.UpdatedAt,
+                Pause = job.Pause,
+                Cursor = Instants.Later(now, job.Cursor),
+                Backfill = job.Backfill,
+            };
 
-    private Task<CalendarCatalogue> GetCalendarsAsync(CancellationToken cancel) => ReadOnceAsync(ref calendars, () => unguarded.ReadCalendarsAsync(cancel));
+    private Task<CalendarCatalogue> GetCalendarsAsync(CancellationToken cancel) =>
+        ReadOnceAsync(ref calendars, () => unguarded.ReadCalendarsAsync(cancel));
 
     private async Task<DependencyGraph> ReadDependenciesAsync(CancellationToken cancel)
     {
         var graph = new DependencyGraph();
         foreach (var job in (await jobs.FreshAsync(cancel)).Jobs)
-            if (job.Definition.Schedule is AfterSchedule after) graph.Commit(job.Definition.Name, 0, after.Jobs);
+            if (job.Definition.Schedule is AfterSchedule after)
+                graph.Commit(job.Definition.Name, 0, after.Jobs);
         return graph;
     }
 
     // A failed read is retried, so that a dry run survives a failover.
     private Task<T> ReadOnceAsync<T>(ref Task<T>? known, Func<Task<T>> read)
     {
-        lock (gate) return known is null or { IsFaulted: true } ? known = read() : known;
+        lock (gate)
+            return known is null or { IsFaulted: true } ? known = read() : known;
     }
 }

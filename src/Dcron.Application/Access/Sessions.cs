@@ -2,7 +2,10 @@ using Dcron.Actors.Access;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Issues session tokens to signed-in users. They are valid on every API node for at most <see cref="TokenRules.SessionLifetime"/>.</summary>
+/// <summary>
+/// Issues session tokens to signed-in users. They are valid on every API node for at most
+/// <see cref="TokenRules.SessionLifetime"/>.
+/// </summary>
 public sealed class Sessions(ITokenClient tokenClient, TokenCopy tokens, TokenFactory factory)
 {
     /// <inheritdoc cref="TokenCopy.SharedKey"/>
@@ -11,7 +14,8 @@ public sealed class Sessions(ITokenClient tokenClient, TokenCopy tokens, TokenFa
     /// <inheritdoc cref="TokenState.FindCreator"/>
     public string? CreatorOf(Caller? caller) => caller is null ? null : tokens.Tokens.FindCreator(caller);
 
-    /// <exception cref="RefusalException">The caller's credentials are no longer valid, or the cluster has too many sessions.</exception>
+    /// <exception cref="RefusalException">The caller's credentials are no longer valid, or the cluster has too many
+    /// sessions.</exception>
     public async Task<IssuedToken> BeginAsync(Caller caller, TokenUse use, CancellationToken cancel)
     {
         var secret = factory.New(use);
@@ -22,6 +26,7 @@ public sealed class Sessions(ITokenClient tokenClient, TokenCopy tokens, TokenFa
     /// <summary>Does nothing if the caller has no session.</summary>
     public async Task EndAsync(Caller caller, CancellationToken cancel)
     {
-        if (tokens.Tokens.Find(caller.TokenId) is { Use: not TokenUse.Api } session) await tokenClient.SendAsync(new TokenCommand.Revoke(caller, session.Id), cancel);
+        if (tokens.Tokens.Find(caller.TokenId) is { Use: not TokenUse.Api } session)
+            await tokenClient.SendAsync(new TokenCommand.Revoke(caller, session.Id), cancel);
     }
 }

@@ -16,7 +16,7 @@ internal sealed class SignInWatch : IDisposable
     public SignInWatch(Func<bool> hasEnded, TokenCopy tokens, TimeProvider clock)
     {
         this.hasEnded = hasEnded;
-this.tokens = tokens;
+        this.tokens = tokens;
         tokens.Changed += CancelIfEnded;
         timer = clock.CreateTimer(_ => CancelIfEnded(this, EventArgs.Empty), null, TimeSpan.Zero, PollInterval);
     }
@@ -32,6 +32,7 @@ this.tokens = tokens;
     // Cancel asynchronously: this may be an actor's thread, which must not run the callbacks.
     private void CancelIfEnded(object? sender, EventArgs e)
     {
-        if (hasEnded()) _ = ended.CancelAsync();
+        if (hasEnded())
+            _ = ended.CancelAsync();
     }
 }

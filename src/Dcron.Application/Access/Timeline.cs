@@ -4,7 +4,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Counts runs per time step: past ones from the history, and future ones from the schedules in the read model.</summary>
+/// <summary>
+/// Counts runs per time step: past ones from the history, and future ones from the schedules in the read model.
+/// </summary>
 public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
     // Each calendar costs a request. They rarely change, and a chart may be slightly stale.
@@ -13,20 +15,41 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     private volatile CachedCalendars calendars = new(CalendarCatalogue.Empty, DateTimeOffset.MinValue);
 
     /// <param name="job">Null for all jobs.</param>
-    /// <exception cref="ArgumentException">The range has no steps, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
-    public async Task<TimelineView> ReadAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel)
+    /// <exception cref="ArgumentException">The range has no steps, or more than
+    /// <see cref="HistoryChart.MaxSteps"/>.</exception>
+    public async Task<TimelineView> ReadAsync(
+        DateTimeOffset from,
+        DateTimeOffset to,
+        TimeSpan step,
+        JobId? job,
+        CancellationToken cancel
+    )
     {
         var past = await client.ChartAsync(from, to, step, job, cancel);
         var now = clock.GetUtcNow();
-        var plan = past.Steps[^1].From + step > now ? await PlanAsync(past, job, now, cancel) : new DuePlan([.. new int[past.Steps.Length]], 0);
-        return new TimelineView(step, [.. past.Steps.Zip(plan.Counts, (s, due) => new TimelineStep(s, due))], plan.JobsLeftOut);
+        var plan =
+            past.Steps[^1].From + step > now
+                ? await PlanAsync(past, job, now, cancel)
+                : new DuePlan([.. new int[past.Steps.Length]], 0);
+        return new TimelineView(
+            step,
+            [.. past.Steps.Zip(plan.Counts, (s, due) => new TimelineStep(s, due))],
+            plan.JobsLeftOut
+        );
     }
 
     /// <summary>Lists the jobs with a future due time in the half-open range, each once, earliest first.</summary>
-    public async Task<ImmutableArray<JobDue>> ListDueJobsAsync(DateTimeOffset from, DateTimeOffset to, JobId? job, int limit, CancellationToken cancel)
+    public async Task<ImmutableArray<JobDue>> ListDueJobsAsync(
+        DateTimeOffset from,
+        DateTimeOffset to,
+        JobId? job,
+        int limit,
+        CancellationToken cancel
+    )
     {
         var now = clock.GetUtcNow();
-        if (to <= now) return [];
+        if (to <= now)
+            return [];
         var planned = GetPlannedJobs(job, await GetCachedCalendarsAsync(now, cancel));
         return await Task.Run(() => DuePlan.FindJobsDue(planned, from, to, now, limit, cancel), cancel);
     }
@@ -34,7 +57,10 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     private async Task<DuePlan> PlanAsync(HistoryChart past, JobId? job, DateTimeOffset now, CancellationToken cancel)
     {
         var planned = GetPlannedJobs(job, await GetCachedCalendarsAsync(now, cancel));
-        return await Task.Run(() => DuePlan.Compute(planned, past.Steps[0].From, past.Step, past.Steps.Length, now, cancel: cancel), cancel);
+        return await Task.Run(
+            () => DuePlan.Compute(planned, past.Steps[0].From, past.Step, past.Steps.Length, now, cancel: cancel),
+            cancel
+        );
     }
 
     private IEnumerable<(JobDefinition Job, Pause? Pause)> GetPlannedJobs(JobId? job, CalendarCatalogue known) =>
@@ -42,11 +68,14 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
 
     // For planning, a cooldown is equivalent to a timed pause.
     private static Pause? WithCooldown(JobView job) =>
-        job.CooldownUntil is { } until && (job.Pause is null || job.Pause.Until < until) ? new Pause(job.UpdatedAt, "") { Until = until } : job.Pause;
+        job.CooldownUntil is { } until && (job.Pause is null || job.Pause.Until < until)
+            ? new Pause(job.UpdatedAt, "") { Until = until }
+            : job.Pause;
 
     private IEnumerable<JobView> SelectJobs(JobId? job)
     {
-        if (job is not { } name) return jobs.Current.Jobs;
+        if (job is not { } name)
+            return jobs.Current.Jobs;
         return jobs.Current.Find(name) is { } one ? [one] : [];
     }
 
@@ -54,12 +83,14 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     private async Task<CalendarCatalogue> GetCachedCalendarsAsync(DateTimeOffset now, CancellationToken cancel)
     {
         var before = calendars;
-        if (now >= before.At && now - before.At < CalendarCacheLifetime) return before.All;
+        if (now >= before.At && now - before.At < CalendarCacheLifetime)
+            return before.All;
         try
         {
             var found = new List<CalendarDefinition>();
             foreach (var summary in await client.ListCalendarsAsync(cancel))
-                if (await client.FindCalendarAsync(summary.Name, cancel) is { } calendar) found.Add(calendar);
+                if (await client.FindCalendarAsync(summary.Name, cancel) is { } calendar)
+                    found.Add(calendar);
             calendars = new CachedCalendars(CalendarCatalogue.Create(0, found), now);
         }
         catch (SchedulerUnavailableException)
@@ -73,7 +104,8 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     private sealed record CachedCalendars(CalendarCatalogue All, DateTimeOffset At);
 }
 
-/// <param name="JobsLeftOut">How many jobs are missing from the planned counts because there were too many due times.</param>
+/// <param name="JobsLeftOut">How many jobs are missing from the planned counts because there were too many due
+/// times.</param>
 public sealed record TimelineView(TimeSpan Step, ImmutableArray<TimelineStep> Steps, int JobsLeftOut);
 
 /// <param name="Past">The recorded executions.</param>

@@ -21,10 +21,16 @@ public sealed record IssuedToken(string Text, AccessToken Token)
 internal static class TokenAnswers
 {
     /// <exception cref="RefusalException">The request was rejected.</exception>
-    public static TokenAnswer EnsureAccepted(this TokenAnswer answer) => answer.Refusal is not { } why ? answer : throw new RefusalException(answer.Fault switch
-    {
-        TokenFault.NotFound => ProblemKind.TokenNotFound,
-        TokenFault.Denied => ProblemKind.Forbidden,
-        _ => ProblemKind.TokenRefused,
-    }, why);
+    public static TokenAnswer EnsureAccepted(this TokenAnswer answer) =>
+        answer.Refusal is not { } why
+            ? answer
+            : throw new RefusalException(
+                answer.Fault switch
+                {
+                    TokenFault.NotFound => ProblemKind.TokenNotFound,
+                    TokenFault.Denied => ProblemKind.Forbidden,
+                    _ => ProblemKind.TokenRefused,
+                },
+                why
+            );
 }

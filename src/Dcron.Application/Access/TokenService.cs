@@ -8,17 +8,30 @@ namespace Dcron.Application.Access;
 public sealed class TokenService(CallerContext access, ITokenClient tokenClient, TokenFactory factory)
 {
     /// <param name="lifetime">Null if the token never expires.</param>
-    public async Task<IssuedToken> CreateAsync(string name, Role role, ImmutableArray<JobLabel> labels, TimeSpan? lifetime, CancellationToken cancel)
+    public async Task<IssuedToken> CreateAsync(
+        string name,
+        Role role,
+        ImmutableArray<JobLabel> labels,
+        TimeSpan? lifetime,
+        CancellationToken cancel
+    )
     {
         var request = new TokenRequest(name, role, labels, lifetime);
         RefusalException.ThrowIfAny(request.Validate());
         var secret = factory.New(TokenUse.Api);
         var change = new Change("token.create", $"token/{name}", request);
-        var answer = await ChangeAsync(change, by => new TokenCommand.Create(by, secret.Id, secret.Hash, request), cancel);
+        var answer = await ChangeAsync(
+            change,
+            by => new TokenCommand.Create(by, secret.Id, secret.Hash, request),
+            cancel
+        );
         return new IssuedToken(secret.Text, answer.Tokens[0]);
     }
 
-    /// <summary>Lists the caller's tokens, or all tokens for an administrator. Includes sessions, and tokens that expired or were revoked recently.</summary>
+    /// <summary>
+    /// Lists the caller's tokens, or all tokens for an administrator. Includes sessions, and tokens that expired or
+    /// were revoked recently.
+    /// </summary>
     public async Task<ImmutableArray<AccessToken>> ListAsync(CancellationToken cancel)
     {
         var caller = access.Demand(Right.OwnTokens);
@@ -31,9 +44,24 @@ public sealed class TokenService(CallerContext access, ITokenClient tokenClient,
     {
         // A user who found a leaked token may pass all of it. Keep its secret out of messages and the audit log.
         var named = Token.TryParse(idOrName, out var token, out _) ? token.Id : Excerpt.Shorten(idOrName);
-        return ChangeAsync(new Change("token.revoke", $"token/{named}"), by => new TokenCommand.Revoke(by, named), cancel);
+        return ChangeAsync(
+            new Change("token.revoke", $"token/{named}"),
+            by => new TokenCommand.Revoke(by, named),
+            cancel
+        );
     }
 
-    private async Task<TokenAnswer> ChangeAsync(Change change, Func<Caller, TokenCommand> command, CancellationToken cancel) =>
-        (await access.ChangeAsync(Right.OwnTokens, change, () => tokenClient.SendAsync(command(access.Caller!), cancel), cancel)).EnsureAccepted();
+    private async Task<TokenAnswer> ChangeAsync(
+        Change change,
+        Func<Caller, TokenCommand> command,
+        CancellationToken cancel
+    ) =>
+        (
+            await access.ChangeAsync(
+                Right.OwnTokens,
+                change,
+                () => tokenClient.SendAsync(command(access.Caller!), cancel),
+                cancel
+            )
+        ).EnsureAccepted();
 }

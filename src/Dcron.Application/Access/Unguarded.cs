@@ -4,9 +4,14 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Identifies the node's own client and read model, which perform no authorization. Their data must not reach a caller unfiltered.</summary>
+/// <summary>
+/// Identifies the node's own client and read model, which perform no authorization. Their data must not reach a caller
+/// unfiltered.
+/// </summary>
 public static class Unguarded
 {
-    /// <summary>The keyed-service key. Resolving without it returns the services of the current <see cref="CallerContext"/>.</summary>
+    /// <summary>
+    /// The keyed-service key. Resolving without it returns the services of the current <see cref="CallerContext"/>.
+    /// </summary>
     public const string Key = "unguarded";
 }

@@ -7,56 +7,111 @@ public static class Visibility
 {
     public static JobView? FilterVisible(this Caller caller, JobView? job)
     {
-        if (job is null || !caller.CanAccess(job.Definition)) return null;
-        var own = caller.IsLimitedToLabels && job.Open.Any(open => !OwnsRun(job, open)) ? job with { Open = job.Open.RemoveAll(open => !OwnsRun(job, open)) } : job;
+        if (job is null || !caller.CanAccess(job.Definition))
+            return null;
+        var own =
+            caller.IsLimitedToLabels && job.Open.Any(open => !OwnsRun(job, open))
+                ? job with
+                {
+                    Open = job.Open.RemoveAll(open => !OwnsRun(job, open)),
+                }
+                : job;
         return caller.HasRight(Right.SeeValues) ? own : Masking.Apply(own);
     }
 
-    /// <summary>Whether an open execution belongs to a job in the caller's read model, which may not list the execution yet.</summary>
-    public static bool Includes(this JobReadModel seen, ExecutionId id) => seen.Find(id.Job) is { } job && job.Includes(id);
+    /// <summary>
+    /// Whether an open execution belongs to a job in the caller's read model, which may not list the execution yet.
+    /// </summary>
+    public static bool Includes(this JobReadModel seen, ExecutionId id) =>
+        seen.Find(id.Job) is { } job && job.Includes(id);
 
-    /// <summary>Whether an open execution belongs to this job. Also false for the job's own finished runs that were due before it was created.</summary>
-    public static bool Includes(this JobView job, ExecutionId id) => id.Due > job.CreatedAt || job.Open.Any(open => open.Id == id);
+    /// <summary>
+    /// Whether an open execution belongs to this job. Also false for the job's own finished runs that were due before
+    /// it was created.
+    /// </summary>
+    public static bool Includes(this JobView job, ExecutionId id) =>
+        id.Due > job.CreatedAt || job.Open.Any(open => open.Id == id);
 
-    /// <param name="job">The execution's job as the caller sees it. Ignored unless the caller is label-restricted.</param>
+    /// <param name="job">The execution's job as the caller sees it. Ignored unless the caller is
+    /// label-restricted.</param>
     public static ExecutionView? FilterVisible(this Caller caller, ExecutionView? run, JobView? job)
     {
-        if (run is null || (caller.IsLimitedToLabels && (job is null || !OwnsRun(job, run)))) return null;
+        if (run is null || (caller.IsLimitedToLabels && (job is null || !OwnsRun(job, run))))
+            return null;
         return caller.HasRight(Right.SeeValues) ? run : Masking.Apply(run);
     }
 
-    public static ImmutableArray<EarlierDefinition> FilterVisible(this Caller caller, ImmutableArray<EarlierDefinition> earlier) =>
-        [.. earlier.Where(one => caller.Covers(one)).Select(one => caller.HasRight(Right.SeeValues) ? one : Masking.Apply(one)).OfType<EarlierDefinition>()];
+    public static ImmutableArray<EarlierDefinition> FilterVisible(
+        this Caller caller,
+        ImmutableArray<EarlierDefinition> earlier
+    ) =>
+        [
+            .. earlier
+                .Where(one => caller.Covers(one))
+                .Select(one => caller.HasRight(Right.SeeValues) ? one : Masking.Apply(one))
+                .OfType<EarlierDefinition>(),
+        ];
 
     public static DeletedJob? FilterVisible(this Caller caller, DeletedJob? job) =>
-        job?.Entries().FirstOrDefault(one => caller.Covers(one.Definitions[0])) is { } own && caller.FilterVisible(own.Definitions) is { IsEmpty: false } seen
-            ? own with { Definitions = seen }
+        job?.Entries().FirstOrDefault(one => caller.Covers(one.Definitions[0])) is { } own
+        && caller.FilterVisible(own.Definitions) is { IsEmpty: false } seen
+            ? own with
+            {
+                Definitions = seen,
+            }
             : null;
 
     public static JobRemains? FilterVisible(this Caller caller, JobRemains remains, bool seesJob) =>
-        caller.IsLimitedToLabels && !seesJob ? null : remains with { Left = [.. remains.Left.Select(run => caller.FilterVisible(run, job: null)).OfType<ExecutionView>()] };
+        caller.IsLimitedToLabels && !seesJob
+            ? null
+            : remains with
+            {
+                Left = [.. remains.Left.Select(run => caller.FilterVisible(run, job: null)).OfType<ExecutionView>()],
+            };
 
-    public static ImmutableArray<AccountingEntry> FilterVisible(this Caller caller, ImmutableArray<AccountingEntry> entries, JobView job) =>
-        caller.IsLimitedToLabels ? [.. entries.Where(entry => ExistedAt(job, entry.Due))] : entries;
+    public static ImmutableArray<AccountingEntry> FilterVisible(
+        this Caller caller,
+        ImmutableArray<AccountingEntry> entries,
+        JobView job
+    ) => caller.IsLimitedToLabels ? [.. entries.Where(entry => ExistedAt(job, entry.Due))] : entries;
 
-    /// <summary>A summary that reaches back before its job was created is omitted: it may describe an earlier job of that name.</summary>
+    /// <summary>
+    /// A summary that reaches back before its job was created is omitted: it may describe an earlier job of that name.
+    /// </summary>
     /// <inheritdoc cref="FilterVisible(Caller, ExecutionView?, JobView?)"/>
     public static JobSummary? FilterVisible(this Caller caller, JobSummary summary, JobView? job)
     {
-        if (!caller.IsLimitedToLabels) return summary;
-        if (job is null) return null;
-        var isOwn = summary.Successes.All(series => series.First >= job.CreatedAt.ToUnixTimeSeconds())
-            && summary.Others.Executions.All(run => run.Id.Due > job.CreatedAt) && summary.Others.Skips.All(skip => ExistedAt(job, skip.After));
+        if (!caller.IsLimitedToLabels)
+            return summary;
+        if (job is null)
+            return null;
+        var isOwn =
+            summary.Successes.All(series => series.First >= job.CreatedAt.ToUnixTimeSeconds())
+            && summary.Others.Executions.All(run => run.Id.Due > job.CreatedAt)
+            && summary.Others.Skips.All(skip => ExistedAt(job, skip.After));
         return isOwn ? summary : JobSummary.Omitted(summary.Job);
     }
 
-    /// <summary>Crontab problems name the files and jobs of every team, and a broken line has no labels to filter by.</summary>
+    /// <summary>
+    /// Crontab problems name the files and jobs of every team, and a broken line has no labels to filter by.
+    /// </summary>
     public static ImmutableArray<NodeView> FilterVisible(this Caller caller, ImmutableArray<NodeView> nodes) =>
-        caller.IsLimitedToLabels ? [.. nodes.Select(node => node with { Problems = node.Problems.RemoveRange(["crontabs", NodeProblems.Security]) })] : nodes;
+        caller.IsLimitedToLabels
+            ?
+            [
+                .. nodes.Select(node =>
+                    node with
+                    {
+                        Problems = node.Problems.RemoveRange(["crontabs", NodeProblems.Security]),
+                    }
+                ),
+            ]
+            : nodes;
 
     // The history is keyed by job name, and an earlier job with this name may have belonged to another team.
     private static bool OwnsRun(JobView job, ExecutionView run) => run.BelongsToJobCreatedAt(job.CreatedAt);
 
     // Due times are whole seconds.
-    private static bool ExistedAt(JobView job, DateTimeOffset due) => due.ToUnixTimeSeconds() >= job.CreatedAt.ToUnixTimeSeconds();
+    private static bool ExistedAt(JobView job, DateTimeOffset due) =>
+        due.ToUnixTimeSeconds() >= job.CreatedAt.ToUnixTimeSeconds();
 }

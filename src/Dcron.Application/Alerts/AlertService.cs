@@ -10,33 +10,61 @@ public sealed class AlertService(CallerContext access, IAlertClient alertClient,
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A label-restricted caller sees their own jobs' alerts and delivery states, but no names of other jobs.</summary>
-    public async Task<AlertsShown> ShowAsync(JobId? job, string? before, int limit, CancellationToken cancel, string search = "", JobLabel? label = null)
+    /// <summary>
+    /// A label-restricted caller sees their own jobs' alerts and delivery states, but no names of other jobs.
+    /// </summary>
+    public async Task<AlertsShown> ShowAsync(
+        JobId? job,
+        string? before,
+        int limit,
+        CancellationToken cancel,
+        string search = "",
+        JobLabel? label = null
+    )
     {
         var caller = access.Demand(Right.See);
         var labels = label is { } wanted ? caller.Labels.Add(wanted) : caller.Labels;
-        var shown = await alertClient.AskAsync(new ShowAlerts(labels, job?.Value ?? "", before ?? "", limit) { Search = Excerpt.Head(search, 200) }, cancel);
-        return !caller.IsLimitedToLabels ? shown : shown with
-        {
-            Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
-            Open = [.. shown.Open.Select(HideOtherJobs)],
-            Alerts = [.. shown.Alerts.Select(HideOtherJobs)],
-            Deliveries = [.. shown.Deliveries.Where(delivery => !delivery.Alerts.IsEmpty).Select(delivery => delivery with { Title = "" })],
-        };
+        var shown = await alertClient.AskAsync(
+            new ShowAlerts(labels, job?.Value ?? "", before ?? "", limit) { Search = Excerpt.Head(search, 200) },
+            cancel
+        );
+        return !caller.IsLimitedToLabels
+            ? shown
+            : shown with
+            {
+                Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
+                Open = [.. shown.Open.Select(HideOtherJobs)],
+                Alerts = [.. shown.Alerts.Select(HideOtherJobs)],
+                Deliveries =
+                [
+                    .. shown
+                        .Deliveries.Where(delivery => !delivery.Alerts.IsEmpty)
+                        .Select(delivery => delivery with { Title = "" }),
+                ],
+            };
     }
 
     /// <summary>Has the scheduler send a test alert like a real one, and waits for the result.</summary>
     /// <returns>The deliveries, or the reason why there are none.</returns>
-    public async Task<(ImmutableArray<Delivery> Deliveries, string? Refusal)> TestAsync(string channel, JobDefinition? job, CancellationToken cancel)
+    public async Task<(ImmutableArray<Delivery> Deliveries, string? Refusal)> TestAsync(
+        string channel,
+        JobDefinition? job,
+        CancellationToken cancel
+    )
     {
-        var test = new TestAlert(channel, job?.Name.Value ?? "", job?.Labels ?? ImmutableSortedDictionary<string, string>.Empty, job?.Owner ?? Owner.None)
+        var test = new TestAlert(
+            channel,
+            job?.Name.Value ?? "",
+            job?.Labels ?? ImmutableSortedDictionary<string, string>.Empty,
+            job?.Owner ?? Owner.None
+        )
         {
             ShortName = job?.Crontab is null ? "" : WatchedNames.GetShortName(job.Name.Value),
         };
         var change = new Change("alert.test", channel.Length == 0 ? "cluster" : $"channel/{Excerpt.Shorten(channel)}");
         var made = await access.ChangeAsync(Right.Administer, change, () => alertClient.AskAsync(test, cancel), cancel);
         var tests = made.Deliveries;
-var since = clock.GetTimestamp();
+        var since = clock.GetTimestamp();
         while (tests.Any(delivery => !delivery.IsOver) && clock.GetElapsedTime(since) < TestTimeout)
         {
             await Task.Delay(PollInterval, clock, cancel);
@@ -47,24 +75,30 @@ var since = clock.GetTimestamp();
         return (tests, tests.IsEmpty ? WhyNothingSent(test, [.. made.Channels.Select(one => one.Name)]) : null);
     }
 
-    // The cause of a dependency skip names upstream jobs. Earlier releases stored no reason; their only other skips were misfires and overlaps.
-    internal static Alert HideOtherJobs(Alert alert) => alert with
-    {
-        Downstream = [],
-        Cause = alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream or MissReason.Unclassified }
-            && !StoredReason.IsMisfire(alert.Cause) && !OverlapStreak.IsDescription(alert.Cause)
-            ? "an upstream job did not meet the dependency condition"
-            : alert.Cause,
-    };
+    // The cause of a dependency skip names upstream jobs. Earlier releases stored no reason; their only other skips
+    // were misfires and overlaps.
+    internal static Alert HideOtherJobs(Alert alert) =>
+        alert with
+        {
+            Downstream = [],
+            Cause =
+                alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream or MissReason.Unclassified }
+                && !StoredReason.IsMisfire(alert.Cause)
+                && !OverlapStreak.IsDescription(alert.Cause)
+                    ? "an upstream job did not meet the dependency condition"
+                    : alert.Cause,
+        };
 
-    private static string WhyNothingSent(TestAlert test, List<string> channels) => test switch
-    {
-        _ when channels.Count == 0 =>
-            "No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page.",
-        { Channel.Length: > 0 } when !channels.Contains(test.Channel) =>
-            $"Unknown channel '{Excerpt.Shorten(test.Channel)}'. Configured channels: {string.Join(", ", channels)}.",
-        { Job.Length: > 0 } =>
-            $"No channel receives alerts for job '{test.Job}': it matches no filter, or it has no owner.email for a channel that emails owners.",
-        _ => "Nothing was sent. To test a channel that emails owners, use 'dcron alert test --job NAME'. To test a digest, specify its channel.",
-    };
+    private static string WhyNothingSent(TestAlert test, List<string> channels) =>
+        test switch
+        {
+            _ when channels.Count == 0 =>
+                "No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page.",
+            { Channel.Length: > 0 } when !channels.Contains(test.Channel) =>
+                $"Unknown channel '{Excerpt.Shorten(test.Channel)}'. Configured channels: {string.Join(", ", channels)}.",
+            { Job.Length: > 0 } =>
+                $"No channel receives alerts for job '{test.Job}': it matches no filter, or it has no owner.email for a channel that emails owners.",
+            _ =>
+                "Nothing was sent. To test a channel that emails owners, use 'dcron alert test --job NAME'. To test a digest, specify its channel.",
+        };
 }

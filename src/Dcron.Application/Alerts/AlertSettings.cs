@@ -4,7 +4,9 @@ using MimeKit;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>The <c>dcron.alerts</c> settings. These types are not records, because a record's ToString would print secrets.</summary>
+/// <summary>
+/// The <c>dcron.alerts</c> settings. These types are not records, because a record's ToString would print secrets.
+/// </summary>
 public sealed class AlertSettings
 {
     public const string Section = "dcron.alerts";
@@ -24,7 +26,8 @@ public sealed class AlertSettings
     public required IReadOnlyDictionary<string, SmtpSettings> MailServers { get; init; }
 
     /// <summary>Why a managed channel cannot send, keyed by channel name.</summary>
-    public IReadOnlyDictionary<string, string> BrokenChannels { get; init; } = ImmutableDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> BrokenChannels { get; init; } =
+        ImmutableDictionary<string, string>.Empty;
 
     /// <summary>The directory with the encryption keys of managed channels, relative to the data directory.</summary>
     public required string KeyDir { get; init; }
@@ -40,7 +43,11 @@ public sealed class AlertSettings
 /// <param name="values">Keyed by <see cref="Core.Channels.ChannelField.Name"/>, including the credentials.</param>
 /// <param name="problems">Receives the validation errors, which never contain credentials.</param>
 /// <returns>Settings that have only this channel, or none if its type is invalid.</returns>
-public delegate AlertSettings ChannelReader(string name, ImmutableSortedDictionary<string, string> values, List<Problem> problems);
+public delegate AlertSettings ChannelReader(
+    string name,
+    ImmutableSortedDictionary<string, string> values,
+    List<Problem> problems
+);
 
 /// <summary>The HTTP endpoint of a notification channel.</summary>
 public sealed class HttpTarget

@@ -4,10 +4,17 @@ using Dcron.Application.Alerts.Channels;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>A dead man's switch: pings a URL while due work can start. If all nodes are down, only an external monitor can raise an alert.</summary>
+/// <summary>
+/// A dead man's switch: pings a URL while due work can start. If all nodes are down, only an external monitor can raise
+/// an alert.
+/// </summary>
 public sealed partial class Heartbeat(
-    Reloadable<AlertSettings> settings, HttpSender http, IServiceProvider services, TimeProvider clock, ILogger<Heartbeat> log)
-    : BackgroundService
+    Reloadable<AlertSettings> settings,
+    HttpSender http,
+    IServiceProvider services,
+    TimeProvider clock,
+    ILogger<Heartbeat> log
+) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -18,18 +25,28 @@ public sealed partial class Heartbeat(
         {
             try
             {
-                if (settings.Value.HeartbeatUrl is not { } url) continue;
-                if (await probe.CheckAsync(stoppingToken) is not { Scheduler: null, Store: null, IsStalled: false } || !probe.IsNotifyingNode) continue;
-                var receipt = await http.SendAsync(new HttpTarget { Url = url, Method = HttpMethod.Get }, [], null, stoppingToken);
+                if (settings.Value.HeartbeatUrl is not { } url)
+                    continue;
+                if (
+                    await probe.CheckAsync(stoppingToken) is not { Scheduler: null, Store: null, IsStalled: false }
+                    || !probe.IsNotifyingNode
+                )
+                    continue;
+                var receipt = await http.SendAsync(
+                    new HttpTarget { Url = url, Method = HttpMethod.Get },
+                    [],
+                    null,
+                    stoppingToken
+                );
                 AlertMeters.RecordHeartbeat(receipt.State == DeliveryState.Delivered);
-                if (receipt.State != DeliveryState.Delivered) Missed(log, receipt.Detail);
+                if (receipt.State != DeliveryState.Delivered)
+                    Missed(log, receipt.Detail);
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)
             {
                 Missed(log, e.GetType().Name);
             }
-        }
-        while (await timer.WaitForNextTickAsync(stoppingToken));
+        } while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
     [LoggerMessage(LogLevel.Warning, "Failed to send the heartbeat (dcron.alerts.heartbeat.url): {Why}")]

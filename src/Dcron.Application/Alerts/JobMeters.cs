@@ -4,38 +4,59 @@ using Dcron.Application.Access;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>Publishes every job's state as gauges. They come from the read model, so a scrape never waits for the scheduler.</summary>
+/// <summary>
+/// Publishes every job's state as gauges. They come from the read model, so a scrape never waits for the scheduler.
+/// </summary>
 /// <param name="createWarner">Called in StartAsync, because its client needs a running actor system.</param>
-public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner, TimeProvider clock) : IHostedService, IDisposable
+public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner, TimeProvider clock)
+    : IHostedService,
+        IDisposable
 {
     public const string Name = "Dcron.Jobs";
 
     /// <summary>The metrics library reserves memory for this many series of each gauge.</summary>
     public const int MaxJobs = 20_000;
 
-    // Reading the read model makes the scheduler build views of its most frequent jobs, which costs more than running them.
+    // Reading the read model makes the scheduler build views of its most frequent jobs, which costs more than running
+    // them.
     private static readonly TimeSpan SampleLifetime = TimeSpan.FromSeconds(10);
 
     private readonly Meter meter = new(Name);
     private readonly Lazy<JobWarner> warner = new(createWarner);
     private volatile Sample? latest;
 
-    private Sample? RecentSample => latest is { } known && clock.GetElapsedTime(known.TakenAt) < SampleLifetime ? known : null;
+    private Sample? RecentSample =>
+        latest is { } known && clock.GetElapsedTime(known.TakenAt) < SampleLifetime ? known : null;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _ = warner.Value;
-        meter.CreateObservableGauge("dcron.job.healthy", () => GetSample().Health, unit: null,
-            "1 if the job is healthy and 0 if it is failing, by job_name. Absent while a user has paused it or drained its node.");
-        meter.CreateObservableGauge("dcron.job.last_success.timestamp", () => GetSample().LastSuccess, "s",
-            "Unix time at which an attempt last succeeded, by job_name.");
-        meter.CreateObservableGauge("dcron.job.last_duration", () => GetSample().LastDuration, "s",
-            "Duration of the last attempt that succeeded, failed or timed out, by job_name.");
+        meter.CreateObservableGauge(
+            "dcron.job.healthy",
+            () => GetSample().Health,
+            unit: null,
+            "1 if the job is healthy and 0 if it is failing, by job_name. Absent while a user has paused it or drained its node."
+        );
+        meter.CreateObservableGauge(
+            "dcron.job.last_success.timestamp",
+            () => GetSample().LastSuccess,
+            "s",
+            "Unix time at which an attempt last succeeded, by job_name."
+        );
+        meter.CreateObservableGauge(
+            "dcron.job.last_duration",
+            () => GetSample().LastDuration,
+            "s",
+            "Duration of the last attempt that succeeded, failed or timed out, by job_name."
+        );
         return Task.CompletedTask;
     }
 
-    /// <summary>Refreshes the node list. Otherwise a scrape would evaluate jobs against the previous scrape's nodes.</summary>
-    public Task PrepareAsync(CancellationToken cancel) => RecentSample is null ? warner.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
+    /// <summary>
+    /// Refreshes the node list. Otherwise a scrape would evaluate jobs against the previous scrape's nodes.
+    /// </summary>
+    public Task PrepareAsync(CancellationToken cancel) =>
+        RecentSample is null ? warner.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -43,31 +64,43 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
 
     private Sample GetSample()
     {
-        if (RecentSample is { } known) return known;
+        if (RecentSample is { } known)
+            return known;
 
         // Without a scheduler the state is unknown, and a stale value would look healthy.
-        if (jobs.Current is not { Complete: true, StaleSince: null } readModel) return new Sample(0, [], [], []);
+        if (jobs.Current is not { Complete: true, StaleSince: null } readModel)
+            return new Sample(0, [], [], []);
         var blockers = warner.Value.LatestBlockers();
         return latest = new Sample(
             clock.GetTimestamp(),
             Measure(job => GetHealthValue(job, blockers.Find(job))),
             Measure(job => job.Counters.LastSuccess?.ToUnixTimeSeconds()),
-            Measure(job => job.Counters.Durations.Last?.TotalSeconds));
+            Measure(job => job.Counters.Durations.Last?.TotalSeconds)
+        );
 
         Measurement<double>[] Measure(Func<JobView, double?> read) =>
-        [
-            .. from job in readModel.Jobs.Take(MaxJobs)
-               let value = read(job)
-               where value is not null
-               select new Measurement<double>(value.Value, new KeyValuePair<string, object?>("job_name", job.Definition.Name.Value)),
-        ];
+            [
+                .. from job in readModel.Jobs.Take(MaxJobs)
+                let value = read(job)
+                where value is not null
+                select new Measurement<double>(
+                    value.Value,
+                    new KeyValuePair<string, object?>("job_name", job.Definition.Name.Value)
+                ),
+            ];
     }
 
     private static double? GetHealthValue(JobView job, JobProblem? blocker)
     {
-        if (JobFindings.IsStoppedOnPurpose(job, blocker)) return null;
+        if (JobFindings.IsStoppedOnPurpose(job, blocker))
+            return null;
         return JobFindings.Evaluate(job, blocker) is null ? 1 : 0;
     }
 
-    private sealed record Sample(long TakenAt, Measurement<double>[] Health, Measurement<double>[] LastSuccess, Measurement<double>[] LastDuration);
+    private sealed record Sample(
+        long TakenAt,
+        Measurement<double>[] Health,
+        Measurement<double>[] LastSuccess,
+        Measurement<double>[] LastDuration
+    );
 }

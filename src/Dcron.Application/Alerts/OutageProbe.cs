@@ -30,7 +30,11 @@ public interface IOutageProbe
 
 /// <summary>Checks whether the scheduler and the store are available.</summary>
 public sealed class OutageProbe(
-    ActorSystem system, ApplicationOptions options, [FromKeyedServices(Unguarded.Key)] IDcronClient client, StoreHealth? store = null) : IOutageProbe
+    ActorSystem system,
+    ApplicationOptions options,
+    [FromKeyedServices(Unguarded.Key)] IDcronClient client,
+    StoreHealth? store = null
+) : IOutageProbe
 {
     // An idle cluster writes nothing, so it needs a query to notice that its store is down.
     private static readonly ExecutionQuery ProbeQuery = new() { Job = JobId.Of("dcron-store-probe") };
@@ -42,9 +46,12 @@ public sealed class OutageProbe(
         {
             var cluster = Cluster.Get(system);
             var state = cluster.State;
-            var first = state.Members.Except(state.Unreachable)
+            var first = state
+                .Members.Except(state.Unreachable)
                 .Where(m => m.Status == MemberStatus.Up && (m.HasRole(NodeRoles.Scheduler) || m.HasRole(NodeRoles.Api)))
-                .OrderByDescending(m => m.HasRole(NodeRoles.Scheduler)).ThenBy(m => m, Member.AgeOrdering).FirstOrDefault();
+                .OrderByDescending(m => m.HasRole(NodeRoles.Scheduler))
+                .ThenBy(m => m, Member.AgeOrdering)
+                .FirstOrDefault();
             return first is null || first.UniqueAddress == cluster.SelfUniqueAddress;
         }
     }
@@ -52,12 +59,16 @@ public sealed class OutageProbe(
     public async Task<Outage> CheckAsync(CancellationToken cancel)
     {
         var reading = options.IsScheduler ? CheckHistoryAsync(cancel) : Task.FromResult<string?>(null);
-        var warning = store?.Latest is { IsHealthy: false } health ? $"{health.Description.TrimEnd('.')}. {health.Remedy}" : null;
+        var warning = store?.Latest is { IsHealthy: false } health
+            ? $"{health.Description.TrimEnd('.')}. {health.Remedy}"
+            : null;
         try
         {
             var cluster = await client.ShowClusterAsync(cancel);
-            var journal = cluster.PartitionsDown == 0 ? null
-                : $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. {warning ?? "See the active scheduler's log."}";
+            var journal =
+                cluster.PartitionsDown == 0
+                    ? null
+                    : $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. {warning ?? "See the active scheduler's log."}";
             var history = await reading;
             return new Outage(null, history ?? journal, warning)
             {
@@ -68,7 +79,10 @@ public sealed class OutageProbe(
         catch (SchedulerUnavailableException)
         {
             return new Outage(
-                $"node {options.NodeName} cannot reach an active scheduler; armed attempts still start, but nothing new is scheduled", await reading, warning);
+                $"node {options.NodeName} cannot reach an active scheduler; armed attempts still start, but nothing new is scheduled",
+                await reading,
+                warning
+            );
         }
     }
 
@@ -77,7 +91,8 @@ public sealed class OutageProbe(
         try
         {
             var histories = await client.CheckHistoryAsync(cancel);
-            if (histories.FirstOrDefault(history => history.Failing is not null)?.Failing is { } why) return Redaction.HideInText(why);
+            if (histories.FirstOrDefault(history => history.Failing is not null)?.Failing is { } why)
+                return Redaction.HideInText(why);
             await client.FindExecutionsAsync(ProbeQuery, null, 1, cancel);
             return null;
         }

@@ -4,10 +4,17 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>Persists the outage alerts that this node sends itself. After a restart, it neither repeats them nor omits their resolution.</summary>
+/// <summary>
+/// Persists the outage alerts that this node sends itself. After a restart, it neither repeats them nor omits their
+/// resolution.
+/// </summary>
 public sealed partial class OutageState
 {
-    private static readonly JsonSerializerOptions JsonOptions = new() { IgnoreReadOnlyProperties = true, RespectRequiredConstructorParameters = true };
+    private static readonly JsonSerializerOptions JsonOptions = new()
+    {
+        IgnoreReadOnlyProperties = true,
+        RespectRequiredConstructorParameters = true,
+    };
 
     private readonly ApplicationOptions options;
     private readonly ILogger log;
@@ -15,13 +22,23 @@ public sealed partial class OutageState
     public OutageState(ApplicationOptions options, ILogger<OutageState> log)
     {
         (this.options, this.log, State) = (options, log, new AlertState(options.NodeName));
-        TryFileOperation(() => State.Apply((File.Exists(FilePath) ? JsonSerializer.Deserialize<AlertEntry>(File.ReadAllBytes(FilePath), JsonOptions) : null) ?? new()));
+        TryFileOperation(() =>
+            State.Apply(
+                (
+                    File.Exists(FilePath)
+                        ? JsonSerializer.Deserialize<AlertEntry>(File.ReadAllBytes(FilePath), JsonOptions)
+                        : null
+                ) ?? new()
+            )
+        );
         HasUnrecordedChanges = State.Alerts.Count > 0;
     }
 
     public AlertState State { get; private set; }
 
-    /// <summary>When each outage began. It is kept here because an outage can outlast several host restarts within one process.</summary>
+    /// <summary>
+    /// When each outage began. It is kept here because an outage can outlast several host restarts within one process.
+    /// </summary>
     internal ClusterIncidents Incidents { get; } = new();
 
     /// <summary>Whether there are alerts or deliveries that the scheduler has not recorded.</summary>
@@ -31,7 +48,8 @@ public sealed partial class OutageState
 
     public void Write(AlertEntry entry)
     {
-        if (entry.IsEmpty) return;
+        if (entry.IsEmpty)
+            return;
         State.Apply(entry);
         HasUnrecordedChanges = true;
         Save();
@@ -40,16 +58,21 @@ public sealed partial class OutageState
     public void MarkRecorded()
     {
         HasUnrecordedChanges = false;
-        if (State.Deliveries.Values.Any(delivery => !delivery.IsOver) || State.Watches.Values.Any(watch => !watch.Open.IsEmpty)) return;
+        if (
+            State.Deliveries.Values.Any(delivery => !delivery.IsOver)
+            || State.Watches.Values.Any(watch => !watch.Open.IsEmpty)
+        )
+            return;
         State = new AlertState(options.NodeName);
         TryFileOperation(() => File.Delete(FilePath));
     }
 
-    private void Save() => TryFileOperation(() =>
-    {
-        PrivateFile.CreateFolder(options.DataDir);
-        PrivateFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(State.Snapshot, JsonOptions));
-    });
+    private void Save() =>
+        TryFileOperation(() =>
+        {
+            PrivateFile.CreateFolder(options.DataDir);
+            PrivateFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(State.Snapshot, JsonOptions));
+        });
 
     // File errors must not block alerts: a full disk may be the very incident to report.
     private void TryFileOperation(Action operation)
@@ -64,6 +87,9 @@ public sealed partial class OutageState
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "Cannot use {File}: {Why} Outage alerts are still sent, but a restart may repeat one or lose its resolution")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Cannot use {File}: {Why} Outage alerts are still sent, but a restart may repeat one or lose its resolution"
+    )]
     private static partial void Unusable(ILogger log, string file, string why);
 }

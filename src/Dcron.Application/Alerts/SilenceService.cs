@@ -6,10 +6,13 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>Silences and acknowledgements. A label-restricted caller affects only the alerts of their own jobs.</summary>
+/// <summary>
+/// Silences and acknowledgements. A label-restricted caller affects only the alerts of their own jobs.
+/// </summary>
 public sealed class SilenceService(CallerContext access, IAlertClient alerts, GuardedClient client)
 {
-    public async Task<ImmutableArray<Silence>> ListAsync(CancellationToken cancel) => (await ShowAsync(access.Demand(Right.See), cancel)).Silences;
+    public async Task<ImmutableArray<Silence>> ListAsync(CancellationToken cancel) =>
+        (await ShowAsync(access.Demand(Right.See), cancel)).Silences;
 
     /// <param name="request">Its id and creation time are ignored.</param>
     public async Task<Silence> AddAsync(Silence request, CancellationToken cancel)
@@ -18,19 +21,47 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         var change = new Change("silence.create", $"silence/{id}");
         var caller = access.Demand(Right.Operate, change);
         var note = access.Sign(new OperatorNote(request.Reason, request.By, request.Until));
-        var silence = request with { Id = id, CreatedAt = DateTimeOffset.FromUnixTimeMilliseconds(access.Now.ToUnixTimeMilliseconds()), By = note.By };
+        var silence = request with
+        {
+            Id = id,
+            CreatedAt = DateTimeOffset.FromUnixTimeMilliseconds(access.Now.ToUnixTimeMilliseconds()),
+            By = note.By,
+        };
         RefusalException.ThrowIfAny(silence.Validate());
-        if (caller.IsLimitedToLabels && (!silence.Nodes.IsEmpty || silence.Labels.Any(label => caller.Labels.Any(own => own.Name == label.Name && own != label))))
-            throw access.RecordDenial(change, $"You may silence only jobs with the labels {string.Join(", ", caller.Labels)}.");
+        if (
+            caller.IsLimitedToLabels
+            && (
+                !silence.Nodes.IsEmpty
+                || silence.Labels.Any(label => caller.Labels.Any(own => own.Name == label.Name && own != label))
+            )
+        )
+            throw access.RecordDenial(
+                change,
+                $"You may silence only jobs with the labels {string.Join(", ", caller.Labels)}."
+            );
         silence = silence with { Labels = [.. silence.Labels.Union(caller.Labels)], Subject = caller.Subject };
 
-        var detail = $"{silence.Describe()}; until {Instants.Text(silence.Until)}{(silence.Reason.Length > 0 ? "; " : "")}{silence.Reason}";
+        var detail =
+            $"{silence.Describe()}; until {Instants.Text(silence.Until)}{(silence.Reason.Length > 0 ? "; " : "")}{silence.Reason}";
         var limitReached = caller.IsLimitedToLabels
             ? $"Your label scope has used its share of the {Silence.MaxActive} silences, or none is left."
             : $"There are already {Silence.MaxActive} silences.";
-        return await access.ChangeAsync(Right.Operate, change with { Command = detail }, async () =>
-            (await AskAsync(caller, new AddSilence(silence) { Scope = caller.Labels }, cancel)).Silences.FirstOrDefault()
-                ?? throw new RefusalException(ProblemKind.ClusterRefused, $"{limitReached} Delete some, or use one with a wildcard or a label."), cancel);
+        return await access.ChangeAsync(
+            Right.Operate,
+            change with
+            {
+                Command = detail,
+            },
+            async () =>
+                (
+                    await AskAsync(caller, new AddSilence(silence) { Scope = caller.Labels }, cancel)
+                ).Silences.FirstOrDefault()
+                ?? throw new RefusalException(
+                    ProblemKind.ClusterRefused,
+                    $"{limitReached} Delete some, or use one with a wildcard or a label."
+                ),
+            cancel
+        );
     }
 
     public async Task<Silence> RemoveAsync(string id, CancellationToken cancel)
@@ -38,28 +69,50 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         var change = new Change("silence.delete", $"silence/{Excerpt.Shorten(id)}");
         var caller = access.Demand(Right.Operate, change);
         var notFound = new RefusalException(
-            ProblemKind.SilenceNotFound, $"Silence '{Excerpt.Shorten(id)}' not found. It may have expired; see 'dcron alert silence list'.");
-        var all = caller.IsLimitedToLabels ? (await alerts.AskAsync(new ShowAlerts([], "", "", Limit: 0), cancel)).Silences : [];
+            ProblemKind.SilenceNotFound,
+            $"Silence '{Excerpt.Shorten(id)}' not found. It may have expired; see 'dcron alert silence list'."
+        );
+        var all = caller.IsLimitedToLabels
+            ? (await alerts.AskAsync(new ShowAlerts([], "", "", Limit: 0), cancel)).Silences
+            : [];
         if (all.Any(silence => silence.Id == id && !silence.IsWithin(caller.Labels)))
         {
             AuditDenial(caller, change);
             throw notFound;
         }
 
-        return await access.ChangeAsync(Right.Operate, change, async () =>
-            (await AskAsync(caller, new RemoveSilence(caller.Labels, Excerpt.Shorten(id)), cancel)).Silences.FirstOrDefault() ?? throw notFound, cancel);
+        return await access.ChangeAsync(
+            Right.Operate,
+            change,
+            async () =>
+                (
+                    await AskAsync(caller, new RemoveSilence(caller.Labels, Excerpt.Shorten(id)), cancel)
+                ).Silences.FirstOrDefault() ?? throw notFound,
+            cancel
+        );
     }
 
     /// <param name="note">Null: remove the acknowledgement.</param>
     /// <returns>The firing alerts of that job or node.</returns>
-    public async Task<ImmutableArray<Alert>> AcknowledgeAsync(string subject, bool isNode, OperatorNote? note, CancellationToken cancel)
+    public async Task<ImmutableArray<Alert>> AcknowledgeAsync(
+        string subject,
+        bool isNode,
+        OperatorNote? note,
+        CancellationToken cancel
+    )
     {
-        if (!isNode && !JobId.TryOf(subject, out _)) throw RefusalException.Invalid(new Problem("job", $"must be a job name: {JobId.Rule}", "backup"));
+        if (!isNode && !JobId.TryOf(subject, out _))
+            throw RefusalException.Invalid(new Problem("job", $"must be a job name: {JobId.Rule}", "backup"));
         var thing = isNode ? $"node/{Excerpt.Shorten(subject)}" : $"job/{subject}";
         var change = new Change(note is null ? "alert.unacknowledge" : "alert.acknowledge", thing, note?.Reason);
         var caller = access.Demand(Right.Operate, change);
-        if (caller.IsLimitedToLabels && isNode) AuditDenial(caller, change);
-        if (caller.IsLimitedToLabels && (isNode || await client.FindToChangeAsync(JobId.Of(subject), change.Action, cancel) is null)) return [];
+        if (caller.IsLimitedToLabels && isNode)
+            AuditDenial(caller, change);
+        if (
+            caller.IsLimitedToLabels
+            && (isNode || await client.FindToChangeAsync(JobId.Of(subject), change.Action, cancel) is null)
+        )
+            return [];
         var given = note is null ? null : new Acknowledgement(access.Now, access.Sign(note).By, note.Reason);
         var asked = new AcknowledgeAlerts(caller.Labels, Excerpt.Head(subject, Silence.MaxFilterLength), isNode, given);
         var answer = await access.ChangeAsync(Right.Operate, change, () => AskAsync(caller, asked, cancel), cancel);
@@ -68,14 +121,20 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
 
     // Only the audit log shows the denial. The response does not reveal that the resource exists.
     private void AuditDenial(Caller caller, Change change) =>
-        _ = access.RecordDenial(change, $"'{caller.Name}' has the role {caller.RoleDescription}, and this is outside that label scope.");
+        _ = access.RecordDenial(
+            change,
+            $"'{caller.Name}' has the role {caller.RoleDescription}, and this is outside that label scope."
+        );
 
-    private Task<AlertsShown> ShowAsync(Caller caller, CancellationToken cancel) => alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", Limit: 0), cancel);
+    private Task<AlertsShown> ShowAsync(Caller caller, CancellationToken cancel) =>
+        alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", Limit: 0), cancel);
 
     // Checks for support first: an earlier release would not reply at all, which looks like an outage.
     private async Task<AlertsShown> AskAsync(Caller caller, AlertQuestion question, CancellationToken cancel) =>
         (await ShowAsync(caller, cancel)).SupportsSilences
             ? await alerts.AskAsync(question, cancel)
             : throw new RefusalException(
-                ProblemKind.ClusterRefused, "The active scheduler runs a release without silences and acknowledgements. Upgrade the scheduler nodes first.");
+                ProblemKind.ClusterRefused,
+                "The active scheduler runs a release without silences and acknowledgements. Upgrade the scheduler nodes first."
+            );
 }

@@ -7,68 +7,102 @@ namespace Dcron.Application.Audit;
 /// <summary>Describes commands and their replies for the audit log.</summary>
 internal static class AuditDetails
 {
-    public static string DescribeCommand(object? command) => command switch
-    {
-        string why => why,
-        JobCommand.Put { Paused: not null } => "paused",
-        JobCommand.Pause pause => JoinParts(pause.Reason, DescribeExpiry(pause.Until)),
-        SetPause pause => JoinParts(DescribeLabel(pause.Label), pause.Reason, DescribeExpiry(pause.Until)),
-        JobCommand.Run run => JoinParts(
-            run.Force ? "forced" : "", run.InPlaceOf is { } other ? $"in place of {other}" : "",
-            DescribeList("variables", run.Overrides.Environment.Keys), DescribeList("arguments", run.Overrides.Arguments)),
-        JobCommand.Kill kill => $"{kill.Execution}: {kill.Reason}",
-        JobCommand.MarkSucceeded mark => $"{mark.InPlaceOf}: {mark.Reason}",
-        JobCommand.Backfill backfill => $"{backfill.Due.Length} due times from {Instants.Text(backfill.From)} to {Instants.Text(backfill.To)}",
-        DrainNode drain => drain.Reason,
-        _ => "",
-    };
+    public static string DescribeCommand(object? command) =>
+        command switch
+        {
+            string why => why,
+            JobCommand.Put { Paused: not null } => "paused",
+            JobCommand.Pause pause => JoinParts(pause.Reason, DescribeExpiry(pause.Until)),
+            SetPause pause => JoinParts(DescribeLabel(pause.Label), pause.Reason, DescribeExpiry(pause.Until)),
+            JobCommand.Run run => JoinParts(
+                run.Force ? "forced" : "",
+                run.InPlaceOf is { } other ? $"in place of {other}" : "",
+                DescribeList("variables", run.Overrides.Environment.Keys),
+                DescribeList("arguments", run.Overrides.Arguments)
+            ),
+            JobCommand.Kill kill => $"{kill.Execution}: {kill.Reason}",
+            JobCommand.MarkSucceeded mark => $"{mark.InPlaceOf}: {mark.Reason}",
+            JobCommand.Backfill backfill =>
+                $"{backfill.Due.Length} due times from {Instants.Text(backfill.From)} to {Instants.Text(backfill.To)}",
+            DrainNode drain => drain.Reason,
+            _ => "",
+        };
 
-    public static AuditEntry WithResult(AuditEntry entry, object? answer, Caller? caller) => answer switch
-    {
-        JobReply.Accepted accepted => WithRevision(WithChangeOutcome(entry, accepted.Change), accepted),
-        JobReply.RunAccepted run => entry.WithOutcome(AuditOutcome.Done, run.Execution.ToString()),
-        JobReply.Changed => entry.WithOutcome(AuditOutcome.Failed, "the job does not match the request's precondition"),
-        JobReply.Refused refused => entry.WithOutcome(AuditOutcome.Failed, refused.Reason),
-        JobReply.NotFound or CalendarReply.NotFound or PauseAnswer { Rule: null } =>
-            entry.WithOutcome(AuditOutcome.Failed, "not found, or outside the caller's scope"),
-        CalendarReply.Accepted accepted => WithChangeOutcome(entry, accepted.Change),
-        CalendarReply.Refused refused => entry.WithOutcome(AuditOutcome.Failed, refused.Reason),
-        // The request named only the pause's id.
-        PauseAnswer { Change: JobChange.Deleted, Rule: { } lifted } => entry.WithOutcome(AuditOutcome.Done, DescribeLabel(lifted.Label)),
-        PauseAnswer pause => WithChangeOutcome(entry, pause.Change),
-        ChannelAnswer { Refusal: [_, ..] why } => entry.WithOutcome(AuditOutcome.Failed, why),
-        ChannelAnswer { Changed: false } => WithChangeOutcome(entry, JobChange.None),
-        AlertsShown { Open.IsEmpty: true } when entry.Action.EndsWith("acknowledge", StringComparison.Ordinal) =>
-            entry.WithOutcome(AuditOutcome.Failed, "no alert is firing"),
-        DeletedOutput deleted => entry.WithOutcome(AuditOutcome.Done, $"executions with output: {deleted.Executions}"),
-        null when entry.Action == "job.delete-output" => entry.WithOutcome(AuditOutcome.Failed, "not found"),
-        DrainAnswer drain => WithChangeOutcome(entry, drain.Change),
-        TrustAnswer { Refusal: { } why } => entry.WithOutcome(AuditOutcome.Failed, why),
-        TokenAnswer { Refusal: { } why, Fault: var fault } => entry.WithOutcome(fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed, why),
-        TokenAnswer { Tokens: var tokens } => entry.WithOutcome(AuditOutcome.Done, JoinParts([.. tokens.Select(DescribeToken)])),
-        // The node did not respond.
-        false when entry.Action.StartsWith("node.", StringComparison.Ordinal) => entry,
-        // The history of a missing job is still deleted, unless the caller is label-restricted.
-        false when caller is { IsLimitedToLabels: true } => entry.WithOutcome(AuditOutcome.Failed, "not found, or outside the caller's scope"),
-        _ => entry.AsDone(),
-    };
+    public static AuditEntry WithResult(AuditEntry entry, object? answer, Caller? caller) =>
+        answer switch
+        {
+            JobReply.Accepted accepted => WithRevision(WithChangeOutcome(entry, accepted.Change), accepted),
+            JobReply.RunAccepted run => entry.WithOutcome(AuditOutcome.Done, run.Execution.ToString()),
+            JobReply.Changed => entry.WithOutcome(
+                AuditOutcome.Failed,
+                "the job does not match the request's precondition"
+            ),
+            JobReply.Refused refused => entry.WithOutcome(AuditOutcome.Failed, refused.Reason),
+            JobReply.NotFound or CalendarReply.NotFound or PauseAnswer { Rule: null } => entry.WithOutcome(
+                AuditOutcome.Failed,
+                "not found, or outside the caller's scope"
+            ),
+            CalendarReply.Accepted accepted => WithChangeOutcome(entry, accepted.Change),
+            CalendarReply.Refused refused => entry.WithOutcome(AuditOutcome.Failed, refused.Reason),
+            // The request named only the pause's id.
+            PauseAnswer { Change: JobChange.Deleted, Rule: { } lifted } => entry.WithOutcome(
+                AuditOutcome.Done,
+                DescribeLabel(lifted.Label)
+            ),
+            PauseAnswer pause => WithChangeOutcome(entry, pause.Change),
+            ChannelAnswer { Refusal: [_, ..] why } => entry.WithOutcome(AuditOutcome.Failed, why),
+            ChannelAnswer { Changed: false } => WithChangeOutcome(entry, JobChange.None),
+            AlertsShown { Open.IsEmpty: true } when entry.Action.EndsWith("acknowledge", StringComparison.Ordinal) =>
+                entry.WithOutcome(AuditOutcome.Failed, "no alert is firing"),
+            DeletedOutput deleted => entry.WithOutcome(
+                AuditOutcome.Done,
+                $"executions with output: {deleted.Executions}"
+            ),
+            null when entry.Action == "job.delete-output" => entry.WithOutcome(AuditOutcome.Failed, "not found"),
+            DrainAnswer drain => WithChangeOutcome(entry, drain.Change),
+            TrustAnswer { Refusal: { } why } => entry.WithOutcome(AuditOutcome.Failed, why),
+            TokenAnswer { Refusal: { } why, Fault: var fault } => entry.WithOutcome(
+                fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed,
+                why
+            ),
+            TokenAnswer { Tokens: var tokens } => entry.WithOutcome(
+                AuditOutcome.Done,
+                JoinParts([.. tokens.Select(DescribeToken)])
+            ),
+            // The node did not respond.
+            false when entry.Action.StartsWith("node.", StringComparison.Ordinal) => entry,
+            // The history of a missing job is still deleted, unless the caller is label-restricted.
+            false when caller is { IsLimitedToLabels: true } => entry.WithOutcome(
+                AuditOutcome.Failed,
+                "not found, or outside the caller's scope"
+            ),
+            _ => entry.AsDone(),
+        };
 
-    private static AuditEntry WithChangeOutcome(AuditEntry entry, JobChange change) => change == JobChange.None ? entry.WithOutcome(AuditOutcome.Unchanged, "") : entry.AsDone();
+    private static AuditEntry WithChangeOutcome(AuditEntry entry, JobChange change) =>
+        change == JobChange.None ? entry.WithOutcome(AuditOutcome.Unchanged, "") : entry.AsDone();
 
     private static AuditEntry WithRevision(AuditEntry entry, JobReply.Accepted accepted)
     {
-        if (entry.After is null) return entry;
-        var hasConcurrentChange = accepted.Change == JobChange.Updated && accepted.Revision > entry.RevisionBefore.GetValueOrDefault() + 1;
-        return entry.WithOutcome(entry.Outcome, hasConcurrentChange ? "the diff includes a concurrent change" : "") with { RevisionAfter = accepted.Revision };
+        if (entry.After is null)
+            return entry;
+        var hasConcurrentChange =
+            accepted.Change == JobChange.Updated && accepted.Revision > entry.RevisionBefore.GetValueOrDefault() + 1;
+        return entry.WithOutcome(entry.Outcome, hasConcurrentChange ? "the diff includes a concurrent change" : "") with
+        {
+            RevisionAfter = accepted.Revision,
+        };
     }
 
-    private static string DescribeToken(AccessToken token) => $"{token.Holder.Name} ({token.Id}): {token.Holder.RoleDescription} {DescribeExpiry(token.ExpiresAt)}".TrimEnd();
+    private static string DescribeToken(AccessToken token) =>
+        $"{token.Holder.Name} ({token.Id}): {token.Holder.RoleDescription} {DescribeExpiry(token.ExpiresAt)}".TrimEnd();
 
     private static string DescribeLabel(JobLabel? label) => label is null ? "" : $"label {label}";
 
     private static string DescribeExpiry(DateTimeOffset? end) => end is { } at ? $"until {Instants.Text(at)}" : "";
 
-    private static string DescribeList(string what, IEnumerable<string> all) => string.Join(' ', all) is { Length: > 0 } text ? $"{what} {text}" : "";
+    private static string DescribeList(string what, IEnumerable<string> all) =>
+        string.Join(' ', all) is { Length: > 0 } text ? $"{what} {text}" : "";
 
     private static string JoinParts(params string[] parts) => string.Join("; ", parts.Where(part => part.Length > 0));
 }

@@ -10,13 +10,18 @@ internal static class AuditDocuments
     public static AuditEntry WithJob(AuditEntry entry, JobView? job, JobCommand? command)
     {
         var before = job?.Definition;
-var after = (command as JobCommand.Put)?.Definition;
+        var after = (command as JobCommand.Put)?.Definition;
         entry = entry with { RevisionBefore = job?.Revision, Labels = (before ?? after)?.Labels ?? entry.Labels };
-        if (command is JobCommand.Put or JobCommand.Delete) entry = entry with { Before = ToMaskedJson(before), After = ToMaskedJson(after) };
-        if (before is null || after is null) return entry;
+        if (command is JobCommand.Put or JobCommand.Delete)
+            entry = entry with { Before = ToMaskedJson(before), After = ToMaskedJson(after) };
+        if (before is null || after is null)
+            return entry;
 
         // Compare the unmasked documents, or a changed password would look like no change.
-        var changed = string.Join(", ", ChangedPaths("", JsonNode.Parse(JobDocument.ToJson(before)), JsonNode.Parse(JobDocument.ToJson(after))));
+        var changed = string.Join(
+            ", ",
+            ChangedPaths("", JsonNode.Parse(JobDocument.ToJson(before)), JsonNode.Parse(JobDocument.ToJson(after)))
+        );
         return entry.WithOutcome(entry.Outcome, changed.Length > 0 ? $"changes {changed}" : "") with
         {
             Labels = before.Labels.Intersect(after.Labels).ToImmutableSortedDictionary(),
@@ -28,18 +33,29 @@ var after = (command as JobCommand.Put)?.Definition;
         var after = command switch
         {
             CalendarCommand.Put put => put.Definition,
-            CalendarCommand.Import import => (before ?? new CalendarDefinition { Name = import.Calendar }) with { Dates = import.Dates },
+            CalendarCommand.Import import => (before ?? new CalendarDefinition { Name = import.Calendar }) with
+            {
+                Dates = import.Dates,
+            },
             _ => null,
         };
-        return entry with { Before = before is null ? null : CalendarDocument.ToJson(before), After = after is null ? null : CalendarDocument.ToJson(after) };
+        return entry with
+        {
+            Before = before is null ? null : CalendarDocument.ToJson(before),
+            After = after is null ? null : CalendarDocument.ToJson(after),
+        };
     }
 
-    private static string? ToMaskedJson(JobDefinition? job) => job is null ? null : JobDocument.ToJson(Masking.Apply(job));
+    private static string? ToMaskedJson(JobDefinition? job) =>
+        job is null ? null : JobDocument.ToJson(Masking.Apply(job));
 
-    private static IEnumerable<string> ChangedPaths(string path, JsonNode? before, JsonNode? after) => (before, after) switch
-    {
-        (JsonObject was, JsonObject now) =>
-            was.Concat(now).Select(member => member.Key).Distinct().SelectMany(name => ChangedPaths($"{path}.{name}", was[name], now[name])),
-        _ => JsonNode.DeepEquals(before, after) ? [] : [path[1..]],
-    };
+    private static IEnumerable<string> ChangedPaths(string path, JsonNode? before, JsonNode? after) =>
+        (before, after) switch
+        {
+            (JsonObject was, JsonObject now) => was.Concat(now)
+                .Select(member => member.Key)
+                .Distinct()
+                .SelectMany(name => ChangedPaths($"{path}.{name}", was[name], now[name])),
+            _ => JsonNode.DeepEquals(before, after) ? [] : [path[1..]],
+        };
 }

@@ -7,21 +7,38 @@ using Dcron.Core.Audit;
 namespace Dcron.Application.Audit;
 
 /// <summary>Writes every change and every denial to the audit log, with the resource's previous state.</summary>
-public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key)] IDcronClient client) : IAccessObserver
+public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key)] IDcronClient client)
+    : IAccessObserver
 {
     public const string JobPrefix = "job/";
 
-    public async Task<T> ChangeAsync<T>(CallerContext access, Change change, Func<Task<T>> act, CancellationToken cancel)
+    public async Task<T> ChangeAsync<T>(
+        CallerContext access,
+        Change change,
+        Func<Task<T>> act,
+        CancellationToken cancel
+    )
     {
-        var asked = await WithResourceAsync(CreateEntry(access, change.Action, change.Resource, AuditDetails.DescribeCommand(change.Command)), change, cancel);
+        var asked = await WithResourceAsync(
+            CreateEntry(access, change.Action, change.Resource, AuditDetails.DescribeCommand(change.Command)),
+            change,
+            cancel
+        );
         Task<T>? begun = null;
         try
         {
-            return await audit.RecordAsync(asked, () => begun = act(), (entry, answer) => AuditDetails.WithResult(entry, answer, access.Caller), cancel);
+            return await audit.RecordAsync(
+                asked,
+                () => begun = act(),
+                (entry, answer) => AuditDetails.WithResult(entry, answer, access.Caller),
+                cancel
+            );
         }
         catch (SchedulerUnavailableException) when (begun is null && IsEmergencyAction(change.Action))
         {
-            audit.RecordEvent(asked.WithOutcome(AuditOutcome.Unknown, "forwarded although the audit log was unavailable"));
+            audit.RecordEvent(
+                asked.WithOutcome(AuditOutcome.Unknown, "forwarded although the audit log was unavailable")
+            );
             return await act();
         }
     }
@@ -30,17 +47,29 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key
         audit.RecordEvent(CreateEntry(access, action, thing).WithOutcome(AuditOutcome.Denied, reason));
 
     private static AuditEntry CreateEntry(CallerContext access, string action, string thing, string detail = "") =>
-        new AuditEntry(access.Caller.ForAudit(access.RemoteAddress, access.Interface), action, thing) { Detail = detail }.WithTokenCreator(access.TokenCreator);
+        new AuditEntry(access.Caller.ForAudit(access.RemoteAddress, access.Interface), action, thing)
+        {
+            Detail = detail,
+        }.WithTokenCreator(access.TokenCreator);
 
-    // These actions proceed without the audit log: they repair a cluster without a scheduler, lock out an intruder, or save the data of a full store.
+    // These actions proceed without the audit log: they repair a cluster without a scheduler, lock out an intruder, or
+    // save the data of a full store.
     private static bool IsEmergencyAction(string action) =>
         action is "node.join" or "node.down" or "node.leave" or "node.revoke" or "token.revoke" or "backup.create";
 
-    private async Task<AuditEntry> WithResourceAsync(AuditEntry entry, Change change, CancellationToken cancel) => change switch
-    {
-        { Command: CalendarCommand command } => AuditDocuments.WithCalendar(entry, await client.FindCalendarAsync(command.Calendar, cancel), command),
-        _ when change.Resource.StartsWith(JobPrefix, StringComparison.Ordinal) =>
-            AuditDocuments.WithJob(entry, await client.FindJobAsync(JobId.Of(change.Resource[JobPrefix.Length..]), cancel), change.Command as JobCommand),
-        _ => entry,
-    };
+    private async Task<AuditEntry> WithResourceAsync(AuditEntry entry, Change change, CancellationToken cancel) =>
+        change switch
+        {
+            { Command: CalendarCommand command } => AuditDocuments.WithCalendar(
+                entry,
+                await client.FindCalendarAsync(command.Calendar, cancel),
+                command
+            ),
+            _ when change.Resource.StartsWith(JobPrefix, StringComparison.Ordinal) => AuditDocuments.WithJob(
+                entry,
+                await client.FindJobAsync(JobId.Of(change.Resource[JobPrefix.Length..]), cancel),
+                change.Command as JobCommand
+            ),
+            _ => entry,
+        };
 }

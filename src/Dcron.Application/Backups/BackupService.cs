@@ -4,19 +4,35 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Backups;
 
-/// <summary>Creates and restores backups. Creating one changes nothing, but it is audited because it exposes every job's secret values.</summary>
+/// <summary>
+/// Creates and restores backups. Creating one changes nothing, but it is audited because it exposes every job's secret
+/// values.
+/// </summary>
 public sealed class BackupService(CallerContext access, IBackups backups)
 {
     public Task<BackupFile> CreateAsync(CancellationToken cancel) =>
-        TranslateErrorsAsync(() => access.ChangeAsync(Right.Administer, new Change("backup.create", "cluster"), () => backups.CreateAsync(cancel), cancel));
+        TranslateErrorsAsync(() =>
+            access.ChangeAsync(
+                Right.Administer,
+                new Change("backup.create", "cluster"),
+                () => backups.CreateAsync(cancel),
+                cancel
+            )
+        );
 
-    public Task<Restored> RestoreAsync(Stream file, RestoreRequest request, CancellationToken cancel) => TranslateErrorsAsync(async () =>
-    {
-        var backup = await BackupFile.ReadAsync(file, cancel);
-        var what = $"backup {backup.Sha256} of {Instants.Text(backup.CreatedAt)}{(request.CatchUp ? "; catch up" : "")}{(request.Paused ? "; paused" : "")}";
-        return await (request.DryRun ? access.Unaudited() : access).ChangeAsync(
-            Right.Administer, new Change("backup.restore", "cluster", what), () => backups.RestoreAsync(backup, request, cancel), cancel);
-    });
+    public Task<Restored> RestoreAsync(Stream file, RestoreRequest request, CancellationToken cancel) =>
+        TranslateErrorsAsync(async () =>
+        {
+            var backup = await BackupFile.ReadAsync(file, cancel);
+            var what =
+                $"backup {backup.Sha256} of {Instants.Text(backup.CreatedAt)}{(request.CatchUp ? "; catch up" : "")}{(request.Paused ? "; paused" : "")}";
+            return await (request.DryRun ? access.Unaudited() : access).ChangeAsync(
+                Right.Administer,
+                new Change("backup.restore", "cluster", what),
+                () => backups.RestoreAsync(backup, request, cancel),
+                cancel
+            );
+        });
 
     private static async Task<T> TranslateErrorsAsync<T>(Func<Task<T>> act)
     {
@@ -26,7 +42,10 @@ public sealed class BackupService(CallerContext access, IBackups backups)
         }
         catch (Exception e) when (e is BackupRefusedException or InvalidDataException)
         {
-            throw new RefusalException(e is InvalidDataException ? ProblemKind.InvalidDocument : ProblemKind.ClusterRefused, e.Message);
+            throw new RefusalException(
+                e is InvalidDataException ? ProblemKind.InvalidDocument : ProblemKind.ClusterRefused,
+                e.Message
+            );
         }
     }
 }

@@ -3,7 +3,9 @@ using Dcron.Core.Files;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>The days to import from an iCalendar file, from 1 January of this year until a number of years from today.</summary>
+/// <summary>
+/// The days to import from an iCalendar file, from 1 January of this year until a number of years from today.
+/// </summary>
 public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
 {
     public const int MaxBytes = 1024 * 1024;
@@ -15,14 +17,20 @@ public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
     {
         var today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
         var from = new DateOnly(today.Year, 1, 1);
-var to = today.AddYears(years);
+        var to = today.AddYears(years);
         try
         {
-            var days = IcalDates.Read(FileText.Decode(file), from, to, clock, out var problem) ?? throw RefusalException.Invalid(problem!);
-            if (!days.Dates.IsEmpty) return new CalendarImport(days, from, to);
-            throw RefusalException.Invalid(new Problem("",
-                $"has no all-day events on or after {from:yyyy-MM-dd} and before {to:yyyy-MM-dd}, so the calendar was "
-                + $"not changed (timed events: {days.Timed}, cancelled: {days.Cancelled})"));
+            var days = IcalDates.Read(FileText.Decode(file), from, to, clock, out var problem)
+                ?? throw RefusalException.Invalid(problem!);
+            if (!days.Dates.IsEmpty)
+                return new CalendarImport(days, from, to);
+            throw RefusalException.Invalid(
+                new Problem(
+                    "",
+                    $"has no all-day events on or after {from:yyyy-MM-dd} and before {to:yyyy-MM-dd}, so the calendar was "
+                        + $"not changed (timed events: {days.Timed}, cancelled: {days.Cancelled})"
+                )
+            );
         }
         catch (UnreadableTextException e)
         {

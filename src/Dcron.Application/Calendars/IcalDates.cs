@@ -11,16 +11,24 @@ namespace Dcron.Application.Calendars;
 /// <param name="Cancelled">The number of cancelled events, which were skipped.</param>
 public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, int Cancelled)
 {
-    /// <summary>A recurrence rule with no match in this many increments, usually days, is assumed never to match.</summary>
+    /// <summary>
+    /// A recurrence rule with no match in this many increments, usually days, is assumed never to match.
+    /// </summary>
     private const int MaxUnmatchedIncrements = 1000;
 
-    /// <summary>The number of days examined. A timeout is not enough, because it cannot be checked before a series' first occurrence is found.</summary>
+    /// <summary>
+    /// The number of days examined. A timeout is not enough, because it cannot be checked before a series' first
+    /// occurrence is found.
+    /// </summary>
     private const int MaxSeriesCost = 500_000;
 
     private const int MaxOccurrences = 20_000;
     private static readonly TimeSpan ExpansionTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Reads the days from <paramref name="from"/> up to, but excluding, <paramref name="to"/>. Recurring events are expanded.</summary>
+    /// <summary>
+    /// Reads the days from <paramref name="from"/> up to, but excluding, <paramref name="to"/>. Recurring events are
+    /// expanded.
+    /// </summary>
     /// <returns>Null if the file cannot be read. The out parameter then gives the reason.</returns>
     public static IcalDates? Read(string text, DateOnly from, DateOnly to, TimeProvider clock, out Problem? problem)
     {
@@ -35,11 +43,27 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
             var normalized = new StringBuilder("BEGIN:VCALENDAR\nVERSION:2.0\nPRODID:dcron\n");
             var events = IcalFile.Read(text);
             var timed = events.Count(each => !each.TryWriteAllDayEvent(normalized));
-            var rules = events.Where(each => each.Rule is not null).ToLookup(each => each.Uid, each => each.Rule!, StringComparer.Ordinal);
-            if (rules.FirstOrDefault(series => series.Sum(rule => rule.EstimateCost(from.AddYears(-1), to)) > MaxSeriesCost) is { } costly)
-                throw new IcalException(costly.First().Line,
-                    "the events with this UID have too many recurrences to expand; use a later start date, or give each event its own UID");
-            var read = Expand(CalendarCollection.Load(normalized.Append("END:VCALENDAR\n").ToString()), rules, from, to, clock, out problem);
+            var rules = events
+                .Where(each => each.Rule is not null)
+                .ToLookup(each => each.Uid, each => each.Rule!, StringComparer.Ordinal);
+            if (
+                rules.FirstOrDefault(series =>
+                    series.Sum(rule => rule.EstimateCost(from.AddYears(-1), to)) > MaxSeriesCost
+                ) is
+                { } costly
+            )
+                throw new IcalException(
+                    costly.First().Line,
+                    "the events with this UID have too many recurrences to expand; use a later start date, or give each event its own UID"
+                );
+            var read = Expand(
+                CalendarCollection.Load(normalized.Append("END:VCALENDAR\n").ToString()),
+                rules,
+                from,
+                to,
+                clock,
+                out problem
+            );
             return read is null ? null : read with { Timed = timed };
         }
         catch (IcalException e)
@@ -50,50 +74,74 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
         // The library documents no exception types for invalid input, and lets internal ones escape.
         catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
         {
-            problem = new Problem("", $"cannot be parsed as iCalendar: {Excerpt.Truncate(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200)}");
+            problem = new Problem(
+                "",
+                $"cannot be parsed as iCalendar: {Excerpt.Truncate(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200)}"
+            );
             return null;
         }
     }
 
     private static IcalDates? Expand(
-        CalendarCollection calendars, ILookup<string, IcalRule> rules, DateOnly from, DateOnly to, TimeProvider clock, out Problem? problem)
+        CalendarCollection calendars,
+        ILookup<string, IcalRule> rules,
+        DateOnly from,
+        DateOnly to,
+        TimeProvider clock,
+        out Problem? problem
+    )
     {
         var began = clock.GetTimestamp();
         var days = ImmutableSortedSet.CreateBuilder<DateOnly>();
         var cancelled = 0;
-var occurrences = 0;
+        var occurrences = 0;
         problem = null;
         // Events with the same UID form one series, because some override single occurrences of another.
         foreach (var series in calendars.SelectMany(calendar => calendar.Events).GroupBy(e => e.Uid))
         {
             var seriesCalendar = new Calendar();
-            foreach (var one in series) seriesCalendar.Events.Add(one);
+            foreach (var one in series)
+                seriesCalendar.Events.Add(one);
             cancelled += seriesCalendar.Events.Count(IsCancelled);
             try
             {
                 var options = new EvaluationOptions { MaxUnmatchedIncrementsLimit = MaxUnmatchedIncrements };
-                foreach (var occurrence in seriesCalendar.GetOccurrences<CalendarEvent>(new CalDateTime(from.AddYears(-1)), options))
+                foreach (
+                    var occurrence in seriesCalendar.GetOccurrences<CalendarEvent>(
+                        new CalDateTime(from.AddYears(-1)),
+                        options
+                    )
+                )
                 {
-                    if (occurrence.Period.StartTime.Date >= to) break;
-                    if (occurrence.Source is CalendarEvent source && !IsCancelled(source)) AddDays(days, occurrence.Period, from, to);
+                    if (occurrence.Period.StartTime.Date >= to)
+                        break;
+                    if (occurrence.Source is CalendarEvent source && !IsCancelled(source))
+                        AddDays(days, occurrence.Period, from, to);
                     occurrences++;
-                    if ((problem = CheckLimits()) is not null) return null;
+                    if ((problem = CheckLimits()) is not null)
+                        return null;
                 }
             }
             catch (EvaluationException) when (rules[series.Key ?? ""].FirstOrDefault() is { } rule)
             {
-                throw new IcalException(rule.Line, "the RRULE specifies a date that never occurs, such as 30 February; correct it or remove the event");
+                throw new IcalException(
+                    rule.Line,
+                    "the RRULE specifies a date that never occurs, such as 30 February; correct it or remove the event"
+                );
             }
 
-            if ((problem = CheckLimits()) is not null) return null;
+            if ((problem = CheckLimits()) is not null)
+                return null;
         }
 
         return new IcalDates(days.ToImmutable(), 0, cancelled);
 
         Problem? CheckLimits() =>
             occurrences > MaxOccurrences ? LimitExceeded($"has more than {MaxOccurrences} recurrences")
-            : days.Count > CalendarDefinition.MaxDates ? LimitExceeded($"contains more than {CalendarDefinition.MaxDates} days, the limit for one calendar")
-            : clock.GetElapsedTime(began) > ExpansionTimeout ? LimitExceeded($"takes longer than {ExpansionTimeout.TotalSeconds:0} s to expand")
+            : days.Count > CalendarDefinition.MaxDates
+                ? LimitExceeded($"contains more than {CalendarDefinition.MaxDates} days, the limit for one calendar")
+            : clock.GetElapsedTime(began) > ExpansionTimeout
+                ? LimitExceeded($"takes longer than {ExpansionTimeout.TotalSeconds:0} s to expand")
             : null;
     }
 
@@ -102,11 +150,14 @@ var occurrences = 0;
         var first = period.StartTime.Date;
         var end = period.EffectiveEndTime?.Date ?? first.AddDays(1);
         // An event without an end lasts one day.
-        if (end <= first) end = first.AddDays(1);
-        for (var day = first < from ? from : first; day < end && day < to; day = day.AddDays(1)) days.Add(day);
+        if (end <= first)
+            end = first.AddDays(1);
+        for (var day = first < from ? from : first; day < end && day < to; day = day.AddDays(1))
+            days.Add(day);
     }
 
-    private static bool IsCancelled(CalendarEvent e) => string.Equals(e.Status, "CANCELLED", StringComparison.OrdinalIgnoreCase);
+    private static bool IsCancelled(CalendarEvent e) =>
+        string.Equals(e.Status, "CANCELLED", StringComparison.OrdinalIgnoreCase);
 
     private static Problem LimitExceeded(string what) => new("", $"{what}; import fewer years, or a smaller file");
 }

@@ -6,16 +6,24 @@ using NodaTime.TimeZones;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>One event of an iCalendar file. Converts the different forms of all-day events to dates: plain dates (Google, Apple), midnight to midnight in a time zone (Outlook), or the same times in UTC.</summary>
+/// <summary>
+/// One event of an iCalendar file. Converts the different forms of all-day events to dates: plain dates (Google,
+/// Apple), midnight to midnight in a time zone (Outlook), or the same times in UTC.
+/// </summary>
 /// <param name="line">The line number at which the event begins.</param>
-/// <param name="calendarZone">The zone in which UTC times are checked for midnight. Null if the file names none.</param>
+/// <param name="calendarZone">The zone in which UTC times are checked for midnight. Null if the file names
+/// none.</param>
 internal sealed partial class IcalEvent(int line, string? calendarZone)
 {
     private readonly List<IcalLine> lines = [];
     private DateTimeZone? zone;
 
-    /// <summary>Events with the same UID form a series, which is expanded as a whole. Hex-encoded, so that the library cannot confuse two UIDs.</summary>
-    public string Uid => Convert.ToHexString(Encoding.UTF8.GetBytes(Find("UID")?.Value is { Length: > 0 } uid ? uid : $"line-{line}"));
+    /// <summary>
+    /// Events with the same UID form a series, which is expanded as a whole. Hex-encoded, so that the library cannot
+    /// confuse two UIDs.
+    /// </summary>
+    public string Uid =>
+        Convert.ToHexString(Encoding.UTF8.GetBytes(Find("UID")?.Value is { Length: > 0 } uid ? uid : $"line-{line}"));
 
     /// <summary>Null if the event does not recur, or before <see cref="TryWriteAllDayEvent"/> has written it.</summary>
     public IcalRule? Rule { get; private set; }
@@ -41,15 +49,22 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         if (days is not var (first, end))
         {
             if (Find("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE")
-                throw new IcalException(start.Number, $"the event is marked as all-day but starts at {start.Value}; export the calendar with its time zone");
+                throw new IcalException(
+                    start.Number,
+                    $"the event is marked as all-day but starts at {start.Value}; export the calendar with its time zone"
+                );
             return false;
         }
 
         text.Append(CultureInfo.InvariantCulture, $"BEGIN:VEVENT\nUID:{Uid}\nDTSTART;VALUE=DATE:{first:yyyyMMdd}\n");
-        if (end > first) text.Append(CultureInfo.InvariantCulture, $"DTEND;VALUE=DATE:{end:yyyyMMdd}\n");
+        if (end > first)
+            text.Append(CultureInfo.InvariantCulture, $"DTEND;VALUE=DATE:{end:yyyyMMdd}\n");
         if (Find("RRULE") is { } rule)
         {
-            var withDates = UntilPattern().Replace(rule.Value.ToUpperInvariant(), match => "UNTIL=" + ToDateText(rule, match.Groups["until"].Value));
+            var withDates = UntilPattern()
+                .Replace(rule.Value.ToUpperInvariant(), match =>
+                    "UNTIL=" + ToDateText(rule, match.Groups["until"].Value)
+                );
             Rule = new IcalRule(rule.Number, withDates, DateOnly.FromDateTime(first));
         }
 
@@ -57,7 +72,8 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         {
             var written = each.Name switch
             {
-                "RDATE" or "EXDATE" or "RECURRENCE-ID" => $"{each.Name};VALUE=DATE:{string.Join(',', each.Value.Split(',').Select(value => ToDateText(each, value)))}\n",
+                "RDATE" or "EXDATE" or "RECURRENCE-ID" =>
+                    $"{each.Name};VALUE=DATE:{string.Join(',', each.Value.Split(',').Select(value => ToDateText(each, value)))}\n",
                 "RRULE" => $"RRULE:{Rule}\n",
                 "STATUS" => $"STATUS:{each.Value}\n",
                 _ => "",
@@ -74,17 +90,30 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
     private (DateTime First, DateTime End)? GetAllDayRange(IcalLine start)
     {
         var first = ParseTime(start, start.Value);
-        var end = Find("DTEND") is { } ends ? ParseTime(ends, ends.Value) : Find("DURATION") is { } lasts ? AddDuration(first, lasts) : first;
-        var lastsDays = IsDate(start.Value) || end > first || Find("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE";
+        var end =
+            Find("DTEND") is { } ends ? ParseTime(ends, ends.Value)
+            : Find("DURATION") is { } lasts ? AddDuration(first, lasts)
+            : first;
+        var lastsDays =
+            IsDate(start.Value)
+            || end > first
+            || Find("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE";
         return first.TimeOfDay == default && end.TimeOfDay == default && lastsDays ? (first, end) : null;
     }
 
     private static DateTime AddDuration(DateTime first, IcalLine duration)
     {
         var shape = DurationPattern().Match(duration.Value);
-        if (!shape.Success) throw new IcalException(duration.Number, $"'{Excerpt.Shorten(duration.Value)}' is not a valid duration, such as P1D");
-        long GetUnit(string unit) => shape.Groups[unit].Success ? long.Parse(shape.Groups[unit].Value, CultureInfo.InvariantCulture) : 0;
-        return first.AddDays((GetUnit("w") * 7) + GetUnit("d")).AddSeconds((GetUnit("h") * 3600) + (GetUnit("m") * 60) + GetUnit("s"));
+        if (!shape.Success)
+            throw new IcalException(
+                duration.Number,
+                $"'{Excerpt.Shorten(duration.Value)}' is not a valid duration, such as P1D"
+            );
+        long GetUnit(string unit) =>
+            shape.Groups[unit].Success ? long.Parse(shape.Groups[unit].Value, CultureInfo.InvariantCulture) : 0;
+        return first
+            .AddDays((GetUnit("w") * 7) + GetUnit("d"))
+            .AddSeconds((GetUnit("h") * 3600) + (GetUnit("m") * 60) + GetUnit("s"));
     }
 
     // A period is represented by its start.
@@ -94,17 +123,35 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         var time = ParseTime(source, text);
         // The date of a UTC time depends on the zone: late evening in UTC is already the next day further east.
         if (text.EndsWith('Z') && zone is null && time.TimeOfDay != default && Find("DTSTART")?.Zone is { } unknown)
-            throw new IcalException(source.Number, $"cannot determine the date of '{text}': unknown time zone '{Excerpt.Shorten(unknown)}'");
+            throw new IcalException(
+                source.Number,
+                $"cannot determine the date of '{text}': unknown time zone '{Excerpt.Shorten(unknown)}'"
+            );
         return time.ToString("yyyyMMdd", CultureInfo.InvariantCulture);
     }
 
     private DateTime ParseTime(IcalLine source, string value)
     {
         var format = IsDate(value) ? "yyyyMMdd" : "yyyyMMdd'T'HHmmss";
-        if (!DateTime.TryParseExact(value.TrimEnd('Z', 'z'), format, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
-            throw new IcalException(source.Number, $"'{Excerpt.Shorten(value)}' in {source.Name} is not a valid date, such as 20261225 or 20261225T000000");
-        if (!value.EndsWith('Z') || zone is null) return time;
-        return Instant.FromDateTimeUtc(DateTime.SpecifyKind(time, DateTimeKind.Utc)).InZone(zone).ToDateTimeUnspecified();
+        if (
+            !DateTime.TryParseExact(
+                value.TrimEnd('Z', 'z'),
+                format,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.None,
+                out var time
+            )
+        )
+            throw new IcalException(
+                source.Number,
+                $"'{Excerpt.Shorten(value)}' in {source.Name} is not a valid date, such as 20261225 or 20261225T000000"
+            );
+        if (!value.EndsWith('Z') || zone is null)
+            return time;
+        return Instant
+            .FromDateTimeUtc(DateTime.SpecifyKind(time, DateTimeKind.Utc))
+            .InZone(zone)
+            .ToDateTimeUnspecified();
     }
 
     private static bool IsDate(string value) => value.Length == 8;
@@ -112,16 +159,26 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
     // Outlook uses Windows zone names, and Mozilla prefixes IANA names with a path.
     private static DateTimeZone? FindZone(string? name)
     {
-        if (name is null) return null;
-        var known = TzdbDateTimeZoneSource.Default.WindowsMapping.PrimaryMapping.TryGetValue(name, out var ofWindows) ? ofWindows : name;
-        return DateTimeZoneProviders.Tzdb.GetZoneOrNull(known) ?? DateTimeZoneProviders.Tzdb.GetZoneOrNull(string.Join('/', known.Split('/').TakeLast(2)));
+        if (name is null)
+            return null;
+        var known = TzdbDateTimeZoneSource.Default.WindowsMapping.PrimaryMapping.TryGetValue(name, out var ofWindows)
+            ? ofWindows
+            : name;
+        return DateTimeZoneProviders.Tzdb.GetZoneOrNull(known)
+            ?? DateTimeZoneProviders.Tzdb.GetZoneOrNull(string.Join('/', known.Split('/').TakeLast(2)));
     }
 
-    [GeneratedRegex(@"UNTIL=(?<until>[^;]*)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"UNTIL=(?<until>[^;]*)",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex UntilPattern();
 
     [GeneratedRegex(
         @"^\+?P((?<w>\d{1,4})W)?((?<d>\d{1,4})D)?(T((?<h>\d{1,5})H)?((?<m>\d{1,6})M)?((?<s>\d{1,8})S)?)?$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex DurationPattern();
 }

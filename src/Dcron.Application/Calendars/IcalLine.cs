@@ -12,16 +12,26 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
     private const int MaxUnfoldedLength = 4096;
 
     /// <exception cref="IcalException">A line has no value.</exception>
-    public static IEnumerable<IcalLine> ReadAll(string text) => Unfold(text).Select(each => Read(each.Line, each.Number));
+    public static IEnumerable<IcalLine> ReadAll(string text) =>
+        Unfold(text).Select(each => Read(each.Line, each.Number));
 
     private static IcalLine Read(string line, int number)
     {
         var colon = IndexOfValueSeparator(line);
-        if (colon < 0) throw new IcalException(number, $"'{Excerpt.Shorten(line)}' is not a valid iCalendar line; expected NAME:value");
+        if (colon < 0)
+            throw new IcalException(
+                number,
+                $"'{Excerpt.Shorten(line)}' is not a valid iCalendar line; expected NAME:value"
+            );
         var head = line[..colon];
         var name = head.Split(';')[0].Trim().ToUpperInvariant();
         var zone = ZoneParameter().Match(head);
-        return new IcalLine(number, name, zone.Success ? zone.Groups["zone"].Value.Trim() : null, line[(colon + 1)..].Trim());
+        return new IcalLine(
+            number,
+            name,
+            zone.Success ? zone.Groups["zone"].Value.Trim() : null,
+            line[(colon + 1)..].Trim()
+        );
     }
 
     // Skips colons in quoted parameters, such as TZID="(UTC+01:00) Berlin".
@@ -30,8 +40,10 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
         var quoted = false;
         for (var i = 0; i < line.Length; i++)
         {
-            if (line[i] == '"') quoted = !quoted;
-            else if (line[i] == ':' && !quoted) return i;
+            if (line[i] == '"')
+                quoted = !quoted;
+            else if (line[i] == ':' && !quoted)
+                return i;
         }
 
         return -1;
@@ -42,27 +54,32 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
     {
         string? line = null;
         var start = 1;
-var number = 0;
+        var number = 0;
         foreach (var part in text.ReplaceLineEndings("\n").Split('\n'))
         {
             number++;
             if (part is [' ' or '\t', ..])
             {
-                if (line is { Length: < MaxUnfoldedLength }) line += part[1..];
+                if (line is { Length: < MaxUnfoldedLength })
+                    line += part[1..];
                 continue;
             }
 
-            if (!string.IsNullOrWhiteSpace(line)) yield return (line, start);
+            if (!string.IsNullOrWhiteSpace(line))
+                yield return (line, start);
             line = part;
-start = number;
+            start = number;
         }
 
-        if (!string.IsNullOrWhiteSpace(line)) yield return (line, start);
+        if (!string.IsNullOrWhiteSpace(line))
+            yield return (line, start);
     }
 
     [GeneratedRegex(
         """;[ ]*TZID=("(?<zone>[^"]*)"|(?<zone>[^;]*))""",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase,
+        Timeout.Infinite
+    )]
     private static partial Regex ZoneParameter();
 }
 

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>The RRULE of an all-day event, and the cost of expanding it. The library cannot be interrupted, so the cost is checked beforehand.</summary>
+/// <summary>
+/// The RRULE of an all-day event, and the cost of expanding it. The library cannot be interrupted, so the cost is
+/// checked beforehand.
+/// </summary>
 /// <param name="value">In upper case.</param>
 /// <param name="start">The first day of the event.</param>
 internal sealed class IcalRule(int line, string value, DateOnly start)
@@ -11,9 +14,18 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
     private readonly List<(string Name, string Value)> parts =
     [
         .. from part in value.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-           let pair = part.Split('=', 2, StringSplitOptions.TrimEntries)
-           where pair[0] is not ("BYHOUR" or "BYMINUTE" or "BYSECOND")
-           select (pair[0], string.Join(',', pair[^1].Split(',', StringSplitOptions.TrimEntries).Select(NormalizeNumber).Distinct(StringComparer.Ordinal))),
+        let pair = part.Split('=', 2, StringSplitOptions.TrimEntries)
+        where pair[0] is not ("BYHOUR" or "BYMINUTE" or "BYSECOND")
+        select (
+            pair[0],
+            string.Join(
+                ',',
+                pair[^1]
+                    .Split(',', StringSplitOptions.TrimEntries)
+                    .Select(NormalizeNumber)
+                    .Distinct(StringComparer.Ordinal)
+            )
+        ),
     ];
 
     public int Line => line;
@@ -21,10 +33,17 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
     /// <summary>Estimates how many days are examined to find the occurrences between the two dates.</summary>
     public long EstimateCost(DateOnly from, DateOnly to)
     {
-        var period = Find("FREQ") switch { "YEARLY" => 365, "MONTHLY" => 30, "WEEKLY" => 7, _ => 1 };
+        var period = Find("FREQ") switch
+        {
+            "YEARLY" => 365,
+            "MONTHLY" => 30,
+            "WEEKLY" => 7,
+            _ => 1,
+        };
         var steps = Math.Max(0, to.DayNumber - start.DayNumber) / period;
         var hasCount = int.TryParse(Find("COUNT"), NumberStyles.None, CultureInfo.InvariantCulture, out var count);
-        if (!parts.Exists(part => part.Name.StartsWith("BY", StringComparison.Ordinal))) return hasCount ? Math.Min(steps, count) : steps;
+        if (!parts.Exists(part => part.Name.StartsWith("BY", StringComparison.Ordinal)))
+            return hasCount ? Math.Min(steps, count) : steps;
 
         // With a count, every occurrence since the start has to be found. Without one, earlier periods are skipped.
         return steps + Math.Max(0, to.DayNumber - (hasCount || start > from ? start : from).DayNumber);

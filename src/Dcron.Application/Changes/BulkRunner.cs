@@ -1,10 +1,16 @@
 namespace Dcron.Application.Changes;
 
-/// <summary>Sends the commands of a bulk operation in batches, so that a partition writes many in one journal entry. Sent individually, only about four share an entry. The next batch is read while the previous one is written.</summary>
+/// <summary>
+/// Sends the commands of a bulk operation in batches, so that a partition writes many in one journal entry. Sent
+/// individually, only about four share an entry. The next batch is read while the previous one is written.
+/// </summary>
 internal sealed class BulkRunner
 {
-    // A small document has weight 1. Two batches fit in the 1,000 messages that are buffered during a failover. At most 64 large documents are in flight.
-    private const int BatchWeight = 384, BytesPerWeight = 512, MaxWeight = 12;
+    // A small document has weight 1. Two batches fit in the 1,000 messages that are buffered during a failover. At most
+    // 64 large documents are in flight.
+    private const int BatchWeight = 384,
+        BytesPerWeight = 512,
+        MaxWeight = 12;
 
     private readonly List<(Func<Task> Put, int Weight)> batch = [];
     private readonly Queue<(Task Put, int Weight)> sent = new();
@@ -12,21 +18,25 @@ internal sealed class BulkRunner
     private int outstandingWeight;
 
     /// <summary>Starts a known number of steps in order.</summary>
-    /// <param name="maxInFlight">The maximum number of steps in flight. Must be a divisor of twice the batch weight.</param>
+    /// <param name="maxInFlight">The maximum number of steps in flight. Must be a divisor of twice the batch
+    /// weight.</param>
     public static async Task RunAsync(int count, int maxInFlight, Func<int, Task> step)
     {
         var runner = new BulkRunner();
-        foreach (var i in Enumerable.Range(0, count)) await runner.EnqueueAsync(() => step(i), 2 * BatchWeight / maxInFlight);
+        foreach (var i in Enumerable.Range(0, count))
+            await runner.EnqueueAsync(() => step(i), 2 * BatchWeight / maxInFlight);
         await runner.FinishAsync();
     }
 
     /// <summary>For documents that arrive as a stream. Completes when there is room for another.</summary>
-    public ValueTask AddAsync(Func<Task> put, int bytes) => EnqueueAsync(put, Math.Min(1 + (bytes / BytesPerWeight), MaxWeight));
+    public ValueTask AddAsync(Func<Task> put, int bytes) =>
+        EnqueueAsync(put, Math.Min(1 + (bytes / BytesPerWeight), MaxWeight));
 
     /// <summary>Sends the current batch without waiting for it to fill.</summary>
     public void Flush()
     {
-        foreach (var (put, weight) in batch) sent.Enqueue((put(), weight));
+        foreach (var (put, weight) in batch)
+            sent.Enqueue((put(), weight));
         batch.Clear();
         unsentWeight = 0;
     }
@@ -42,8 +52,9 @@ internal sealed class BulkRunner
     {
         batch.Add((put, weight));
         unsentWeight = unsentWeight + weight;
-outstandingWeight = outstandingWeight + weight;
-        if (unsentWeight >= BatchWeight) Flush();
+        outstandingWeight = outstandingWeight + weight;
+        if (unsentWeight >= BatchWeight)
+            Flush();
         while (outstandingWeight >= 2 * BatchWeight)
         {
             var oldest = sent.Dequeue();

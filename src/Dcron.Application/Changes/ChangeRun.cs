@@ -2,7 +2,10 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>Progress and results of steps that <see cref="BulkRunner"/> runs in the background. A rejected step does not block the others.</summary>
+/// <summary>
+/// Progress and results of steps that <see cref="BulkRunner"/> runs in the background. A rejected step does not block
+/// the others.
+/// </summary>
 public sealed class ChangeRun
 {
     // Enough for the partitions to write whole batches.
@@ -14,20 +17,30 @@ public sealed class ChangeRun
     private int unanswered;
 
     internal ChangeRun(ImmutableArray<ChangeStep> steps, Func<ChangeStep, Task<StepResult>> execute)
-        : this(steps.Length, i => steps[i].Subject, i => execute(steps[i]), i => steps[i] is ChangeStep.Calendar ? 0 : 1)
-    {
-    }
+        : this(
+            steps.Length,
+            i => steps[i].Subject,
+            i => execute(steps[i]),
+            i => steps[i] is ChangeStep.Calendar ? 0 : 1
+        ) { }
 
     /// <param name="phaseOf">A step waits for all earlier steps if its phase differs from the previous step's.</param>
-    internal ChangeRun(int count, Func<int, string> nameOf, Func<int, Task<StepResult>> execute, Func<int, int> phaseOf, int maxInFlight = MaxInFlight)
+    internal ChangeRun(
+        int count,
+        Func<int, string> nameOf,
+        Func<int, Task<StepResult>> execute,
+        Func<int, int> phaseOf,
+        int maxInFlight = MaxInFlight
+    )
     {
         this.nameOf = nameOf;
-results = new StepResult?[count];
+        results = new StepResult?[count];
         Completion = Task.Run(async () =>
         {
             for (int from = 0, to = 1; from < count; to++)
             {
-                if (to < count && phaseOf(to) == phaseOf(from)) continue;
+                if (to < count && phaseOf(to) == phaseOf(from))
+                    continue;
                 var first = from;
                 await BulkRunner.RunAsync(to - from, maxInFlight, i => RunStepAsync(first + i));
                 from = to;
@@ -36,10 +49,13 @@ results = new StepResult?[count];
 
         async Task RunStepAsync(int i)
         {
-            if (stopped) return;
+            if (stopped)
+                return;
             var result = results[i] = await execute(i);
-            // More timeouts than one failover causes mean that there is no scheduler. Stop, or every remaining step would time out too.
-            if (result.Unanswered && Interlocked.Increment(ref unanswered) > MaxInFlight) Stop();
+            // More timeouts than one failover causes mean that there is no scheduler. Stop, or every remaining step
+            // would time out too.
+            if (result.Unanswered && Interlocked.Increment(ref unanswered) > MaxInFlight)
+                Stop();
         }
     }
 
@@ -55,31 +71,58 @@ results = new StepResult?[count];
     public int Done => Enumerable.Range(0, Count).Count(IsDone);
 
     public IReadOnlyList<Remark> Refused =>
-        [.. results.Select((result, i) => result?.Refusal is { } why ? new Remark(nameOf(i), why) { IsPartial = result.IsPartial } : null).OfType<Remark>()];
+        [
+            .. results
+                .Select(
+                    (result, i) =>
+                        result?.Refusal is { } why ? new Remark(nameOf(i), why) { IsPartial = result.IsPartial } : null
+                )
+                .OfType<Remark>(),
+        ];
 
     /// <summary>Nodes that did not confirm in time, and may still start attempts that were armed earlier.</summary>
-    public IReadOnlyList<string> Unreached => [.. results.SelectMany(result => result?.Unreached ?? []).Distinct().Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Unreached =>
+        [.. results.SelectMany(result => result?.Unreached ?? []).Distinct().Order(StringComparer.Ordinal)];
 
     public ChangeProgress GetProgress()
     {
         // Read this first, so that a final report includes every result.
         var isOver = Completion.IsCompleted;
-        return new ChangeProgress("", Count) { IsOver = isOver, Answered = Answered, Done = Done, Refused = [.. Refused], Unreached = [.. Unreached] };
+        return new ChangeProgress("", Count)
+        {
+            IsOver = isOver,
+            Answered = Answered,
+            Done = Done,
+            Refused = [.. Refused],
+            Unreached = [.. Unreached],
+        };
     }
 
     /// <summary>Steps in flight still complete. The remaining ones are not sent.</summary>
     public void Stop() => stopped = true;
 
     /// <summary>Starts a run that sends one command per item.</summary>
-    internal static ChangeRun Start<T>(IReadOnlyList<T> items, Func<T, string> nameOf, Func<T, Task<JobReply>> send, int maxInFlight = MaxInFlight) =>
-        new(items.Count, i => nameOf(items[i]), i => StepResult.CatchAsync(async () => StepResult.FromReply(await send(items[i]))), _ => 0, maxInFlight);
+    internal static ChangeRun Start<T>(
+        IReadOnlyList<T> items,
+        Func<T, string> nameOf,
+        Func<T, Task<JobReply>> send,
+        int maxInFlight = MaxInFlight
+    ) =>
+        new(
+            items.Count,
+            i => nameOf(items[i]),
+            i => StepResult.CatchAsync(async () => StepResult.FromReply(await send(items[i]))),
+            _ => 0,
+            maxInFlight
+        );
 
     internal bool IsDone(int step) => results[step] is { Refusal: null };
 
     /// <summary>Cancellation stops the run.</summary>
     internal async Task WaitForCompletionAsync(CancellationToken cancel)
     {
-        await using (cancel.Register(Stop)) await Completion;
+        await using (cancel.Register(Stop))
+            await Completion;
         cancel.ThrowIfCancellationRequested();
     }
 }

@@ -7,26 +7,44 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>Previews and applies one caller's bulk changes, for the UI and the API. Each step is authorized, audited and recorded like any command.</summary>
+/// <summary>
+/// Previews and applies one caller's bulk changes, for the UI and the API. Each step is authorized, audited and
+/// recorded like any command.
+/// </summary>
 public sealed class ChangeService(
-    GuardedClient client, IJobProjection jobs, CallerContext access, ChangeRecorder recorder, ChangeLog log, RunningChanges running, TimeProvider clock)
+    GuardedClient client,
+    IJobProjection jobs,
+    CallerContext access,
+    ChangeRecorder recorder,
+    ChangeLog log,
+    RunningChanges running,
+    TimeProvider clock
+)
 {
     /// <summary>Resolves a request against the current jobs and nodes.</summary>
     public async Task<(Proposal Proposal, Spread? Spread)> ProposeAsync(ChangeRequest request, CancellationToken cancel)
     {
-        if (request.Edit is { FieldNames: "" }) throw RefusalException.Invalid(new Problem("set", "must set at least one field", """{"timeout": "10m"}"""));
+        if (request.Edit is { FieldNames: "" })
+            throw RefusalException.Invalid(new Problem("set", "must set at least one field", """{"timeout": "10m"}"""));
         access.Demand(request.RequiredRight);
-        if (request.Node is { } node) await client.DryRun().DrainNodeAsync(new DrainNode(node, request.Reason, request.By), cancel);
+        if (request.Node is { } node)
+            await client.DryRun().DrainNodeAsync(new DrainNode(node, request.Reason, request.By), cancel);
         var readModel = await jobs.FreshAsync(cancel);
         if (request.Jobs?.RemoveAll(job => readModel.Find(job) is not null) is [var missing, ..])
         {
             // Audits a denial if the job belongs to another team.
-            await client.FindToChangeAsync(missing, request.Action is "edit" or "spread" ? "job.put" : $"job.{request.Action}", cancel);
+            await client.FindToChangeAsync(
+                missing,
+                request.Action is "edit" or "spread" ? "job.put" : $"job.{request.Action}",
+                cancel
+            );
             throw RefusalException.NotFound(missing);
         }
 
         var chosen = request.Jobs?.Select(job => readModel.Find(job)!)
-            ?? readModel.Select(JobQuery.All with { Text = request.Search, Label = request.Label }, 0, int.MaxValue).Items;
+            ?? readModel
+                .Select(JobQuery.All with { Text = request.Search, Label = request.Label }, 0, int.MaxValue)
+                .Items;
         var names = chosen.Select(job => job.Definition.Name).ToHashSet();
         var spread = request.Hour is { } hour ? await SpreadAsync(hour, job => names.Contains(job.Name), cancel) : null;
         return (spread?.Proposal ?? Propose(request, chosen), spread);
@@ -34,24 +52,36 @@ public sealed class ChangeService(
 
     /// <summary>Dry-runs a change or an undo, and forecasts its effect on the next 24 hours.</summary>
     /// <returns>The proposal with the steps that would be refused added to <see cref="Proposal.LeftOut"/>.</returns>
-    public async Task<(Proposal Proposal, ImmutableArray<Impact> Impacts)> PreviewAsync(Proposal proposal, CancellationToken cancel)
+    public async Task<(Proposal Proposal, ImmutableArray<Impact> Impacts)> PreviewAsync(
+        Proposal proposal,
+        CancellationToken cancel
+    )
     {
         var executor = CreateExecutor(proposal, client.DryRun(await jobs.FreshAsync(cancel)));
-        // A dry run keeps no definitions, so it would wrongly find a calendar still used by jobs that the same undo reverts.
+        // A dry run keeps no definitions, so it would wrongly find a calendar still used by jobs that the same undo
+        // reverts.
         var freesCalendars = proposal.IsUndo && proposal.Steps.Any(step => step is ChangeStep.Job);
-        var run = new ChangeRun(
-            proposal.Steps,
-            step => freesCalendars && step is ChangeStep.Calendar { After: null } ? Task.FromResult(StepResult.Done) : executor.ExecuteAsync(step));
+        var run = new ChangeRun(proposal.Steps, step =>
+            freesCalendars && step is ChangeStep.Calendar { After: null }
+                ? Task.FromResult(StepResult.Done)
+                : executor.ExecuteAsync(step)
+        );
         await run.WaitForCompletionAsync(cancel);
         var accepted = proposal with { Steps = [.. proposal.Steps.Where((_, i) => run.IsDone(i))] };
-        var impacts = await ComputeForecastAsync((situation, _) => Forecast.Compute(situation, accepted, clock.GetUtcNow(), cancel: cancel), cancel);
+        var impacts = await ComputeForecastAsync(
+            (situation, _) => Forecast.Compute(situation, accepted, clock.GetUtcNow(), cancel: cancel),
+            cancel
+        );
         var refused = run.Refused.Select(remark => remark.Thing).ToHashSet(StringComparer.Ordinal);
         var earlier = proposal.LeftOut.Where(remark => !remark.IsPartial || !refused.Contains(remark.Thing));
         return (proposal with { LeftOut = [.. earlier, .. run.Refused] }, impacts);
     }
 
     public Task<Spread> SpreadAsync(DateTimeOffset hour, Func<JobDefinition, bool> mayMove, CancellationToken cancel) =>
-        ComputeForecastAsync((situation, all) => Spread.Compute(situation, all, mayMove, hour, clock.GetUtcNow()), cancel);
+        ComputeForecastAsync(
+            (situation, all) => Spread.Compute(situation, all, mayMove, hour, clock.GetUtcNow()),
+            cancel
+        );
 
     /// <summary>Starts applying the proposal in the background.</summary>
     /// <param name="fingerprint">The fingerprint that the proposal must still have, or null to skip the check.</param>
@@ -59,49 +89,73 @@ public sealed class ChangeService(
     public RunningChange Start(Proposal proposal, string by, string? fingerprint = null)
     {
         if (fingerprint is not null && fingerprint != proposal.Fingerprint())
-            throw new RefusalException(ProblemKind.Refused, "Nothing was changed because the result would no longer match the dry run. Repeat the dry run.");
+            throw new RefusalException(
+                ProblemKind.Refused,
+                "Nothing was changed because the result would no longer match the dry run. Repeat the dry run."
+            );
         var header = ChangeRecorder.NewHeader(ChangeRecorder.NewId(), access, by, proposal.Title);
         var own = recorder.For(header);
         var executor = CreateExecutor(proposal, client.WithRecorder(own));
         var start = new ChangeProgress("", proposal.Steps.Length) { LeftOut = proposal.LeftOut };
-        if (proposal.Steps.IsEmpty) return new RunningChange(IsUndo: false, ChangeRun.None, Task.FromResult(Summarize(start with { IsOver = true })));
+        if (proposal.Steps.IsEmpty)
+            return new RunningChange(
+                IsUndo: false,
+                ChangeRun.None,
+                Task.FromResult(Summarize(start with { IsOver = true }))
+            );
         _ = log.AddAsync(Report(start));
-        return running.Track(header.Id, isUndo: false, new ChangeRun(proposal.Steps, executor.ExecuteAsync), Report, Summarize);
+        return running.Track(
+            header.Id,
+            isUndo: false,
+            new ChangeRun(proposal.Steps, executor.ExecuteAsync),
+            Report,
+            Summarize
+        );
 
-        ChangeUpdate Report(ChangeProgress progress) => new(header) { Doing = (progress with { LeftOut = proposal.LeftOut }).ToTruncated() };
+        ChangeUpdate Report(ChangeProgress progress) =>
+            new(header) { Doing = (progress with { LeftOut = proposal.LeftOut }).ToTruncated() };
 
         // Not read from the change log, because the change has succeeded even if that is down.
-        ChangeSummary Summarize(ChangeProgress progress) => new(header)
-        {
-            Doing = progress with { LeftOut = proposal.LeftOut },
-            Items = own.Steps,
-            PendingItems = log.IsSupported ? own.Steps : 0,
-            IsAboutJobs = proposal.Steps.All(step => step is ChangeStep.Job or ChangeStep.JobPause),
-        };
+        ChangeSummary Summarize(ChangeProgress progress) =>
+            new(header)
+            {
+                Doing = progress with { LeftOut = proposal.LeftOut },
+                Items = own.Steps,
+                PendingItems = log.IsSupported ? own.Steps : 0,
+                IsAboutJobs = proposal.Steps.All(step => step is ChangeStep.Job or ChangeStep.JobPause),
+            };
     }
 
-    private static Proposal Propose(ChangeRequest asked, IEnumerable<JobView> chosen) => asked.Action switch
-    {
-        "edit" => Proposal.Edit(chosen, asked.Edit!),
-        "pause" => Proposal.Pause(chosen, asked.Reason, asked.By, asked.Until),
-        "resume" => Proposal.Resume(chosen),
-        "delete" => Proposal.Delete(chosen),
-        "calendar" => Proposal.PutCalendar(asked.Calendar!),
-        "drain" => Proposal.Drain(asked.Node!, asked.Reason, asked.By),
-        _ => throw new ArgumentOutOfRangeException(nameof(asked), asked.Action, "This action has no proposal."),
-    };
+    private static Proposal Propose(ChangeRequest asked, IEnumerable<JobView> chosen) =>
+        asked.Action switch
+        {
+            "edit" => Proposal.Edit(chosen, asked.Edit!),
+            "pause" => Proposal.Pause(chosen, asked.Reason, asked.By, asked.Until),
+            "resume" => Proposal.Resume(chosen),
+            "delete" => Proposal.Delete(chosen),
+            "calendar" => Proposal.PutCalendar(asked.Calendar!),
+            "drain" => Proposal.Drain(asked.Node!, asked.Reason, asked.By),
+            _ => throw new ArgumentOutOfRangeException(nameof(asked), asked.Action, "This action has no proposal."),
+        };
 
     private StepExecutor CreateExecutor(Proposal proposal, GuardedClient target)
     {
-        foreach (var right in proposal.Steps.Select(step => step.RequiredRight).Distinct()) access.Demand(right);
+        foreach (var right in proposal.Steps.Select(step => step.RequiredRight).Distinct())
+            access.Demand(right);
         return new StepExecutor(target, clock, proposal.IsUndo);
     }
 
-    private async Task<T> ComputeForecastAsync<T>(Func<ForecastInput, IReadOnlyList<JobView>, T> compute, CancellationToken cancel)
+    private async Task<T> ComputeForecastAsync<T>(
+        Func<ForecastInput, IReadOnlyList<JobView>, T> compute,
+        CancellationToken cancel
+    )
     {
         var all = (await jobs.FreshAsync(cancel)).Jobs;
-var cluster = await client.ShowClusterAsync(cancel);
+        var cluster = await client.ShowClusterAsync(cancel);
         var calendars = await client.ReadCalendarsAsync(cancel);
-        return await Task.Run(() => compute(ForecastInput.FromViews(all, cluster.Members, calendars, cluster.Pauses), all), cancel);
+        return await Task.Run(
+            () => compute(ForecastInput.FromViews(all, cluster.Members, calendars, cluster.Pauses), all),
+            cancel
+        );
     }
 }

@@ -8,22 +8,34 @@ namespace Dcron.Application.Changes;
 /// <param name="Completion">Completes with the result, including all remarks.</param>
 public sealed record RunningChange(bool IsUndo, ChangeRun Run, Task<ChangeSummary> Completion);
 
-/// <summary>Tracks this node's bulk changes and undos. It reports their progress to the change log, which shows other nodes that they are still running.</summary>
+/// <summary>
+/// Tracks this node's bulk changes and undos. It reports their progress to the change log, which shows other nodes that
+/// they are still running.
+/// </summary>
 public sealed class RunningChanges(ChangeLog log, TimeProvider clock)
 {
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<string, RunningChange> running = new(StringComparer.Ordinal);
 
-    public RunningChange? Find(string id) => running.GetValueOrDefault(id) is { Completion.IsCompleted: false } change ? change : null;
+    public RunningChange? Find(string id) =>
+        running.GetValueOrDefault(id) is { Completion.IsCompleted: false } change ? change : null;
 
     /// <param name="report">Converts the run's progress to a change log update.</param>
     /// <param name="summarize">Builds the result from the final progress.</param>
     internal RunningChange Track(
-        string id, bool isUndo, ChangeRun run, Func<ChangeProgress, ChangeUpdate> report, Func<ChangeProgress, ChangeSummary> summarize)
+        string id,
+        bool isUndo,
+        ChangeRun run,
+        Func<ChangeProgress, ChangeUpdate> report,
+        Func<ChangeProgress, ChangeSummary> summarize
+    )
     {
         var change = running[id] = new RunningChange(isUndo, run, ReportAsync());
-        _ = change.Completion.ContinueWith(_ => running.TryRemove(KeyValuePair.Create(id, change)), TaskScheduler.Default);
+        _ = change.Completion.ContinueWith(
+            _ => running.TryRemove(KeyValuePair.Create(id, change)),
+            TaskScheduler.Default
+        );
         return change;
 
         async Task<ChangeSummary> ReportAsync()
@@ -31,11 +43,12 @@ public sealed class RunningChanges(ChangeLog log, TimeProvider clock)
             ChangeProgress progress;
             do
             {
-                await run.Completion.WaitAsync(ReportInterval, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await run
+                    .Completion.WaitAsync(ReportInterval, clock)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 progress = run.GetProgress();
                 await log.AddAsync(report(progress));
-            }
-            while (!progress.IsOver);
+            } while (!progress.IsOver);
 
             await run.Completion;
             return summarize(progress);

@@ -4,7 +4,11 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>Executes one step: reads the current state, then sends the command. A job definition is replaced only if it is unchanged since it was read. Pauses, drains and unconditional calendar updates always apply, but their undo applies only if there was no later change.</summary>
+/// <summary>
+/// Executes one step: reads the current state, then sends the command. A job definition is replaced only if it is
+/// unchanged since it was read. Pauses, drains and unconditional calendar updates always apply, but their undo applies
+/// only if there was no later change.
+/// </summary>
 internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, bool isUndo)
 {
     private static readonly StepResult Conflict = new(JobReplies.ConflictMessage);
@@ -14,22 +18,34 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
     // A command in flight is always awaited, so that its result is known.
     private static readonly CancellationToken NeverCancelled = CancellationToken.None;
 
-    public Task<StepResult> ExecuteAsync(ChangeStep step) => StepResult.CatchAsync(() => step switch
-    {
-        ChangeStep.Job job => ExecuteAsync(job),
-        ChangeStep.JobPause pause => ExecuteAsync(pause),
-        ChangeStep.LabelPause pause => ExecuteAsync(pause),
-        ChangeStep.NodeDrain drain => ExecuteAsync(drain),
-        ChangeStep.Calendar calendar => ExecuteAsync(calendar),
-        _ => throw new ArgumentOutOfRangeException(nameof(step), step.GetType().Name, "This step has no command."),
-    });
+    public Task<StepResult> ExecuteAsync(ChangeStep step) =>
+        StepResult.CatchAsync(() =>
+            step switch
+            {
+                ChangeStep.Job job => ExecuteAsync(job),
+                ChangeStep.JobPause pause => ExecuteAsync(pause),
+                ChangeStep.LabelPause pause => ExecuteAsync(pause),
+                ChangeStep.NodeDrain drain => ExecuteAsync(drain),
+                ChangeStep.Calendar calendar => ExecuteAsync(calendar),
+                _ => throw new ArgumentOutOfRangeException(
+                    nameof(step),
+                    step.GetType().Name,
+                    "This step has no command."
+                ),
+            }
+        );
 
     private async Task<StepResult> ExecuteAsync(ChangeStep.Job step)
     {
-        if (await client.FindToChangeAsync(step.Name, step.After is null ? "job.delete" : "job.put", NeverCancelled) is not { } present)
+        if (
+            await client.FindToChangeAsync(step.Name, step.After is null ? "job.delete" : "job.put", NeverCancelled)
+            is not { } present
+        )
             return step.Before is null ? await RestoreAsync(step) : Deleted;
-        if (present.Definition.Equals(step.After)) return StepResult.Done;
-        if (!present.Definition.Equals(step.Before)) return step.Before is null ? NameTaken : Conflict;
+        if (present.Definition.Equals(step.After))
+            return StepResult.Done;
+        if (!present.Definition.Equals(step.Before))
+            return step.Before is null ? NameTaken : Conflict;
         return step.After is null
             ? await SendAsync(new JobCommand.Delete(step.Name) { Expected = JobVersion.FromView(present) })
             : await SendAsync(new JobCommand.Put(step.After) { Expected = JobVersion.FromView(present) });
@@ -38,27 +54,57 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
     private async Task<StepResult> RestoreAsync(ChangeStep.Job step)
     {
         var deleted = await client.FindDeletedAsync(step.Name, NeverCancelled);
-        // The trash may hold a later job of this name. The job is then created from the recorded definition, without its earlier revisions.
-        if (deleted is not null && !deleted.Definitions[0].Document.SequenceEqual(EarlierDefinition.Create(0, default, step.After!).Document)) deleted = null;
+        // The trash may hold a later job of this name. The job is then created from the recorded definition, without
+        // its earlier revisions.
+        if (
+            deleted is not null
+            && !deleted
+                .Definitions[0]
+                .Document.SequenceEqual(EarlierDefinition.Create(0, default, step.After!).Document)
+        )
+            deleted = null;
         var pause = deleted is null ? step.Paused : deleted.Pause;
-        return await SendAsync(new JobCommand.Put(step.After!) { Expected = JobVersion.Absent, Paused = pause, Restores = deleted });
+        return await SendAsync(
+            new JobCommand.Put(step.After!)
+            {
+                Expected = JobVersion.Absent,
+                Paused = pause,
+                Restores = deleted,
+            }
+        );
     }
 
     private async Task<StepResult> ExecuteAsync(ChangeStep.JobPause step)
     {
-        if (await client.FindToChangeAsync(step.Name, step.After is null ? "job.resume" : "job.pause", NeverCancelled) is not { } job) return Deleted;
-        if (ResolveWithoutCommand(ref step, Holds.FromJob(job)) is { } settled) return settled;
-        if (step.After is not { } pause) return await SendAsync(new JobCommand.Resume(step.Name));
-        return await SendAsync(new JobCommand.Pause(step.Name, pause.Reason) { By = pause.By, Until = pause.Until, OnlyExtends = !isUndo });
+        if (
+            await client.FindToChangeAsync(step.Name, step.After is null ? "job.resume" : "job.pause", NeverCancelled)
+            is not { } job
+        )
+            return Deleted;
+        if (ResolveWithoutCommand(ref step, Holds.FromJob(job)) is { } settled)
+            return settled;
+        if (step.After is not { } pause)
+            return await SendAsync(new JobCommand.Resume(step.Name));
+        return await SendAsync(
+            new JobCommand.Pause(step.Name, pause.Reason)
+            {
+                By = pause.By,
+                Until = pause.Until,
+                OnlyExtends = !isUndo,
+            }
+        );
     }
 
     private async Task<StepResult> ExecuteAsync(ChangeStep.LabelPause step)
     {
         var rules = await client.ListPausesAsync(NeverCancelled);
-        if (ResolveWithoutCommand(ref step, Holds.FromRule(new PauseRules(0, rules).Find(step.Id))) is { } settled) return settled;
-        var answer = await (step.After is { } pause
-            ? client.PauseJobsAsync(new SetPause(step.Label, pause.Reason, pause.By, pause.Until), NeverCancelled)
-            : client.LiftPauseAsync(step.Id, NeverCancelled));
+        if (ResolveWithoutCommand(ref step, Holds.FromRule(new PauseRules(0, rules).Find(step.Id))) is { } settled)
+            return settled;
+        var answer = await (
+            step.After is { } pause
+                ? client.PauseJobsAsync(new SetPause(step.Label, pause.Reason, pause.By, pause.Until), NeverCancelled)
+                : client.LiftPauseAsync(step.Id, NeverCancelled)
+        );
         return StepResult.Done with { Unreached = answer.Unreached };
     }
 
@@ -68,17 +114,29 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         if ((await client.ListNodesAsync(NeverCancelled)).FirstOrDefault(one => one.Name == name) is not { } node)
             return new StepResult("the node is not currently in the cluster");
         // The node list lags behind drains, so the absence of a drain there proves nothing.
-        if ((node.Drain is not null || step.After is not null) && ResolveWithoutCommand(ref step, Holds.FromDrain(node.Drain)) is { } settled) return settled;
-        await (step.After is { } drain ? client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), NeverCancelled) : client.UndrainNodeAsync(name, NeverCancelled));
+        if (
+            (node.Drain is not null || step.After is not null)
+            && ResolveWithoutCommand(ref step, Holds.FromDrain(node.Drain)) is { } settled
+        )
+            return settled;
+        await (
+            step.After is { } drain
+                ? client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), NeverCancelled)
+                : client.UndrainNodeAsync(name, NeverCancelled)
+        );
         return StepResult.Done;
     }
 
     private async Task<StepResult> ExecuteAsync(ChangeStep.Calendar step)
     {
         var present = await client.FindCalendarAsync(step.Name, NeverCancelled);
-        if (Equals(present, step.After)) return StepResult.Done;
-        if ((isUndo || step.IsConditional) && !Equals(present, step.Before)) return Conflict;
-        CalendarCommand command = step.After is null ? new CalendarCommand.Delete(step.Name) : new CalendarCommand.Put(step.After);
+        if (Equals(present, step.After))
+            return StepResult.Done;
+        if ((isUndo || step.IsConditional) && !Equals(present, step.Before))
+            return Conflict;
+        CalendarCommand command = step.After is null
+            ? new CalendarCommand.Delete(step.Name)
+            : new CalendarCommand.Put(step.After);
         return await client.SendAsync(command, NeverCancelled) switch
         {
             CalendarReply.Accepted accepted => StepResult.Done with { Unreached = accepted.Unreached },
@@ -93,14 +151,27 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
     {
         var now = clock.GetUtcNow();
         // Either pause may have expired in the meantime.
-        if (isUndo) step = step with { Before = step.Before?.Until <= now ? null : step.Before, After = step.After?.Until <= now ? null : step.After };
-        if (!isUndo && step.After?.Until <= now) return new StepResult("the pause's end time has already passed; choose a later one");
-        if (isUndo && step.MatchesAfter(present)) return StepResult.Done;
-        if (isUndo && !step.MatchesBefore(present)) return Conflict;
+        if (isUndo)
+            step = step with
+            {
+                Before = step.Before?.Until <= now ? null : step.Before,
+                After = step.After?.Until <= now ? null : step.After,
+            };
+        if (!isUndo && step.After?.Until <= now)
+            return new StepResult("the pause's end time has already passed; choose a later one");
+        if (isUndo && step.MatchesAfter(present))
+            return StepResult.Done;
+        if (isUndo && !step.MatchesBefore(present))
+            return Conflict;
         // A stored reason may not pass request validation, so sanitize it.
-        if (isUndo && step.After is { } old) step = step with { After = old with { Reason = OperatorNote.Sanitize(old.Reason, OperatorNote.MaxReasonLength) } };
+        if (isUndo && step.After is { } old)
+            step = step with
+            {
+                After = old with { Reason = OperatorNote.Sanitize(old.Reason, OperatorNote.MaxReasonLength) },
+            };
         return null;
     }
 
-    private async Task<StepResult> SendAsync(JobCommand command) => StepResult.FromReply(await client.SendAsync(command, NeverCancelled));
+    private async Task<StepResult> SendAsync(JobCommand command) =>
+        StepResult.FromReply(await client.SendAsync(command, NeverCancelled));
 }

@@ -17,7 +17,8 @@ internal sealed record StepResult(string? Refusal)
     /// <summary>Whether only some fields were rejected.</summary>
     public bool IsPartial { get; init; }
 
-    public static StepResult FromReply(JobReply reply) => new(JobReplies.GetError(reply)) { Unreached = (reply as JobReply.Accepted)?.Unreached ?? [] };
+    public static StepResult FromReply(JobReply reply) =>
+        new(JobReplies.GetError(reply)) { Unreached = (reply as JobReply.Accepted)?.Unreached ?? [] };
 
     public static async Task<StepResult> CatchAsync(Func<Task<StepResult>> execute)
     {
@@ -31,7 +32,10 @@ internal sealed record StepResult(string? Refusal)
         }
         catch (SchedulerUnavailableException e)
         {
-            return new StepResult($"no response, so the change may or may not have been applied: {e.Message}") { Unanswered = true };
+            return new StepResult($"no response, so the change may or may not have been applied: {e.Message}")
+            {
+                Unanswered = true,
+            };
         }
     }
 }

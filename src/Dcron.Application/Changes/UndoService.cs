@@ -6,8 +6,18 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>Lists and reverts the cluster's recorded changes for one caller. Each reverting command is authorized and audited like any other.</summary>
-public sealed class UndoService(GuardedClient client, IJobProjection jobs, CallerContext access, ChangeLog log, RunningChanges running, TimeProvider clock)
+/// <summary>
+/// Lists and reverts the cluster's recorded changes for one caller. Each reverting command is authorized and audited
+/// like any other.
+/// </summary>
+public sealed class UndoService(
+    GuardedClient client,
+    IJobProjection jobs,
+    CallerContext access,
+    ChangeLog log,
+    RunningChanges running,
+    TimeProvider clock
+)
 {
     private const string ReasonWithheld = "it was not reverted; preview the undo to see why";
 
@@ -19,22 +29,25 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
     public async Task<ImmutableArray<ChangeSummary>> ListAsync(int limit, CancellationToken cancel) =>
         (await log.AskAsync(new ListChanges(Caller, limit), cancel)).Changes;
 
-    /// <param name="id">A change id, or <see cref="FindChange.Latest"/> for the caller's newest change that is not fully undone.</param>
+    /// <param name="id">A change id, or <see cref="FindChange.Latest"/> for the caller's newest change that is not
+    /// fully undone.</param>
     /// <exception cref="RefusalException">The change does not exist, or cannot be undone.</exception>
     public async Task<ChangeSummary> FindAsync(string id, CancellationToken cancel)
     {
         var change = GetChangeOrThrow(await log.AskAsync(new FindChange(Caller, id), cancel), id);
-var isLatest = id == FindChange.Latest;
+        var isLatest = id == FindChange.Latest;
         if (isLatest && change.PrecedesGap)
             throw new RefusalException(
                 ProblemKind.Refused,
                 "Your latest change is unknown, because some changes were not recorded during an upgrade or an outage. "
-                + $"Your last recorded change is '{change.Title}'. To undo it, run 'dcron bulk undo {change.Header.Id}'.");
+                    + $"Your last recorded change is '{change.Title}'. To undo it, run 'dcron bulk undo {change.Header.Id}'."
+            );
         if (change.IsTooLarge)
             throw new RefusalException(
                 ProblemKind.Refused,
                 $"'{change.Title}' cannot be undone because its record exceeded {ChangeHistory.MaxChangeBytes >> 20} MiB. "
-                + "Use job revisions or the trash. To undo an earlier change, pass its ID from 'dcron bulk list'.");
+                    + "Use job revisions or the trash. To undo an earlier change, pass its ID from 'dcron bulk list'."
+            );
         return change;
     }
 
@@ -42,31 +55,37 @@ var isLatest = id == FindChange.Latest;
     public async Task<Proposal> ProposeAsync(ChangeSummary change, CancellationToken cancel)
     {
         var items = await ReadItemsAsync(change.Header.Id, cancel);
-var readModel = await jobs.FreshAsync(cancel);
+        var readModel = await jobs.FreshAsync(cancel);
         var steps = new List<ChangeStep>();
-var conflicts = new List<Remark>();
+        var conflicts = new List<Remark>();
         foreach (var item in items)
         {
             var reversal = await PlanAsync(item, job => Task.FromResult(readModel.Find(job)), cancel);
-            if (reversal.Step is { } step) steps.Add(step);
-            if (reversal.Conflict is { } why) conflicts.Add(new Remark(item.Subject, why) { IsPartial = reversal.Step is not null });
+            if (reversal.Step is { } step)
+                steps.Add(step);
+            if (reversal.Conflict is { } why)
+                conflicts.Add(new Remark(item.Subject, why) { IsPartial = reversal.Step is not null });
         }
 
         return new Proposal($"Undo: {change.Title}", [.. steps]) { IsUndo = true, LeftOut = [.. conflicts] };
     }
 
-    /// <summary>Completes when the undo has started. A bulk change in progress is stopped first if it runs on this node, and awaited otherwise. Concurrent callers on any nodes share one undo.</summary>
+    /// <summary>
+    /// Completes when the undo has started. A bulk change in progress is stopped first if it runs on this node, and
+    /// awaited otherwise. Concurrent callers on any nodes share one undo.
+    /// </summary>
     public async Task<RunningChange> UndoAsync(string id, CancellationToken cancel)
     {
         var change = await FindAsync(id, cancel);
         id = change.Header.Id;
-var runId = ChangeRecorder.NewId();
-var sawOtherUndo = false;
+        var runId = ChangeRecorder.NewId();
+        var sawOtherUndo = false;
         while (change.Undoing?.RunId != runId)
         {
             if (running.Find(id) is { } local)
             {
-                if (local.IsUndo) return local;
+                if (local.IsUndo)
+                    return local;
                 local.Run.Stop();
                 await local.Completion.WaitAsync(cancel);
             }
@@ -83,7 +102,9 @@ var sawOtherUndo = false;
             {
                 // Ignore cancellation from here on: an abandoned claim would block the change until its lease expires.
                 cancel = CancellationToken.None;
-                await log.AddAsync(new ChangeUpdate(change.Header) { Undoing = new ChangeProgress(runId, change.PendingItems) });
+                await log.AddAsync(
+                    new ChangeUpdate(change.Header) { Undoing = new ChangeProgress(runId, change.PendingItems) }
+                );
             }
 
             change = await FindAsync(id, cancel);
@@ -94,9 +115,14 @@ var sawOtherUndo = false;
 
     private static ChangeSummary GetChangeOrThrow(ChangeAnswer answer, string id)
     {
-        if (answer.Changes is [var change]) return change;
-        var notFound = id == FindChange.Latest ? "You have no change to undo." : $"Change '{Excerpt.Shorten(id)}' was not found.";
-        throw new RefusalException(ProblemKind.ChangeNotFound, $"{notFound} Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron bulk list'.");
+        if (answer.Changes is [var change])
+            return change;
+        var notFound =
+            id == FindChange.Latest ? "You have no change to undo." : $"Change '{Excerpt.Shorten(id)}' was not found.";
+        throw new RefusalException(
+            ProblemKind.ChangeNotFound,
+            $"{notFound} Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron bulk list'."
+        );
     }
 
     private RunningChange StartUndo(ChangeSummary change, string runId, ImmutableArray<ChangedItem> items)
@@ -104,53 +130,76 @@ var sawOtherUndo = false;
         // The change's author can read the stored errors, which may name jobs outside their labels.
         var seesMoreThanAuthor = !change.Header.Caller.CanAccessAllWith(Caller.Labels);
         var executor = new StepExecutor(client.WithRecorder(null), clock, isUndo: true);
-        var run = new ChangeRun(items.Length, i => items[i].Subject, i => RevertAsync(change.Header, items[i], executor), i => items[i].UndoPhase);
-        return running.Track(change.Header.Id, isUndo: true, run, Report, progress => change with
-        {
-            Undoing = progress with { RunId = runId },
-            PendingItems = progress.Count - progress.Done,
-            IsPartlyReverted = change.IsPartlyReverted || progress.Done > 0 || progress.Refused.Any(remark => remark.IsPartial),
-            IsRunning = false,
-        });
+        var run = new ChangeRun(
+            items.Length,
+            i => items[i].Subject,
+            i => RevertAsync(change.Header, items[i], executor),
+            i => items[i].UndoPhase
+        );
+        return running.Track(change.Header.Id, isUndo: true, run, Report, progress =>
+            change with
+            {
+                Undoing = progress with { RunId = runId },
+                PendingItems = progress.Count - progress.Done,
+                IsPartlyReverted =
+                    change.IsPartlyReverted || progress.Done > 0 || progress.Refused.Any(remark => remark.IsPartial),
+                IsRunning = false,
+            }
+        );
 
         ChangeUpdate Report(ChangeProgress progress)
         {
             var stored = progress.ToTruncated() with { RunId = runId };
-            if (seesMoreThanAuthor) stored = stored with { Refused = [.. stored.Refused.Select(remark => remark with { Text = ReasonWithheld })] };
+            if (seesMoreThanAuthor)
+                stored = stored with
+                {
+                    Refused = [.. stored.Refused.Select(remark => remark with { Text = ReasonWithheld })],
+                };
             return new ChangeUpdate(change.Header) { Undoing = stored };
         }
     }
 
-    private Task<StepResult> RevertAsync(ChangeHeader header, ChangedItem item, StepExecutor executor) => StepResult.CatchAsync(async () =>
-    {
-        var reversal = await PlanAsync(item, job => client.FindToChangeAsync(job, "job.put", CancellationToken.None), CancellationToken.None);
-        var result = reversal.Step is { } step ? await executor.ExecuteAsync(step) : StepResult.Done;
-        if (result.Refusal is not null) return result;
-        if (reversal.Conflict is { } why) return result with { Refusal = why, IsPartial = reversal.Step is not null };
-        // No need to await this: the final report is queued after it, and is awaited.
-        _ = log.AddAsync(new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] });
-        return result;
-    });
+    private Task<StepResult> RevertAsync(ChangeHeader header, ChangedItem item, StepExecutor executor) =>
+        StepResult.CatchAsync(async () =>
+        {
+            var reversal = await PlanAsync(
+                item,
+                job => client.FindToChangeAsync(job, "job.put", CancellationToken.None),
+                CancellationToken.None
+            );
+            var result = reversal.Step is { } step ? await executor.ExecuteAsync(step) : StepResult.Done;
+            if (result.Refusal is not null)
+                return result;
+            if (reversal.Conflict is { } why)
+                return result with { Refusal = why, IsPartial = reversal.Step is not null };
+            // No need to await this: the final report is queued after it, and is awaited.
+            _ = log.AddAsync(new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] });
+            return result;
+        });
 
-    private async Task<Reversal> PlanAsync(ChangedItem item, Func<JobId, Task<JobView?>> findJob, CancellationToken cancel) => item.Target switch
-    {
-        StepTarget.Job => item.Revert((await findJob(JobId.Of(item.Name)))?.Definition),
-        StepTarget.Calendar => item.Revert(await client.FindCalendarAsync(CalendarId.Of(item.Name), cancel)),
-        _ => item.RevertHold(),
-    };
+    private async Task<Reversal> PlanAsync(
+        ChangedItem item,
+        Func<JobId, Task<JobView?>> findJob,
+        CancellationToken cancel
+    ) =>
+        item.Target switch
+        {
+            StepTarget.Job => item.Revert((await findJob(JobId.Of(item.Name)))?.Definition),
+            StepTarget.Calendar => item.Revert(await client.FindCalendarAsync(CalendarId.Of(item.Name), cancel)),
+            _ => item.RevertHold(),
+        };
 
     private async Task<ImmutableArray<ChangedItem>> ReadItemsAsync(string id, CancellationToken cancel)
     {
         var steps = new List<RecordedStep>();
-var from = 0;
+        var from = 0;
         do
         {
             var page = await log.AskAsync(new FindChange(Caller, id, WithSteps: true, from), cancel);
             GetChangeOrThrow(page, id);
             steps.AddRange(page.Steps);
             from = page.Next;
-        }
-        while (from > 0);
+        } while (from > 0);
 
         return ChangedItem.FromSteps(steps);
     }

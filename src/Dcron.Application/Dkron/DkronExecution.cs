@@ -7,7 +7,15 @@ namespace Dcron.Application.Dkron;
 /// <summary>A Dkron execution, which corresponds to a Dcron attempt.</summary>
 /// <param name="Finished">Null while it runs.</param>
 /// <param name="Output">Null if it has not been read.</param>
-public sealed record DkronExecution(ExecutionId Execution, string Node, int Attempt, DateTimeOffset Started, DateTimeOffset? Finished, bool Success, string? Output)
+public sealed record DkronExecution(
+    ExecutionId Execution,
+    string Node,
+    int Attempt,
+    DateTimeOffset Started,
+    DateTimeOffset? Finished,
+    bool Success,
+    string? Output
+)
 {
     private const long TicksPerMillisecond = TimeSpan.TicksPerMillisecond;
 
@@ -16,35 +24,59 @@ public sealed record DkronExecution(ExecutionId Execution, string Node, int Atte
     /// <summary>Dkron's id format: the start time in Unix nanoseconds, and the node.</summary>
     public string Id => string.Create(CultureInfo.InvariantCulture, $"{ToUnixNanoseconds(Started)}-{Node}");
 
-    /// <summary>Shared by all attempts of one Dcron execution. Manual runs within the same second differ in the sub-second digits.</summary>
-    private long Group => ToUnixNanoseconds(Execution.Due) + (string.IsNullOrEmpty(Execution.Suffix) ? 0 : (long)(StableHash.Compute(Execution.Suffix) % 1_000_000_000));
+    /// <summary>
+    /// Shared by all attempts of one Dcron execution. Manual runs within the same second differ in the sub-second
+    /// digits.
+    /// </summary>
+    private long Group =>
+        ToUnixNanoseconds(Execution.Due)
+        + (string.IsNullOrEmpty(Execution.Suffix) ? 0 : (long)(StableHash.Compute(Execution.Suffix) % 1_000_000_000));
 
-    /// <summary>Returns null for an attempt that is pending or was cancelled before it started. Dkron has no execution for those.</summary>
+    /// <summary>
+    /// Returns null for an attempt that is pending or was cancelled before it started. Dkron has no execution for
+    /// those.
+    /// </summary>
     public static DkronExecution? From(AttemptView attempt)
     {
         var running = attempt is { State: AttemptState.Running, StartedAt: not null };
-        var ended = attempt.Result is { Outcome: Outcome.Succeeded or Outcome.Failed or Outcome.TimedOut or Outcome.Lost }
+        var ended =
+            attempt.Result is { Outcome: Outcome.Succeeded or Outcome.Failed or Outcome.TimedOut or Outcome.Lost }
             || attempt is { Result: not null, StartedAt: not null };
-        if (!running && !ended) return null;
+        if (!running && !ended)
+            return null;
 
         var success = attempt.Result?.Outcome == Outcome.Succeeded;
         var output = attempt.Output is { } text ? HttpOutput.WithoutStatus(text, attempt.Result?.ExitCode) : null;
-        if (output is not null && !success && attempt.Reason.Length > 0) output = WithReason(output, attempt.Reason);
+        if (output is not null && !success && attempt.Reason.Length > 0)
+            output = WithReason(output, attempt.Reason);
         var started = MakeUniqueStart(attempt.Id, attempt.Since);
         // Clamp to the start time, whose sub-millisecond digits are synthetic.
-        var finished = running ? null : attempt.Result?.FinishedAt < started ? started : attempt.Result?.FinishedAt;
-        return new DkronExecution(attempt.Id.Execution, attempt.Id.Node, attempt.Id.Number, started, finished, success, output);
+        var finished =
+            running ? null
+            : attempt.Result?.FinishedAt < started ? started
+            : attempt.Result?.FinishedAt;
+        return new DkronExecution(
+            attempt.Id.Execution,
+            attempt.Id.Node,
+            attempt.Id.Number,
+            started,
+            finished,
+            success,
+            output
+        );
     }
 
     /// <summary>Returns a copy with only the last bytes of the output.</summary>
     /// <param name="limit">The number of bytes to keep, or null for all.</param>
     public DkronExecution TruncateOutput(int? limit)
     {
-        if (limit is not { } most || Output is null || Encoding.UTF8.GetByteCount(Output) <= most) return this;
+        if (limit is not { } most || Output is null || Encoding.UTF8.GetByteCount(Output) <= most)
+            return this;
         var bytes = Encoding.UTF8.GetBytes(Output);
         var start = bytes.Length - Math.Max(most, 0);
         // Skip to the start of a UTF-8 character.
-        while (start < bytes.Length && (bytes[start] & 0xC0) == 0x80) start++;
+        while (start < bytes.Length && (bytes[start] & 0xC0) == 0x80)
+            start++;
         return this with { Output = Encoding.UTF8.GetString(bytes.AsSpan(start)), IsTruncated = true };
     }
 
@@ -58,22 +90,27 @@ public sealed record DkronExecution(ExecutionId Execution, string Node, int Atte
         json.WriteString("started_at"u8, GoTime.Format(Started, zone));
         json.WriteString("finished_at"u8, Finished is { } finished ? GoTime.Format(finished, zone) : GoTime.Zero);
         json.WriteBoolean("success"u8, Success);
-        if (!string.IsNullOrEmpty(Output)) json.WriteString("output"u8, Output);
+        if (!string.IsNullOrEmpty(Output))
+            json.WriteString("output"u8, Output);
         json.WriteString("node_name"u8, Node);
         json.WriteNumber("group"u8, Group);
         json.WriteNumber("attempt"u8, Attempt);
-        if (inList) json.WriteBoolean("output_truncated"u8, Output is null ? Finished is not null : IsTruncated);
+        if (inList)
+            json.WriteBoolean("output_truncated"u8, Output is null ? Finished is not null : IsTruncated);
         json.WriteEndObject();
     }
 
-    // Start times have millisecond precision. Hashed sub-millisecond digits keep the ids of two attempts on one node distinct.
+    // Start times have millisecond precision. Hashed sub-millisecond digits keep the ids of two attempts on one node
+    // distinct.
     private static DateTimeOffset MakeUniqueStart(AttemptId attempt, DateTimeOffset start)
     {
         var salt = StableHash.Compute(attempt.ToString()) % TicksPerMillisecond;
         return new DateTimeOffset(start.UtcTicks - start.UtcTicks % TicksPerMillisecond + (long)salt, TimeSpan.Zero);
     }
 
-    private static long ToUnixNanoseconds(DateTimeOffset time) => (time.UtcTicks - DateTimeOffset.UnixEpoch.Ticks) * 100;
+    private static long ToUnixNanoseconds(DateTimeOffset time) =>
+        (time.UtcTicks - DateTimeOffset.UnixEpoch.Ticks) * 100;
 
-    private static string WithReason(string output, string reason) => output.Length == 0 || output.EndsWith('\n') ? output + reason : output + "\n" + reason;
+    private static string WithReason(string output, string reason) =>
+        output.Length == 0 || output.EndsWith('\n') ? output + reason : output + "\n" + reason;
 }

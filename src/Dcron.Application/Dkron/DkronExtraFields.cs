@@ -4,7 +4,10 @@ using System.Text.Json;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>The fields of a Dkron job that a Dcron definition cannot express, stored in the definition under <see cref="Key"/>. A field is no longer shown once an edit through another interface has made it outdated.</summary>
+/// <summary>
+/// The fields of a Dkron job that a Dcron definition cannot express, stored in the definition under <see cref="Key"/>.
+/// A field is no longer shown once an edit through another interface has made it outdated.
+/// </summary>
 internal sealed class DkronExtraFields
 {
     public const string Key = "dkron";
@@ -13,23 +16,27 @@ internal sealed class DkronExtraFields
 
     private readonly ImmutableSortedSet<string> storedFields;
 
-    private DkronExtraFields(DkronJob job, ImmutableSortedSet<string> storedFields) 
-{
-Job = job;
-this.storedFields = storedFields;
-}
+    private DkronExtraFields(DkronJob job, ImmutableSortedSet<string> storedFields)
+    {
+        Job = job;
+        this.storedFields = storedFields;
+    }
 
     /// <summary>Only the stored fields are meaningful. The counters hold runs from outside Dcron.</summary>
     public DkronJob Job { get; }
 
     public static DkronExtraFields FromDefinition(JobDefinition definition)
     {
-        if (!definition.Foreign.TryGetValue(Key, out var text)) return Empty;
+        if (!definition.Foreign.TryGetValue(Key, out var text))
+            return Empty;
         try
         {
             using var json = GoJson.Parse(Encoding.UTF8.GetBytes(text));
             return json.RootElement.ValueKind == JsonValueKind.Object
-                ? new DkronExtraFields(DkronJobReader.Read(json.RootElement), [.. json.RootElement.EnumerateObject().Select(GoJson.GetName)])
+                ? new DkronExtraFields(
+                    DkronJobReader.Read(json.RootElement),
+                    [.. json.RootElement.EnumerateObject().Select(GoJson.GetName)]
+                )
                 : Empty;
         }
         catch (GoJsonException)
@@ -46,7 +53,11 @@ this.storedFields = storedFields;
         var has = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
         StoreIf(job.DisplayName.Length > 0, "displayname");
         StoreIf(job.Schedule != plain.Schedule || job.TimeZone != plain.TimeZone, "schedule", "timezone");
-        StoreIf(job.Executor != plain.Executor || !DkronJob.MapsEqual(job.ExecutorConfig, plain.ExecutorConfig), "executor", "executor_config");
+        StoreIf(
+            job.Executor != plain.Executor || !DkronJob.MapsEqual(job.ExecutorConfig, plain.ExecutorConfig),
+            "executor",
+            "executor_config"
+        );
         StoreIf(!DkronJob.MapsEqual(job.Tags, plain.Tags), "tags");
         StoreIf(job.Concurrency != plain.Concurrency, "concurrency");
         StoreIf(!DkronProcessors.AreEqual(job.Processors, plain.Processors), "processors");
@@ -60,45 +71,62 @@ this.storedFields = storedFields;
 
         void StoreIf(bool condition, params ReadOnlySpan<string> fields)
         {
-            if (!condition) return;
-            foreach (var field in fields) has.Add(field);
+            if (!condition)
+                return;
+            foreach (var field in fields)
+                has.Add(field);
         }
     }
 
     public bool Has(string field) => storedFields.Contains(field);
 
     /// <summary>Removes the counters of runs from outside Dcron.</summary>
-    public DkronExtraFields WithoutCounters() => new(Job, storedFields.Except(["success_count", "error_count", "last_success", "last_error"]));
+    public DkronExtraFields WithoutCounters() =>
+        new(Job, storedFields.Except(["success_count", "error_count", "last_success", "last_error"]));
 
     /// <summary>Removes the fields that may contain passwords.</summary>
-    public DkronExtraFields WithoutSecrets() => new(Job, storedFields.Except(["executor", "executor_config", "processors"]));
+    public DkronExtraFields WithoutSecrets() =>
+        new(Job, storedFields.Except(["executor", "executor_config", "processors"]));
 
     public DkronExtraFields WithoutDependent(string dependent)
     {
         var left = (Job.DependentJobs ?? []).Remove(dependent);
-        return new DkronExtraFields(Job with { DependentJobs = left }, left.IsEmpty ? storedFields.Remove("dependent_jobs") : storedFields);
+        return new DkronExtraFields(
+            Job with
+            {
+                DependentJobs = left,
+            },
+            left.IsEmpty ? storedFields.Remove("dependent_jobs") : storedFields
+        );
     }
 
     /// <summary>Returns the definition with these fields stored in it.</summary>
     public JobDefinition StoreIn(JobDefinition definition) =>
-        definition with { Foreign = storedFields.IsEmpty ? definition.Foreign.Remove(Key) : definition.Foreign.SetItem(Key, ToJson()) };
+        definition with
+        {
+            Foreign = storedFields.IsEmpty ? definition.Foreign.Remove(Key) : definition.Foreign.SetItem(Key, ToJson()),
+        };
 
     private string ToJson()
     {
         using var whole = JsonDocument.Parse(Serialize(json => DkronJobWriter.Write(json, Job)));
-        return Encoding.UTF8.GetString(Serialize(json =>
-        {
-            json.WriteStartObject();
-            foreach (var member in whole.RootElement.EnumerateObject())
-                if (storedFields.Contains(member.Name)) member.WriteTo(json);
-            json.WriteEndObject();
-        }).Span);
+        return Encoding.UTF8.GetString(
+            Serialize(json =>
+            {
+                json.WriteStartObject();
+                foreach (var member in whole.RootElement.EnumerateObject())
+                    if (storedFields.Contains(member.Name))
+                        member.WriteTo(json);
+                json.WriteEndObject();
+            }).Span
+        );
     }
 
     private static ReadOnlyMemory<byte> Serialize(Action<Utf8JsonWriter> write)
     {
         var buffer = new ArrayBufferWriter<byte>(512);
-        using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions)) write(json);
+        using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
+            write(json);
         return buffer.WrittenMemory;
     }
 }

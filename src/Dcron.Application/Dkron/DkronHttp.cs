@@ -12,13 +12,19 @@ internal static partial class DkronHttp
     private const int DefaultTimeoutSeconds = 30;
     private const int MaxTimeoutSeconds = 30 * 24 * 3600;
 
-    private const string InvalidHeadersNote = "headers is not a JSON array of texts such as [\"Accept: text/plain\"]: the request is sent without headers";
+    private const string InvalidHeadersNote =
+        "headers is not a JSON array of texts such as [\"Accept: text/plain\"]: the request is sent without headers";
 
     /// <summary>The status codes that Dcron accepts by default. Dkron needs them listed.</summary>
     private const string DefaultSuccessCodes = "200,201,202,203,204,205,206";
 
     // Often copied from a browser or curl. The node sets these itself, so a job's values could only be wrong.
-    private static readonly FrozenSet<string> ReservedHeaders = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, "Connection", "Content-Length", "Transfer-Encoding");
+    private static readonly FrozenSet<string> ReservedHeaders = FrozenSet.Create(
+        StringComparer.OrdinalIgnoreCase,
+        "Connection",
+        "Content-Length",
+        "Transfer-Encoding"
+    );
 
     /// <exception cref="FormatException">Dkron would accept the configuration, but every run would fail.</exception>
     public static DkronWork Read(DkronJob job)
@@ -26,9 +32,11 @@ internal static partial class DkronHttp
         var url = ReadUrl(job, out var authorization);
         var notes = new List<string>();
         var lines = ParseHeaderLines(job.GetConfig("headers"));
-        if (lines is null) notes.Add(InvalidHeadersNote);
+        if (lines is null)
+            notes.Add(InvalidHeadersNote);
         var headers = ParseHeaders(lines ?? [], notes);
-        if (authorization is not null && !headers.ContainsKey("Authorization")) headers = headers.Add("Authorization", authorization);
+        if (authorization is not null && !headers.ContainsKey("Authorization"))
+            headers = headers.Add("Authorization", authorization);
         var codes = ParseStatusCodes(job.GetConfig("expectCode"));
         var work = new HttpWork
         {
@@ -51,15 +59,26 @@ internal static partial class DkronHttp
         var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         config["method"] = http.Method;
         config["url"] = http.Url;
-        if (!http.Headers.IsEmpty) config["headers"] = FormatHeaders(http.Headers);
-        if (http.Body is { } body) config["body"] = body;
-        if (!http.AnyStatus) config["expectCode"] = http.ExpectedStatus.IsEmpty ? DefaultSuccessCodes : string.Join(',', http.ExpectedStatus);
-        if (http.ExpectedBody is { } pattern) config["expectBody"] = pattern;
-        if (http.Verbose) config["debug"] = "true";
-        if (http.Tls.SkipVerify) config["tlsNoVerifyPeer"] = "true";
-        if (http.Tls.CaFile is { } ca) config["tlsRootCAsFile"] = ca;
-        if (http.Tls.CertificateFile is { } certificate) config["tlsCertificateFile"] = certificate;
-        if (http.Tls.KeyFile is { } key) config["tlsCertificateKeyFile"] = key;
+        if (!http.Headers.IsEmpty)
+            config["headers"] = FormatHeaders(http.Headers);
+        if (http.Body is { } body)
+            config["body"] = body;
+        if (!http.AnyStatus)
+            config["expectCode"] = http.ExpectedStatus.IsEmpty
+                ? DefaultSuccessCodes
+                : string.Join(',', http.ExpectedStatus);
+        if (http.ExpectedBody is { } pattern)
+            config["expectBody"] = pattern;
+        if (http.Verbose)
+            config["debug"] = "true";
+        if (http.Tls.SkipVerify)
+            config["tlsNoVerifyPeer"] = "true";
+        if (http.Tls.CaFile is { } ca)
+            config["tlsRootCAsFile"] = ca;
+        if (http.Tls.CertificateFile is { } certificate)
+            config["tlsCertificateFile"] = certificate;
+        if (http.Tls.KeyFile is { } key)
+            config["tlsCertificateKeyFile"] = key;
         AddTimeout(config, job);
         return config.ToImmutable();
     }
@@ -67,16 +86,22 @@ internal static partial class DkronHttp
     public static void AddTimeout(IDictionary<string, string> config, JobDefinition job)
     {
         var seconds = job.Timeout is { } timeout ? (long)Math.Ceiling(timeout.TotalSeconds) : MaxTimeoutSeconds;
-        if (seconds != DefaultTimeoutSeconds) config["timeout"] = seconds.ToString(CultureInfo.InvariantCulture);
+        if (seconds != DefaultTimeoutSeconds)
+            config["timeout"] = seconds.ToString(CultureInfo.InvariantCulture);
     }
 
     private static string ReadUrl(DkronJob job, out string? authorization)
     {
         authorization = null;
         var text = job.GetConfig("url") ?? throw new FormatException("it has no url");
-        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https") || text.Any(char.IsWhiteSpace))
+        if (
+            !Uri.TryCreate(text, UriKind.Absolute, out var url)
+            || url.Scheme is not ("http" or "https")
+            || text.Any(char.IsWhiteSpace)
+        )
             throw new FormatException($"'{Redaction.HideInText(text)}' is not an absolute http or https address");
-        if (url.UserInfo.Length == 0) return text;
+        if (url.UserInfo.Length == 0)
+            return text;
 
         // Dcron stores credentials only in headers.
         authorization = "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(url.UserInfo)));
@@ -90,10 +115,12 @@ internal static partial class DkronHttp
         {
             var colon = line.IndexOf(':', StringComparison.Ordinal);
             // A colon after a space belongs to the value, as in "Authorization Basic user:password".
-            if (colon <= 0 || line[..colon].Trim().AsSpan().ContainsAny(' ', '=')) throw new FormatException($"the header '{MaskHeaderValue(line)}' has no colon");
+            if (colon <= 0 || line[..colon].Trim().AsSpan().ContainsAny(' ', '='))
+                throw new FormatException($"the header '{MaskHeaderValue(line)}' has no colon");
             var name = line[..colon].Trim();
-var value = line[(colon + 1)..].Trim();
-            if (!value.All(char.IsAscii)) throw new FormatException($"the header {name} has letters that are not ASCII");
+            var value = line[(colon + 1)..].Trim();
+            if (!value.All(char.IsAscii))
+                throw new FormatException($"the header {name} has letters that are not ASCII");
             if (ReservedHeaders.Contains(name))
             {
                 notes.Add($"headers: {name} is set by the node itself");
@@ -106,13 +133,19 @@ var value = line[(colon + 1)..].Trim();
         return headers.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 
-    /// <summary>Removes the header value or URL password that release 0.2.0 quoted in a stored job's error reason.</summary>
+    /// <summary>
+    /// Removes the header value or URL password that release 0.2.0 quoted in a stored job's error reason.
+    /// </summary>
     public static string WithoutCredentials(string reason)
     {
-        const string start = "executor http: the header '", end = "' has no colon";
-        if (reason.EndsWith("' is not an absolute http or https address", StringComparison.Ordinal)) return Redaction.HideInText(reason);
-        return reason.Length >= start.Length + end.Length
-            && reason.StartsWith(start, StringComparison.Ordinal) && reason.EndsWith(end, StringComparison.Ordinal)
+        const string start = "executor http: the header '",
+            end = "' has no colon";
+        if (reason.EndsWith("' is not an absolute http or https address", StringComparison.Ordinal))
+            return Redaction.HideInText(reason);
+        return
+            reason.Length >= start.Length + end.Length
+            && reason.StartsWith(start, StringComparison.Ordinal)
+            && reason.EndsWith(end, StringComparison.Ordinal)
             ? start + MaskHeaderValue(reason[start.Length..^end.Length]) + end
             : reason;
     }
@@ -120,15 +153,18 @@ var value = line[(colon + 1)..].Trim();
     // Viewers and the audit log show the error, so quote only text that looks like a header name.
     private static string MaskHeaderValue(string line)
     {
-        if (line.Split([' ', '='], 2) is not [{ Length: > 0 } name, .. var rest]) return SecretNames.Mask;
-        if (!name.All(c => char.IsAsciiLetter(c) || c == '-')) return SecretNames.Mask;
+        if (line.Split([' ', '='], 2) is not [{ Length: > 0 } name, .. var rest])
+            return SecretNames.Mask;
+        if (!name.All(c => char.IsAsciiLetter(c) || c == '-'))
+            return SecretNames.Mask;
         return rest is [] ? name : $"{name} {SecretNames.Mask}";
     }
 
     // Returns null for invalid JSON. Dkron then sends the request without headers.
     public static string[]? ParseHeaderLines(string? json)
     {
-        if (json is null) return [];
+        if (json is null)
+            return [];
         try
         {
             return [.. (JsonSerializer.Deserialize<string?[]>(json) ?? []).Select(line => line ?? "")];
@@ -140,19 +176,30 @@ var value = line[(colon + 1)..].Trim();
     }
 
     public static string FormatHeaders(ImmutableSortedDictionary<string, string> headers) =>
-        JsonSerializer.Serialize(headers.Select(h => $"{h.Key}: {h.Value}"), new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder });
+        JsonSerializer.Serialize(
+            headers.Select(h => $"{h.Key}: {h.Value}"),
+            new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder }
+        );
 
     // Dkron searches the text for the status code, so any separator works.
     private static ImmutableArray<int> ParseStatusCodes(string? text)
     {
-        if (text is null) return [];
-        ImmutableArray<int> codes = [.. StatusCodePattern().Matches(text).Select(code => int.Parse(code.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture)).Distinct()];
+        if (text is null)
+            return [];
+        ImmutableArray<int> codes =
+        [
+            .. StatusCodePattern()
+                .Matches(text)
+                .Select(code => int.Parse(code.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture))
+                .Distinct(),
+        ];
         return codes.IsEmpty ? throw new FormatException($"expectCode '{text}' names no status code") : codes;
     }
 
     private static string? ValidatePattern(string? pattern)
     {
-        if (pattern is null) return null;
+        if (pattern is null)
+            return null;
         try
         {
             HttpWork.CompileBodyPattern(pattern);
@@ -167,13 +214,25 @@ var value = line[(colon + 1)..].Trim();
     private static HttpTls ReadTls(DkronJob job)
     {
         var skip = DkronJob.IsTrue(job.GetConfig("tlsNoVerifyPeer"));
-        return new HttpTls(skip, skip ? null : job.GetConfig("tlsRootCAsFile"), job.GetConfig("tlsCertificateFile"), job.GetConfig("tlsCertificateKeyFile"));
+        return new HttpTls(
+            skip,
+            skip ? null : job.GetConfig("tlsRootCAsFile"),
+            job.GetConfig("tlsCertificateFile"),
+            job.GetConfig("tlsCertificateKeyFile")
+        );
     }
 
     public static TimeSpan ReadTimeout(DkronJob job)
     {
         // Like Dkron, use the default for an unparsable value.
-        var given = int.TryParse(job.GetConfig("timeout"), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds) && seconds > 0;
+        var given =
+            int.TryParse(
+                job.GetConfig("timeout"),
+                NumberStyles.AllowLeadingSign,
+                CultureInfo.InvariantCulture,
+                out var seconds
+            )
+            && seconds > 0;
         return TimeSpan.FromSeconds(given ? Math.Min(seconds, MaxTimeoutSeconds) : DefaultTimeoutSeconds);
     }
 

@@ -38,12 +38,17 @@ public sealed record DkronJob
     /// <summary>Top-level request fields that Dkron v4 does not define, and ignores.</summary>
     public ImmutableArray<string> UnknownFields { get; init; } = [];
 
-    /// <summary>Returns null if the value is missing or empty. Some clients send an empty string for "not set".</summary>
-    public string? GetConfig(string key) => ExecutorConfig?.GetValueOrDefault(key) is { Length: > 0 } value ? value : null;
+    /// <summary>
+    /// Returns null if the value is missing or empty. Some clients send an empty string for "not set".
+    /// </summary>
+    public string? GetConfig(string key) =>
+        ExecutorConfig?.GetValueOrDefault(key) is { Length: > 0 } value ? value : null;
 
     /// <summary>The spellings that Go parses as true. Dkron treats anything else as false.</summary>
     public static bool IsTrue(string? text) => text is "1" or "t" or "T" or "true" or "TRUE" or "True";
 
-    public static bool MapsEqual(ImmutableSortedDictionary<string, string>? a, ImmutableSortedDictionary<string, string>? b) =>
-        (a?.Count ?? 0) == (b?.Count ?? 0) && (a is null || b is null || a.SequenceEqual(b));
+    public static bool MapsEqual(
+        ImmutableSortedDictionary<string, string>? a,
+        ImmutableSortedDictionary<string, string>? b
+    ) => (a?.Count ?? 0) == (b?.Count ?? 0) && (a is null || b is null || a.SequenceEqual(b));
 }

@@ -2,13 +2,17 @@ using System.Text.Json;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>Writes a job with all of Dkron's fields, in Dkron's order. Empty maps, lists and times are <c>null</c>, but empty processors are <c>{}</c>.</summary>
+/// <summary>
+/// Writes a job with all of Dkron's fields, in Dkron's order. Empty maps, lists and times are <c>null</c>, but empty
+/// processors are <c>{}</c>.
+/// </summary>
 public static class DkronJobWriter
 {
     public static void Write(Utf8JsonWriter json, DkronJob job) => Write(json, job, noProcessors: false);
 
     /// <summary>Writes the response to a save, in which processors are <c>null</c> if the client sent none.</summary>
-    public static void WriteSaved(Utf8JsonWriter json, DkronJob job, DkronJob sent) => Write(json, job, noProcessors: sent.Processors is null);
+    public static void WriteSaved(Utf8JsonWriter json, DkronJob job, DkronJob sent) =>
+        Write(json, job, noProcessors: sent.Processors is null);
 
     private static void Write(Utf8JsonWriter json, DkronJob job, bool noProcessors)
     {
@@ -42,7 +46,11 @@ public static class DkronJobWriter
         json.WriteEndObject();
     }
 
-    public static void WriteMap(Utf8JsonWriter json, ReadOnlySpan<byte> name, ImmutableSortedDictionary<string, string>? map)
+    public static void WriteMap(
+        Utf8JsonWriter json,
+        ReadOnlySpan<byte> name,
+        ImmutableSortedDictionary<string, string>? map
+    )
     {
         if (map is null or { IsEmpty: true })
         {
@@ -51,11 +59,13 @@ public static class DkronJobWriter
         }
 
         json.WriteStartObject(name);
-        foreach (var (key, value) in map) json.WriteString(key, value);
+        foreach (var (key, value) in map)
+            json.WriteString(key, value);
         json.WriteEndObject();
     }
 
-    private static void WriteTime(Utf8JsonWriter json, ReadOnlySpan<byte> name, DateTimeOffset? time) => json.WriteString(name, time is { } at ? GoTime.Format(at) : null);
+    private static void WriteTime(Utf8JsonWriter json, ReadOnlySpan<byte> name, DateTimeOffset? time) =>
+        json.WriteString(name, time is { } at ? GoTime.Format(at) : null);
 
     private static void WriteNames(Utf8JsonWriter json, ReadOnlySpan<byte> member, ImmutableArray<string>? names)
     {
@@ -66,11 +76,16 @@ public static class DkronJobWriter
         }
 
         json.WriteStartArray(member);
-        foreach (var name in names) json.WriteStringValue(name);
+        foreach (var name in names)
+            json.WriteStringValue(name);
         json.WriteEndArray();
     }
 
-    private static void WriteProcessors(Utf8JsonWriter json, ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>? processors, bool nullIfEmpty)
+    private static void WriteProcessors(
+        Utf8JsonWriter json,
+        ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>? processors,
+        bool nullIfEmpty
+    )
     {
         if (nullIfEmpty && processors is null or { IsEmpty: true })
         {
@@ -79,10 +94,14 @@ public static class DkronJobWriter
         }
 
         json.WriteStartObject("processors"u8);
-        foreach (var (name, config) in processors ?? ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>.Empty)
+        foreach (
+            var (name, config) in processors
+                ?? ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>.Empty
+        )
         {
             json.WriteStartObject(name);
-            foreach (var (key, value) in config) json.WriteString(key, value);
+            foreach (var (key, value) in config)
+                json.WriteString(key, value);
             json.WriteEndObject();
         }
 

@@ -1,4 +1,7 @@
-using Processors = System.Collections.Immutable.ImmutableSortedDictionary<string, System.Collections.Immutable.ImmutableSortedDictionary<string, string>>;
+using Processors = System.Collections.Immutable.ImmutableSortedDictionary<
+    string,
+    System.Collections.Immutable.ImmutableSortedDictionary<string, string>
+>;
 
 namespace Dcron.Application.Dkron;
 
@@ -7,54 +10,94 @@ internal static class DkronProcessors
 {
     private const string DefaultDirectory = "/var/log/dkron";
 
-    private static readonly (string Name, OutputPlace To)[] Supported = [("log", OutputPlace.Log), ("files", OutputPlace.File), ("syslog", OutputPlace.Syslog)];
+    private static readonly (string Name, OutputPlace To)[] Supported =
+    [
+        ("log", OutputPlace.Log),
+        ("files", OutputPlace.File),
+        ("syslog", OutputPlace.Syslog),
+    ];
 
     public static ImmutableArray<OutputCopy> Read(Processors? processors) =>
-        [.. (processors ?? Processors.Empty).Where(p => WhyUnsupported(p.Key, p.Value) is null).Select(p => Read(p.Key, p.Value))];
+        [
+            .. (processors ?? Processors.Empty)
+                .Where(p => WhyUnsupported(p.Key, p.Value) is null)
+                .Select(p => Read(p.Key, p.Value)),
+        ];
 
     /// <summary>Returns a note for each processor that is stored but does not run.</summary>
     public static IEnumerable<string> DescribeUnsupported(Processors? processors) =>
-        (processors ?? Processors.Empty).Select(p => WhyUnsupported(p.Key, p.Value) is { } why ? $"processor {p.Key} is kept but does not run: {why}" : null).OfType<string>();
+        (processors ?? Processors.Empty)
+            .Select(p =>
+                WhyUnsupported(p.Key, p.Value) is { } why ? $"processor {p.Key} is kept but does not run: {why}" : null
+            )
+            .OfType<string>();
 
     /// <summary>Dkron allows only one processor of each kind.</summary>
-    public static Processors? ToProcessors(ImmutableArray<OutputCopy> copies) => copies.IsEmpty
-        ? null
-        : copies.DistinctBy(copy => copy.To).ToImmutableSortedDictionary(copy => Supported.First(k => k.To == copy.To).Name, ToConfig, StringComparer.Ordinal);
+    public static Processors? ToProcessors(ImmutableArray<OutputCopy> copies) =>
+        copies.IsEmpty
+            ? null
+            : copies
+                .DistinctBy(copy => copy.To)
+                .ToImmutableSortedDictionary(
+                    copy => Supported.First(k => k.To == copy.To).Name,
+                    ToConfig,
+                    StringComparer.Ordinal
+                );
 
-    /// <summary>Returns the processors that a client wrote, with the supported ones updated to the job's current output copies.</summary>
+    /// <summary>
+    /// Returns the processors that a client wrote, with the supported ones updated to the job's current output copies.
+    /// </summary>
     public static Processors? Merge(Processors? written, ImmutableArray<OutputCopy> copies)
     {
         // BodyOnly is ignored in the comparison, because copies stored by the first release include the whole response.
-        if (written is null || Read(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true }))) return written ?? ToProcessors(copies);
-        return written.Where(p => WhyUnsupported(p.Key, p.Value) is not null).ToImmutableSortedDictionary(StringComparer.Ordinal).SetItems(ToProcessors(copies) ?? Processors.Empty);
+        if (written is null || Read(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true })))
+            return written ?? ToProcessors(copies);
+        return written
+            .Where(p => WhyUnsupported(p.Key, p.Value) is not null)
+            .ToImmutableSortedDictionary(StringComparer.Ordinal)
+            .SetItems(ToProcessors(copies) ?? Processors.Empty);
     }
 
     public static bool AreEqual(Processors? a, Processors? b)
     {
-        if ((a?.Count ?? 0) != (b?.Count ?? 0)) return false;
-        if (a is null || b is null) return true;
+        if ((a?.Count ?? 0) != (b?.Count ?? 0))
+            return false;
+        if (a is null || b is null)
+            return true;
         return a.All(p => b.TryGetValue(p.Key, out var other) && DkronJob.MapsEqual(p.Value, other));
     }
 
     private static string? WhyUnsupported(string name, ImmutableSortedDictionary<string, string> config)
     {
-        if (!Supported.Any(known => known.Name == name)) return $"Dcron has {string.Join(", ", Supported.Select(known => known.Name))}";
-        return name == "files" && GetLogDirectory(config) is var folder && !OutputCopy.IsAbsolute(folder) ? $"its log_dir '{folder}' is no absolute path" : null;
+        if (!Supported.Any(known => known.Name == name))
+            return $"Dcron has {string.Join(", ", Supported.Select(known => known.Name))}";
+        return name == "files" && GetLogDirectory(config) is var folder && !OutputCopy.IsAbsolute(folder)
+            ? $"its log_dir '{folder}' is no absolute path"
+            : null;
     }
 
     private static OutputCopy Read(string name, ImmutableSortedDictionary<string, string> config)
     {
         var to = Supported.First(known => known.Name == name).To;
-        return new OutputCopy(to, to == OutputPlace.File ? GetLogDirectory(config) : null, DkronJob.IsTrue(config.GetValueOrDefault("forward"))) { BodyOnly = true };
+        return new OutputCopy(
+            to,
+            to == OutputPlace.File ? GetLogDirectory(config) : null,
+            DkronJob.IsTrue(config.GetValueOrDefault("forward"))
+        )
+        {
+            BodyOnly = true,
+        };
     }
 
     private static ImmutableSortedDictionary<string, string> ToConfig(OutputCopy copy)
     {
         var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         config["forward"] = copy.InHistory ? "true" : "false";
-        if (copy.Folder is { } folder) config["log_dir"] = folder;
+        if (copy.Folder is { } folder)
+            config["log_dir"] = folder;
         return config.ToImmutable();
     }
 
-    private static string GetLogDirectory(ImmutableSortedDictionary<string, string> config) => config.GetValueOrDefault("log_dir") is { Length: > 0 } folder ? folder : DefaultDirectory;
+    private static string GetLogDirectory(ImmutableSortedDictionary<string, string> config) =>
+        config.GetValueOrDefault("log_dir") is { Length: > 0 } folder ? folder : DefaultDirectory;
 }

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>Converts Dkron job tags to and from a target. A node must have every tag, <c>value:n</c> selects n matching nodes, and no tags means all nodes.</summary>
+/// <summary>
+/// Converts Dkron job tags to and from a target. A node must have every tag, <c>value:n</c> selects n matching nodes,
+/// and no tags means all nodes.
+/// </summary>
 internal static class DkronTags
 {
     // The default tags of every Dkron server. Jobs use them to mean "any one node".
@@ -14,7 +17,8 @@ internal static class DkronTags
         ["server"] = "true",
     }.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-    /// <param name="known">Whether any node in this cluster has a tag with that name. Such a tag is matched literally.</param>
+    /// <param name="known">Whether any node in this cluster has a tag with that name. Such a tag is matched
+    /// literally.</param>
     /// <exception cref="DkronRefusal">A node count is invalid, so no node would ever be chosen.</exception>
     public static Target Read(ImmutableSortedDictionary<string, string>? tags, Func<string, bool> known)
     {
@@ -23,8 +27,10 @@ internal static class DkronTags
         foreach (var (key, text) in tags ?? ImmutableSortedDictionary<string, string>.Empty)
         {
             var parts = text.Split(':');
-            if (parts.Length == 2) nodeCount = Math.Min(nodeCount ?? int.MaxValue, ParseNodeCount(key, text, parts[1]));
-            if (DefaultTags.GetValueOrDefault(key) != parts[0] || known(key)) wanted[key] = parts[0];
+            if (parts.Length == 2)
+                nodeCount = Math.Min(nodeCount ?? int.MaxValue, ParseNodeCount(key, text, parts[1]));
+            if (DefaultTags.GetValueOrDefault(key) != parts[0] || known(key))
+                wanted[key] = parts[0];
         }
 
         return new Target(wanted.ToImmutable(), nodeCount);
@@ -33,7 +39,8 @@ internal static class DkronTags
     /// <summary>Returns null if the target has no tags. Dkron cannot express "any one node" without a tag.</summary>
     public static ImmutableSortedDictionary<string, string>? ToTags(Target target)
     {
-        if (target.Tags.IsEmpty) return null;
+        if (target.Tags.IsEmpty)
+            return null;
         var first = target.Tags.Keys.First();
         return target.Nodes is { } nodes
             ? target.Tags.SetItem(first, string.Create(CultureInfo.InvariantCulture, $"{target.Tags[first]}:{nodes}"))
@@ -41,7 +48,10 @@ internal static class DkronTags
     }
 
     private static int ParseNodeCount(string key, string text, string count) =>
-        int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is > 0 and <= 10_000
+        int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && number is > 0 and <= 10_000
             ? number
-            : throw new DkronRefusal($"Job validation failed: the tag '{key}' is '{text}', and behind its colon is no number of nodes from 1 to 10000; the job would never run.");
+            : throw new DkronRefusal(
+                $"Job validation failed: the tag '{key}' is '{text}', and behind its colon is no number of nodes from 1 to 10000; the job would never run."
+            );
 }

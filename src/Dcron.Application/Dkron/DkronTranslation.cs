@@ -2,7 +2,10 @@ using System.Text.Json;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>A Dkron job translated to a definition. Parts that the client sent back unchanged keep their stored values, so that a Dkron client does not reset Dcron-only fields.</summary>
+/// <summary>
+/// A Dkron job translated to a definition. Parts that the client sent back unchanged keep their stored values, so that
+/// a Dkron client does not reset Dcron-only fields.
+/// </summary>
 /// <param name="Notes">Describes settings that are stored but have no effect.</param>
 public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<string> Notes)
 {
@@ -12,30 +15,59 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
 
     /// <param name="stored">The existing job, or null for a new one.</param>
     /// <param name="knownTag">Whether any node has a tag with that name.</param>
-    /// <exception cref="DkronRefusal">The job is invalid. The text matches Dkron's if Dkron would also reject it.</exception>
-    public static DkronTranslation Translate(DkronJob sent, JobView? stored, Func<string, bool> knownTag, DateTimeOffset now)
+    /// <exception cref="DkronRefusal">The job is invalid. The text matches Dkron's if Dkron would also reject
+    /// it.</exception>
+    public static DkronTranslation Translate(
+        DkronJob sent,
+        JobView? stored,
+        Func<string, bool> knownTag,
+        DateTimeOffset now
+    )
     {
         var name = ParseName(sent);
         var shown = stored is null ? null : DkronView.FromJob(stored, now);
-        var schedule = SameSchedule(sent, shown) ? stored!.Definition.Schedule : DkronSchedule.Read(sent.Schedule, sent.TimeZone, name, sent.ParentJob);
-        if (sent.Concurrency is not (DkronJob.Allow or DkronJob.Forbid or "")) throw Invalid("invalid concurrency policy value, use \"allow\" or \"forbid\"");
+        var schedule = SameSchedule(sent, shown)
+            ? stored!.Definition.Schedule
+            : DkronSchedule.Read(sent.Schedule, sent.TimeZone, name, sent.ParentJob);
+        if (sent.Concurrency is not (DkronJob.Allow or DkronJob.Forbid or ""))
+            throw Invalid("invalid concurrency policy value, use \"allow\" or \"forbid\"");
 
         // Translate unsupported work again, because it may be supported by now.
-        var sameWork = shown is not null && stored!.Definition.Work is not ForeignWork && shown.Executor == sent.Executor && DkronJob.MapsEqual(shown.ExecutorConfig, sent.ExecutorConfig);
-        var work = sameWork ? new DkronWork(stored!.Definition.Work, stored.Definition.Timeout, []) : DkronWork.Read(sent);
-        var definition = (stored?.Definition ?? new JobDefinition { Name = name, Schedule = schedule, Work = work.Work }) with
+        var sameWork =
+            shown is not null
+            && stored!.Definition.Work is not ForeignWork
+            && shown.Executor == sent.Executor
+            && DkronJob.MapsEqual(shown.ExecutorConfig, sent.ExecutorConfig);
+        var work = sameWork
+            ? new DkronWork(stored!.Definition.Work, stored.Definition.Timeout, [])
+            : DkronWork.Read(sent);
+        var definition = (
+            stored?.Definition
+            ?? new JobDefinition
+            {
+                Name = name,
+                Schedule = schedule,
+                Work = work.Work,
+            }
+        ) with
         {
             Schedule = schedule,
             Work = WithNativeFields(work.Work, stored?.Definition.Work),
             Timeout = work.Timeout,
-            Target = shown is not null && DkronJob.MapsEqual(shown.Tags, sent.Tags) ? stored!.Definition.Target : DkronTags.Read(sent.Tags, knownTag),
+            Target =
+                shown is not null && DkronJob.MapsEqual(shown.Tags, sent.Tags)
+                    ? stored!.Definition.Target
+                    : DkronTags.Read(sent.Tags, knownTag),
             Retry = shown?.Retries == sent.Retries ? stored!.Definition.Retry : GetRetryPolicy(sent.Retries),
             Overlap = GetOverlapPolicy(sent, stored),
             Misfire = GetMisfirePolicy(sent, shown, stored?.Definition.Misfire ?? MisfirePolicy.Default),
             Labels = sent.Metadata ?? ImmutableSortedDictionary<string, string>.Empty,
             Owner = new Owner(sent.Owner, sent.OwnerEmail),
             Ephemeral = sent.Ephemeral,
-            CopyOutput = shown is not null && DkronProcessors.AreEqual(shown.Processors, sent.Processors) ? stored!.Definition.CopyOutput : DkronProcessors.Read(sent.Processors),
+            CopyOutput =
+                shown is not null && DkronProcessors.AreEqual(shown.Processors, sent.Processors)
+                    ? stored!.Definition.CopyOutput
+                    : DkronProcessors.Read(sent.Processors),
             StartsAt = sent.StartsAt,
             ExpiresAt = sent.ExpiresAt,
         };
@@ -46,57 +78,81 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
 
     private static JobId ParseName(DkronJob sent)
     {
-        if (sent.Name.Length == 0) throw Invalid("name cannot be empty");
+        if (sent.Name.Length == 0)
+            throw Invalid("name cannot be empty");
         foreach (var rune in sent.Name.EnumerateRunes())
-            if (!JobId.TryOf(rune.ToString(), out _)) throw Invalid($"name contains illegal character '{rune}'");
-        if (!JobId.TryOf(sent.Name, out var name)) throw Invalid($"name is longer than {JobId.MaxLength} characters");
-        if (sent.ParentJob.Length > 0 && !JobId.TryOf(sent.ParentJob, out _)) throw new DkronRefusal(ParentNotFoundMessage, 404);
+            if (!JobId.TryOf(rune.ToString(), out _))
+                throw Invalid($"name contains illegal character '{rune}'");
+        if (!JobId.TryOf(sent.Name, out var name))
+            throw Invalid($"name is longer than {JobId.MaxLength} characters");
+        if (sent.ParentJob.Length > 0 && !JobId.TryOf(sent.ParentJob, out _))
+            throw new DkronRefusal(ParentNotFoundMessage, 404);
         return sent.ParentJob == sent.Name ? throw Invalid("the job can not have itself as parent") : name;
     }
 
     // Dkron's executor_config cannot express these, so an edit of the command must not reset them.
-    private static WorkSpec WithNativeFields(WorkSpec sent, WorkSpec? stored) => (sent, stored) switch
-    {
-        (ShellWork shell, ShellWork kept) => shell with
+    private static WorkSpec WithNativeFields(WorkSpec sent, WorkSpec? stored) =>
+        (sent, stored) switch
         {
-            OutputEncoding = kept.OutputEncoding,
-            MarkStderr = kept.MarkStderr,
-            Pam = kept.Pam,
-            SuccessExitCodes = kept.SuccessExitCodes,
-            NoRetryExitCodes = kept.NoRetryExitCodes,
-        },
-        (HttpWork http, HttpWork kept) => http with { NewConnection = kept.NewConnection },
-        _ => sent,
-    };
+            (ShellWork shell, ShellWork kept) => shell with
+            {
+                OutputEncoding = kept.OutputEncoding,
+                MarkStderr = kept.MarkStderr,
+                Pam = kept.Pam,
+                SuccessExitCodes = kept.SuccessExitCodes,
+                NoRetryExitCodes = kept.NoRetryExitCodes,
+            },
+            (HttpWork http, HttpWork kept) => http with { NewConnection = kept.NewConnection },
+            _ => sent,
+        };
 
     private static bool SameSchedule(DkronJob sent, DkronJob? shown) =>
-        shown is not null && shown.Schedule == sent.Schedule && shown.TimeZone == sent.TimeZone && shown.ParentJob == sent.ParentJob;
+        shown is not null
+        && shown.Schedule == sent.Schedule
+        && shown.TimeZone == sent.TimeZone
+        && shown.ParentJob == sent.ParentJob;
 
     // Dkron has no queue or replace policy, so a job that has one keeps it while its concurrency is "forbid".
     private static OverlapPolicy GetOverlapPolicy(DkronJob sent, JobView? stored)
     {
-        if (sent.Concurrency != DkronJob.Forbid) return OverlapPolicy.Allow;
-        return stored is { Definition.Overlap: not OverlapPolicy.Allow } ? stored.Definition.Overlap : OverlapPolicy.Skip;
+        if (sent.Concurrency != DkronJob.Forbid)
+            return OverlapPolicy.Allow;
+        return stored is { Definition.Overlap: not OverlapPolicy.Allow }
+            ? stored.Definition.Overlap
+            : OverlapPolicy.Skip;
     }
 
     // The grace period of @after is set and removed with that schedule. A policy from another interface is kept.
     private static MisfirePolicy GetMisfirePolicy(DkronJob sent, DkronJob? shown, MisfirePolicy stored)
     {
-        if (SameSchedule(sent, shown)) return stored;
-        if (DkronAfter.FromJob(sent) is { } after) return after.Misfire;
+        if (SameSchedule(sent, shown))
+            return stored;
+        if (DkronAfter.FromJob(sent) is { } after)
+            return after.Misfire;
         var cameFromGracePeriod = DkronAfter.FromJob(shown)?.Misfire == stored;
         return cameFromGracePeriod ? MisfirePolicy.Default : stored;
     }
 
-    private static RetryPolicy GetRetryPolicy(long retries) => retries switch
-    {
-        0 => RetryPolicy.None,
-        // Dkron retries almost immediately.
-        <= MaxRetries => new RetryPolicy((int)retries + 1, TimeSpan.FromMilliseconds(500), 2, TimeSpan.FromMinutes(1)),
-        _ => throw Invalid($"retries is more than {MaxRetries}"),
-    };
+    private static RetryPolicy GetRetryPolicy(long retries) =>
+        retries switch
+        {
+            0 => RetryPolicy.None,
+            // Dkron retries almost immediately.
+            <= MaxRetries => new RetryPolicy(
+                (int)retries + 1,
+                TimeSpan.FromMilliseconds(500),
+                2,
+                TimeSpan.FromMinutes(1)
+            ),
+            _ => throw Invalid($"retries is more than {MaxRetries}"),
+        };
 
-    private static DkronExtraFields GetExtraFields(DkronJob sent, JobView? stored, DkronJob? shown, JobDefinition definition)
+    private static DkronExtraFields GetExtraFields(
+        DkronJob sent,
+        JobView? stored,
+        DkronJob? shown,
+        JobDefinition definition
+    )
     {
         var tally = stored?.Counters ?? Counters.None;
         var before = stored is null ? DkronExtraFields.Empty : DkronExtraFields.FromDefinition(stored.Definition);
@@ -105,16 +161,23 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
             {
                 // As in Dkron, stored values take precedence and counters never decrease.
                 Status = stored is null ? sent.Status : before.Job.Status,
-                DependentJobs = shown?.DependentJobs is { IsEmpty: false } ? before.Job.DependentJobs : sent.DependentJobs,
+                DependentJobs = shown?.DependentJobs is { IsEmpty: false }
+                    ? before.Job.DependentJobs
+                    : sent.DependentJobs,
                 SuccessCount = Math.Max(sent.SuccessCount, shown?.SuccessCount ?? 0) - tally.Succeeded,
                 ErrorCount = Math.Max(sent.ErrorCount, shown?.ErrorCount ?? 0) - tally.Failed,
                 LastSuccess = LatestExternalTime(sent.LastSuccess, shown?.LastSuccess, tally.LastSuccess),
                 LastError = LatestExternalTime(sent.LastError, shown?.LastError, tally.LastFailure),
             },
-            DkronView.FromDefinition(definition));
+            DkronView.FromDefinition(definition)
+        );
     }
 
-    private static DateTimeOffset? LatestExternalTime(DateTimeOffset? sent, DateTimeOffset? shown, DateTimeOffset? counted)
+    private static DateTimeOffset? LatestExternalTime(
+        DateTimeOffset? sent,
+        DateTimeOffset? shown,
+        DateTimeOffset? counted
+    )
     {
         var latest = shown is null || sent > shown ? sent : shown;
         return counted is null || latest > counted ? latest : null;
@@ -133,12 +196,17 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
 
     private static IEnumerable<string> DescribeIgnoredFields(DkronJob sent, JobView? stored)
     {
-        var children = (sent.DependentJobs ?? []).Where(child => stored?.Dependents.Any(f => f.Value == child) != true).ToList();
+        var children = (sent.DependentJobs ?? [])
+            .Where(child => stored?.Dependents.Any(f => f.Value == child) != true)
+            .ToList();
         foreach (var child in children.Take(MaxDependentNotes))
             yield return $"dependent_jobs: {child} runs after this job once it names it as its parent_job; until then it is only kept in the list";
-        if (children.Count > MaxDependentNotes) yield return $"dependent_jobs: and so do {children.Count - MaxDependentNotes} more";
-        foreach (var idle in DkronProcessors.DescribeUnsupported(sent.Processors)) yield return idle;
-        foreach (var field in sent.UnknownFields.Take(10)) yield return $"the field {field} is none of Dkron v4's and was not taken";
+        if (children.Count > MaxDependentNotes)
+            yield return $"dependent_jobs: and so do {children.Count - MaxDependentNotes} more";
+        foreach (var idle in DkronProcessors.DescribeUnsupported(sent.Processors))
+            yield return idle;
+        foreach (var field in sent.UnknownFields.Take(10))
+            yield return $"the field {field} is none of Dkron v4's and was not taken";
     }
 
     private static DkronRefusal Invalid(string message) => new($"Job validation failed: {message}.");

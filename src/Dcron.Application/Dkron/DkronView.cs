@@ -1,15 +1,20 @@
 namespace Dcron.Application.Dkron;
 
-/// <summary>Presents a job in Dkron's format: derived from its definition, with the original spelling of a Dkron client where that still applies.</summary>
+/// <summary>
+/// Presents a job in Dkron's format: derived from its definition, with the original spelling of a Dkron client where
+/// that still applies.
+/// </summary>
 internal static class DkronView
 {
-    /// <summary>The metadata key that marks a watched job, so that a copy or a backup of it is never saved as an ordinary job.</summary>
+    /// <summary>
+    /// The metadata key that marks a watched job, so that a copy or a backup of it is never saved as an ordinary job.
+    /// </summary>
     public const string CrontabKey = "watched-crontab";
 
     public static DkronJob FromJob(JobView view, DateTimeOffset now)
     {
         var definition = view.Definition;
-var tally = view.Counters;
+        var tally = view.Counters;
         var extra = DkronExtraFields.FromDefinition(definition);
         return ApplyExtraFields(FromDefinition(definition), extra, definition) with
         {
@@ -53,12 +58,29 @@ var tally = view.Counters;
     private static DkronJob ApplyExtraFields(DkronJob plain, DkronExtraFields extra, JobDefinition definition)
     {
         var written = extra.Job with { Name = plain.Name };
-        var job = plain with { DisplayName = written.DisplayName, Processors = DkronProcessors.Merge(written.Processors, definition.CopyOutput) };
-        if (extra.Has("schedule") && IsEquivalent(definition.Schedule, () => DkronSchedule.Read(written.Schedule, written.TimeZone, definition.Name, plain.ParentJob)))
+        var job = plain with
+        {
+            DisplayName = written.DisplayName,
+            Processors = DkronProcessors.Merge(written.Processors, definition.CopyOutput),
+        };
+        if (
+            extra.Has("schedule")
+            && IsEquivalent(definition.Schedule, () =>
+                DkronSchedule.Read(written.Schedule, written.TimeZone, definition.Name, plain.ParentJob)
+            )
+        )
             job = job with { Schedule = written.Schedule, TimeZone = written.TimeZone };
-        if (extra.Has("executor") && IsEquivalent((definition.Work, definition.Timeout), () => DkronWork.Read(written) is var work ? (work.Work, work.Timeout) : default))
+        if (
+            extra.Has("executor")
+            && IsEquivalent((definition.Work, definition.Timeout), () =>
+                DkronWork.Read(written) is var work ? (work.Work, work.Timeout) : default
+            )
+        )
             job = job with { Executor = written.Executor, ExecutorConfig = written.ExecutorConfig };
-        if (extra.Has("tags") && IsEquivalent(definition.Target, () => DkronTags.Read(written.Tags, definition.Target.Tags.ContainsKey)))
+        if (
+            extra.Has("tags")
+            && IsEquivalent(definition.Target, () => DkronTags.Read(written.Tags, definition.Target.Tags.ContainsKey))
+        )
             job = job with { Tags = written.Tags };
         if (extra.Has("concurrency") && definition.Overlap == OverlapPolicy.Allow)
             job = job with { Concurrency = written.Concurrency };
@@ -77,23 +99,29 @@ var tally = view.Counters;
         }
     }
 
-    // Dkron's status for the latest execution. Skipped and cancelled ones are ignored, because Dkron would not record them.
+    // Dkron's status for the latest execution. Skipped and cancelled ones are ignored, because Dkron would not record
+    // them.
     private static string? GetStatus(JobView view)
     {
         foreach (var last in view.Last)
         {
-            if (last.Outcome == Outcome.Succeeded) return "success";
-            if (last.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost) return "failed";
+            if (last.Outcome == Outcome.Succeeded)
+                return "success";
+            if (last.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost)
+                return "failed";
         }
 
         return null;
     }
 
-    // Dkron shows starts_at while it is in the future, and still shows a disabled job's next time. A quarantined job's schedule may throw.
+    // Dkron shows starts_at while it is in the future, and still shows a disabled job's next time. A quarantined job's
+    // schedule may throw.
     private static DateTimeOffset? GetNextTime(JobView view, DateTimeOffset now)
     {
-        if (view.Definition.StartsAt > now) return view.Definition.StartsAt;
-        if (view.Pause is null && !view.Next.IsEmpty) return view.Next[0];
+        if (view.Definition.StartsAt > now)
+            return view.Definition.StartsAt;
+        if (view.Pause is null && !view.Next.IsEmpty)
+            return view.Next[0];
         return view.Fault is null ? view.Definition.NextDue(now) : null;
     }
 }

@@ -7,7 +7,10 @@ namespace Dcron.Application.Dkron;
 /// <param name="Notes">Describes settings that are ignored or behave differently in Dcron.</param>
 internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArray<string> Notes)
 {
-    private static readonly ImmutableSortedDictionary<string, string> NoConfig = ImmutableSortedDictionary<string, string>.Empty;
+    private static readonly ImmutableSortedDictionary<string, string> NoConfig = ImmutableSortedDictionary<
+        string,
+        string
+    >.Empty;
 
     /// <summary>A configuration that Dkron accepts but cannot run becomes work that fails with the reason.</summary>
     /// <exception cref="DkronRefusal">The job must be rejected.</exception>
@@ -22,7 +25,10 @@ internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArra
                 NoopWork.KindName => new DkronWork(new NoopWork(), null, []),
                 "" => CannotRun(job, "No executor defined"),
                 _ when ConnectorKind.Find(job.Executor) is not null => DkronConnectors.Read(job),
-                _ => CannotRun(job, $"executor '{job.Executor}' is not present: Dcron runs shell, http, {string.Join(", ", ConnectorKind.Names)}"),
+                _ => CannotRun(
+                    job,
+                    $"executor '{job.Executor}' is not present: Dcron runs shell, http, {string.Join(", ", ConnectorKind.Names)}"
+                ),
             };
         }
         catch (FormatException e)
@@ -33,16 +39,30 @@ internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArra
 
     /// <summary>Returns the closest Dkron executor and configuration for the job's work.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The kind of work has no Dkron equivalent.</exception>
-    public static (string Executor, ImmutableSortedDictionary<string, string>? Config) ToExecutor(JobDefinition job) => job.Work switch
-    {
-        ShellWork shell => ("shell", DkronShell.ToDkronConfig(shell, job)),
-        HttpWork http => ("http", DkronHttp.ToDkronConfig(http, job)),
-        ConnectorWork connector => (connector.Kind, DkronConnectors.ToDkronConfig(connector, job)),
-        NoopWork => (NoopWork.KindName, null),
-        ForeignWork foreign => (foreign.Executor, foreign.Config),
-        _ => throw new ArgumentOutOfRangeException(nameof(job), job.Work.Kind, "This kind of work has no form in Dkron's terms."),
-    };
+    public static (string Executor, ImmutableSortedDictionary<string, string>? Config) ToExecutor(JobDefinition job) =>
+        job.Work switch
+        {
+            ShellWork shell => ("shell", DkronShell.ToDkronConfig(shell, job)),
+            HttpWork http => ("http", DkronHttp.ToDkronConfig(http, job)),
+            ConnectorWork connector => (connector.Kind, DkronConnectors.ToDkronConfig(connector, job)),
+            NoopWork => (NoopWork.KindName, null),
+            ForeignWork foreign => (foreign.Executor, foreign.Config),
+            _ => throw new ArgumentOutOfRangeException(
+                nameof(job),
+                job.Work.Kind,
+                "This kind of work has no form in Dkron's terms."
+            ),
+        };
 
     private static DkronWork CannotRun(DkronJob job, string reason) =>
-        new(new ForeignWork { Executor = job.Executor, Config = job.ExecutorConfig ?? NoConfig, Reason = reason }, null, [$"each run will fail: {reason}"]);
+        new(
+            new ForeignWork
+            {
+                Executor = job.Executor,
+                Config = job.ExecutorConfig ?? NoConfig,
+                Reason = reason,
+            },
+            null,
+            [$"each run will fail: {reason}"]
+        );
 }

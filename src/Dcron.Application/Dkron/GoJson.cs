@@ -5,7 +5,10 @@ using System.Text.Unicode;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>Reads JSON as leniently as Go's decoder, which Dkron clients rely on: data after the first value is ignored, invalid UTF-8 becomes U+FFFD, and no content type is required.</summary>
+/// <summary>
+/// Reads JSON as leniently as Go's decoder, which Dkron clients rely on: data after the first value is ignored, invalid
+/// UTF-8 becomes U+FFFD, and no content type is required.
+/// </summary>
 public static class GoJson
 {
     public const int MaxBytes = 1024 * 1024;
@@ -16,14 +19,16 @@ public static class GoJson
     public static async Task<JsonDocument> ReadAsync(Stream body, int maxBytes, CancellationToken cancel)
     {
         var bytes = await ReadAllAsync(body, maxBytes, cancel);
-        if (!Utf8.IsValid(bytes)) bytes = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(bytes));
+        if (!Utf8.IsValid(bytes))
+            bytes = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(bytes));
         return Parse(bytes);
     }
 
     /// <exception cref="GoJsonException">The text is not JSON.</exception>
     public static JsonDocument Parse(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Trim(" \t\r\n"u8).IsEmpty) throw new GoJsonException("EOF");
+        if (bytes.Trim(" \t\r\n"u8).IsEmpty)
+            throw new GoJsonException("EOF");
         var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = MaxDepth });
         try
         {
@@ -71,9 +76,11 @@ public static class GoJson
             JsonValueKind.Array => "array",
             _ => "object",
         };
-        return new GoJsonException(field.Length == 0
-            ? $"json: cannot unmarshal {kind} into Go value of type {goType}"
-            : $"json: cannot unmarshal {kind} into Go struct field Job.{field} of type {goType}");
+        return new GoJsonException(
+            field.Length == 0
+                ? $"json: cannot unmarshal {kind} into Go value of type {goType}"
+                : $"json: cannot unmarshal {kind} into Go struct field Job.{field} of type {goType}"
+        );
     }
 
     private static async Task<byte[]> ReadAllAsync(Stream body, int maxBytes, CancellationToken cancel)
@@ -82,7 +89,8 @@ public static class GoJson
         while (await body.ReadAsync(buffer.GetMemory(4096), cancel) is var count and > 0)
         {
             buffer.Advance(count);
-            if (buffer.WrittenCount > maxBytes) throw new GoJsonException($"the body is larger than {maxBytes} bytes");
+            if (buffer.WrittenCount > maxBytes)
+                throw new GoJsonException($"the body is larger than {maxBytes} bytes");
         }
 
         return buffer.WrittenSpan.ToArray();

@@ -14,7 +14,9 @@ public static class GoTime
 
     public static string Format(DateTimeOffset time) => Instants.ExactText(time);
 
-    /// <summary>Formats in a time zone, or in UTC if it is null. As in Go, a zero offset is written as <c>Z</c>.</summary>
+    /// <summary>
+    /// Formats in a time zone, or in UTC if it is null. As in Go, a zero offset is written as <c>Z</c>.
+    /// </summary>
     public static string Format(DateTimeOffset time, TimeZoneInfo? zone)
     {
         var local = zone is null ? time : TimeZoneInfo.ConvertTime(time, zone);
@@ -26,16 +28,36 @@ public static class GoTime
     {
         time = null;
         var cut = TruncateFraction(text);
-        if (!DateTimeOffset.TryParseExact(cut, InputFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var read)) return false;
-        if (read.Year > 1) time = read;
+        if (
+            !DateTimeOffset.TryParseExact(
+                cut,
+                InputFormats,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,
+                out var read
+            )
+        )
+            return false;
+        if (read.Year > 1)
+            time = read;
         return true;
     }
 
     /// <summary>Also accepts the format of HTML date inputs, without seconds, as UTC.</summary>
     public static bool TryParseLoosely(string text, out DateTimeOffset? time)
     {
-        if (TryParse(text, out time)) return true;
-        if (!DateTimeOffset.TryParseExact(text, "yyyy-MM-dd'T'HH:mm", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var read)) return false;
+        if (TryParse(text, out time))
+            return true;
+        if (
+            !DateTimeOffset.TryParseExact(
+                text,
+                "yyyy-MM-dd'T'HH:mm",
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.AssumeUniversal,
+                out var read
+            )
+        )
+            return false;
         time = read;
         return true;
     }
@@ -44,9 +66,11 @@ public static class GoTime
     private static string TruncateFraction(string text)
     {
         var dot = text.IndexOf('.', StringComparison.Ordinal);
-        if (dot < 0) return text;
+        if (dot < 0)
+            return text;
         var end = dot + 1;
-        while (end < text.Length && char.IsAsciiDigit(text[end])) end++;
+        while (end < text.Length && char.IsAsciiDigit(text[end]))
+            end++;
         return end - dot > 8 ? text[..(dot + 8)] + text[end..] : text;
     }
 }

@@ -5,17 +5,21 @@ namespace Dcron.Application.Dkron;
 /// <summary>Helpers for readable error messages about JSON bodies.</summary>
 public static class JsonText
 {
-    public static string KindOf(JsonElement value) => value.ValueKind switch
-    {
-        JsonValueKind.Object => "an object",
-        JsonValueKind.Array => "an array",
-        JsonValueKind.String => "a string",
-        JsonValueKind.Number => "a number",
-        JsonValueKind.Null => "null",
-        _ => "a boolean",
-    };
+    public static string KindOf(JsonElement value) =>
+        value.ValueKind switch
+        {
+            JsonValueKind.Object => "an object",
+            JsonValueKind.Array => "an array",
+            JsonValueKind.String => "a string",
+            JsonValueKind.Number => "a number",
+            JsonValueKind.Null => "null",
+            _ => "a boolean",
+        };
 
-    /// <summary>Returns null if the member is missing or null, or if the object has a name with invalid Unicode, which its reader rejects later.</summary>
+    /// <summary>
+    /// Returns null if the member is missing or null, or if the object has a name with invalid Unicode, which its
+    /// reader rejects later.
+    /// </summary>
     public static JsonElement? FindMember(JsonElement root, string name)
     {
         try

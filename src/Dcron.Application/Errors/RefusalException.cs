@@ -1,6 +1,8 @@
 namespace Dcron.Application.Errors;
 
-/// <summary>A use case rejected the request. The message gives the reason, and each interface renders it in its own format.</summary>
+/// <summary>
+/// A use case rejected the request. The message gives the reason, and each interface renders it in its own format.
+/// </summary>
 public class RefusalException(ProblemKind kind, string message) : Exception(message)
 {
     public ProblemKind Kind => kind;
@@ -22,16 +24,19 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
 
     public static RefusalException NotFound(JobId job) => new(ProblemKind.JobNotFound, $"Job '{job}' does not exist.");
 
-    /// <exception cref="InvalidOperationException">The reply is not a rejection of an unconditional command.</exception>
-    public static RefusalException FromReply(JobReply reply) => reply switch
-    {
-        JobReply.NotFound missing => NotFound(missing.Job),
-        JobReply.Refused refused => new RefusalException(ProblemKind.Refused, StoredReason.Display(refused.Reason)),
-        _ => throw new InvalidOperationException($"Unexpected reply {reply.GetType().Name} to this command."),
-    };
+    /// <exception cref="InvalidOperationException">The reply is not a rejection of an unconditional
+    /// command.</exception>
+    public static RefusalException FromReply(JobReply reply) =>
+        reply switch
+        {
+            JobReply.NotFound missing => NotFound(missing.Job),
+            JobReply.Refused refused => new RefusalException(ProblemKind.Refused, StoredReason.Display(refused.Reason)),
+            _ => throw new InvalidOperationException($"Unexpected reply {reply.GetType().Name} to this command."),
+        };
 
     public static void ThrowIfAny(IEnumerable<Problem> problems)
     {
-        if (problems.ToList() is { Count: > 0 } found) throw Invalid(found);
+        if (problems.ToList() is { Count: > 0 } found)
+            throw Invalid(found);
     }
 }

@@ -1,6 +1,9 @@
 namespace Dcron.Application.Events;
 
-/// <summary>A thread-safe ring buffer of sequentially numbered items. A slow reader never blocks writers or other readers, and learns when it has missed items.</summary>
+/// <summary>
+/// A thread-safe ring buffer of sequentially numbered items. A slow reader never blocks writers or other readers, and
+/// learns when it has missed items.
+/// </summary>
 public class NumberedRing<T>(int capacity)
     where T : INumbered
 {
@@ -11,7 +14,11 @@ public class NumberedRing<T>(int capacity)
 
     public long LastNumber
     {
-        get { lock (gate) return this.last; }
+        get
+        {
+            lock (gate)
+                return this.last;
+        }
     }
 
     /// <param name="create">Creates the stored item from its number and the input.</param>
@@ -27,7 +34,7 @@ public class NumberedRing<T>(int capacity)
             }
 
             waiting = itemsAdded;
-itemsAdded = NewSignal();
+            itemsAdded = NewSignal();
         }
 
         waiting.TrySetResult();
@@ -45,7 +52,8 @@ itemsAdded = NewSignal();
             missed = number + 1 < first;
             var from = Math.Max(number + 1, first);
             var found = new List<T>();
-            for (var n = from; n <= this.last && found.Count < limit; n++) found.Add(ring[n % ring.Length]);
+            for (var n = from; n <= this.last && found.Count < limit; n++)
+                found.Add(ring[n % ring.Length]);
             return found;
         }
     }

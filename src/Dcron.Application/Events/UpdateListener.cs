@@ -5,7 +5,9 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;
 
-/// <summary>Adds the cluster's published updates to this node's ring buffer. Runs on every API node, at /user/events.</summary>
+/// <summary>
+/// Adds the cluster's published updates to this node's ring buffer. Runs on every API node, at /user/events.
+/// </summary>
 public sealed class UpdateListener : UntypedActor
 {
     public const string Name = "events";
@@ -14,15 +16,21 @@ public sealed class UpdateListener : UntypedActor
 
     public UpdateListener(UpdateRing ring) => this.ring = ring;
 
-    protected override void PreStart() => DistributedPubSub.Get(Context.System).Mediator.Tell(new Subscribe(UpdatesTopic.Name, Self));
+    protected override void PreStart() =>
+        DistributedPubSub.Get(Context.System).Mediator.Tell(new Subscribe(UpdatesTopic.Name, Self));
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case UpdateBatch m: ring.Add(m); break;
-            case SubscribeAck: break;
-            default: Unhandled(message); break;
+            case UpdateBatch m:
+                ring.Add(m);
+                break;
+            case SubscribeAck:
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 }

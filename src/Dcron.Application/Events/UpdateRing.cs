@@ -3,8 +3,10 @@ using Dcron.Core.Updates;
 namespace Dcron.Application.Events;
 
 /// <summary>The latest updates that this node has received.</summary>
-/// <param name="generation">Distinguishes this process's sequence numbers from those of other nodes and of earlier processes.</param>
-public sealed class UpdateRing(string generation, int capacity = UpdateRing.DefaultCapacity) : NumberedRing<NumberedUpdate>(capacity)
+/// <param name="generation">Distinguishes this process's sequence numbers from those of other nodes and of earlier
+/// processes.</param>
+public sealed class UpdateRing(string generation, int capacity = UpdateRing.DefaultCapacity)
+    : NumberedRing<NumberedUpdate>(capacity)
 {
     public const int DefaultCapacity = 10_000;
 

@@ -6,7 +6,9 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;
 
-/// <summary>Filters updates for one label-restricted client, keeping those about its jobs and those about no job.</summary>
+/// <summary>
+/// Filters updates for one label-restricted client, keeping those about its jobs and those about no job.
+/// </summary>
 public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
     private const int MaxParallelLookups = 32;
@@ -16,37 +18,59 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
 
     private readonly Dictionary<JobId, (VisibleJob? Seen, long At)> recentlyChanged = [];
 
-    public async Task<IReadOnlyList<NumberedUpdate>> FilterAsync(IReadOnlyList<NumberedUpdate> updates, CancellationToken cancel)
+    public async Task<IReadOnlyList<NumberedUpdate>> FilterAsync(
+        IReadOnlyList<NumberedUpdate> updates,
+        CancellationToken cancel
+    )
     {
         foreach (var (job, (_, at)) in recentlyChanged)
-            if (clock.GetElapsedTime(at) > MaxReadModelLag) recentlyChanged.Remove(job);
-        var names = updates.Select(one => one.Update).OfType<Update.JobChanged>().Select(change => change.Job).Distinct().ToList();
-        foreach (var (job, seen) in names.Zip(await Task.WhenAll(names.Select(job => LoadJobAsync(job, cancel))))) recentlyChanged[job] = (seen, clock.GetTimestamp());
+            if (clock.GetElapsedTime(at) > MaxReadModelLag)
+                recentlyChanged.Remove(job);
+        var names = updates
+            .Select(one => one.Update)
+            .OfType<Update.JobChanged>()
+            .Select(change => change.Job)
+            .Distinct()
+            .ToList();
+        foreach (var (job, seen) in names.Zip(await Task.WhenAll(names.Select(job => LoadJobAsync(job, cancel)))))
+            recentlyChanged[job] = (seen, clock.GetTimestamp());
 
         var readModel = jobs.Current;
-        var visible = updates.Where(one => UpdateJson.JobOf(one.Update) is not { } job || Find(job) is not null).ToList();
-        var doubtful = visible.Select(one => GetExecution(one.Update)).OfType<ExecutionId>().Distinct().Where(run => !Find(run.Job)!.Includes(run)).ToList();
+        var visible = updates
+            .Where(one => UpdateJson.JobOf(one.Update) is not { } job || Find(job) is not null)
+            .ToList();
+        var doubtful = visible
+            .Select(one => GetExecution(one.Update))
+            .OfType<ExecutionId>()
+            .Distinct()
+            .Where(run => !Find(run.Job)!.Includes(run))
+            .ToList();
         var hidden = new HashSet<ExecutionId>();
         foreach (var some in doubtful.Chunk(MaxParallelLookups))
-            foreach (var (run, seen) in some.Zip(await Task.WhenAll(some.Select(id => IsVisibleAsync(id, cancel)))))
-                if (!seen) hidden.Add(run);
+        foreach (var (run, seen) in some.Zip(await Task.WhenAll(some.Select(id => IsVisibleAsync(id, cancel)))))
+            if (!seen)
+                hidden.Add(run);
         return [.. visible.Where(one => !BelongsToEarlierJob(one.Update))];
 
-        VisibleJob? Find(JobId job) => recentlyChanged.TryGetValue(job, out var lately) ? lately.Seen : VisibleJob.FromView(readModel.Find(job));
+        VisibleJob? Find(JobId job) =>
+            recentlyChanged.TryGetValue(job, out var lately) ? lately.Seen : VisibleJob.FromView(readModel.Find(job));
 
-        bool BelongsToEarlierJob(Update update) => update is Update.DueTimesSkipped skipped
-            ? Find(skipped.Job)!.Present is not { } present || skipped.At < present.CreatedAt
-            : GetExecution(update) is { } id && hidden.Contains(id);
+        bool BelongsToEarlierJob(Update update) =>
+            update is Update.DueTimesSkipped skipped
+                ? Find(skipped.Job)!.Present is not { } present || skipped.At < present.CreatedAt
+                : GetExecution(update) is { } id && hidden.Contains(id);
     }
 
-    private static ExecutionId? GetExecution(Update update) => update switch
-    {
-        Update.AttemptStarted started => started.Attempt.Execution,
-        Update.AttemptFinished finished => finished.Attempt.Execution,
-        _ => null,
-    };
+    private static ExecutionId? GetExecution(Update update) =>
+        update switch
+        {
+            Update.AttemptStarted started => started.Attempt.Execution,
+            Update.AttemptFinished finished => finished.Attempt.Execution,
+            _ => null,
+        };
 
-    // A run that was due before its job was created is either a backfill or belongs to an earlier job with that name. The guarded client finds only backfills.
+    // A run that was due before its job was created is either a backfill or belongs to an earlier job with that name.
+    // The guarded client finds only backfills.
     private async Task<bool> IsVisibleAsync(ExecutionId run, CancellationToken cancel)
     {
         try
@@ -63,7 +87,8 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
     {
         try
         {
-            if (await client.FindJobAsync(job, cancel) is { } present) return VisibleJob.FromView(present);
+            if (await client.FindJobAsync(job, cancel) is { } present)
+                return VisibleJob.FromView(present);
             var deleted = await client.FindDeletedAsync(job, cancel);
             return clock.GetUtcNow() - deleted?.At < MaxReadModelLag ? new VisibleJob(null, deleted) : null;
         }
@@ -79,6 +104,7 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
         public static VisibleJob? FromView(JobView? job) => job is null ? null : new VisibleJob(job, null);
 
         // A job may be deleted as soon as its run ends, before that update is sent.
-        public bool Includes(ExecutionId run) => Present?.Includes(run) ?? Deleted?.Record?.Last.Any(last => last.Execution == run) == true;
+        public bool Includes(ExecutionId run) =>
+            Present?.Includes(run) ?? Deleted?.Record?.Last.Any(last => last.Execution == run) == true;
     }
 }

@@ -10,53 +10,93 @@ internal static class ClusterChecks
     private const string StoreRemedy = "Check the store (disk, database or etcd)";
 
     /// <summary>The finding for a check that got no response.</summary>
-    public static Finding NoResponse(string check, string why) => new(check, "no-response", Severity.Critical, why, check switch
-    {
-        "cluster" => "Check that node's log for the seed nodes that it cannot join.",
-        "scheduler" => "Start a node with the scheduler role. After a crash, a standby takes over within seconds.",
-        "journal" => $"{StoreRemedy} and the log of the active scheduler.",
-        _ => "Check the log of the active scheduler.",
-    });
+    public static Finding NoResponse(string check, string why) =>
+        new(
+            check,
+            "no-response",
+            Severity.Critical,
+            why,
+            check switch
+            {
+                "cluster" => "Check that node's log for the seed nodes that it cannot join.",
+                "scheduler" =>
+                    "Start a node with the scheduler role. After a crash, a standby takes over within seconds.",
+                "journal" => $"{StoreRemedy} and the log of the active scheduler.",
+                _ => "Check the log of the active scheduler.",
+            }
+        );
 
     public static Finding CheckMembership(ImmutableArray<NodeView> nodes)
     {
         var up = nodes.Count(node => node.Status == "up");
         var detail = $"{up} of {nodes.Length} nodes are up";
         return up == 0 ? NoResponse("cluster", detail) with { Code = "not-joined" }
-            : nodes.Any(NodeChecks.IsUnreachableOrDown) ? new Finding("cluster", "nodes-away", Severity.Warning, detail, "")
+            : nodes.Any(NodeChecks.IsUnreachableOrDown)
+                ? new Finding("cluster", "nodes-away", Severity.Warning, detail, "")
             : Finding.Ok("cluster", detail);
     }
 
     // A pause is not a fault, but it explains why nothing runs.
-    public static Finding CheckScheduler(ClusterView cluster) => Finding.Ok("scheduler", $"{cluster.SchedulerNode} is the active scheduler, term {cluster.Term}"
-        + (cluster.Pauses.IsEmpty ? "" : "; paused: " + string.Join(", ", cluster.Pauses.Select(pause => pause.ScopeDescription))));
+    public static Finding CheckScheduler(ClusterView cluster) =>
+        Finding.Ok(
+            "scheduler",
+            $"{cluster.SchedulerNode} is the active scheduler, term {cluster.Term}"
+                + (
+                    cluster.Pauses.IsEmpty
+                        ? ""
+                        : "; paused: " + string.Join(", ", cluster.Pauses.Select(pause => pause.ScopeDescription))
+                )
+        );
 
-    public static Finding CheckJournal(ClusterView cluster) => cluster.PartitionsDown == 0
-        ? Finding.Ok("journal", $"All {cluster.Partitions} partitions can write")
-        : NoResponse("journal", $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. Armed attempts still run, "
-            + "but their jobs make no other progress") with { Code = "journal-down" };
+    public static Finding CheckJournal(ClusterView cluster) =>
+        cluster.PartitionsDown == 0
+            ? Finding.Ok("journal", $"All {cluster.Partitions} partitions can write")
+            : NoResponse(
+                "journal",
+                $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. Armed attempts still run, "
+                    + "but their jobs make no other progress"
+            ) with
+            {
+                Code = "journal-down",
+            };
 
     public static Finding CheckStoreHealth(StoreStatus store)
     {
-        if (store.IsHealthy) return Finding.Ok("store", store.Description);
+        if (store.IsHealthy)
+            return Finding.Ok("store", store.Description);
         var severity = store.IsCritical ? Severity.Critical : Severity.Warning;
         return new("store", "store-unhealthy", severity, store.Description, store.Remedy);
     }
 
-    public static Finding UnknownFormat(string why) => new(
-        "format", "store-unreachable", Severity.Warning, $"The store {why}, so its format is unknown", $"{StoreRemedy} and this node's connection to it.");
+    public static Finding UnknownFormat(string why) =>
+        new(
+            "format",
+            "store-unreachable",
+            Severity.Warning,
+            $"The store {why}, so its format is unknown",
+            $"{StoreRemedy} and this node's connection to it."
+        );
 
     public static Finding CheckHistory(ImmutableArray<HistoryHealth> found)
     {
-        if (found.IsEmpty) return Warning("history-unreachable", "No history writer is responding");
+        if (found.IsEmpty)
+            return Warning("history-unreachable", "No history writer is responding");
         if (found.FirstOrDefault(one => one.Failing is not null) is { } failing)
-            return Warning("history-failing", $"History writes have been failing since {failing.Since:u}. {failing.Failing}");
+            return Warning(
+                "history-failing",
+                $"History writes have been failing since {failing.Since:u}. {failing.Failing}"
+            );
 
-        // Show all warnings: a rejected record or an eviction is reported for a long time, and must not hide a later problem.
+        // Show all warnings: a rejected record or an eviction is reported for a long time, and must not hide a later
+        // problem.
         string[] warnings =
         [
             .. First(one => one.CleanupFailure),
-            .. First(one => one.Refused > 0 ? $"The store rejected {found.Sum(each => each.Refused)} records. Latest error: {one.LatestRefusal}" : ""),
+            .. First(one =>
+                one.Refused > 0
+                    ? $"The store rejected {found.Sum(each => each.Refused)} records. Latest error: {one.LatestRefusal}"
+                    : ""
+            ),
             .. First(one => one.LowSpace),
             .. First(one => one.Eviction),
         ];
@@ -64,36 +104,75 @@ internal static class ClusterChecks
             ? Finding.Ok("history", "Results are being recorded")
             : Warning("history-incomplete", warnings.Aggregate((a, b) => $"{a.TrimEnd('.')}. {b}"));
 
-        IEnumerable<string> First(Func<HistoryHealth, string> warning) => found.Select(warning).Where(text => text.Length > 0).Take(1);
+        IEnumerable<string> First(Func<HistoryHealth, string> warning) =>
+            found.Select(warning).Where(text => text.Length > 0).Take(1);
 
         static Finding Warning(string code, string cause) =>
-            new("history", code, Severity.Warning, cause, "Jobs still run, but their history may be incomplete. See docs/operate/history-retention.md.");
+            new(
+                "history",
+                code,
+                Severity.Warning,
+                cause,
+                "Jobs still run, but their history may be incomplete. See docs/operate/history-retention.md."
+            );
     }
 
-    public static Finding CheckSettings(ImmutableArray<NodeView> nodes) => nodes.Where(node => node.Disagreement is not null).ToList() is { Count: > 0 } differing
-        ? new Finding(
-            "settings", "settings-differ", Severity.Warning, string.Join("; ", differing.Select(node => $"node {node.Name}: {node.Disagreement}")),
-            "Use the same values for these settings on all nodes, and reload or restart the nodes that you change.")
-        : Finding.Ok("settings", "Cluster-wide settings match on all nodes");
+    public static Finding CheckSettings(ImmutableArray<NodeView> nodes) =>
+        nodes.Where(node => node.Disagreement is not null).ToList() is { Count: > 0 } differing
+            ? new Finding(
+                "settings",
+                "settings-differ",
+                Severity.Warning,
+                string.Join("; ", differing.Select(node => $"node {node.Name}: {node.Disagreement}")),
+                "Use the same values for these settings on all nodes, and reload or restart the nodes that you change."
+            )
+            : Finding.Ok("settings", "Cluster-wide settings match on all nodes");
 
     public static IEnumerable<Finding> CheckPauses(ClusterView cluster) =>
         from pause in cluster.Pauses
         where pause.Label is null
         select pause.By == ClusterFindings.RestorePauseAuthor
             ? ClusterFindings.UnfinishedRestore(pause.Reason)
-            : new Finding("pause", "all-paused", Severity.Warning, Describe(pause), "Run 'dcron cluster resume' to resume them.") { Since = pause.At };
+            : new Finding(
+                "pause",
+                "all-paused",
+                Severity.Warning,
+                Describe(pause),
+                "Run 'dcron cluster resume' to resume them."
+            )
+            {
+                Since = pause.At,
+            };
 
     public static IEnumerable<Finding> CheckAwaitedNodes(IEnumerable<AwaitedNode> nodes) =>
         from node in nodes
         let attempts = node.Attempts == 1 ? "1 attempt is" : $"{node.Attempts} attempts are"
         select new Finding(
-            "awaited", "node-awaited", Severity.Warning, $"{node.Name} is away, and {attempts} awaited until {Instants.Text(node.Until)}",
-            $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it.")
-            .ForNodes(node.Name);
+            "awaited",
+            "node-awaited",
+            Severity.Warning,
+            $"{node.Name} is away, and {attempts} awaited until {Instants.Text(node.Until)}",
+            $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it."
+        ).ForNodes(node.Name);
 
-    public static IEnumerable<Finding> CheckStalls(ClusterView cluster) => cluster.Stalls is { } stalls
-        ? stalls.Select(stall => new Finding("work", stall.Cause, Severity.Critical, stall.Summary, stall.Remedy) { Since = stall.Since }.ForNodes(stall.Node))
-        : [new Finding("work", "stalls-unknown", Severity.Warning, "stalls are not detected by the release of the active scheduler", "Upgrade all nodes.")];
+    public static IEnumerable<Finding> CheckStalls(ClusterView cluster) =>
+        cluster.Stalls is { } stalls
+            ? stalls.Select(stall =>
+                new Finding("work", stall.Cause, Severity.Critical, stall.Summary, stall.Remedy)
+                {
+                    Since = stall.Since,
+                }.ForNodes(stall.Node)
+            )
+            :
+            [
+                new Finding(
+                    "work",
+                    "stalls-unknown",
+                    Severity.Warning,
+                    "stalls are not detected by the release of the active scheduler",
+                    "Upgrade all nodes."
+                ),
+            ];
 
     private static string Describe(PauseRule pause)
     {

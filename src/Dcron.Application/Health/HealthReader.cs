@@ -10,45 +10,62 @@ using Dcron.Core.Health;
 
 namespace Dcron.Application.Health;
 
-/// <summary>Runs the health checks and returns their findings. A check that gets no response also yields a finding.</summary>
+/// <summary>
+/// Runs the health checks and returns their findings. A check that gets no response also yields a finding.
+/// </summary>
 public sealed class HealthReader(
-    CallerViews views, [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, IAlertClient alerts, ChannelList channels,
-    IServiceProvider services, TimeProvider clock)
+    CallerViews views,
+    [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs,
+    IAlertClient alerts,
+    ChannelList channels,
+    IServiceProvider services,
+    TimeProvider clock
+)
 {
     // Most probe clients time out if a response takes longer.
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>All findings that the caller may see.</summary>
-    public Task<HealthReport> ReadAsync(Caller caller, CancellationToken cancel) => ReadAsync(caller, ReportTimeout, isProbe: false, cancel);
+    public Task<HealthReport> ReadAsync(Caller caller, CancellationToken cancel) =>
+        ReadAsync(caller, ReportTimeout, isProbe: false, cancel);
 
     /// <summary>Runs only the cheap checks. The job findings cover only jobs that are not running.</summary>
-    public Task<HealthReport> ProbeAsync(CancellationToken cancel) => ReadAsync(Caller.Anonymous, ProbeTimeout, isProbe: true, cancel);
+    public Task<HealthReport> ProbeAsync(CancellationToken cancel) =>
+        ReadAsync(Caller.Anonymous, ProbeTimeout, isProbe: true, cancel);
 
     private async Task<HealthReport> ReadAsync(Caller caller, TimeSpan timeout, bool isProbe, CancellationToken cancel)
     {
         using var timer = new CancellationTokenSource(timeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancel);
         var view = views.GetView(caller);
-var stop = either.Token;
+        var stop = either.Token;
         var nodes = view.Client.ListNodesAsync(stop);
-var cluster = view.Client.ShowClusterAsync(stop);
+        var cluster = view.Client.ShowClusterAsync(stop);
         List<Task<IEnumerable<Finding>>> checks =
         [
             RunCheckAsync("cluster", async () => [ClusterChecks.CheckMembership(await nodes)]),
             RunCheckAsync("scheduler", async () => [ClusterChecks.CheckScheduler(await cluster)]),
             RunCheckAsync("journal", async () => [ClusterChecks.CheckJournal(await cluster)]),
-            RunCheckAsync("history", async () => [ClusterChecks.CheckHistory(await view.Client.CheckHistoryAsync(stop))]),
+            RunCheckAsync("history", async () =>
+                [ClusterChecks.CheckHistory(await view.Client.CheckHistoryAsync(stop))]
+            ),
             RunCheckAsync("settings", async () => [ClusterChecks.CheckSettings(await nodes)]),
             ReadStoreAsync(timeout / 4, cancel),
         ];
-        if (services.GetService<NodeCrontabs>() is { } crontabs) checks.Add(Task.FromResult(NodeChecks.CheckCrontabs(crontabs, caller.IsLimitedToLabels)));
+        if (services.GetService<NodeCrontabs>() is { } crontabs)
+            checks.Add(Task.FromResult(NodeChecks.CheckCrontabs(crontabs, caller.IsLimitedToLabels)));
         await ((Task)cluster).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var shown = cluster.IsCompletedSuccessfully ? await cluster : null;
-        if (!isProbe) checks.Add(RunCheckAsync("nodes", async () => NodeChecks.CheckNodes(await nodes, shown?.List, clock.GetUtcNow())));
-        if (shown is not null) checks.Add(isProbe ? Task.FromResult(ProbeWork(shown)) : ReadWorkAsync(shown));
+        if (!isProbe)
+            checks.Add(
+                RunCheckAsync("nodes", async () => NodeChecks.CheckNodes(await nodes, shown?.List, clock.GetUtcNow()))
+            );
+        if (shown is not null)
+            checks.Add(isProbe ? Task.FromResult(ProbeWork(shown)) : ReadWorkAsync(shown));
         var firing = 0;
-        if (shown is not null && !isProbe) checks.AddRange(RunCheckAsync("alerts", ReadAlertsAsync), RunCheckAsync("channels", ReadChannelsAsync));
+        if (shown is not null && !isProbe)
+            checks.AddRange(RunCheckAsync("alerts", ReadAlertsAsync), RunCheckAsync("channels", ReadChannelsAsync));
         return new HealthReport([.. (await Task.WhenAll(checks)).SelectMany(found => found)]) { FiringAlerts = firing };
 
         async Task<IEnumerable<Finding>> ReadWorkAsync(ClusterView known)
@@ -56,19 +73,30 @@ var cluster = view.Client.ShowClusterAsync(stop);
             var jobs = await RunCheckAsync("work", async () =>
             {
                 var model = await view.Jobs.FreshAsync(stop);
-                if (model.StaleSince is { } since) throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Text(since)}");
+                if (model.StaleSince is { } since)
+                    throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Text(since)}");
                 var all = allJobs.Cached;
-                var found = JobChecks.CheckJobs(model.Jobs, view.Warner.CreateBlockers(known.Members), job => all.Find(job) is not null);
+                var found = JobChecks.CheckJobs(model.Jobs, view.Warner.CreateBlockers(known.Members), job =>
+                    all.Find(job) is not null
+                );
                 return JobChecks.WithPassed([.. ClusterChecks.CheckAwaitedNodes(model.AwaitedNodes), .. found]);
             });
             var stalls = ClusterChecks.CheckStalls(known).ToList();
-            return [.. ClusterChecks.CheckPauses(known), .. stalls, .. jobs.Where(one => stalls.Count == 0 || one is not { Check: "work", Severity: Severity.Ok })];
+            return
+            [
+                .. ClusterChecks.CheckPauses(known),
+                .. stalls,
+                .. jobs.Where(one => stalls.Count == 0 || one is not { Check: "work", Severity: Severity.Ok }),
+            ];
         }
 
         async Task<IEnumerable<Finding>> ReadAlertsAsync() =>
-            JobChecks.CheckAlerts(firing = (await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), stop)).OpenCount);
+            JobChecks.CheckAlerts(
+                firing = (await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), stop)).OpenCount
+            );
 
-        async Task<IEnumerable<Finding>> ReadChannelsAsync() => caller.HasRight(Right.SeeAll) ? JobChecks.CheckChannels(await channels.ReadAsync(stop)) : [];
+        async Task<IEnumerable<Finding>> ReadChannelsAsync() =>
+            caller.HasRight(Right.SeeAll) ? JobChecks.CheckChannels(await channels.ReadAsync(stop)) : [];
 
         async Task<IEnumerable<Finding>> RunCheckAsync(string name, Func<Task<IEnumerable<Finding>>> read)
         {
@@ -78,7 +106,10 @@ var cluster = view.Client.ShowClusterAsync(stop);
             }
             catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
             {
-                var finding = ClusterChecks.NoResponse(name, e is OperationCanceledException ? $"No response within {timeout.TotalSeconds} s" : e.Message);
+                var finding = ClusterChecks.NoResponse(
+                    name,
+                    e is OperationCanceledException ? $"No response within {timeout.TotalSeconds} s" : e.Message
+                );
                 return [name is "alerts" or "channels" ? finding with { Severity = Severity.Warning } : finding];
             }
         }
@@ -86,23 +117,42 @@ var cluster = view.Client.ShowClusterAsync(stop);
 
     private IEnumerable<Finding> ProbeWork(ClusterView cluster)
     {
-        if (cluster.Stalls is null) return [];
-        var stopped = allJobs.Cached.Jobs.Where(job => job.Problem is not null).Select(job => JobFindings.Evaluate(job, null)?.Finding).OfType<Finding>();
-        return JobChecks.WithPassed([.. ClusterChecks.CheckStalls(cluster), .. JobFindings.LimitPerCode(stopped.Select(one => one with { Check = "work" }))], checks: 1);
+        if (cluster.Stalls is null)
+            return [];
+        var stopped = allJobs
+            .Cached.Jobs.Where(job => job.Problem is not null)
+            .Select(job => JobFindings.Evaluate(job, null)?.Finding)
+            .OfType<Finding>();
+        return JobChecks.WithPassed(
+            [
+                .. ClusterChecks.CheckStalls(cluster),
+                .. JobFindings.LimitPerCode(stopped.Select(one => one with { Check = "work" })),
+            ],
+            checks: 1
+        );
     }
 
     // This read is the only check that touches the store, so it is how an idle cluster notices an outage.
     private async Task<IEnumerable<Finding>> ReadStoreAsync(TimeSpan timeout, CancellationToken cancel)
     {
-        List<Finding> found = services.GetService<StoreHealth>()?.Latest is { } store ? [ClusterChecks.CheckStoreHealth(store)] : [];
-        if (services.GetService<FormatGate>() is not { } gate) return found;
+        List<Finding> found = services.GetService<StoreHealth>()?.Latest is { } store
+            ? [ClusterChecks.CheckStoreHealth(store)]
+            : [];
+        if (services.GetService<FormatGate>() is not { } gate)
+            return found;
         try
         {
             return [.. found, Finding.Ok("format", await gate.DescribeAsync(cancel).WaitAsync(timeout, clock, cancel))];
         }
         catch (Exception e) when (e is StoreUnavailableException or TimeoutException or OperationCanceledException)
         {
-            return [.. found, ClusterChecks.UnknownFormat(e is StoreUnavailableException ? "is unreachable" : "did not respond in time")];
+            return
+            [
+                .. found,
+                ClusterChecks.UnknownFormat(
+                    e is StoreUnavailableException ? "is unreachable" : "did not respond in time"
+                ),
+            ];
         }
     }
 }

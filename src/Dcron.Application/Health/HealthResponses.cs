@@ -5,26 +5,46 @@ namespace Dcron.Application.Health;
 /// <summary>Maps findings to responses.</summary>
 public static class HealthResponses
 {
-    // Only these checks affect readiness. Other problems are repaired through the API, so it must stay in the load balancer.
+    // Only these checks affect readiness. Other problems are repaired through the API, so it must stay in the load
+    // balancer.
     private static readonly string[] ReadinessChecks = ["cluster", "scheduler", "journal", "cron"];
 
-    public static FindingsResponse ToResponse(this HealthReport report) => new(
-        report.Verdict, Release.Version, report.Severity == Severity.Critical ? ToResponse(report.Problems[0]) : null, [.. report.Findings.Select(ToResponse)]);
+    public static FindingsResponse ToResponse(this HealthReport report) =>
+        new(
+            report.Verdict,
+            Release.Version,
+            report.Severity == Severity.Critical ? ToResponse(report.Problems[0]) : null,
+            [.. report.Findings.Select(ToResponse)]
+        );
 
     public static FindingResponse ToResponse(this Finding finding) =>
-        new(finding.Check, finding.Code, finding.Severity.ToString().ToLowerInvariant(), finding.Subject, finding.Cause, finding.Remedy, finding.Since);
+        new(
+            finding.Check,
+            finding.Code,
+            finding.Severity.ToString().ToLowerInvariant(),
+            finding.Subject,
+            finding.Cause,
+            finding.Remedy,
+            finding.Since
+        );
 
-    /// <param name="hasDetails">False for an unauthenticated caller, such as a load balancer, which must not see names.</param>
+    /// <param name="hasDetails">False for an unauthenticated caller, such as a load balancer, which must not see
+    /// names.</param>
     public static HealthResponse ToReadiness(this HealthReport report, bool hasDetails)
     {
-        var checks = report.Findings.GroupBy(finding => finding.Check).ToDictionary(same => same.Key, same => ToCheck([.. same], hasDetails));
+        var checks = report
+            .Findings.GroupBy(finding => finding.Check)
+            .ToDictionary(same => same.Key, same => ToCheck([.. same], hasDetails));
         return new HealthResponse(checks.Values.Any(check => check.Status == "failed") ? "failed" : "ok", checks);
     }
 
     private static HealthCheckItem ToCheck(List<Finding> findings, bool hasDetails)
     {
         var worst = findings.MaxBy(finding => finding.Severity)!;
-        var detail = !hasDetails ? "" : worst is { Check: "work", IsProblem: true } ? SummarizeWork(findings) : worst.Cause;
+        var detail =
+            !hasDetails ? ""
+            : worst is { Check: "work", IsProblem: true } ? SummarizeWork(findings)
+            : worst.Cause;
         var isCritical = worst.Severity == Severity.Critical;
         return ReadinessChecks.Contains(worst.Check) || (worst.Code == "no-response" && isCritical)
             ? new HealthCheckItem(isCritical ? "failed" : "ok", detail, Critical: false)
@@ -32,9 +52,11 @@ public static class HealthResponses
     }
 
     // Names no jobs, because the caller may be label-restricted.
-    private static string SummarizeWork(List<Finding> work) => work.Where(one => one.Node is not null).Select(one => $"{one.Node} ({one.Code})").ToList() switch
-    {
-        [] => $"Jobs are not running: {string.Join(", ", work.Where(one => one.Job is not null).Select(one => one.Code).Distinct())}",
-        var stalls => $"Stalled: {NameList.Summarize(stalls)}",
-    };
+    private static string SummarizeWork(List<Finding> work) =>
+        work.Where(one => one.Node is not null).Select(one => $"{one.Node} ({one.Code})").ToList() switch
+        {
+            [] =>
+                $"Jobs are not running: {string.Join(", ", work.Where(one => one.Job is not null).Select(one => one.Code).Distinct())}",
+            var stalls => $"Stalled: {NameList.Summarize(stalls)}",
+        };
 }

@@ -12,22 +12,33 @@ internal static class JobChecks
         Finding.Ok("parents", "all upstream jobs exist"),
     ];
 
-    public static IEnumerable<Finding> CheckJobs(IReadOnlyList<JobView> jobs, JobBlockers blockers, Func<JobId, bool> exists)
+    public static IEnumerable<Finding> CheckJobs(
+        IReadOnlyList<JobView> jobs,
+        JobBlockers blockers,
+        Func<JobId, bool> exists
+    )
     {
         var failing = JobsHealth.Evaluate(jobs, blockers).Failing.Select(job => job.Finding);
         // A missing upstream job does not block a job that is paused, or that runs after any one of several jobs.
-        var lost = from job in jobs
-                   let missing = MissingParentRules.Find(job.Definition, exists)
-                   where !missing.IsEmpty && blockers.Find(job)?.Reason != MissReason.UpstreamMissing
-                   select Advice(job, "parents", MissReason.UpstreamMissing.Code(), $"upstream job not found: {string.Join(", ", missing)}") with
-                   {
-                       Remedy = MissReason.UpstreamMissing.Remedy(""),
-                   };
+        var lost =
+            from job in jobs
+            let missing = MissingParentRules.Find(job.Definition, exists)
+            where !missing.IsEmpty && blockers.Find(job)?.Reason != MissReason.UpstreamMissing
+            select Advice(
+                job,
+                "parents",
+                MissReason.UpstreamMissing.Code(),
+                $"upstream job not found: {string.Join(", ", missing)}"
+            ) with
+            {
+                Remedy = MissReason.UpstreamMissing.Remedy(""),
+            };
         // Only advice: such a schedule may be intended, and must not keep the cluster degraded.
-        var schedules = from job in jobs
-                        where job.Definition.Crontab is null
-                        from warning in ScheduleWarnings(job).Take(1)
-                        select Advice(job, "schedules", "schedule-suspect", warning);
+        var schedules =
+            from job in jobs
+            where job.Definition.Crontab is null
+            from warning in ScheduleWarnings(job).Take(1)
+            select Advice(job, "schedules", "schedule-suspect", warning);
         return JobFindings.LimitPerCode(failing.Concat(lost).Concat(schedules));
     }
 
@@ -36,7 +47,18 @@ internal static class JobChecks
         found.Concat(Passed.Take(checks).Where(passed => !found.Exists(one => one.Check == passed.Check)));
 
     public static IEnumerable<Finding> CheckAlerts(int firing) =>
-        firing == 0 ? [] : [new Finding("alerts", "alerts-firing", Severity.Warning, $"{firing} firing", "Run 'dcron alert status' to list them.")];
+        firing == 0
+            ? []
+            :
+            [
+                new Finding(
+                    "alerts",
+                    "alerts-firing",
+                    Severity.Warning,
+                    $"{firing} firing",
+                    "Run 'dcron alert status' to list them."
+                ),
+            ];
 
     public static IEnumerable<Finding> CheckChannels(IReadOnlyList<ChannelInfo> channels)
     {
@@ -44,25 +66,48 @@ internal static class JobChecks
         var count = channels.Count(channel => channel.Type != "letter");
         if (count == 0)
         {
-            findings.Add(new Finding(
-                "channels", "no-channel", Severity.Advice, "there is no notification channel, so nobody is notified when a job fails",
-                "Add one on the Alerts page of the web UI, or with 'dcron alert channel set NAME type=slack --ask url'."));
+            findings.Add(
+                new Finding(
+                    "channels",
+                    "no-channel",
+                    Severity.Advice,
+                    "there is no notification channel, so nobody is notified when a job fails",
+                    "Add one on the Alerts page of the web UI, or with 'dcron alert channel set NAME type=slack --ask url'."
+                )
+            );
         }
 
-        return findings.Count > 0 ? findings : [Finding.Ok("channels", count == 1 ? "1 notification channel" : $"{count} notification channels")];
+        return findings.Count > 0
+            ? findings
+            : [Finding.Ok("channels", count == 1 ? "1 notification channel" : $"{count} notification channels")];
     }
 
-    private static Finding ToFinding(ChannelInfo channel) => (channel.Status == ChannelStatus.Failing
-        ? new Finding(
-            "channels", "channel-failing", Severity.Warning, $"{channel.Name} is failing, because {channel.Problem}",
-            $"Correct the channel or its receiver, and run 'dcron alert channel test {channel.Name}'.")
-        : new Finding("channels", "channel-broken", Severity.Warning, $"{channel.Name} cannot send: {channel.Problem}", "")) with
-    {
-        Subject = $"channel/{channel.Name}",
-    };
+    private static Finding ToFinding(ChannelInfo channel) =>
+        (
+            channel.Status == ChannelStatus.Failing
+                ? new Finding(
+                    "channels",
+                    "channel-failing",
+                    Severity.Warning,
+                    $"{channel.Name} is failing, because {channel.Problem}",
+                    $"Correct the channel or its receiver, and run 'dcron alert channel test {channel.Name}'."
+                )
+                : new Finding(
+                    "channels",
+                    "channel-broken",
+                    Severity.Warning,
+                    $"{channel.Name} cannot send: {channel.Problem}",
+                    ""
+                )
+        ) with
+        {
+            Subject = $"channel/{channel.Name}",
+        };
 
     private static IEnumerable<string> ScheduleWarnings(JobView job) =>
-        JobWarnings.ForSchedule(job.Definition.Schedule).Concat(OneOffs.Warnings(job.Definition.Schedule, job, job.UpdatedAt));
+        JobWarnings
+            .ForSchedule(job.Definition.Schedule)
+            .Concat(OneOffs.Warnings(job.Definition.Schedule, job, job.UpdatedAt));
 
     private static Finding Advice(JobView job, string check, string code, string cause) =>
         new Finding(check, code, Severity.Advice, cause, "").ForJob(job.Definition.Name);

@@ -10,12 +10,23 @@ internal static class NodeChecks
     private const int DownedWarningHours = 24;
 
     /// <summary>Checks the crontabs of the responding node.</summary>
-    /// <param name="hidesCause">Set for label-restricted callers, because crontab problems name every team's files.</param>
+    /// <param name="hidesCause">Set for label-restricted callers, because crontab problems name every team's
+    /// files.</param>
     public static IEnumerable<Finding> CheckCrontabs(NodeCrontabs crontabs, bool hidesCause)
     {
         if (crontabs.WhyNoLineRuns is { } why)
-            return [new("cron", "no-valid-line", Severity.Critical, $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}", "Correct the file.")];
-        if (crontabs.Settings.File is not null) return [];
+            return
+            [
+                new(
+                    "cron",
+                    "no-valid-line",
+                    Severity.Critical,
+                    $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}",
+                    "Correct the file."
+                ),
+            ];
+        if (crontabs.Settings.File is not null)
+            return [];
 
         var behavior = $"This node runs crontabs as {crontabs.Settings.Flavor.Title} does";
         if (crontabs.Settings.SuggestedFlavor is { } own)
@@ -24,9 +35,19 @@ internal static class NodeChecks
             return [new("cron", "cron-flavor", Severity.Advice, $"{behavior}, but its system has {own.Title}", remedy)];
         }
 
-        if (crontabs.Misnamed is [] || hidesCause) return [Finding.Ok("cron", behavior)];
+        if (crontabs.Misnamed is [] || hidesCause)
+            return [Finding.Ok("cron", behavior)];
         var skipped = $"{behavior}, and so skips {string.Join(", ", crontabs.Misnamed)}";
-        return [new("cron", "file-skipped", Severity.Advice, skipped, "To run a file, use only letters, digits, '_' and '-' in its name.")];
+        return
+        [
+            new(
+                "cron",
+                "file-skipped",
+                Severity.Advice,
+                skipped,
+                "To run a file, use only letters, digits, '_' and '-' in its name."
+            ),
+        ];
     }
 
     public static bool IsUnreachableOrDown(NodeView node) => node.Status is "unreachable" or "down";
@@ -35,61 +56,116 @@ internal static class NodeChecks
     public static IEnumerable<Finding> CheckNodes(ImmutableArray<NodeView> all, MemberList? list, DateTimeOffset now)
     {
         List<NodeView> nodes = [.. all];
-        var members = CheckMembers(nodes) ?? CheckDowned(nodes, list, now) ?? Finding.Ok("nodes", $"{nodes.Count} of {nodes.Count} reachable");
-        return [members, CheckClocks(nodes), CheckVersions(nodes), .. CheckReportedProblems(nodes), .. GetAdvice(nodes)];
+        var members = CheckMembers(nodes)
+            ?? CheckDowned(nodes, list, now)
+            ?? Finding.Ok("nodes", $"{nodes.Count} of {nodes.Count} reachable");
+        return
+        [
+            members,
+            CheckClocks(nodes),
+            CheckVersions(nodes),
+            .. CheckReportedProblems(nodes),
+            .. GetAdvice(nodes),
+        ];
     }
 
     private static Finding? CheckMembers(List<NodeView> nodes)
     {
         if (nodes.FindAll(IsUnreachableOrDown) is { Count: > 0 } away)
-            return Warning("nodes", "node-unreachable", away, names => $"{names} cannot be reached", "Restart them, or check the network between the nodes.");
+            return Warning(
+                "nodes",
+                "node-unreachable",
+                away,
+                names => $"{names} cannot be reached",
+                "Restart them, or check the network between the nodes."
+            );
         return nodes.Exists(IsExecutor) ? null : ClusterFindings.NoExecutor;
     }
 
-    // A failed node disappears from the members once it is downed, so only the membership table shows that it is missing.
+    // A failed node disappears from the members once it is downed, so only the membership table shows that it is
+    // missing.
     private static Finding? CheckDowned(List<NodeView> nodes, MemberList? list, DateTimeOffset now)
     {
-        var changes = (list?.Changes ?? []).SelectMany(change => change.Nodes, (change, node) => (node.Name, Change: change));
+        var changes = (list?.Changes ?? []).SelectMany(
+            change => change.Nodes,
+            (change, node) => (node.Name, Change: change)
+        );
         List<string> missing =
         [
             .. from ofNode in changes.GroupBy(one => one.Name, one => one.Change)
-               let last = ofNode.Last()
-               where last is { Kind: ListChangeKind.TakenOut, Why: ListChange.CrashedReason or ListChange.LostContactReason }
-               where now - last.At < TimeSpan.FromHours(DownedWarningHours) && !nodes.Exists(node => node.Name == ofNode.Key)
-               select ofNode.Key,
+            let last = ofNode.Last()
+            where
+                last is { Kind: ListChangeKind.TakenOut, Why: ListChange.CrashedReason or ListChange.LostContactReason }
+            where
+                now - last.At < TimeSpan.FromHours(DownedWarningHours) && !nodes.Exists(node => node.Name == ofNode.Key)
+            select ofNode.Key,
         ];
-        return missing.Count == 0 ? null : new Finding(
-            "nodes", "node-downed", Severity.Warning, $"downed after a failure and still missing: {NameList.Summarize(missing)}",
-            $"Run 'dcron cluster status' for the cause, then restart dcrond there. Otherwise, this warning expires after {DownedWarningHours} hours.")
-            .ForNodes(missing);
+        return missing.Count == 0
+            ? null
+            : new Finding(
+                "nodes",
+                "node-downed",
+                Severity.Warning,
+                $"downed after a failure and still missing: {NameList.Summarize(missing)}",
+                $"Run 'dcron cluster status' for the cause, then restart dcrond there. Otherwise, this warning expires after {DownedWarningHours} hours."
+            ).ForNodes(missing);
     }
 
     private static Finding CheckClocks(List<NodeView> nodes)
     {
         if (nodes.FindAll(node => node.ClockOffset?.Duration() > NodeView.MaxClockOffset) is { Count: > 0 } wrong)
         {
-            var each = string.Join("; ", wrong.Select(node => $"{node.Name} is off by {(long)node.ClockOffset!.Value.TotalMilliseconds}ms"));
-            return Warning("clocks", "clock-skew", wrong, _ => each, "Synchronize the clocks with NTP. Each node starts jobs by its own clock.");
+            var each = string.Join(
+                "; ",
+                wrong.Select(node => $"{node.Name} is off by {(long)node.ClockOffset!.Value.TotalMilliseconds}ms")
+            );
+            return Warning(
+                "clocks",
+                "clock-skew",
+                wrong,
+                _ => each,
+                "Synchronize the clocks with NTP. Each node starts jobs by its own clock."
+            );
         }
 
-        // Only executors report their time, once they have found the scheduler's node. A single node cannot have clock skew.
-        const string remedy = "A new node is measured within seconds. If this persists, check that the node is reachable.";
-        return nodes.FindAll(node => nodes.Count > 1 && IsExecutor(node) && node.ClockOffset is null) is { Count: > 0 } unknown
+        // Only executors report their time, once they have found the scheduler's node. A single node cannot have clock
+        // skew.
+        const string remedy =
+            "A new node is measured within seconds. If this persists, check that the node is reachable.";
+        return
+            nodes.FindAll(node => nodes.Count > 1 && IsExecutor(node) && node.ClockOffset is null)
+                is { Count: > 0 } unknown
             ? Warning("clocks", "clock-unknown", unknown, names => $"not measured on {names}", remedy)
             : Finding.Ok("clocks", "all executor clocks agree within half a second");
     }
 
     private static Finding CheckVersions(List<NodeView> nodes)
     {
-        var versions = nodes.Where(node => node.Version is not null).GroupBy(node => node.Version!).OrderBy(same => same.Key, StringComparer.Ordinal).ToList();
-        if (versions.Count <= 1) return Finding.Ok("versions", $"{versions.FirstOrDefault()?.Key ?? Release.Version} on all nodes");
+        var versions = nodes
+            .Where(node => node.Version is not null)
+            .GroupBy(node => node.Version!)
+            .OrderBy(same => same.Key, StringComparer.Ordinal)
+            .ToList();
+        if (versions.Count <= 1)
+            return Finding.Ok("versions", $"{versions.FirstOrDefault()?.Key ?? Release.Version} on all nodes");
         var each = string.Join("; ", versions.Select(same => $"{same.Key} on {NameList.Summarize(NamesOf(same))}"));
-        return new("versions", "versions-differ", Severity.Warning, each, "This is expected during an upgrade. Otherwise, upgrade the remaining nodes.");
+        return new(
+            "versions",
+            "versions-differ",
+            Severity.Warning,
+            each,
+            "This is expected during an upgrade. Otherwise, upgrade the remaining nodes."
+        );
     }
 
     // Reports every problem key, including unknown ones from a later release.
     private static IEnumerable<Finding> CheckReportedProblems(List<NodeView> nodes) =>
-        nodes.SelectMany(node => node.Problems.Keys).Distinct().SelectMany(check => DescribeReportedProblem(check, nodes.FindAll(node => node.Problems.ContainsKey(check))));
+        nodes
+            .SelectMany(node => node.Problems.Keys)
+            .Distinct()
+            .SelectMany(check =>
+                DescribeReportedProblem(check, nodes.FindAll(node => node.Problems.ContainsKey(check)))
+            );
 
     private static IEnumerable<Finding> DescribeReportedProblem(string check, List<NodeView> affected)
     {
@@ -98,14 +174,29 @@ internal static class NodeChecks
         {
             // A node with a security problem still runs work, so this is only advice.
             var severity = check == NodeProblems.Security ? Severity.Advice : Severity.Warning;
-            return from same in NodeProblems.ByProblem(affected.Select(node => (node.Name, (string?)node.Problems[check])))
-                   select new Finding(check, $"{check}-problem", severity, $"on {NameList.Summarize([.. same])}: {same.Key}", "").ForNodes([.. same]);
+            return from same in NodeProblems.ByProblem(
+                    affected.Select(node => (node.Name, (string?)node.Problems[check]))
+                )
+                select new Finding(
+                    check,
+                    $"{check}-problem",
+                    severity,
+                    $"on {NameList.Summarize([.. same])}: {same.Key}",
+                    ""
+                ).ForNodes([.. same]);
         }
 
         if (check == NodeProblems.NameClash)
         {
-            return affected.Select(node => Warning(
-                check, "name-clash", [node], name => $"a second machine uses the node name {name}, as a clone of it would", node.Problems[check]));
+            return affected.Select(node =>
+                Warning(
+                    check,
+                    "name-clash",
+                    [node],
+                    name => $"a second machine uses the node name {name}, as a clone of it would",
+                    node.Problems[check]
+                )
+            );
         }
 
         var summary = check switch
@@ -124,20 +215,42 @@ internal static class NodeChecks
         if (nodes.FindAll(node => node.InheritsAllVariables) is { Count: > 0 } open)
         {
             yield return Warning(
-                "environment", "environment-inherited", open, names => $"jobs on {names} inherit the node's environment, including any passwords in it",
-                "List the variables that they need in dcron.executor.inherit-environment.") with { Severity = Severity.Advice };
+                "environment",
+                "environment-inherited",
+                open,
+                names => $"jobs on {names} inherit the node's environment, including any passwords in it",
+                "List the variables that they need in dcron.executor.inherit-environment."
+            ) with
+            {
+                Severity = Severity.Advice,
+            };
         }
 
         if (nodes.FindAll(node => node.CouldAdopt) is { Count: > 0 } exposed)
         {
             yield return Warning(
-                "adoption", "adoption-off", exposed, names => $"running commands on {names} lose their results when the node crashes or restarts",
-                "Set dcron.executor.orphans = adopt there, and restart the node.") with { Severity = Severity.Advice };
+                "adoption",
+                "adoption-off",
+                exposed,
+                names => $"running commands on {names} lose their results when the node crashes or restarts",
+                "Set dcron.executor.orphans = adopt there, and restart the node."
+            ) with
+            {
+                Severity = Severity.Advice,
+            };
         }
     }
 
-    private static Finding Warning(string check, string code, List<NodeView> nodes, Func<string, string> cause, string remedy) =>
-        new Finding(check, code, Severity.Warning, cause(NameList.Summarize(NamesOf(nodes))), remedy).ForNodes(NamesOf(nodes));
+    private static Finding Warning(
+        string check,
+        string code,
+        List<NodeView> nodes,
+        Func<string, string> cause,
+        string remedy
+    ) =>
+        new Finding(check, code, Severity.Warning, cause(NameList.Summarize(NamesOf(nodes))), remedy).ForNodes(
+            NamesOf(nodes)
+        );
 
     private static bool IsExecutor(NodeView node) => node.Roles.Contains(NodeRoles.Executor);
 

@@ -2,7 +2,9 @@ using Dcron.Application.Alerts;
 
 namespace Dcron.Application.Health;
 
-/// <summary>Reports why a node runs only its per-node crontab lines, as findings and as an outage. Thread-safe.</summary>
+/// <summary>
+/// Reports why a node runs only its per-node crontab lines, as findings and as an outage. Thread-safe.
+/// </summary>
 public sealed class StandaloneStatus(string node) : IOutageProbe
 {
     private const string RetryNotice = "Plain crontab lines keep running, and the node retries at least once a minute.";
@@ -13,7 +15,8 @@ public sealed class StandaloneStatus(string node) : IOutageProbe
     public bool IsNotifyingNode => true;
 
     /// <param name="code">The exit code that a node without crontabs would have used.</param>
-    public void SetFailure(NodeExitCode code, string cause) => latest = new(code, NodeProblems.Shorten(Redaction.HideInText(cause)));
+    public void SetFailure(NodeExitCode code, string cause) =>
+        latest = new(code, NodeProblems.Shorten(Redaction.HideInText(cause)));
 
     /// <param name="hasDetails">False for an unauthenticated caller, who learns only the kind of failure.</param>
     public HealthReport Report(bool hasDetails)
@@ -28,8 +31,15 @@ public sealed class StandaloneStatus(string node) : IOutageProbe
         var remedy = hasDetails
             ? $"Fix the cause, and restart the node if you change the address of a port or store. {RetryNotice}"
             : $"Read the cause in the node's log (journalctl -u dcrond), because it cannot verify your credentials now. {RetryNotice}";
-        var root = new Finding("scheduler", name, Severity.Critical, hasDetails ? Describe(cause) : $"This node {summary}, so it runs no cluster jobs", remedy);
-        if (hasDetails) root = root.ForNodes(node);
+        var root = new Finding(
+            "scheduler",
+            name,
+            Severity.Critical,
+            hasDetails ? Describe(cause) : $"This node {summary}, so it runs no cluster jobs",
+            remedy
+        );
+        if (hasDetails)
+            root = root.ForNodes(node);
         var effect = root with { Code = "not-joined", Cause = "This node has not joined its cluster", Remedy = "" };
         return new HealthReport(code == NodeExitCode.Store ? [root with { Check = "store" }, effect] : [root]);
     }
@@ -37,7 +47,12 @@ public sealed class StandaloneStatus(string node) : IOutageProbe
     public Task<Outage> CheckAsync(CancellationToken cancel)
     {
         var (code, cause) = latest;
-        return Task.FromResult(new Outage(Describe(cause), code == NodeExitCode.Store ? Describe(cause) : null, null) { IsConfirmed = true });
+        return Task.FromResult(
+            new Outage(Describe(cause), code == NodeExitCode.Store ? Describe(cause) : null, null)
+            {
+                IsConfirmed = true,
+            }
+        );
     }
 
     private string Describe(string cause) => $"Node {node} runs only its plain crontab lines. {cause}";

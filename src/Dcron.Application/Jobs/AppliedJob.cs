@@ -4,7 +4,13 @@ namespace Dcron.Application.Jobs;
 /// <param name="Item">The 1-based position in the request, or null for a pruned job.</param>
 /// <param name="Result">One of <see cref="ResultNames"/>.</param>
 /// <param name="Problems">Why the document was rejected. Empty if it was applied.</param>
-public sealed record AppliedJob(int? Item, string Job, string Result, IReadOnlyList<Problem> Problems, IReadOnlyList<string> Unreached)
+public sealed record AppliedJob(
+    int? Item,
+    string Job,
+    string Result,
+    IReadOnlyList<Problem> Problems,
+    IReadOnlyList<string> Unreached
+)
 {
     /// <summary>Problems that may keep the job or its dependent jobs from running as defined.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -14,18 +20,26 @@ public sealed record AppliedJob(int? Item, string Job, string Result, IReadOnlyL
 
     public static readonly string[] ResultNames = ["created", "changed", "unchanged", "deleted", "refused"];
 
-    public static AppliedJob Applied(int? item, JobId job, JobChange change, IReadOnlyList<string>? unreached = null) => new(item, job.Value, ToResultName(change), [], unreached ?? []);
+    public static AppliedJob Applied(int? item, JobId job, JobChange change, IReadOnlyList<string>? unreached = null) =>
+        new(item, job.Value, ToResultName(change), [], unreached ?? []);
 
-    public static AppliedJob Applied(int item, CalendarId calendar, JobChange change, IReadOnlyList<string> unreached) => new(item, "", ToResultName(change), [], unreached) { Calendar = calendar.Value };
+    public static AppliedJob Applied(
+        int item,
+        CalendarId calendar,
+        JobChange change,
+        IReadOnlyList<string> unreached
+    ) => new(item, "", ToResultName(change), [], unreached) { Calendar = calendar.Value };
 
-    public static AppliedJob Refused(int? item, string job, params IReadOnlyList<Problem> problems) => new(item, job, "refused", problems, []);
+    public static AppliedJob Refused(int? item, string job, params IReadOnlyList<Problem> problems) =>
+        new(item, job, "refused", problems, []);
 
-    private static string ToResultName(JobChange change) => change switch
-    {
-        JobChange.Created => "created",
-        JobChange.Updated => "changed",
-        JobChange.None => "unchanged",
-        JobChange.Deleted => "deleted",
-        _ => throw new ArgumentOutOfRangeException(nameof(change), change, "Unknown change type."),
-    };
+    private static string ToResultName(JobChange change) =>
+        change switch
+        {
+            JobChange.Created => "created",
+            JobChange.Updated => "changed",
+            JobChange.None => "unchanged",
+            JobChange.Deleted => "deleted",
+            _ => throw new ArgumentOutOfRangeException(nameof(change), change, "Unknown change type."),
+        };
 }

@@ -7,22 +7,44 @@ namespace Dcron.Application.Jobs;
 public sealed class BackfillService(GuardedClient client)
 {
     /// <summary>Finds the missing due times. The command includes as many as one backfill allows.</summary>
-    public async Task<(BackfillPlan Plan, JobCommand.Backfill Command)> PlanAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
+    public async Task<(BackfillPlan Plan, JobCommand.Backfill Command)> PlanAsync(
+        JobId job,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        CancellationToken cancel
+    )
     {
-        var definition = (await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)).Definition;
-        if (WatchedJobs.WhyNoRerun(definition) is { } why) throw RefusalException.FromReply(new JobReply.Refused(why));
+        var definition = (
+            await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)
+        ).Definition;
+        if (WatchedJobs.WhyNoRerun(definition) is { } why)
+            throw RefusalException.FromReply(new JobReply.Refused(why));
         var schedule = definition.Schedule;
         if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
         {
-            throw new RefusalException(ProblemKind.Refused, $"Job '{job}' has no due times of its own ({schedule.Text}), so there is nothing to backfill. "
-                + $"To run it manually, use dcron run {job} or POST /api/jobs/{job}/run.");
+            throw new RefusalException(
+                ProblemKind.Refused,
+                $"Job '{job}' has no due times of its own ({schedule.Text}), so there is nothing to backfill. "
+                    + $"To run it manually, use dcron run {job} or POST /api/jobs/{job}/run."
+            );
         }
 
         try
         {
             var plan = await client.PlanBackfillAsync(job, from, to, cancel) ?? throw RefusalException.NotFound(job);
             var due = plan.Missing[..Math.Min(plan.Missing.Length, Backfill.MaxDueTimes)];
-            return (plan, new JobCommand.Backfill(job, RunSuffix.Backfill(), plan.Revision, from, due.Length < plan.Missing.Length ? due[^1] : to, due, 1));
+            return (
+                plan,
+                new JobCommand.Backfill(
+                    job,
+                    RunSuffix.Backfill(),
+                    plan.Revision,
+                    from,
+                    due.Length < plan.Missing.Length ? due[^1] : to,
+                    due,
+                    1
+                )
+            );
         }
         catch (TooManyDueTimesException e)
         {
@@ -31,38 +53,71 @@ public sealed class BackfillService(GuardedClient client)
     }
 
     /// <summary>Runs all missing due times of a period, or none.</summary>
-    public async Task<BackfillPlan> BeginAsync(JobId job, DateTimeOffset from, DateTimeOffset to, int maxParallel, bool dryRun, CancellationToken cancel)
+    public async Task<BackfillPlan> BeginAsync(
+        JobId job,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        int maxParallel,
+        bool dryRun,
+        CancellationToken cancel
+    )
     {
         var (plan, command) = await PlanAsync(job, from, to, cancel);
         if (command.Due.Length < plan.Missing.Length)
         {
-            var limit = $"more than the limit of {Backfill.MaxDueTimes} per backfill; use an earlier time to run the first {Backfill.MaxDueTimes}";
-            throw RefusalException.Invalid(new Problem("to", $"leaves {plan.Missing.Length} due times to run, {limit}", Instants.Text(command.To)));
+            var limit =
+                $"more than the limit of {Backfill.MaxDueTimes} per backfill; use an earlier time to run the first {Backfill.MaxDueTimes}";
+            throw RefusalException.Invalid(
+                new Problem("to", $"leaves {plan.Missing.Length} due times to run, {limit}", Instants.Text(command.To))
+            );
         }
 
         // A dry run with an empty plan is not an error: clients use it to check that nothing is missing.
-        if (!dryRun || !command.Due.IsEmpty) await SendAsync(dryRun ? client.DryRun() : client, command with { MaxParallel = maxParallel }, plan, cancel);
+        if (!dryRun || !command.Due.IsEmpty)
+            await SendAsync(
+                dryRun ? client.DryRun() : client,
+                command with
+                {
+                    MaxParallel = maxParallel,
+                },
+                plan,
+                cancel
+            );
         return plan;
     }
 
-    /// <summary>Starts a backfill from an earlier <see cref="PlanAsync"/>, unless some of its due times have run since.</summary>
+    /// <summary>
+    /// Starts a backfill from an earlier <see cref="PlanAsync"/>, unless some of its due times have run since.
+    /// </summary>
     public async Task ConfirmAsync(JobCommand.Backfill command, CancellationToken cancel)
     {
         var (plan, _) = await PlanAsync(command.Job, command.From, command.To, cancel);
         if (command.Due.Except(plan.Missing).Any())
-            throw new RefusalException(ProblemKind.Refused,
-                "The backfill was not started because some of these due times are no longer missing. Preview it again.");
+            throw new RefusalException(
+                ProblemKind.Refused,
+                "The backfill was not started because some of these due times are no longer missing. Preview it again."
+            );
         await SendAsync(client, command, plan, cancel);
     }
 
-    private static async Task SendAsync(GuardedClient target, JobCommand.Backfill command, BackfillPlan plan, CancellationToken cancel)
+    private static async Task SendAsync(
+        GuardedClient target,
+        JobCommand.Backfill command,
+        BackfillPlan plan,
+        CancellationToken cancel
+    )
     {
         if (command.Due.IsEmpty)
         {
-            var why = $"{plan.Executed} already ran or are running, {plan.Pending} are pending, and {plan.Unknown} have an unknown outcome";
-            throw new RefusalException(ProblemKind.Refused, $"Job '{command.Job}' has no missing due times from {command.From:u} to {command.To:u}: {why}.");
+            var why =
+                $"{plan.Executed} already ran or are running, {plan.Pending} are pending, and {plan.Unknown} have an unknown outcome";
+            throw new RefusalException(
+                ProblemKind.Refused,
+                $"Job '{command.Job}' has no missing due times from {command.From:u} to {command.To:u}: {why}."
+            );
         }
 
-        if (await target.SendAsync(command, cancel) is not JobReply.Accepted and var reply) throw RefusalException.FromReply(reply);
+        if (await target.SendAsync(command, cancel) is not JobReply.Accepted and var reply)
+            throw RefusalException.FromReply(reply);
     }
 }

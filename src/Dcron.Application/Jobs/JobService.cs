@@ -13,7 +13,11 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     /// <summary>A rerun inherits the values of the execution that it replaces, unless it sets them.</summary>
     public async Task<JobReply> RunAsync(JobCommand.Run run, CancellationToken cancel)
     {
-        if (run.InPlaceOf is not { } id || id.Job != run.Job || await client.FindJobAsync(run.Job, cancel) is not { } job)
+        if (
+            run.InPlaceOf is not { } id
+            || id.Job != run.Job
+            || await client.FindJobAsync(run.Job, cancel) is not { } job
+        )
             return await client.SendAsync(run, cancel);
 
         var replaced = await client.FindExecutionAsync(id, cancel);
@@ -29,17 +33,25 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     public ChangeRun RunAll(IReadOnlyList<JobId> jobs, string by)
     {
         var suffix = RunSuffix.Manual();
-        return ChangeRun.Start(jobs, job => job.Value, job => client.SendAsync(new JobCommand.Run(job, suffix) { By = by }, CancellationToken.None));
+        return ChangeRun.Start(
+            jobs,
+            job => job.Value,
+            job => client.SendAsync(new JobCommand.Run(job, suffix) { By = by }, CancellationToken.None)
+        );
     }
 
     /// <summary>Resets the jobs that a wrong clock has moved far ahead, and returns them.</summary>
     public async Task<List<JobId>> ResetClockAsync(IReadOnlyList<JobView> jobs, CancellationToken cancel)
     {
         List<JobId> reset = [];
-        var affected = jobs.Where(job => job.Problem?.Reason == MissReason.ClockSetBack || ClockResets.IsAhead(job.Cursor, access.Now));
+        var affected = jobs.Where(job =>
+            job.Problem?.Reason == MissReason.ClockSetBack || ClockResets.IsAhead(job.Cursor, access.Now)
+        );
         foreach (var some in affected.Select(job => job.Definition.Name).Chunk(MaxParallelResets))
         {
-            var replies = await Task.WhenAll(some.Select(job => client.SendAsync(new JobCommand.ResetClock(job), cancel)));
+            var replies = await Task.WhenAll(
+                some.Select(job => client.SendAsync(new JobCommand.ResetClock(job), cancel))
+            );
             reset.AddRange(some.Where((_, index) => replies[index] is JobReply.Accepted { Change: JobChange.Updated }));
         }
 
@@ -53,42 +65,65 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     }
 
     /// <summary>Restores a deleted job with its pause and its revisions. Idempotent.</summary>
-    /// <returns><see cref="JobReply.NotFound"/> if it is not in the trash, or <see cref="JobReply.Changed"/> if another job has its name.</returns>
+    /// <returns><see cref="JobReply.NotFound"/> if it is not in the trash, or <see cref="JobReply.Changed"/> if another
+    /// job has its name.</returns>
     public async Task<JobReply> RestoreAsync(JobId job, CancellationToken cancel)
     {
         if (await client.FindDeletedAsync(job, cancel) is not { } deleted)
         {
             var restored = await client.FindToChangeAsync(job, "job.restore", cancel);
-            return restored is null ? new JobReply.NotFound(job) : new JobReply.Accepted(JobChange.None, restored.Revision, []);
+            return restored is null
+                ? new JobReply.NotFound(job)
+                : new JobReply.Accepted(JobChange.None, restored.Revision, []);
         }
 
         using var document = JsonDocument.Parse(deleted.Definitions[0].Document.AsMemory());
         return JobDocument.TryRead(document.RootElement, job, out var definition, out var problems)
-            ? await client.SendAsync(new JobCommand.Put(definition) { Expected = JobVersion.Absent, Paused = deleted.Pause, Restores = deleted }, cancel)
+            ? await client.SendAsync(
+                new JobCommand.Put(definition)
+                {
+                    Expected = JobVersion.Absent,
+                    Paused = deleted.Pause,
+                    Restores = deleted,
+                },
+                cancel
+            )
             : new JobReply.Refused(string.Join("; ", problems));
     }
 
     /// <summary>False for a job from a watched crontab, which is restored only by restoring its line.</summary>
-    public static bool CanRestore(DeletedJob job) => !JsonElement.Parse(job.Definitions[0].Document.AsSpan()).TryGetProperty("crontab", out _);
+    public static bool CanRestore(DeletedJob job) =>
+        !JsonElement.Parse(job.Definitions[0].Document.AsSpan()).TryGetProperty("crontab", out _);
 
     public ChangeRun RestoreAll(IReadOnlyList<JobId> jobs)
     {
         var together = AsOneChange();
-        return ChangeRun.Start(jobs, job => job.Value, async job => await together.RestoreAsync(job, CancellationToken.None) switch
-        {
-            JobReply.NotFound => new JobReply.Refused("the deleted job is no longer retained"),
-            JobReply.Changed => new JobReply.Refused("another job with this name now exists"),
-            var reply => reply,
-        });
+        return ChangeRun.Start(
+            jobs,
+            job => job.Value,
+            async job =>
+                await together.RestoreAsync(job, CancellationToken.None) switch
+                {
+                    JobReply.NotFound => new JobReply.Refused("the deleted job is no longer retained"),
+                    JobReply.Changed => new JobReply.Refused("another job with this name now exists"),
+                    var reply => reply,
+                }
+        );
     }
 
     /// <summary>Creates or updates the jobs of a crontab. Existing jobs keep the fields that it does not set.</summary>
-    public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) => ChangeRun.Start(lines, line => line.Definition.Name.Value, AsOneChange().ImportAsync);
+    public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) =>
+        ChangeRun.Start(lines, line => line.Definition.Name.Value, AsOneChange().ImportAsync);
 
-    /// <summary>Returns the definition that importing the line would store. It adds the caller's labels, which a label-restricted caller needs to save a job.</summary>
+    /// <summary>
+    /// Returns the definition that importing the line would store. It adds the caller's labels, which a
+    /// label-restricted caller needs to save a job.
+    /// </summary>
     public JobDefinition AsImported(CrontabJob line, JobDefinition? existing)
     {
-        var labels = line.Definition.Labels.SetItems(access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value)));
+        var labels = line.Definition.Labels.SetItems(
+            access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value))
+        );
         return CrontabMerge.Apply(line with { Definition = line.Definition with { Labels = labels } }, existing);
     }
 
@@ -98,9 +133,13 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     {
         var existing = await client.FindJobAsync(line.Definition.Name, CancellationToken.None);
         var job = AsImported(line, existing?.Definition);
-        // A retained field may conflict with the line. For example, an input without a default requires the schedule @manually.
-        if (existing is not null && !job.Equals(existing.Definition)
-            && !JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out var problems))
+        // A retained field may conflict with the line. For example, an input without a default requires the schedule
+        // @manually.
+        if (
+            existing is not null
+            && !job.Equals(existing.Definition)
+            && !JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out var problems)
+        )
             return new JobReply.Refused(string.Join("; ", problems));
         var expected = existing is null ? JobVersion.Absent : JobVersion.FromView(existing);
         return await client.SendAsync(new JobCommand.Put(job) { Expected = expected }, CancellationToken.None);

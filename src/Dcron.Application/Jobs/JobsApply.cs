@@ -8,10 +8,21 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Jobs;
 
-/// <summary>One bulk apply request. Documents are saved concurrently as they arrive. Each has its own result, so a rejected one does not block the others. During a failover, it waits a limited time for the next scheduler.</summary>
+/// <summary>
+/// One bulk apply request. Documents are saved concurrently as they arrive. Each has its own result, so a rejected one
+/// does not block the others. During a failover, it waits a limited time for the next scheduler.
+/// </summary>
 /// <param name="paused">Whether to pause every job in the request.</param>
-/// <param name="owner">An optional label that is added to every job in the request. Existing jobs without it are not modified.</param>
-public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider clock, JobLabel? owner, bool dryRun, bool paused = false)
+/// <param name="owner">An optional label that is added to every job in the request. Existing jobs without it are not
+/// modified.</param>
+public sealed class JobsApply(
+    Caller caller,
+    GuardedClient guarded,
+    TimeProvider clock,
+    JobLabel? owner,
+    bool dryRun,
+    bool paused = false
+)
 {
     public const string OwnerLabel = "owner";
 
@@ -22,7 +33,10 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
     private const int PageSize = 1000;
     private const int MaxAttempts = 3;
 
-    /// <summary>The limit across all documents, because errors are kept for the response. A body with more does not contain jobs.</summary>
+    /// <summary>
+    /// The limit across all documents, because errors are kept for the response. A body with more does not contain
+    /// jobs.
+    /// </summary>
     private const int MaxProblems = 10_000;
 
     private static readonly TimeSpan SchedulerWaitTimeout = TimeSpan.FromSeconds(30);
@@ -39,7 +53,8 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
 
     public IEnumerable<AppliedJob> Results => slots.Select(s => s.Result!).Concat(pruneResults);
 
-    /// <exception cref="RefusalException">The body could not be read completely. Earlier documents remain applied.</exception>
+    /// <exception cref="RefusalException">The body could not be read completely. Earlier documents remain
+    /// applied.</exception>
     public async Task ApplyAsync(IAsyncEnumerable<JsonElement> documents, CancellationToken cancel)
     {
         var runner = new BulkRunner();
@@ -57,66 +72,116 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
                     continue;
                 }
 
-                if (PrepareJob(document, cancel) is { } put) await runner.AddAsync(put, JsonMarshal.GetRawUtf8Value(document).Length);
-                if (Volatile.Read(ref problemCount) >= MaxProblems) throw TooManyProblems();
+                if (PrepareJob(document, cancel) is { } put)
+                    await runner.AddAsync(put, JsonMarshal.GetRawUtf8Value(document).Length);
+                if (Volatile.Read(ref problemCount) >= MaxProblems)
+                    throw TooManyProblems();
             }
         }
         catch (RefusalException unreadable) when (!unreadable.IsDenial)
         {
             await runner.FinishAsync();
-            throw new RefusalException(unreadable.Kind, $"{unreadable.Message} {DescribePartialResult()}") { Fields = unreadable.Fields };
+            throw new RefusalException(unreadable.Kind, $"{unreadable.Message} {DescribePartialResult()}")
+            {
+                Fields = unreadable.Fields,
+            };
         }
 
         await runner.FinishAsync();
-        if (slots.Count == 0) throw new RefusalException(ProblemKind.InvalidJson, "The request body contains no job documents. Nothing was changed.");
+        if (slots.Count == 0)
+            throw new RefusalException(
+                ProblemKind.InvalidJson,
+                "The request body contains no job documents. Nothing was changed."
+            );
     }
 
-    /// <summary>Deletes the owner's jobs that were not in the request. Does nothing if a document was rejected, because it may have been one of them.</summary>
+    /// <summary>
+    /// Deletes the owner's jobs that were not in the request. Does nothing if a document was rejected, because it may
+    /// have been one of them.
+    /// </summary>
     public async Task PruneAsync(CancellationToken cancel)
     {
-        if (slots.Exists(s => s.Result!.Problems.Count > 0)) return;
+        if (slots.Exists(s => s.Result!.Problems.Count > 0))
+            return;
         var old = new List<JobView>();
-        for (JobId? after = null; ;)
+        for (JobId? after = null; ; )
         {
             var from = after;
             var page = await RetryWhileUnavailableAsync(() => client.ListJobsAsync(from, PageSize, cancel), cancel);
-            old.AddRange(page.Items.Where(j => j.Definition.Crontab is null && owner!.Value.IsSetOn(j.Definition) && !itemByJob.ContainsKey(j.Definition.Name)));
-            if (page.Next is null || page.Items.IsEmpty) break;
+            old.AddRange(
+                page.Items.Where(j =>
+                    j.Definition.Crontab is null
+                    && owner!.Value.IsSetOn(j.Definition)
+                    && !itemByJob.ContainsKey(j.Definition.Name)
+                )
+            );
+            if (page.Next is null || page.Items.IsEmpty)
+                break;
             after = page.Items[^1].Definition.Name;
         }
 
         var results = new AppliedJob[old.Count];
-        await BulkRunner.RunAsync(old.Count, MaxParallelDeletes, async i => results[i] = await DeleteAsync(old[i], cancel));
+        await BulkRunner.RunAsync(old.Count, MaxParallelDeletes, async i =>
+            results[i] = await DeleteAsync(old[i], cancel)
+        );
         pruneResults = results;
-prunedJobs = old;
+        prunedJobs = old;
     }
 
-    /// <summary>Adds warnings to the results. Call it after all documents are applied, because a job may precede its upstream jobs.</summary>
+    /// <summary>
+    /// Adds warnings to the results. Call it after all documents are applied, because a job may precede its upstream
+    /// jobs.
+    /// </summary>
     public async Task AddWarningsAsync(JobWarner warner, CancellationToken cancel)
     {
         var pruned = prunedJobs.Select(j => j.Definition.Name).ToHashSet();
-        var warn = await warner.CreateTargetCheckAsync(cancel, job => pruned.Contains(job) ? false : WasSaved(job) ? true : null);
+        var warn = await warner.CreateTargetCheckAsync(cancel, job => pruned.Contains(job) ? false
+            : WasSaved(job) ? true
+            : null);
         foreach (var slot in slots)
             if (slot is { Result: { Problems.Count: 0 } put, WarningInputs: var (target, schedule, ofWork) })
-                slot.Result = put with { Warnings = [.. warn(target, schedule), .. warner.WarnIfPassed(JobId.Of(put.Job), schedule), .. ofWork] };
-        pruneResults = [.. pruneResults.Zip(prunedJobs, (result, job) => MissingParentRules.GetDeletionWarning(job.Definition.Name, [.. job.Dependents.Where(f => !pruned.Contains(f))]) is { } warning
-            ? result with { Warnings = [warning] }
-            : result)];
+                slot.Result = put with
+                {
+                    Warnings =
+                    [
+                        .. warn(target, schedule),
+                        .. warner.WarnIfPassed(JobId.Of(put.Job), schedule),
+                        .. ofWork,
+                    ],
+                };
+        pruneResults =
+        [
+            .. pruneResults.Zip(prunedJobs, (result, job) =>
+                MissingParentRules.GetDeletionWarning(
+                    job.Definition.Name,
+                    [.. job.Dependents.Where(f => !pruned.Contains(f))]
+                )
+                    is { } warning
+                    ? result with
+                    {
+                        Warnings = [warning],
+                    }
+                    : result
+            ),
+        ];
     }
 
-    private bool WasSaved(JobId job) => itemByJob.TryGetValue(job, out var item) && slots[item - 1].Result!.Problems.Count == 0;
+    private bool WasSaved(JobId job) =>
+        itemByJob.TryGetValue(job, out var item) && slots[item - 1].Result!.Problems.Count == 0;
 
     private RefusalException TooManyProblems()
     {
         var first = slots.Select(s => s.Result).First(r => r?.Problems.Count > 0)!;
-        var message = $"Stopped reading the documents after finding at least {MaxProblems} problems. "
+        var message =
+            $"Stopped reading the documents after finding at least {MaxProblems} problems. "
             + $"The first is in item {first.Item}: {first.Problems[0]}.";
         return new RefusalException(ProblemKind.InvalidDocument, message) { Fields = first.Problems };
     }
 
     private string DescribePartialResult()
     {
-        if (dryRun) return "";
+        if (dryRun)
+            return "";
         var refused = slots.Count(s => s.Result!.Problems.Count > 0);
         return $"Of the preceding documents, {slots.Count - refused} were applied and {refused} were rejected. "
             + "Fix the error and apply all documents again; applying is idempotent.";
@@ -126,7 +191,8 @@ prunedJobs = old;
     private static ValueTask<bool> NextAsync(IAsyncEnumerator<JsonElement> reader, BulkRunner runner)
     {
         var next = reader.MoveNextAsync();
-        if (!next.IsCompleted) runner.Flush();
+        if (!next.IsCompleted)
+            runner.Flush();
         return next;
     }
 
@@ -134,17 +200,27 @@ prunedJobs = old;
     private Func<Task>? PrepareJob(JsonElement document, CancellationToken cancel)
     {
         var item = slots.Count + 1;
-var slot = new Slot();
+        var slot = new Slot();
         slots.Add(slot);
         slot.Result = ReadJobDocument(document, item, out var definition, out var pause);
-        if (definition is not null) slot.WarningInputs = (definition.EffectiveTarget, definition.Schedule, SecretReferences.GetWarnings(definition.Work));
+        if (definition is not null)
+            slot.WarningInputs = (
+                definition.EffectiveTarget,
+                definition.Schedule,
+                SecretReferences.GetWarnings(definition.Work)
+            );
         return slot.Result is null ? FillAsync : null;
 
         async Task FillAsync()
         {
             try
             {
-                slot.Result = await PutAsync(item, definition!, pause ?? (paused ? new Pause(default, "imported as paused") : null), cancel);
+                slot.Result = await PutAsync(
+                    item,
+                    definition!,
+                    pause ?? (paused ? new Pause(default, "imported as paused") : null),
+                    cancel
+                );
             }
             catch (RefusalException denied) when (!denied.IsUnauthenticated)
             {
@@ -156,7 +232,7 @@ var slot = new Slot();
     private async Task ApplyCalendarAsync(JsonElement document, CancellationToken cancel)
     {
         var item = slots.Count + 1;
-var slot = new Slot();
+        var slot = new Slot();
         slots.Add(slot);
         slot.Result = CalendarDocument.TryRead(document, null, out var calendar, out var problems)
             ? await PutAsync(item, calendar, cancel)
@@ -168,37 +244,80 @@ var slot = new Slot();
         // Any caller's export may include calendars, so it can be applied again as long as they are unchanged.
         if (!caller.HasRight(Right.EditAll))
         {
-            return calendar.Equals(await RetryWhileUnavailableAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel))
+            return calendar.Equals(
+                await RetryWhileUnavailableAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel)
+            )
                 ? AppliedJob.Applied(item, calendar.Name, JobChange.None, [])
-                : Reject(item, "", new Problem(CalendarMember, caller.DescribeMissingRight(Right.EditAll).TrimEnd('.')));
+                : Reject(
+                    item,
+                    "",
+                    new Problem(CalendarMember, caller.DescribeMissingRight(Right.EditAll).TrimEnd('.'))
+                );
         }
 
-        return await RetryWhileUnavailableAsync(() => client.SendAsync(new CalendarCommand.Put(calendar), cancel), cancel) switch
+        return await RetryWhileUnavailableAsync(
+            () => client.SendAsync(new CalendarCommand.Put(calendar), cancel),
+            cancel
+        ) switch
         {
-            CalendarReply.Accepted accepted => AppliedJob.Applied(item, calendar.Name, accepted.Change, accepted.Unreached),
+            CalendarReply.Accepted accepted => AppliedJob.Applied(
+                item,
+                calendar.Name,
+                accepted.Change,
+                accepted.Unreached
+            ),
             CalendarReply.Refused refused => Reject(item, "", new Problem(CalendarMember, refused.Reason)),
-            var other => throw new InvalidOperationException($"Unexpected reply {other.GetType().Name} to this command."),
+            var other => throw new InvalidOperationException(
+                $"Unexpected reply {other.GetType().Name} to this command."
+            ),
         };
     }
 
     private AppliedJob? ReadJobDocument(JsonElement document, int item, out JobDefinition? definition, out Pause? pause)
     {
         definition = null;
-pause = null;
+        pause = null;
         if (document.ValueKind != JsonValueKind.Object)
-            return Reject(item, "", new Problem("", $"is {JsonText.KindOf(document)}, but a job document must be an object"));
-        var shown = JsonText.FindMember(document, "name") is { ValueKind: JsonValueKind.String } name ? Excerpt.Shorten(GetStringOrEmpty(name)) : "";
-        if (!JobDocument.TryReadExported(document, out definition, out pause, out var problems)) return Reject(item, shown, [.. problems]);
-        if (!itemByJob.TryAdd(definition.Name, item)) return Reject(item, shown, new Problem("name", $"duplicates the name of item {itemByJob[definition.Name]}"));
-        if (owner is not { } label) return null;
+            return Reject(
+                item,
+                "",
+                new Problem("", $"is {JsonText.KindOf(document)}, but a job document must be an object")
+            );
+        var shown = JsonText.FindMember(document, "name") is { ValueKind: JsonValueKind.String } name
+            ? Excerpt.Shorten(GetStringOrEmpty(name))
+            : "";
+        if (!JobDocument.TryReadExported(document, out definition, out pause, out var problems))
+            return Reject(item, shown, [.. problems]);
+        if (!itemByJob.TryAdd(definition.Name, item))
+            return Reject(
+                item,
+                shown,
+                new Problem("name", $"duplicates the name of item {itemByJob[definition.Name]}")
+            );
+        if (owner is not { } label)
+            return null;
         if (definition.Labels.TryGetValue(label.Name, out var other) && other != label.Value)
-            return Reject(item, shown, new Problem($"labels.{label.Name}", $"is '{Excerpt.Shorten(other)}', but the request specifies owner '{label.Value}'"));
+            return Reject(
+                item,
+                shown,
+                new Problem(
+                    $"labels.{label.Name}",
+                    $"is '{Excerpt.Shorten(other)}', but the request specifies owner '{label.Value}'"
+                )
+            );
         definition = definition with { Labels = definition.Labels.SetItem(label.Name, label.Value) };
         return null;
     }
 
-    // With an owner, the job is checked first and saved conditionally. It may change in between, even through this request after a lost reply.
-    private async Task<AppliedJob> PutAsync(int item, JobDefinition definition, Pause? pause, CancellationToken cancel, int attempt = 1)
+    // With an owner, the job is checked first and saved conditionally. It may change in between, even through this
+    // request after a lost reply.
+    private async Task<AppliedJob> PutAsync(
+        int item,
+        JobDefinition definition,
+        Pause? pause,
+        CancellationToken cancel,
+        int attempt = 1
+    )
     {
         JobVersion? expected = null;
         if (owner is { } mine)
@@ -207,16 +326,28 @@ pause = null;
             // The scheduler rejects a watched job itself, and names its file and line.
             if (present is { Definition.Crontab: null } && !mine.IsSetOn(present.Definition))
             {
-                var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs) ? $"owner '{theirs}'" : "no owner";
-                return Reject(item, definition.Name.Value, new Problem("name",
-                    $"is already used by a job with {whose}; add the label {mine.Name}={mine.Value} to that job first, or use another name"));
+                var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs)
+                    ? $"owner '{theirs}'"
+                    : "no owner";
+                return Reject(
+                    item,
+                    definition.Name.Value,
+                    new Problem(
+                        "name",
+                        $"is already used by a job with {whose}; add the label {mine.Name}={mine.Value} to that job first, or use another name"
+                    )
+                );
             }
 
             expected = present is null ? JobVersion.Absent : JobVersion.FromView(present);
         }
 
-        var reply = await RetryWhileUnavailableAsync(() => client.SendAsync(new JobCommand.Put(definition) { Expected = expected, Paused = pause }, cancel), cancel);
-        if (reply is JobReply.Changed && attempt < MaxAttempts) return await PutAsync(item, definition, pause, cancel, attempt + 1);
+        var reply = await RetryWhileUnavailableAsync(
+            () => client.SendAsync(new JobCommand.Put(definition) { Expected = expected, Paused = pause }, cancel),
+            cancel
+        );
+        if (reply is JobReply.Changed && attempt < MaxAttempts)
+            return await PutAsync(item, definition, pause, cancel, attempt + 1);
         return reply is JobReply.Accepted accepted
             ? AppliedJob.Applied(item, definition.Name, accepted.Change, accepted.Unreached)
             : Reject(item, definition.Name.Value, new Problem("", JobReplies.GetError(reply)!.TrimEnd('.')));
@@ -225,7 +356,10 @@ pause = null;
     private async Task<AppliedJob> DeleteAsync(JobView job, CancellationToken cancel)
     {
         var name = job.Definition.Name;
-        var reply = await RetryWhileUnavailableAsync(() => client.SendAsync(new JobCommand.Delete(name) { Expected = JobVersion.FromView(job) }, cancel), cancel);
+        var reply = await RetryWhileUnavailableAsync(
+            () => client.SendAsync(new JobCommand.Delete(name) { Expected = JobVersion.FromView(job) }, cancel),
+            cancel
+        );
         return reply switch
         {
             JobReply.Accepted accepted => AppliedJob.Applied(null, name, JobChange.Deleted, accepted.Unreached),
@@ -236,7 +370,7 @@ pause = null;
 
     private async Task<T> RetryWhileUnavailableAsync<T>(Func<Task<T>> ask, CancellationToken cancel)
     {
-        for (var since = clock.GetTimestamp(); ;)
+        for (var since = clock.GetTimestamp(); ; )
         {
             try
             {

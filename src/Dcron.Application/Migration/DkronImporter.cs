@@ -16,16 +16,25 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
     public sealed record JobPreview(DkronJob Job, string? Refusal, ImmutableArray<string> Notes);
 
     /// <summary>Dry-runs the import of all of a server's jobs, parents first.</summary>
-    /// <exception cref="RefusalException">The caller may not make this node fetch a URL, or there is no Dkron server at it.</exception>
+    /// <exception cref="RefusalException">The caller may not make this node fetch a URL, or there is no Dkron server at
+    /// it.</exception>
     public async Task<IReadOnlyList<JobPreview>> PreviewAsync(string address, CancellationToken cancel)
     {
-        var server = DkronServer.At(address) ?? throw new DkronRefusal("Enter a valid server URL, such as http://old:8080");
+        var server = DkronServer.At(address)
+            ?? throw new DkronRefusal("Enter a valid server URL, such as http://old:8080");
         var change = new Change("dkron.read", $"dkron/{server.JobsUrl.Authority}", server.JobsUrl.AbsoluteUri);
         // The node itself sends the request, and no executor's allow-list applies to it.
         if (access.Demand(Right.Edit, change) is { IsLimitedToLabels: true } caller)
-            throw access.RecordDenial(change, $"'{caller.Name}' has the role {caller.RoleDescription} and cannot make this node fetch a URL. Use 'dcron migrate dkron'.");
+            throw access.RecordDenial(
+                change,
+                $"'{caller.Name}' has the role {caller.RoleDescription} and cannot make this node fetch a URL. Use 'dcron migrate dkron'."
+            );
         var previews = new List<JobPreview>();
-        foreach (var job in DkronOrder.ParentsFirst(await access.ChangeAsync(Right.EditAll, change, () => ReadAsync(server, cancel), cancel)))
+        foreach (
+            var job in DkronOrder.ParentsFirst(
+                await access.ChangeAsync(Right.EditAll, change, () => ReadAsync(server, cancel), cancel)
+            )
+        )
             previews.Add(await PreviewJobAsync(job, cancel));
         return previews;
     }
@@ -35,14 +44,28 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
     public ChangeRun CopyAll(IReadOnlyList<DkronJob> found, bool disabled)
     {
         var together = jobs.AsOneChange();
-        return ChangeRun.Start(found, job => job.Name, async job =>
-        {
-            await together.SaveAsync(job with { Disabled = job.Disabled || disabled }, dryRun: false, CancellationToken.None);
-            return new JobReply.Accepted(JobChange.Created, 0, []);
-        }, maxInFlight: 1);
+        return ChangeRun.Start(
+            found,
+            job => job.Name,
+            async job =>
+            {
+                await together.SaveAsync(
+                    job with
+                    {
+                        Disabled = job.Disabled || disabled,
+                    },
+                    dryRun: false,
+                    CancellationToken.None
+                );
+                return new JobReply.Accepted(JobChange.Created, 0, []);
+            },
+            maxInFlight: 1
+        );
     }
 
-    /// <summary>Nothing is saved unless every job is valid and every parent exists in the backup or in the cluster.</summary>
+    /// <summary>
+    /// Nothing is saved unless every job is valid and every parent exists in the backup or in the cluster.
+    /// </summary>
     /// <returns>The jobs in the order in which they were tried.</returns>
     /// <exception cref="DkronRefusal">A job is invalid.</exception>
     public async Task<List<(string Name, bool Saved)>> RestoreAsync(List<DkronJob> backup, CancellationToken cancel)
@@ -52,7 +75,11 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         foreach (var job in backup.Where(job => job.Metadata?.ContainsKey(DkronView.CrontabKey) != true))
         {
             await jobs.TranslateAsync(job, cancel);
-            if (job.ParentJob.Length > 0 && !names.Contains(job.ParentJob) && await jobs.FindViewAsync(job.ParentJob, cancel) is null)
+            if (
+                job.ParentJob.Length > 0
+                && !names.Contains(job.ParentJob)
+                && await jobs.FindViewAsync(job.ParentJob, cancel) is null
+            )
                 throw new DkronRefusal($"the parent '{job.ParentJob}' of job '{job.Name}' does not exist");
         }
 
@@ -82,7 +109,9 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         }
         catch (Exception e) when (e is HttpRequestException or GoJsonException)
         {
-            throw new DkronRefusal(e is GoJsonException ? $"Cannot read the jobs from {server.JobsUrl}: {e.Message}" : e.Message);
+            throw new DkronRefusal(
+                e is GoJsonException ? $"Cannot read the jobs from {server.JobsUrl}: {e.Message}" : e.Message
+            );
         }
     }
 }

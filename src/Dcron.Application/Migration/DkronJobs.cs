@@ -7,24 +7,34 @@ using Dcron.Application.Jobs;
 
 namespace Dcron.Application.Migration;
 
-/// <summary>Implements Dkron's job operations with Dcron commands. A save that also enables or disables the job takes several commands.</summary>
+/// <summary>
+/// Implements Dkron's job operations with Dcron commands. A save that also enables or disables the job takes several
+/// commands.
+/// </summary>
 public sealed class DkronJobs(GuardedClient client, IJobProjection projection, TimeProvider clock)
 {
     private const string DisabledReason = "disabled through the Dkron API";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    public async Task<DkronJob?> FindAsync(string name, CancellationToken cancel) => await FindViewAsync(name, cancel) is { } view ? ToDkronJob(view) : null;
+    public async Task<DkronJob?> FindAsync(string name, CancellationToken cancel) =>
+        await FindViewAsync(name, cancel) is { } view ? ToDkronJob(view) : null;
 
-    public async Task<IReadOnlyList<JobView>> ListViewsAsync(CancellationToken cancel) => (await projection.FreshAsync(cancel)).Jobs;
+    public async Task<IReadOnlyList<JobView>> ListViewsAsync(CancellationToken cancel) =>
+        (await projection.FreshAsync(cancel)).Jobs;
 
     /// <summary>Includes executions of deleted jobs.</summary>
-    public async Task<IEnumerable<ExecutionView>> ListOpenAsync(CancellationToken cancel) => (await projection.FreshAsync(cancel)).Open;
+    public async Task<IEnumerable<ExecutionView>> ListOpenAsync(CancellationToken cancel) =>
+        (await projection.FreshAsync(cancel)).Open;
 
     /// <summary>Creates or replaces a job.</summary>
     /// <param name="dryRun">Only previews the result. The parent need not exist yet.</param>
     /// <exception cref="DkronRefusal">The job is invalid, or its parent does not exist.</exception>
-    public async Task<(DkronJob Job, ImmutableArray<string> Notes)> SaveAsync(DkronJob sent, bool dryRun, CancellationToken cancel)
+    public async Task<(DkronJob Job, ImmutableArray<string> Notes)> SaveAsync(
+        DkronJob sent,
+        bool dryRun,
+        CancellationToken cancel
+    )
     {
         var translation = await TranslateAsync(sent, cancel);
         if (!dryRun && sent.ParentJob.Length > 0 && await FindViewAsync(sent.ParentJob, cancel) is null)
@@ -32,39 +42,77 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
 
         var name = translation.Definition.Name;
         var stored = await client.FindJobAsync(name, cancel);
-        var unreached = await (dryRun ? WithClient(client.DryRun()) : this).PutAsync(translation.Definition, stored, sent.Disabled, cancel);
-        if (dryRun) return (DkronView.FromDefinition(translation.Definition), [.. translation.Notes, .. DkronDifferences.Describe(sent, translation.Definition)]);
-        if (stored is not null && DkronSchedule.ParentOf(stored.Definition.Schedule) != sent.ParentJob) await RemoveFromParentAsync(stored, cancel);
-        var view = await client.FindJobAsync(name, cancel) ?? throw new DkronRefusal($"job '{name}' was saved, and has been deleted since", 500);
+        var unreached = await (dryRun ? WithClient(client.DryRun()) : this).PutAsync(
+            translation.Definition,
+            stored,
+            sent.Disabled,
+            cancel
+        );
+        if (dryRun)
+            return (
+                DkronView.FromDefinition(translation.Definition),
+                [.. translation.Notes, .. DkronDifferences.Describe(sent, translation.Definition)]
+            );
+        if (stored is not null && DkronSchedule.ParentOf(stored.Definition.Schedule) != sent.ParentJob)
+            await RemoveFromParentAsync(stored, cancel);
+        var view = await client.FindJobAsync(name, cancel)
+            ?? throw new DkronRefusal($"job '{name}' was saved, and has been deleted since", 500);
         var late = await RunIfLateAsync(sent, stored, view, cancel);
-        return (ToDkronJob(view), [.. translation.Notes, .. late, .. unreached.Select(node => $"node {node} did not answer: it may still start the old work")]);
+        return (
+            ToDkronJob(view),
+            [
+                .. translation.Notes,
+                .. late,
+                .. unreached.Select(node => $"node {node} did not answer: it may still start the old work"),
+            ]
+        );
     }
 
     /// <summary>Starts an <c>@after</c> job that was saved within its grace period.</summary>
     /// <returns>Notes about a one-off job that does not run.</returns>
-    private async Task<ImmutableArray<string>> RunIfLateAsync(DkronJob sent, JobView? before, JobView saved, CancellationToken cancel)
+    private async Task<ImmutableArray<string>> RunIfLateAsync(
+        DkronJob sent,
+        JobView? before,
+        JobView saved,
+        CancellationToken cancel
+    )
     {
         var now = clock.GetUtcNow();
         if (DkronAfter.FromJob(sent) is not { } after || !after.ShouldRunNow(saved, now) || !IsSavedLate(after))
             return OneOffs.Warnings(saved.Definition.Schedule, saved, now);
 
         // Repeated and concurrent requests share the suffix, and so are one run.
-        var run = new JobCommand.Run(saved.Definition.Name, RunSuffix.FromIdempotencyKey(DkronAfter.Prefix + Instants.Text(after.At))) { By = "Dkron API" };
-        return await client.SendAsync(run, cancel) is JobReply.Refused refused ? [$"schedule: the late run was not started: {refused.Reason}"] : [];
+        var run = new JobCommand.Run(
+            saved.Definition.Name,
+            RunSuffix.FromIdempotencyKey(DkronAfter.Prefix + Instants.Text(after.At))
+        )
+        {
+            By = "Dkron API",
+        };
+        return await client.SendAsync(run, cancel) is JobReply.Refused refused
+            ? [$"schedule: the late run was not started: {refused.Reason}"]
+            : [];
 
-        // A due time that passed while the job was disabled may have run in Dkron. Revision 1 means that a partly failed creation is being retried.
+        // A due time that passed while the job was disabled may have run in Dkron. Revision 1 means that a partly
+        // failed creation is being retried.
         bool IsSavedLate(DkronAfter schedule) =>
-            before is null || ToDkronJob(before).Schedule != sent.Schedule || (saved.Revision == 1 && saved.CreatedAt >= schedule.At);
+            before is null
+            || ToDkronJob(before).Schedule != sent.Schedule
+            || (saved.Revision == 1 && saved.CreatedAt >= schedule.At);
     }
 
     /// <summary>Returns null if the job does not exist or has dependent jobs.</summary>
     public async Task<DkronJob?> DeleteAsync(string name, CancellationToken cancel)
     {
-        if (await FindToChangeAsync(name, "job.delete", cancel) is not { } view) return null;
-        if (!view.Dependents.IsEmpty) return null;
+        if (await FindToChangeAsync(name, "job.delete", cancel) is not { } view)
+            return null;
+        if (!view.Dependents.IsEmpty)
+            return null;
         var reply = await client.SendAsync(new JobCommand.Delete(view.Definition.Name), cancel);
-        if (reply is JobReply.Refused refused && view.Definition.Crontab is not null) throw new DkronRefusal(refused.Reason, 409);
-        if (reply is not JobReply.Accepted) return null;
+        if (reply is JobReply.Refused refused && view.Definition.Crontab is not null)
+            throw new DkronRefusal(refused.Reason, 409);
+        if (reply is not JobReply.Accepted)
+            return null;
         // Delete the history too, so that a new job with the same name does not inherit it.
         await TryDeleteHistoryAsync(view.Definition.Name, cancel);
         await RemoveFromParentAsync(view, cancel);
@@ -83,27 +131,40 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         }
     }
 
-    /// <summary>Deletes a job's history and resets its counters, but keeps its status. Returns null if the job does not exist.</summary>
+    /// <summary>
+    /// Deletes a job's history and resets its counters, but keeps its status. Returns null if the job does not exist.
+    /// </summary>
     public async Task<DkronJob?> DeleteExecutionsAsync(string name, CancellationToken cancel)
     {
-        if (await FindToChangeAsync(name, "job.delete-history", cancel) is not { } view) return null;
-        if (!await client.DeleteHistoryAsync(view.Definition.Name, cancel)) return null;
-        await UpdateAsync(view.Definition.Name, job => DkronExtraFields.FromDefinition(job).WithoutCounters().StoreIn(job), cancel);
+        if (await FindToChangeAsync(name, "job.delete-history", cancel) is not { } view)
+            return null;
+        if (!await client.DeleteHistoryAsync(view.Definition.Name, cancel))
+            return null;
+        await UpdateAsync(
+            view.Definition.Name,
+            job => DkronExtraFields.FromDefinition(job).WithoutCounters().StoreIn(job),
+            cancel
+        );
         return await FindAsync(name, cancel);
     }
 
     /// <summary>Returns null if the job does not exist.</summary>
     public async Task<DkronJob?> ToggleAsync(string name, CancellationToken cancel)
     {
-        if (await FindToChangeAsync(name, "job.pause", cancel) is not { } view) return null;
+        if (await FindToChangeAsync(name, "job.pause", cancel) is not { } view)
+            return null;
         var job = view.Definition.Name;
         return await SchedulerUnavailableException.SendOnceAsync(
             async () =>
             {
-                await SendAsync(view.Pause is { Rule: null } ? Enable(job) : new JobCommand.Pause(job, DisabledReason), cancel);
+                await SendAsync(
+                    view.Pause is { Rule: null } ? Enable(job) : new JobCommand.Pause(job, DisabledReason),
+                    cancel
+                );
                 return await FindAsync(name, cancel);
             },
-            $"Job '{job}' may or may not have been toggled, so retrying could undo that. Check /v1/jobs/{job} first.");
+            $"Job '{job}' may or may not have been toggled, so retrying could undo that. Check /v1/jobs/{job} first."
+        );
     }
 
     // Dkron never runs missed due times when a job is enabled, regardless of the misfire policy.
@@ -114,14 +175,22 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     /// <exception cref="DkronRefusal">The job cannot run now.</exception>
     public async Task<DkronJob?> RunAsync(string name, TimeSpan maxWait, CancellationToken cancel)
     {
-        if (await FindToChangeAsync(name, "job.run", cancel) is not { } view) return null;
+        if (await FindToChangeAsync(name, "job.run", cancel) is not { } view)
+            return null;
         // Dkron ignores the overlap policy for manual runs.
-        var command = new JobCommand.Run(view.Definition.Name, RunSuffix.Manual()) { By = "Dkron API", Force = view.Definition.Overlap != OverlapPolicy.Allow };
+        var command = new JobCommand.Run(view.Definition.Name, RunSuffix.Manual())
+        {
+            By = "Dkron API",
+            Force = view.Definition.Overlap != OverlapPolicy.Allow,
+        };
         var reply = await SchedulerUnavailableException.SendOnceAsync(
             () => client.SendAsync(command, cancel),
-            $"Job '{command.Job}' may or may not have started, so retrying could run it twice. Check /v1/jobs/{command.Job}/executions first.");
-        if (reply is JobReply.Refused refused) throw new DkronRefusal($"{name} does not run: {refused.Reason}", 404);
-        if (reply is not JobReply.RunAccepted run) return null;
+            $"Job '{command.Job}' may or may not have started, so retrying could run it twice. Check /v1/jobs/{command.Job}/executions first."
+        );
+        if (reply is JobReply.Refused refused)
+            throw new DkronRefusal($"{name} does not run: {refused.Reason}", 404);
+        if (reply is not JobReply.RunAccepted run)
+            return null;
         await WaitForRunAsync(run.Execution, maxWait, cancel);
         return ToDkronJob(view);
     }
@@ -133,10 +202,16 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         try
         {
             // A lookup may take seconds while a run that just finished is on its way to the history.
-            while (!timeout.IsCancellationRequested && (await client.FindExecutionAsync(run, either.Token))?.Outcome is null)
+            while (
+                !timeout.IsCancellationRequested
+                && (await client.FindExecutionAsync(run, either.Token))?.Outcome is null
+            )
                 await Task.Delay(PollInterval, clock, either.Token);
         }
-        catch (Exception e) when (e is SchedulerUnavailableException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
+        catch (Exception e)
+            when (e is SchedulerUnavailableException
+                || (e is OperationCanceledException && !cancel.IsCancellationRequested)
+            )
         {
             // Stop waiting. The run continues.
         }
@@ -144,15 +219,24 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
 
     public DkronJob ToDkronJob(JobView view) => DkronView.FromJob(view, clock.GetUtcNow());
 
-    public async Task<JobView?> FindViewAsync(string name, CancellationToken cancel) => JobId.TryOf(name, out var job) ? await client.FindJobAsync(job, cancel) : null;
+    public async Task<JobView?> FindViewAsync(string name, CancellationToken cancel) =>
+        JobId.TryOf(name, out var job) ? await client.FindJobAsync(job, cancel) : null;
 
     public async Task<DkronTranslation> TranslateAsync(DkronJob sent, CancellationToken cancel)
     {
         var stored = await FindViewAsync(sent.Name, cancel);
-        if ((stored?.Definition.Crontab?.ToString() ?? sent.Metadata?.GetValueOrDefault(DkronView.CrontabKey)) is { } source)
+        if (
+            (stored?.Definition.Crontab?.ToString() ?? sent.Metadata?.GetValueOrDefault(DkronView.CrontabKey)) is
+            { } source
+        )
             throw new DkronRefusal($"Job validation failed: it is defined by {source}; edit that line instead.");
         var nodes = await client.ListNodesAsync(cancel);
-        return DkronTranslation.Translate(sent, stored, tag => nodes.Any(n => n.Tags.ContainsKey(tag)), clock.GetUtcNow());
+        return DkronTranslation.Translate(
+            sent,
+            stored,
+            tag => nodes.Any(n => n.Tags.ContainsKey(tag)),
+            clock.GetUtcNow()
+        );
     }
 
     internal DkronJobs AsOneChange() => WithClient(client.AsOneChange());
@@ -165,34 +249,60 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     // Otherwise the parent's stored dependent_jobs would still list this job.
     private async Task RemoveFromParentAsync(JobView child, CancellationToken cancel)
     {
-        if (!JobId.TryOf(DkronSchedule.ParentOf(child.Definition.Schedule), out var parent)) return;
+        if (!JobId.TryOf(DkronSchedule.ParentOf(child.Definition.Schedule), out var parent))
+            return;
         var name = child.Definition.Name.Value;
-        await UpdateAsync(parent, job =>
-            DkronExtraFields.FromDefinition(job) is var carried && carried.Job.DependentJobs?.Contains(name) == true ? carried.WithoutDependent(name).StoreIn(job) : job, cancel);
+        await UpdateAsync(
+            parent,
+            job =>
+                DkronExtraFields.FromDefinition(job) is var carried && carried.Job.DependentJobs?.Contains(name) == true
+                    ? carried.WithoutDependent(name).StoreIn(job)
+                    : job,
+            cancel
+        );
     }
 
-    /// <summary>Updates a job if it still exists. After a concurrent edit, the update is applied again to the new definition.</summary>
+    /// <summary>
+    /// Updates a job if it still exists. After a concurrent edit, the update is applied again to the new definition.
+    /// </summary>
     private async Task UpdateAsync(JobId name, Func<JobDefinition, JobDefinition> change, CancellationToken cancel)
     {
         // A watched job is read-only, and needs none of these edits.
-        while (await client.FindJobAsync(name, cancel) is { Definition.Crontab: null } view
-            && change(view.Definition) is var changed && !changed.Equals(view.Definition))
+        while (
+            await client.FindJobAsync(name, cancel) is { Definition.Crontab: null } view
+            && change(view.Definition) is var changed
+            && !changed.Equals(view.Definition)
+        )
         {
             var put = new JobCommand.Put(changed) { Expected = JobVersion.FromView(view) };
             var reply = await client.SendAsync(put, cancel);
-            if (reply is JobReply.Changed) continue;
+            if (reply is JobReply.Changed)
+                continue;
             EnsureAccepted(put, reply);
             return;
         }
     }
 
     /// <returns>Nodes that may still start the old work.</returns>
-    private async Task<IReadOnlyList<string>> PutAsync(JobDefinition job, JobView? stored, bool disabled, CancellationToken cancel)
+    private async Task<IReadOnlyList<string>> PutAsync(
+        JobDefinition job,
+        JobView? stored,
+        bool disabled,
+        CancellationToken cancel
+    )
     {
         if (disabled && stored is null)
         {
             // Create the job without a schedule, so that it cannot become due before it is paused.
-            await SendAsync(new JobCommand.Put(job with { Schedule = ScheduleParser.Parse(ManualSchedule.Keyword, job.Schedule.TimeZone, job.Name) }), cancel);
+            await SendAsync(
+                new JobCommand.Put(
+                    job with
+                    {
+                        Schedule = ScheduleParser.Parse(ManualSchedule.Keyword, job.Schedule.TimeZone, job.Name),
+                    }
+                ),
+                cancel
+            );
             await SendAsync(new JobCommand.Pause(job.Name, DisabledReason), cancel);
         }
         else if (disabled && stored!.Pause is null or { Rule: not null })
@@ -217,15 +327,19 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         return await SendAsync(new JobCommand.Put(job), cancel);
     }
 
-    private async Task<IReadOnlyList<string>> SendAsync(JobCommand command, CancellationToken cancel) => EnsureAccepted(command, await client.SendAsync(command, cancel));
+    private async Task<IReadOnlyList<string>> SendAsync(JobCommand command, CancellationToken cancel) =>
+        EnsureAccepted(command, await client.SendAsync(command, cancel));
 
     /// <exception cref="DkronRefusal">The command was rejected.</exception>
-    private static IReadOnlyList<string> EnsureAccepted(JobCommand command, JobReply answer) => answer switch
-    {
-        JobReply.Accepted accepted => accepted.Unreached,
-        // A dependency cycle.
-        JobReply.Refused refused when command is JobCommand.Put => throw new DkronRefusal($"Job validation failed: {refused.Reason}."),
-        JobReply.Refused refused => throw new DkronRefusal(refused.Reason, 500),
-        _ => throw new DkronRefusal($"job '{command.Job}' was deleted meanwhile", 500),
-    };
+    private static IReadOnlyList<string> EnsureAccepted(JobCommand command, JobReply answer) =>
+        answer switch
+        {
+            JobReply.Accepted accepted => accepted.Unreached,
+            // A dependency cycle.
+            JobReply.Refused refused when command is JobCommand.Put => throw new DkronRefusal(
+                $"Job validation failed: {refused.Reason}."
+            ),
+            JobReply.Refused refused => throw new DkronRefusal(refused.Reason, 500),
+            _ => throw new DkronRefusal($"job '{command.Job}' was deleted meanwhile", 500),
+        };
 }

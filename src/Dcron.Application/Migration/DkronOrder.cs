@@ -4,15 +4,16 @@ namespace Dcron.Application.Migration;
 
 public static class DkronOrder
 {
-    // Jobs in a dependency cycle come last, in their original order. The first one then fails, because its parent does not exist.
+    // Jobs in a dependency cycle come last, in their original order. The first one then fails, because its parent does
+    // not exist.
     public static IEnumerable<DkronJob> ParentsFirst(List<DkronJob> jobs)
     {
         var left = new LinkedList<DkronJob>(jobs);
         var waiting = jobs.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
-        for (var moved = true; moved;)
+        for (var moved = true; moved; )
         {
             moved = false;
-            for (var node = left.First; node is not null;)
+            for (var node = left.First; node is not null; )
             {
                 var next = node.Next;
                 if (!waiting.Contains(node.Value.ParentJob))
@@ -27,6 +28,7 @@ public static class DkronOrder
             }
         }
 
-        foreach (var job in left) yield return job;
+        foreach (var job in left)
+            yield return job;
     }
 }

@@ -7,10 +7,18 @@ namespace Dcron.Application.Nodes;
 /// <param name="Rotation">A description of the CA rotation's progress. Null if no rotation is in progress.</param>
 public sealed record CertificateList(string? Authority, string? Rotation, ImmutableArray<CertificateView> Nodes)
 {
-    public static CertificateList FromTrustState(TrustState trust, DateTimeOffset now) => new(
-        trust.Cluster.HasAuthority() ? Fingerprints.Compute(Pem.ReadCertificates(trust.Cluster.Authority)[0]) : null,
-        DescribeRotation(trust),
-        [.. trust.Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal).Select(node => ToView(node, trust.CertificateOf(node), now))]);
+    public static CertificateList FromTrustState(TrustState trust, DateTimeOffset now) =>
+        new(
+            trust.Cluster.HasAuthority()
+                ? Fingerprints.Compute(Pem.ReadCertificates(trust.Cluster.Authority)[0])
+                : null,
+            DescribeRotation(trust),
+            [
+                .. trust
+                    .Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal)
+                    .Select(node => ToView(node, trust.CertificateOf(node), now)),
+            ]
+        );
 
     private static CertificateView ToView(TrustedNode node, SeenCertificate? seen, DateTimeOffset now)
     {
@@ -20,21 +28,38 @@ public sealed record CertificateList(string? Authority, string? Rotation, Immuta
             null => "unused",
             _ => seen.ExpiresAt < now ? "expired" : "valid",
         };
-        return new(node.Name, node.Roles, node.Remoting, seen?.Serial, seen?.Issuer, seen?.ExpiresAt, node.RevokedAt, state);
+        return new(
+            node.Name,
+            node.Roles,
+            node.Remoting,
+            seen?.Serial,
+            seen?.Issuer,
+            seen?.ExpiresAt,
+            node.RevokedAt,
+            state
+        );
     }
 
-    private static string? DescribeRotation(TrustState trust) => trust.Cluster switch
-    {
-        { Next: { } next } =>
-            $"CA rotation is waiting for {string.Join(", ", trust.GetNodesBlockingRotation())} to {(next.Signs ? "get a certificate from the new CA" : "trust the new CA")}. "
-            + "Start any stopped nodes, and revoke any that are permanently gone.",
-        { WantsAuthority: true } => "A new certificate authority (CA) is being created.",
-        _ => null,
-    };
+    private static string? DescribeRotation(TrustState trust) =>
+        trust.Cluster switch
+        {
+            { Next: { } next } =>
+                $"CA rotation is waiting for {string.Join(", ", trust.GetNodesBlockingRotation())} to {(next.Signs ? "get a certificate from the new CA" : "trust the new CA")}. "
+                    + "Start any stopped nodes, and revoke any that are permanently gone.",
+            { WantsAuthority: true } => "A new certificate authority (CA) is being created.",
+            _ => null,
+        };
 }
 
 /// <param name="Serial">Null, like the issuer and expiry, if the node has joined but never started.</param>
 /// <param name="State"><c>valid</c>, <c>unused</c>, <c>expired</c> or <c>revoked</c>.</param>
 public sealed record CertificateView(
-    string Name, ImmutableArray<string> Roles, string Address, string? Serial, string? Issuer, DateTimeOffset? ExpiresAt, DateTimeOffset? RevokedAt,
-    string State);
+    string Name,
+    ImmutableArray<string> Roles,
+    string Address,
+    string? Serial,
+    string? Issuer,
+    DateTimeOffset? ExpiresAt,
+    DateTimeOffset? RevokedAt,
+    string State
+);

@@ -8,32 +8,54 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Application.Nodes;
 
-/// <summary>Manages node invitations, revocations and certificates for one caller. Rejected requests throw <see cref="RefusalException"/>.</summary>
+/// <summary>
+/// Manages node invitations, revocations and certificates for one caller. Rejected requests throw
+/// <see cref="RefusalException"/>.
+/// </summary>
 /// <param name="trustClient">Null if the cluster is unauthenticated.</param>
 public sealed class NodeAdmission(
-    CallerContext access, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock,
-    ITrustClient? trustClient = null, ApplicationOptions? options = null)
+    CallerContext access,
+    [FromKeyedServices(Unguarded.Key)] IDcronClient client,
+    TimeProvider clock,
+    ITrustClient? trustClient = null,
+    ApplicationOptions? options = null
+)
 {
     private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     public bool IsEnabled => trustClient is not null;
 
-    private ITrustClient TrustClient => trustClient ?? throw new RefusalException(ProblemKind.ClusterRefused,
-        "This cluster is unauthenticated: its nodes have no certificates. Stop this node and run 'dcrond init' with its --config. Its jobs are kept.");
+    private ITrustClient TrustClient =>
+        trustClient
+        ?? throw new RefusalException(
+            ProblemKind.ClusterRefused,
+            "This cluster is unauthenticated: its nodes have no certificates. Stop this node and run 'dcrond init' with its --config. Its jobs are kept."
+        );
 
     public async Task<CertificateList> ListAsync(CancellationToken cancel)
     {
         access.Demand(Right.See);
-        return IsEnabled ? CertificateList.FromTrustState((await TrustClient.AskAsync(new TrustCommand.Show(), cancel)).Book, clock.GetUtcNow()) : new(null, null, []);
+        return IsEnabled
+            ? CertificateList.FromTrustState(
+                (await TrustClient.AskAsync(new TrustCommand.Show(), cancel)).Book,
+                clock.GetUtcNow()
+            )
+            : new(null, null, []);
     }
 
     /// <param name="roles">If empty, all roles that the store supports.</param>
-    public async Task<NodeInvitation> InviteAsync(ImmutableArray<string> roles, TimeSpan validFor, CancellationToken cancel)
+    public async Task<NodeInvitation> InviteAsync(
+        ImmutableArray<string> roles,
+        TimeSpan validFor,
+        CancellationToken cancel
+    )
     {
         var problems = new List<Problem>();
         if (!roles.All(NodeRoles.All.Contains))
-            problems.Add(new Problem("roles", "must be a comma-separated list of scheduler, executor and api", "executor,api"));
+            problems.Add(
+                new Problem("roles", "must be a comma-separated list of scheduler, executor and api", "executor,api")
+            );
         if (validFor < TimeSpan.FromSeconds(1) || validFor > TrustRules.MaxInvitationLifetime)
             problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
         RefusalException.ThrowIfAny(problems);
@@ -41,39 +63,66 @@ public sealed class NodeAdmission(
         var invite = new TrustCommand.Invite(token.Id, token.Hash, [.. roles.Distinct()], validFor);
         var book = (await ChangeAsync("node.invite", $"invitation/{token.Id}", invite, cancel)).Book;
         var up = await ListUpNodesAsync(cancel);
-        var signer = book.Cluster.Signers().OrderByDescending(node => (node.Name == TrustClient.Node, up.Contains(node.Name))).FirstOrDefault()
-            ?? throw new RefusalException(ProblemKind.ClusterRefused,
-                "Join requests are handled by nodes with both the scheduler and api roles, and there are none. Start a node with both roles.");
+        var signer = book.Cluster.Signers()
+            .OrderByDescending(node => (node.Name == TrustClient.Node, up.Contains(node.Name)))
+            .FirstOrDefault()
+            ?? throw new RefusalException(
+                ProblemKind.ClusterRefused,
+                "Join requests are handled by nodes with both the scheduler and api roles, and there are none. Start a node with both roles."
+            );
         var made = book.Invitations.First(invitation => invitation.Id == token.Id);
-        var text = (token with { Fingerprint = CertificateList.FromTrustState(book, clock.GetUtcNow()).Authority }).Text;
-        ImmutableArray<string> notes = roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler)
-            ? ["This invitation excludes the scheduler role because a SQLite store cannot be shared between nodes. Migrate it with 'dcron store copy'."]
-            : [];
+        var text = (
+            token with
+            {
+                Fingerprint = CertificateList.FromTrustState(book, clock.GetUtcNow()).Authority,
+            }
+        ).Text;
+        ImmutableArray<string> notes =
+            roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler)
+                ?
+                [
+                    "This invitation excludes the scheduler role because a SQLite store cannot be shared between nodes. Migrate it with 'dcron store copy'.",
+                ]
+                : [];
         return new NodeInvitation(signer.Https, text, made.Roles, made.ExpiresAt, notes);
     }
 
-    /// <summary>Revokes a node and waits for all running nodes to confirm. The result lists those that did not.</summary>
+    /// <summary>
+    /// Revokes a node and waits for all running nodes to confirm. The result lists those that did not.
+    /// </summary>
     public async Task<NodeRevocation> RevokeAsync(string name, CancellationToken cancel)
     {
         access.Demand(Right.Administer);
         if (name == TrustClient.Node)
-            throw new RefusalException(ProblemKind.ClusterRefused, $"{name} cannot revoke itself. Send the request to another node.");
+            throw new RefusalException(
+                ProblemKind.ClusterRefused,
+                $"{name} cannot revoke itself. Send the request to another node."
+            );
         var known = (await TrustClient.AskAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
-        var node = known.Nodes.LastOrDefault(n => n.Name == name) ?? throw new RefusalException(ProblemKind.NodeNotFound,
-            $"No certificate was found for node '{Excerpt.Shorten(name)}'. Run 'dcron node certificates' to list them.");
+        var node = known.Nodes.LastOrDefault(n => n.Name == name)
+            ?? throw new RefusalException(
+                ProblemKind.NodeNotFound,
+                $"No certificate was found for node '{Excerpt.Shorten(name)}'. Run 'dcron node certificates' to list them."
+            );
         if (options is not null && await options.WhyNotRevocableAsync(name, cancel) is { } objection)
             throw new RefusalException(ProblemKind.ClusterRefused, objection);
         var answer = await ChangeAsync("node.revoke", $"node/{name}", new TrustCommand.Revoke(name), cancel);
         var unconfirmed = await DownAndAwaitConfirmationsAsync(name, answer.Behind, cancel);
         List<string> notes = [];
         if (!unconfirmed.IsEmpty)
-            notes.Add($"Not yet confirmed by {string.Join(", ", unconfirmed)}. Each node receives the revocation when it next reaches the scheduler.");
+            notes.Add(
+                $"Not yet confirmed by {string.Join(", ", unconfirmed)}. Each node receives the revocation when it next reaches the scheduler."
+            );
         if (node.Roles.Contains(NodeRoles.Scheduler))
         {
             if (known.HasAuthority())
-                notes.Add($"{name} has the CA's private key, so the CA is being rotated. Run 'dcron node certificates' to see the progress.");
-            notes.Add($"{name} can still access the store. If the node is compromised, change the store's password. "
-                + "For managed etcd, see 'dcrond store new-authority --help'.");
+                notes.Add(
+                    $"{name} has the CA's private key, so the CA is being rotated. Run 'dcron node certificates' to see the progress."
+                );
+            notes.Add(
+                $"{name} can still access the store. If the node is compromised, change the store's password. "
+                    + "For managed etcd, see 'dcrond store new-authority --help'."
+            );
         }
 
         return new NodeRevocation(name, unconfirmed, [.. notes]);
@@ -81,9 +130,16 @@ public sealed class NodeAdmission(
 
     /// <summary>Starts a CA rotation, unless one is in progress.</summary>
     public async Task<CertificateList> RotateAsync(CancellationToken cancel) =>
-        CertificateList.FromTrustState((await ChangeAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel)).Book, clock.GetUtcNow());
+        CertificateList.FromTrustState(
+            (await ChangeAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel)).Book,
+            clock.GetUtcNow()
+        );
 
-    private async Task<ImmutableArray<string>> DownAndAwaitConfirmationsAsync(string name, ImmutableArray<string> behind, CancellationToken cancel)
+    private async Task<ImmutableArray<string>> DownAndAwaitConfirmationsAsync(
+        string name,
+        ImmutableArray<string> behind,
+        CancellationToken cancel
+    )
     {
         var began = clock.GetTimestamp();
         try
@@ -98,7 +154,8 @@ public sealed class NodeAdmission(
         }
         catch (Exception e) when (e is SchedulerUnavailableException or Akka.Actor.AskTimeoutException)
         {
-            // The revoked node may have been the active scheduler. The revocation still holds, and the node is downed like any unreachable node.
+            // The revoked node may have been the active scheduler. The revocation still holds, and the node is downed
+            // like any unreachable node.
         }
 
         return behind;
@@ -107,19 +164,36 @@ public sealed class NodeAdmission(
     private async Task<HashSet<string>> ListUpNodesAsync(CancellationToken cancel) =>
         [.. (await client.ListNodesAsync(cancel)).Where(node => node.Status == "up").Select(node => node.Name)];
 
-    private async Task<TrustAnswer> ChangeAsync(string action, string thing, TrustCommand command, CancellationToken cancel)
+    private async Task<TrustAnswer> ChangeAsync(
+        string action,
+        string thing,
+        TrustCommand command,
+        CancellationToken cancel
+    )
     {
         var asked = TrustClient;
-        var answer = await access.ChangeAsync(Right.Administer, new Change(action, thing, command), () => asked.AskAsync(command, cancel), cancel);
+        var answer = await access.ChangeAsync(
+            Right.Administer,
+            new Change(action, thing, command),
+            () => asked.AskAsync(command, cancel),
+            cancel
+        );
         return answer.Refusal is { } refusal ? throw new RefusalException(ProblemKind.ClusterRefused, refusal) : answer;
     }
 }
 
 /// <param name="Address">The host:port of a node that handles join requests.</param>
-public sealed record NodeInvitation(string Address, string Token, ImmutableArray<string> Roles, DateTimeOffset ExpiresAt, ImmutableArray<string> Notes)
+public sealed record NodeInvitation(
+    string Address,
+    string Token,
+    ImmutableArray<string> Roles,
+    DateTimeOffset ExpiresAt,
+    ImmutableArray<string> Notes
+)
 {
     /// <summary>The command to run on the new machine. An IPv6 address is quoted to prevent shell globbing.</summary>
-    public string Command => Address.StartsWith('[') ? $"dcrond join \"{Address}\" {Token}" : $"dcrond join {Address} {Token}";
+    public string Command =>
+        Address.StartsWith('[') ? $"dcrond join \"{Address}\" {Token}" : $"dcrond join {Address} {Token}";
 }
 
 /// <param name="Notes">Follow-up instructions for the operator.</param>

@@ -10,9 +10,18 @@ using Dcron.Core.Health;
 
 namespace Dcron.Application.Nodes;
 
-/// <summary>Joins, removes, downs and drains nodes, and hands over the scheduler. Operations that would harm the cluster must be forced.</summary>
+/// <summary>
+/// Joins, removes, downs and drains nodes, and hands over the scheduler. Operations that would harm the cluster must be
+/// forced.
+/// </summary>
 /// <param name="system">Null if this process has no actor system.</param>
-public sealed class NodeService(IDcronClient client, IJobProjection jobs, CallerContext access, TimeProvider clock, ActorSystem? system = null)
+public sealed class NodeService(
+    IDcronClient client,
+    IJobProjection jobs,
+    CallerContext access,
+    TimeProvider clock,
+    ActorSystem? system = null
+)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
@@ -21,17 +30,29 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     {
         var cluster = Cluster.Get(system ?? throw Refusal("This process has no actor system."));
         if (cluster.SelfMember.Status is MemberStatus.Up or MemberStatus.Joining or MemberStatus.WeaklyUp)
-            throw Refusal("This node is already in a cluster. To move it to another, change its configuration and restart it.");
+            throw Refusal(
+                "This node is already in a cluster. To move it to another, change its configuration and restart it."
+            );
         var colon = address.LastIndexOf(':');
-        if (colon < 1 || (!IPEndPoint.TryParse(address, out _) && address.IndexOf(':') != colon) || !int.TryParse(address[(colon + 1)..], out var port))
+        if (
+            colon < 1
+            || (!IPEndPoint.TryParse(address, out _) && address.IndexOf(':') != colon)
+            || !int.TryParse(address[(colon + 1)..], out var port)
+        )
             throw Refusal($"'{address}' is not a valid host:port address.");
-        await access.ChangeAsync(Right.Administer, new Change("node.join", "cluster", $"through {address}"), () =>
-        {
-            // Cluster.Join gives up after a second and returns to the configured seeds. As a seed, the address is tried until a node answers.
-            var seed = cluster.SelfAddress.WithHost(address[..colon]).WithPort(port);
-            cluster.JoinSeedNodes([seed, .. cluster.Settings.SeedNodes.Except([seed, cluster.SelfAddress])]);
-            return Task.FromResult(true);
-        }, cancel);
+        await access.ChangeAsync(
+            Right.Administer,
+            new Change("node.join", "cluster", $"through {address}"),
+            () =>
+            {
+                // Cluster.Join gives up after a second and returns to the configured seeds. As a seed, the address is
+                // tried until a node answers.
+                var seed = cluster.SelfAddress.WithHost(address[..colon]).WithPort(port);
+                cluster.JoinSeedNodes([seed, .. cluster.Settings.SeedNodes.Except([seed, cluster.SelfAddress])]);
+                return Task.FromResult(true);
+            },
+            cancel
+        );
 
         static RefusalException Refusal(string why) => new(ProblemKind.ClusterRefused, why);
     }
@@ -39,11 +60,15 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     public async Task LeaveAsync(string name, OperatorNote note, bool force, CancellationToken cancel)
     {
         var why = ValidateAndFormatNote(note);
-var nodes = await client.ListNodesAsync(cancel);
+        var nodes = await client.ListNodesAsync(cancel);
         ThrowIfHarmful(Departures.WhyNotLeave(nodes.GetByName(name, jobs), nodes), force);
-        if (await client.LeaveAsync(name, rejoin: false, why, cancel)) return;
-        throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{name}' is not responding, so it cannot leave gracefully. "
-            + $"If it is dead, mark it as down with dcron cluster down {name} or POST /api/cluster/down.");
+        if (await client.LeaveAsync(name, rejoin: false, why, cancel))
+            return;
+        throw new RefusalException(
+            ProblemKind.ClusterRefused,
+            $"Node '{name}' is not responding, so it cannot leave gracefully. "
+                + $"If it is dead, mark it as down with dcron cluster down {name} or POST /api/cluster/down."
+        );
     }
 
     /// <param name="name">If null, all unreachable nodes are downed.</param>
@@ -51,17 +76,24 @@ var nodes = await client.ListNodesAsync(cancel);
     public async Task<string[]> DownAsync(string? name, OperatorNote note, bool force, CancellationToken cancel)
     {
         var why = ValidateAndFormatNote(note);
-var nodes = await client.ListNodesAsync(cancel);
-        if (name is not null && nodes.All(node => node.Name != name) && jobs.Current.AwaitedNodes.Any(node => node.Name == name))
+        var nodes = await client.ListNodesAsync(cancel);
+        if (
+            name is not null
+            && nodes.All(node => node.Name != name)
+            && jobs.Current.AwaitedNodes.Any(node => node.Name == name)
+        )
         {
             await client.DownAsync([name], why, cancel);
             return [name];
         }
 
-        NodeView[] down = name is null ? [.. nodes.Where(node => node.Status == "unreachable")] : [nodes.GetByName(name, jobs)];
+        NodeView[] down = name is null
+            ? [.. nodes.Where(node => node.Status == "unreachable")]
+            : [nodes.GetByName(name, jobs)];
         ThrowIfHarmful(Departures.WhyNotDown(down, nodes), force);
         var names = Array.ConvertAll(down, node => node.Name);
-        if (names.Length > 0) await client.DownAsync(names, why, cancel);
+        if (names.Length > 0)
+            await client.DownAsync(names, why, cancel);
         return names;
     }
 
@@ -69,7 +101,10 @@ var nodes = await client.ListNodesAsync(cancel);
     public async Task<ClusterView> CheckHandOverAsync(bool force, CancellationToken cancel)
     {
         var cluster = await client.ShowClusterAsync(cancel);
-        ThrowIfHarmful(Departures.WhyNotHandOver(cluster.Members.GetByName(cluster.SchedulerNode, jobs), cluster.Members), force);
+        ThrowIfHarmful(
+            Departures.WhyNotHandOver(cluster.Members.GetByName(cluster.SchedulerNode, jobs), cluster.Members),
+            force
+        );
         return cluster;
     }
 
@@ -77,18 +112,31 @@ var nodes = await client.ListNodesAsync(cancel);
     public async Task<ClusterView> HandOverAsync(OperatorNote note, bool force, CancellationToken cancel)
     {
         var why = ValidateAndFormatNote(note);
-var cluster = await CheckHandOverAsync(force, cancel);
-        if (await client.LeaveAsync(cluster.SchedulerNode, rejoin: true, why, cancel)) return cluster;
+        var cluster = await CheckHandOverAsync(force, cancel);
+        if (await client.LeaveAsync(cluster.SchedulerNode, rejoin: true, why, cancel))
+            return cluster;
         throw new RefusalException(
-            ProblemKind.ClusterRefused, $"Node '{cluster.SchedulerNode}' is the active scheduler but is not responding to this request. Check its log.");
+            ProblemKind.ClusterRefused,
+            $"Node '{cluster.SchedulerNode}' is the active scheduler but is not responding to this request. Check its log."
+        );
     }
 
-    /// <returns>The result, and the jobs that no other node can run. The jobs are null until the read model is complete.</returns>
-    public async Task<(DrainAnswer Answer, IReadOnlyList<JobId>? PinnedJobs)> DrainAsync(string name, OperatorNote note, CancellationToken cancel)
+    /// <returns>The result, and the jobs that no other node can run. The jobs are null until the read model is
+    /// complete.</returns>
+    public async Task<(DrainAnswer Answer, IReadOnlyList<JobId>? PinnedJobs)> DrainAsync(
+        string name,
+        OperatorNote note,
+        CancellationToken cancel
+    )
     {
         var nodes = await client.ListNodesAsync(cancel);
         var answer = await client.DrainNodeAsync(new DrainNode(name, note.Reason, note.By), cancel);
-        return (answer, jobs.Current is { Complete: true } all ? PinnedJobs.FindPinnedTo(nodes.GetByName(name, jobs), nodes, all.Jobs) : null);
+        return (
+            answer,
+            jobs.Current is { Complete: true } all
+                ? PinnedJobs.FindPinnedTo(nodes.GetByName(name, jobs), nodes, all.Jobs)
+                : null
+        );
     }
 
     /// <returns>The attempts that remain on the node, or null if it does not respond.</returns>
@@ -97,7 +145,8 @@ var cluster = await CheckHandOverAsync(force, cancel);
         while (true)
         {
             var left = await client.ShowAttemptsAsync(name, cancel);
-            if (left is { IsEmpty: true } || clock.GetUtcNow() >= until) return left;
+            if (left is { IsEmpty: true } || clock.GetUtcNow() >= until)
+                return left;
             await Task.Delay(PollInterval, clock, cancel);
         }
     }
@@ -106,13 +155,15 @@ var cluster = await CheckHandOverAsync(force, cancel);
     {
         var answer = await client.UndrainNodeAsync(name, cancel);
         // A drained node may be absent. Only a name that is neither drained nor a member is refused.
-        if (answer.Drain is null) _ = (await client.ListNodesAsync(cancel)).GetByName(name, jobs);
+        if (answer.Drain is null)
+            _ = (await client.ListNodesAsync(cancel)).GetByName(name, jobs);
         return answer;
     }
 
     private static void ThrowIfHarmful(string? harm, bool force)
     {
-        if (harm is not null && !force) throw new RefusalException(ProblemKind.ClusterRefused, harm) { CanBeForced = true };
+        if (harm is not null && !force)
+            throw new RefusalException(ProblemKind.ClusterRefused, harm) { CanBeForced = true };
     }
 
     private string ValidateAndFormatNote(OperatorNote note)

@@ -2,7 +2,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Notifications;
 
-/// <summary>Notifies an external system of executions. Each call completes when delivery has succeeded or been abandoned.</summary>
+/// <summary>
+/// Notifies an external system of executions. Each call completes when delivery has succeeded or been abandoned.
+/// </summary>
 public interface IExecutionNotifier
 {
     Task NotifyStartedAsync(ExecutionId execution, CancellationToken cancel);

@@ -4,7 +4,10 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Notifications;
 
-/// <summary>Sends execution notifications without blocking the scheduler. Partitions report starts and results, and resend each result until this actor acknowledges it. Each execution has its own task, which sends the start before the result.</summary>
+/// <summary>
+/// Sends execution notifications without blocking the scheduler. Partitions report starts and results, and resend each
+/// result until this actor acknowledges it. Each execution has its own task, which sends the start before the result.
+/// </summary>
 public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
 {
     private readonly Dictionary<ExecutionId, Task> started = [];
@@ -17,17 +20,21 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
         switch (message)
         {
             case ExecutionsStarted m:
-                foreach (var id in m.Executions) _ = NotifyStart(id);
+                foreach (var id in m.Executions)
+                    _ = NotifyStart(id);
                 break;
             case ExecutionsEnded m:
-                foreach (var end in m.Executions.Where(end => ending.Add(end.Id))) NotifyEnd(end, Sender);
+                foreach (var end in m.Executions.Where(end => ending.Add(end.Id)))
+                    NotifyEnd(end, Sender);
                 break;
             case NotificationFinished m:
                 started.Remove(m.Execution);
                 ending.Remove(m.Execution);
                 m.Partition.Tell(new NotificationsSettled([m.Execution]));
                 break;
-            default: Unhandled(message); break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
@@ -40,7 +47,8 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
     // A multi-node execution starts on each node, but is notified only once.
     private Task NotifyStart(ExecutionId id)
     {
-        if (started.TryGetValue(id, out var begun)) return begun;
+        if (started.TryGetValue(id, out var begun))
+            return begun;
         var cancel = stopping.Token;
         return started[id] = Task.Run(() => notifier.NotifyStartedAsync(id, cancel), cancel);
     }
@@ -49,18 +57,25 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
     private void NotifyEnd(OwedEnd end, IActorRef partition)
     {
         var start = NotifyStart(end.Id);
-var cancel = stopping.Token;
-        _ = Task.Run(async () =>
-        {
-            await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await notifier.NotifyEndedAsync(end, cancel);
-            return new NotificationFinished(end.Id, partition);
-        }, cancel).PipeTo(Self, Self, failure: e =>
-        {
-            if (e is not OperationCanceledException) log.Error(e, "Failed to send the completion notification for {0}", end.Id);
-            return new NotificationFinished(end.Id, partition);
-        });
+        var cancel = stopping.Token;
+        _ = Task.Run(
+                async () =>
+                {
+                    await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    await notifier.NotifyEndedAsync(end, cancel);
+                    return new NotificationFinished(end.Id, partition);
+                },
+                cancel
+            )
+            .PipeTo(Self, Self, failure: e =>
+            {
+                if (e is not OperationCanceledException)
+                    log.Error(e, "Failed to send the completion notification for {0}", end.Id);
+                return new NotificationFinished(end.Id, partition);
+            });
     }
 
-    private sealed record NotificationFinished(ExecutionId Execution, IActorRef Partition) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record NotificationFinished(ExecutionId Execution, IActorRef Partition)
+        : INoSerializationVerificationNeeded,
+            IDeadLetterSuppression;
 }

@@ -17,16 +17,31 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
 
     public static HttpClient CreateHttpClient()
     {
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
+        var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        };
         return new HttpClient(new ConnectionResetHandler(handler)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
-    /// <summary>Completes when the notification is answered or abandoned. HTTP errors are final, except for 408, 429 and 5xx.</summary>
+    /// <summary>
+    /// Completes when the notification is answered or abandoned. HTTP errors are final, except for 408, 429 and 5xx.
+    /// </summary>
     /// <param name="beforeRetry">Lets the caller refresh the notification's content.</param>
-    public async Task SendAsync(Func<HttpRequestMessage> createRequest, ExecutionId execution, CancellationToken cancel, Func<Task>? beforeRetry = null)
+    public async Task SendAsync(
+        Func<HttpRequestMessage> createRequest,
+        ExecutionId execution,
+        CancellationToken cancel,
+        Func<Task>? beforeRetry = null
+    )
     {
         var since = clock.GetTimestamp();
-        for (var delay = TimeSpan.FromSeconds(1); await TrySendAsync(createRequest, execution, cancel) is { } failure; delay = delay * 2 < MaxRetryDelay ? delay * 2 : MaxRetryDelay)
+        for (
+            var delay = TimeSpan.FromSeconds(1);
+            await TrySendAsync(createRequest, execution, cancel) is { } failure;
+            delay = delay * 2 < MaxRetryDelay ? delay * 2 : MaxRetryDelay
+        )
         {
             if (clock.GetElapsedTime(since) + delay > RetryPeriod)
             {
@@ -35,14 +50,19 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
             }
 
             await Task.Delay(delay, clock, cancel);
-            if (beforeRetry is not null) await beforeRetry();
+            if (beforeRetry is not null)
+                await beforeRetry();
         }
     }
 
     public void Dispose() => requestSlots.Dispose();
 
     // Returns the reason for a retry, or null if none is needed.
-    private async Task<string?> TrySendAsync(Func<HttpRequestMessage> createRequest, ExecutionId execution, CancellationToken cancel)
+    private async Task<string?> TrySendAsync(
+        Func<HttpRequestMessage> createRequest,
+        ExecutionId execution,
+        CancellationToken cancel
+    )
     {
         await requestSlots.WaitAsync(cancel);
         try
@@ -52,8 +72,10 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
             using var request = createRequest();
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
             var status = (int)answer.StatusCode;
-            if (status is >= 500 or 408 or 429) return $"it returned HTTP {status}";
-            if (!answer.IsSuccessStatusCode) Refused(log, execution, status);
+            if (status is >= 500 or 408 or 429)
+                return $"it returned HTTP {status}";
+            if (!answer.IsSuccessStatusCode)
+                Refused(log, execution, status);
             return null;
         }
         catch (HttpRequestException e)
@@ -70,9 +92,15 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "Gave up sending the webhook notification for {Execution} after {Minutes} minutes: {Failure}")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Gave up sending the webhook notification for {Execution} after {Minutes} minutes: {Failure}"
+    )]
     private static partial void GivenUp(ILogger log, ExecutionId execution, double minutes, string failure);
 
-    [LoggerMessage(LogLevel.Warning, "The webhook returned HTTP {Status} for {Execution}; the notification will not be retried")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The webhook returned HTTP {Status} for {Execution}; the notification will not be retried"
+    )]
     private static partial void Refused(ILogger log, ExecutionId execution, int status);
 }

@@ -4,5 +4,6 @@ namespace Dcron.Application.Options;
 public sealed record ApplicationOptions(string NodeName, string DataDir, bool IsScheduler)
 {
     /// <summary>Returns why the store cannot lose the named node at present, or null if it can.</summary>
-    public Func<string, CancellationToken, Task<string?>> WhyNotRevocableAsync { get; init; } = (_, _) => Task.FromResult<string?>(null);
+    public Func<string, CancellationToken, Task<string?>> WhyNotRevocableAsync { get; init; } =
+        (_, _) => Task.FromResult<string?>(null);
 }

@@ -3,14 +3,25 @@ using Dcron.Actors.Projection;
 
 namespace Dcron.Application.RunReports;
 
-/// <summary>Counts the due time outcomes of many jobs. Querying 20,000 jobs individually would take a minute, so a job is queried only if neither its recent outcomes nor a summary of the whole history suffices.</summary>
+/// <summary>
+/// Counts the due time outcomes of many jobs. Querying 20,000 jobs individually would take a minute, so a job is
+/// queried only if neither its recent outcomes nor a summary of the whole history suffices.
+/// </summary>
 /// <param name="deadline">Jobs that are not counted by then are reported as unread.</param>
-internal sealed class DueTimeCounter(IDcronClient client, RunReportQuestion question, TimeProvider clock, DateTimeOffset deadline)
+internal sealed class DueTimeCounter(
+    IDcronClient client,
+    RunReportQuestion question,
+    TimeProvider clock,
+    DateTimeOffset deadline
+)
 {
     public const int MaxParallelRequests = 8;
 
     // Relative costs of a summarized record, a record read per job, a per-job query and a summary query.
-    private const int SummarizedRecordCost = 1, RecordCost = 20, JobCost = 2_000, SummaryCost = 50 * JobCost;
+    private const int SummarizedRecordCost = 1,
+        RecordCost = 20,
+        JobCost = 2_000,
+        SummaryCost = 50 * JobCost;
 
     // Keeps each request well within the client's timeout.
     private const int RecordsPerRequest = 1_200_000;
@@ -31,20 +42,22 @@ internal sealed class DueTimeCounter(IDcronClient client, RunReportQuestion ques
         var bulk = new BulkAccounting(tally, window, clock.GetUtcNow(), isLive: all.StaleSince is null);
         var left = new List<ScheduledJob>();
         var asked = 0;
-var records = 0L;
-var cost = 0L;
+        var records = 0L;
+        var cost = 0L;
         foreach (var view in jobs)
         {
             var job = bulk.GetScheduledJob(view);
             asked = asked + 1;
-records = records + job.Records;
-            if (view.CreatedAt >= window.To || bulk.TryCountFromRecentOutcomes(job)) continue;
+            records = records + job.Records;
+            if (view.CreatedAt >= window.To || bulk.TryCountFromRecentOutcomes(job))
+                continue;
             left.Add(job);
             cost += JobCost + ((long)RecordCost * job.Records);
         }
 
         // A summary also covers the jobs that were not requested.
-        if (cost > SummaryCost && asked < all.Count) records = all.Jobs.Sum(job => (long)bulk.GetScheduledJob(job).Records);
+        if (cost > SummaryCost && asked < all.Count)
+            records = all.Jobs.Sum(job => (long)bulk.GetScheduledJob(job).Records);
         if (cost > SummaryCost + (SummarizedRecordCost * records) && await SummarizeAsync(records, cancel) is { } read)
         {
             summaries = read;
@@ -53,19 +66,30 @@ records = records + job.Records;
 
         // Read jobs with failures or skips first, in case time runs out.
         await CountIndividuallyAsync(
-            left.Select(job => job.View).OrderByDescending(job => job.Counters.LastFailure >= window.From || job.Recent.Contains(Outcome.Skipped)), cancel);
+            left.Select(job => job.View)
+                .OrderByDescending(job =>
+                    job.Counters.LastFailure >= window.From || job.Recent.Contains(Outcome.Skipped)
+                ),
+            cancel
+        );
         return tally;
 
         bool TryCount(ScheduledJob job, JobId name)
         {
             var isRecorded = all.Remains.IsEmpty || !all.Remains.ContainsKey(name);
-            if (isRecorded && bulk.TryCount(job, summaries.TryGetValue(name, out var summary) ? summary : JobSummary.Empty(name))) return true;
+            if (
+                isRecorded
+                && bulk.TryCount(job, summaries.TryGetValue(name, out var summary) ? summary : JobSummary.Empty(name))
+            )
+                return true;
             summaries.Remove(name);
             return false;
         }
     }
 
-    /// <summary>Returns an unsuccessful execution from the summary, without output, or null if it must be read from the history.</summary>
+    /// <summary>
+    /// Returns an unsuccessful execution from the summary, without output, or null if it must be read from the history.
+    /// </summary>
     public ExecutionView? Find(ExecutionId id) =>
         summaries.GetValueOrDefault(id.Job)?.Others.Executions.LastOrDefault(one => one.Id == id) is { } recorded
             ? ExecutionViews.FromRecord(recorded, withOutput: false)
@@ -75,22 +99,29 @@ records = records + job.Records;
     private async Task<Dictionary<JobId, JobSummary>?> SummarizeAsync(long records, CancellationToken cancel)
     {
         var found = new Dictionary<JobId, JobSummary>();
-        var seconds = (long)Math.Ceiling((window.Through - window.After).TotalSeconds * Math.Min(1, RecordsPerRequest / (records + 1.0)));
-        for (var through = window.Through; through > window.After;)
+        var seconds = (long)
+            Math.Ceiling(
+                (window.Through - window.After).TotalSeconds * Math.Min(1, RecordsPerRequest / (records + 1.0))
+            );
+        for (var through = window.Through; through > window.After; )
         {
             var after = Instants.Later(through.AddSeconds(-seconds), window.After);
-            if (IsOverBudget || await client.SummarizeAsync(after, through, cancel) is not { } part) return null;
+            if (IsOverBudget || await client.SummarizeAsync(after, through, cancel) is not { } part)
+                return null;
             found.EnsureCapacity(part.Length);
             var count = 0L;
             foreach (var job in part)
             {
-                if (!found.TryAdd(job.Job, job)) found[job.Job] = job.Append(found[job.Job]);
+                if (!found.TryAdd(job.Job, job))
+                    found[job.Job] = job.Append(found[job.Job]);
                 count += job.Others.Executions.Length;
-                foreach (var series in job.Successes) count += series.Count;
+                foreach (var series in job.Successes)
+                    count += series.Count;
             }
 
             // Newest first, because older records are often trimmed.
-            if (count < RecordsPerRequest / 4) seconds *= 4;
+            if (count < RecordsPerRequest / 4)
+                seconds *= 4;
             through = after;
         }
 
@@ -100,19 +131,30 @@ records = records + job.Records;
     private async Task CountIndividuallyAsync(IEnumerable<JobView> jobs, CancellationToken cancel)
     {
         foreach (var some in jobs.Chunk(MaxParallelRequests))
-            foreach (var (job, entries) in some.Zip(await Task.WhenAll(some.Select(job => ReadAsync(job.Definition.Name, cancel)))))
-            {
-                if (entries is null) tally.UnreadJobs.Add(job.Definition.Name);
-                else tally.Add(job.Definition, DueFate.FromEntries(job, entries, clock.GetUtcNow()));
-            }
+        foreach (
+            var (job, entries) in some.Zip(
+                await Task.WhenAll(some.Select(job => ReadAsync(job.Definition.Name, cancel)))
+            )
+        )
+        {
+            if (entries is null)
+                tally.UnreadJobs.Add(job.Definition.Name);
+            else
+                tally.Add(job.Definition, DueFate.FromEntries(job, entries, clock.GetUtcNow()));
+        }
     }
 
     private async Task<List<AccountingEntry>?> ReadAsync(JobId job, CancellationToken cancel)
     {
         var entries = new List<AccountingEntry>();
-        for (var (after, seconds) = (window.After, (long)(window.Through - window.After).TotalSeconds); after < window.Through;)
+        for (
+            var (after, seconds) = (window.After, (long)(window.Through - window.After).TotalSeconds);
+            after < window.Through;
+
+        )
         {
-            if (IsOverBudget || seconds == 0 || entries.Count > MaxEntriesPerJob) return null;
+            if (IsOverBudget || seconds == 0 || entries.Count > MaxEntriesPerJob)
+                return null;
             try
             {
                 var through = Instants.Earlier(after.AddSeconds(seconds), window.Through);

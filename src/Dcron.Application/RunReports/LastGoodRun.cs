@@ -23,36 +23,52 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
     public async Task<RunComparison> CompareAsync(JobView job, ExecutionView failed, CancellationToken cancel)
     {
         var good = await FindLastSuccessAsync(failed.Id, cancel);
-        if (maskSecrets) {
-job = Masking.Apply(job);
-failed = Masking.Apply(failed);
-good = good is null ? null : Masking.Apply(good);
-}
+        if (maskSecrets)
+        {
+            job = Masking.Apply(job);
+            failed = Masking.Apply(failed);
+            good = good is null ? null : Masking.Apply(good);
+        }
         var comparison = RunComparison.Compare(failed, good);
-        if (good is null || good.Revision == failed.Revision) return comparison;
+        if (good is null || good.Revision == failed.Revision)
+            return comparison;
 
         var earlier = await client.ListEarlierAsync(failed.Id.Job, cancel) ?? [];
-        if (maskSecrets) earlier = [.. earlier.Select(one => Masking.Apply(one)).OfType<EarlierDefinition>()];
+        if (maskSecrets)
+            earlier = [.. earlier.Select(one => Masking.Apply(one)).OfType<EarlierDefinition>()];
         var edits = await ReadEditsAsync(failed.Id.Job, good.Revision, failed.Revision, cancel);
         var before = FindDocument(good.Revision, job, earlier);
-var after = FindDocument(failed.Revision, job, earlier);
+        var after = FindDocument(failed.Revision, job, earlier);
         return comparison with
         {
-            Edits = before is null || after is null ? [] : [.. DocumentChanges.Between(before, after).Take(MaxEdits).Select(ToDifference)],
+            Edits =
+                before is null || after is null
+                    ? []
+                    : [.. DocumentChanges.Between(before, after).Take(MaxEdits).Select(ToDifference)],
             Authors = [.. edits.Where(edit => edit.Who.Kind != "anonymous").Select(edit => edit.Who.Name).Distinct()],
-            EditedAt = edits.FirstOrDefault()?.At ?? earlier.FirstOrDefault(one => one.Revision < failed.Revision && one.Revision >= good.Revision)?.Until,
+            EditedAt = edits.FirstOrDefault()?.At
+                ?? earlier
+                    .FirstOrDefault(one => one.Revision < failed.Revision && one.Revision >= good.Revision)
+                    ?.Until,
         };
     }
 
     private async Task<ExecutionView?> FindLastSuccessAsync(ExecutionId failed, CancellationToken cancel)
     {
-        var query = new ExecutionQuery { Job = failed.Job, Outcomes = [Outcome.Succeeded], To = failed.Due };
+        var query = new ExecutionQuery
+        {
+            Job = failed.Job,
+            Outcomes = [Outcome.Succeeded],
+            To = failed.Due,
+        };
         string? cursor = null;
         for (var pages = 0; pages < MaxPages; pages++)
         {
             var page = await client.FindExecutionsAsync(query, cursor, 1, cancel);
-            if (page.Items is [var good, ..]) return await client.FindExecutionAsync(good.Id, cancel);
-            if ((cursor = page.Next) is null) break;
+            if (page.Items is [var good, ..])
+                return await client.FindExecutionAsync(good.Id, cancel);
+            if ((cursor = page.Next) is null)
+                break;
         }
 
         return null;
@@ -63,8 +79,17 @@ var after = FindDocument(failed.Revision, job, earlier);
         try
         {
             var entries = audit is null ? [] : (await audit(job, null, 100, cancel)).Items;
-            return [.. entries.Where(one => one.RevisionAfter > after && one.RevisionAfter <= through && one.RevisionBefore != one.RevisionAfter)
-                .Where(one => one is { Outcome: AuditOutcome.Done, After: not null }).DistinctBy(one => one.RevisionAfter)];
+            return
+            [
+                .. entries
+                    .Where(one =>
+                        one.RevisionAfter > after
+                        && one.RevisionAfter <= through
+                        && one.RevisionBefore != one.RevisionAfter
+                    )
+                    .Where(one => one is { Outcome: AuditOutcome.Done, After: not null })
+                    .DistinctBy(one => one.RevisionAfter),
+            ];
         }
         catch (SchedulerUnavailableException)
         {
@@ -73,28 +98,42 @@ var after = FindDocument(failed.Revision, job, earlier);
         }
     }
 
-    // A revision that is missing between retained ones differs from the next only in descriptive fields. One older than all of them may have been dropped.
+    // A revision that is missing between retained ones differs from the next only in descriptive fields. One older than
+    // all of them may have been dropped.
     private static JsonObject? FindDocument(long revision, JobView job, ImmutableArray<EarlierDefinition> earlier)
     {
-        if (earlier.Length >= EarlierDefinition.MaxKept && earlier[^1].Revision > revision) return null;
+        if (earlier.Length >= EarlierDefinition.MaxKept && earlier[^1].Revision > revision)
+            return null;
         var kept = earlier.LastOrDefault(one => one.Revision >= revision);
-        return (kept is null ? JsonNode.Parse(JobDocument.ToJson(job.Definition)) : JsonNode.Parse(kept.Document.AsSpan())) as JsonObject;
+        return (
+                kept is null
+                    ? JsonNode.Parse(JobDocument.ToJson(job.Definition))
+                    : JsonNode.Parse(kept.Document.AsSpan())
+            ) as JsonObject;
     }
 
     // For multi-line values, shows only the range from the first to the last changed line.
     private static Difference ToDifference(DocumentChange change)
     {
         var before = SplitLines(change.Before);
-var after = SplitLines(change.After);
+        var after = SplitLines(change.After);
         var head = before.AsSpan().CommonPrefixLength(after);
-        var tail = before.Skip(head).Reverse().Zip(after.Skip(head).Reverse(), (one, other) => one == other).TakeWhile(same => same).Count();
+        var tail = before
+            .Skip(head)
+            .Reverse()
+            .Zip(after.Skip(head).Reverse(), (one, other) => one == other)
+            .TakeWhile(same => same)
+            .Count();
         var was = string.Join('\n', before[head..^tail]);
-var isNow = string.Join('\n', after[head..^tail]);
+        var isNow = string.Join('\n', after[head..^tail]);
         var from = Math.Max(0, was.AsSpan().CommonPrefixLength(isNow) - (MaxValueLength / 2));
         return new Difference(change.Field, Truncate(was), Truncate(isNow));
 
-        string Truncate(string text) => (from > 0 ? "…" : "") + (text.Length - from > MaxValueLength ? text[from..(from + MaxValueLength)] + "…" : text[from..]);
+        string Truncate(string text) =>
+            (from > 0 ? "…" : "")
+            + (text.Length - from > MaxValueLength ? text[from..(from + MaxValueLength)] + "…" : text[from..]);
     }
 
-    private static string[] SplitLines(JsonNode? value) => (value is JsonValue ? value.ToString() : value?.ToJsonString(JsonOptions))?.Split('\n') ?? [];
+    private static string[] SplitLines(JsonNode? value) =>
+        (value is JsonValue ? value.ToString() : value?.ToJsonString(JsonOptions))?.Split('\n') ?? [];
 }

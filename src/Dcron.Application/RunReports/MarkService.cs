@@ -16,20 +16,32 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
     /// <exception cref="RefusalException">The due time cannot be marked.</exception>
     public async Task<Mark?> MarkAsync(ExecutionId id, OperatorNote note, CancellationToken cancel)
     {
-        Problem[] missing = string.IsNullOrWhiteSpace(note.Reason) ? [new Problem("reason", "is required", "loaded the file manually")] : [];
+        Problem[] missing = string.IsNullOrWhiteSpace(note.Reason)
+            ? [new Problem("reason", "is required", "loaded the file manually")]
+            : [];
         RefusalException.ThrowIfAny([.. missing, .. note.Validate(clock.GetUtcNow())]);
-        if (await client.FindToChangeAsync(id.Job, "job.mark-succeeded", cancel) is not { } job) return null;
-        if (WatchedJobs.WhyNoMark(job.Definition) is { } local) throw Refusal(local);
+        if (await client.FindToChangeAsync(id.Job, "job.mark-succeeded", cancel) is not { } job)
+            return null;
+        if (WatchedJobs.WhyNoMark(job.Definition) is { } local)
+            throw Refusal(local);
 
         var original = (await client.FindExecutionAsync(id, cancel))?.InPlaceOf ?? id;
-        if (original.Due > clock.GetUtcNow()) throw Refusal($"{id} cannot be marked as succeeded because it is not due yet");
-        if (await new WorkflowReader(client, clock).GetStateAsync(job, original, cancel) is not { } due) return null;
-        if (due is { Fate: Fate.Marked, Entry.Execution: { } earlier }) return new Mark(due.RerunTarget, earlier, IsNew: false);
-        if (!due.CanBeMarked) throw Refusal($"{id} cannot be marked as succeeded because {WhyNotMarkable(due)}");
+        if (original.Due > clock.GetUtcNow())
+            throw Refusal($"{id} cannot be marked as succeeded because it is not due yet");
+        if (await new WorkflowReader(client, clock).GetStateAsync(job, original, cancel) is not { } due)
+            return null;
+        if (due is { Fate: Fate.Marked, Entry.Execution: { } earlier })
+            return new Mark(due.RerunTarget, earlier, IsNew: false);
+        if (!due.CanBeMarked)
+            throw Refusal($"{id} cannot be marked as succeeded because {WhyNotMarkable(due)}");
 
         var failed = due.Entry.Execution ?? due.RerunTarget;
         var run = due.IsRerun ? await client.FindExecutionAsync(failed, cancel) : null;
-        var mark = new JobCommand.MarkSucceeded(due.RerunTarget, $"s{StableHash.Compute(failed.ToString()):x16}", note.Reason.Trim())
+        var mark = new JobCommand.MarkSucceeded(
+            due.RerunTarget,
+            $"s{StableHash.Compute(failed.ToString()):x16}",
+            note.Reason.Trim()
+        )
         {
             By = note.By,
             BackfillId = run is { Trigger: Trigger.Backfill, InPlaceOf: null } ? failed.Suffix : "",
@@ -37,19 +49,28 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
         };
         return await client.SendAsync(mark, cancel) switch
         {
-            JobReply.Accepted accepted => new Mark(due.RerunTarget, due.RerunTarget with { Suffix = mark.Suffix }, accepted.Change != JobChange.None),
+            JobReply.Accepted accepted => new Mark(
+                due.RerunTarget,
+                due.RerunTarget with
+                {
+                    Suffix = mark.Suffix,
+                },
+                accepted.Change != JobChange.None
+            ),
             JobReply.NotFound => null,
             var reply => throw RefusalException.FromReply(reply),
         };
     }
 
-    private static string WhyNotMarkable(DueFate due) => due.Fate switch
-    {
-        Fate.Ran => due.IsRerun ? $"its rerun {due.Entry.Execution} already succeeded" : "it already succeeded",
-        Fate.Open => $"{(due.IsRerun ? "its rerun" : "it")} is still running or queued; wait for it to finish, or kill it",
-        Fate.Unknown => "the history has no result for it",
-        _ => "the job is paused and may still run it; resume the job first",
-    };
+    private static string WhyNotMarkable(DueFate due) =>
+        due.Fate switch
+        {
+            Fate.Ran => due.IsRerun ? $"its rerun {due.Entry.Execution} already succeeded" : "it already succeeded",
+            Fate.Open =>
+                $"{(due.IsRerun ? "its rerun" : "it")} is still running or queued; wait for it to finish, or kill it",
+            Fate.Unknown => "the history has no result for it",
+            _ => "the job is paused and may still run it; resume the job first",
+        };
 
     private static RefusalException Refusal(string reason) => RefusalException.FromReply(new JobReply.Refused(reason));
 }

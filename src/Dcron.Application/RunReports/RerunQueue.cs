@@ -7,16 +7,31 @@ namespace Dcron.Application.RunReports;
 
 /// <param name="DueTime">The due time to rerun.</param>
 /// <param name="Execution">The ID that the rerun gets.</param>
-/// <param name="StartAsync">Checks the due time again and starts it as the original caller. Returns an error, or null on success.</param>
-public sealed record QueuedRerun(ExecutionId DueTime, ExecutionId Execution, Func<CancellationToken, Task<string?>> StartAsync)
+/// <param name="StartAsync">Checks the due time again and starts it as the original caller. Returns an error, or null
+/// on success.</param>
+public sealed record QueuedRerun(
+    ExecutionId DueTime,
+    ExecutionId Execution,
+    Func<CancellationToken, Task<string?>> StartAsync
+)
 {
-    /// <summary>The subject of a label-restricted caller, who gets only a share of the queue. Null for other callers.</summary>
+    /// <summary>
+    /// The subject of a label-restricted caller, who gets only a share of the queue. Null for other callers.
+    /// </summary>
     public string? Owner { get; init; }
 }
 
-/// <summary>Starts a workflow's reruns one due time at a time, oldest first. The queue is in this node's memory, so it survives the request and a scheduler failover, but not a restart. Queued and dropped reruns are logged. A dropped due time stays failed in the report, where it can be rerun again.</summary>
+/// <summary>
+/// Starts a workflow's reruns one due time at a time, oldest first. The queue is in this node's memory, so it survives
+/// the request and a scheduler failover, but not a restart. Queued and dropped reruns are logged. A dropped due time
+/// stays failed in the report, where it can be rerun again.
+/// </summary>
 /// <param name="allJobs">A workflow must also wait for steps that the caller cannot see.</param>
-public sealed class RerunQueue([FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, TimeProvider clock, ILogger<RerunQueue> log) : IDisposable
+public sealed class RerunQueue(
+    [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs,
+    TimeProvider clock,
+    ILogger<RerunQueue> log
+) : IDisposable
 {
     public const int MaxQueued = 5000;
 
@@ -32,16 +47,18 @@ public sealed class RerunQueue([FromKeyedServices(Unguarded.Key)] IJobProjection
 
     public bool Contains(ExecutionId dueTime)
     {
-        lock (gate) return queued.ContainsKey(dueTime);
+        lock (gate)
+            return queued.ContainsKey(dueTime);
     }
 
     /// <summary>Starts the oldest due time of each workflow that is ready, and queues the others.</summary>
     public async Task<List<Rerun>> SubmitAsync(IReadOnlyList<QueuedRerun> reruns, CancellationToken cancel)
     {
-        if (reruns.Count == 0) return [];
+        if (reruns.Count == 0)
+            return [];
         var workflows = new Workflows(await allJobs.FreshAsync(cancel));
         var results = new List<Rerun>();
-var first = new List<QueuedRerun>();
+        var first = new List<QueuedRerun>();
         lock (gate)
         {
             var busy = queued.Keys.Select(place => workflows.GetWorkflow(place.Job)).ToHashSet();
@@ -49,7 +66,8 @@ var first = new List<QueuedRerun>();
             {
                 var oldest = WithOldestDueTime(same);
                 var startsNow = !busy.Contains(same.Key) && (oldest.Count == same.Count() || IsReady(same.Key, oldest));
-                if (startsNow) first.AddRange(oldest);
+                if (startsNow)
+                    first.AddRange(oldest);
                 results.AddRange((startsNow ? same.Except(oldest) : same).Select(Enqueue));
             }
 
@@ -59,20 +77,24 @@ var first = new List<QueuedRerun>();
         try
         {
             foreach (var some in first.Chunk(DueTimeCounter.MaxParallelRequests))
-                foreach (var (rerun, refusal) in some.Zip(await Task.WhenAll(some.Select(rerun => StartAsync(rerun, cancel)))))
-                    results.Add(new Rerun(rerun.DueTime, refusal is null ? rerun.Execution : null, refusal));
+            foreach (
+                var (rerun, refusal) in some.Zip(await Task.WhenAll(some.Select(rerun => StartAsync(rerun, cancel))))
+            )
+                results.Add(new Rerun(rerun.DueTime, refusal is null ? rerun.Execution : null, refusal));
         }
         catch
         {
             // The caller gets an error, so the later due times must not run without their knowledge.
-            lock (gate) results.FindAll(result => result.IsQueued).ForEach(result => queued.Remove(result.DueTime));
+            lock (gate)
+                results.FindAll(result => result.IsQueued).ForEach(result => queued.Remove(result.DueTime));
             throw;
         }
 
         LogQueued(results);
         lock (gate)
         {
-            if (queued.Count > 0 && !isRunning) (isRunning, _) = (true, Task.Run(RunAsync, CancellationToken.None));
+            if (queued.Count > 0 && !isRunning)
+                (isRunning, _) = (true, Task.Run(RunAsync, CancellationToken.None));
         }
 
         return results;
@@ -82,15 +104,18 @@ var first = new List<QueuedRerun>();
     internal async Task AdvanceAsync(CancellationToken cancel)
     {
         var jobs = await allJobs.FreshAsync(cancel);
-        if (jobs is not { Complete: true, StaleSince: null }) return;
+        if (jobs is not { Complete: true, StaleSince: null })
+            return;
         var workflows = new Workflows(jobs);
-var next = new List<QueuedRerun>();
+        var next = new List<QueuedRerun>();
         lock (gate)
         {
             foreach (var rerun in queued.Values.ToList())
-                if (jobs.Find(rerun.DueTime.Job) is not { Pause: null }) Drop(rerun, "the job was paused or deleted");
+                if (jobs.Find(rerun.DueTime.Job) is not { Pause: null })
+                    Drop(rerun, "the job was paused or deleted");
             foreach (var same in queued.Values.GroupBy(rerun => workflows.GetWorkflow(rerun.DueTime.Job)))
-                if (WithOldestDueTime(same) is var oldest && IsReady(same.Key, oldest)) next.AddRange(oldest);
+                if (WithOldestDueTime(same) is var oldest && IsReady(same.Key, oldest))
+                    next.AddRange(oldest);
         }
 
         foreach (var rerun in next)
@@ -107,8 +132,10 @@ var next = new List<QueuedRerun>();
 
             lock (gate)
             {
-                if (refusal is null) queued.Remove(rerun.DueTime);
-                else Drop(rerun, refusal);
+                if (refusal is null)
+                    queued.Remove(rerun.DueTime);
+                else
+                    Drop(rerun, refusal);
             }
         }
     }
@@ -119,33 +146,44 @@ var next = new List<QueuedRerun>();
         DropAll("this node is stopping");
     }
 
-    private static List<QueuedRerun> WithOldestDueTime(IEnumerable<QueuedRerun> reruns) => [.. reruns.GroupBy(rerun => rerun.DueTime.Due).MinBy(same => same.Key)!];
+    private static List<QueuedRerun> WithOldestDueTime(IEnumerable<QueuedRerun> reruns) =>
+        [.. reruns.GroupBy(rerun => rerun.DueTime.Due).MinBy(same => same.Key)!];
 
     private Rerun Enqueue(QueuedRerun rerun)
     {
-        if (stopped.IsCancellationRequested) return Rejected("this node is stopping; try again on another node");
-        if (queued.Count >= MaxQueued) return Rejected($"this node already has {MaxQueued:N0} queued reruns; try again later");
-        if (!HasRoomFor(rerun.Owner)) return Rejected("you have used your share of this node's queued reruns; try again later");
-        if (!queued.TryAdd(rerun.DueTime, rerun)) return Rejected("it is already queued");
+        if (stopped.IsCancellationRequested)
+            return Rejected("this node is stopping; try again on another node");
+        if (queued.Count >= MaxQueued)
+            return Rejected($"this node already has {MaxQueued:N0} queued reruns; try again later");
+        if (!HasRoomFor(rerun.Owner))
+            return Rejected("you have used your share of this node's queued reruns; try again later");
+        if (!queued.TryAdd(rerun.DueTime, rerun))
+            return Rejected("it is already queued");
         return new Rerun(rerun.DueTime, rerun.Execution, null) { IsQueued = true };
 
         Rerun Rejected(string reason) => new(rerun.DueTime, null, reason);
     }
 
-    private bool HasRoomFor(string? owner) => owner is null || FairShare.Admits(queued.Values.Count(one => one.Owner == owner), queued.Count, MaxQueued);
+    private bool HasRoomFor(string? owner) =>
+        owner is null || FairShare.Admits(queued.Values.Count(one => one.Owner == owner), queued.Count, MaxQueued);
 
     private bool IsReady(IReadOnlyList<JobView> workflow, List<QueuedRerun> next)
     {
         var now = clock.GetUtcNow();
-var due = next[0].DueTime.Due;
+        var due = next[0].DueTime.Due;
         foreach (var job in workflow)
-            foreach (var id in job.Open.Select(open => open.Id).Concat(job.Last.Select(last => last.Execution))) unseen.Remove(id);
+        foreach (var id in job.Open.Select(open => open.Id).Concat(job.Last.Select(last => last.Execution)))
+            unseen.Remove(id);
         foreach (var (id, sentAt) in unseen)
-            if (now - sentAt > RerunOrder.DependentStartTimeout) unseen.Remove(id);
+            if (now - sentAt > RerunOrder.DependentStartTimeout)
+                unseen.Remove(id);
         var awaited = unseen.Keys.Where(id => id.Due < due).Select(id => id.Job).ToHashSet();
-var starting = next.Select(one => one.DueTime.Job).ToHashSet();
+        var starting = next.Select(one => one.DueTime.Job).ToHashSet();
         return RerunOrder.IsReady(workflow, due, now)
-            && !workflow.Any(job => awaited.Contains(job.Definition.Name) || (starting.Contains(job.Definition.Name) && RerunOrder.WouldOverlap(job, now)));
+            && !workflow.Any(job =>
+                awaited.Contains(job.Definition.Name)
+                || (starting.Contains(job.Definition.Name) && RerunOrder.WouldOverlap(job, now))
+            );
     }
 
     private async Task<string?> StartAsync(QueuedRerun rerun, CancellationToken cancel)
@@ -153,8 +191,10 @@ var starting = next.Select(one => one.DueTime.Job).ToHashSet();
         var refusal = await rerun.StartAsync(cancel);
         lock (gate)
         {
-            if (refusal is null && queued.Count > 0) unseen[rerun.Execution] = clock.GetUtcNow();
-            else unseen.Remove(rerun.Execution);
+            if (refusal is null && queued.Count > 0)
+                unseen[rerun.Execution] = clock.GetUtcNow();
+            else
+                unseen.Remove(rerun.Execution);
         }
 
         return refusal;
@@ -176,7 +216,8 @@ var starting = next.Select(one => one.DueTime.Job).ToHashSet();
             }
             catch (Exception e)
             {
-                if (stopped.IsCancellationRequested) return;
+                if (stopped.IsCancellationRequested)
+                    return;
                 log.LogError(e, "Could not start the queued reruns.");
                 DropAll(e.Message);
             }
@@ -184,7 +225,8 @@ var starting = next.Select(one => one.DueTime.Job).ToHashSet();
             lock (gate)
             {
                 isRunning = queued.Count > 0;
-                if (!isRunning) return;
+                if (!isRunning)
+                    return;
             }
         }
     }
@@ -192,22 +234,32 @@ var starting = next.Select(one => one.DueTime.Job).ToHashSet();
     // After a crash, this is the only trace of the queue.
     private void LogQueued(List<Rerun> results)
     {
-        foreach (var job in results.Where(result => result.IsQueued).GroupBy(result => result.DueTime.Job, result => result.DueTime.Due))
+        foreach (
+            var job in results
+                .Where(result => result.IsQueued)
+                .GroupBy(result => result.DueTime.Job, result => result.DueTime.Due)
+        )
         {
             log.LogInformation(
                 "Queued {Count} reruns of {Job}, due {First} to {Last}. If this node stops before they start, rerun them from the run report.",
-                job.Count(), job.Key, Instants.Text(job.Min()), Instants.Text(job.Max()));
+                job.Count(),
+                job.Key,
+                Instants.Text(job.Min()),
+                Instants.Text(job.Max())
+            );
         }
     }
 
     private void DropAll(string reason)
     {
-        lock (gate) queued.Values.ToList().ForEach(rerun => Drop(rerun, reason));
+        lock (gate)
+            queued.Values.ToList().ForEach(rerun => Drop(rerun, reason));
     }
 
     private void Drop(QueuedRerun rerun, string reason)
     {
-        if (queued.Remove(rerun.DueTime)) log.LogWarning("Cancelled the queued rerun of {DueTime}: {Reason}", rerun.DueTime, reason);
+        if (queued.Remove(rerun.DueTime))
+            log.LogWarning("Cancelled the queued rerun of {DueTime}: {Reason}", rerun.DueTime, reason);
     }
 
     /// <summary>Returns the same list instance for all jobs of a workflow, so that it can serve as a key.</summary>
@@ -218,7 +270,8 @@ var starting = next.Select(one => one.DueTime.Job).ToHashSet();
 
         public IReadOnlyList<JobView> GetWorkflow(JobId job)
         {
-            if (known.TryGetValue(job, out var workflow)) return workflow;
+            if (known.TryGetValue(job, out var workflow))
+                return workflow;
             var members = chains.Workflow(job).ToList();
             workflow = members.Select(jobs.Find).OfType<JobView>().ToList();
             members.ForEach(member => known[member] = workflow);

@@ -10,8 +10,17 @@ public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? 
     public bool IsQueued { get; init; }
 }
 
-/// <summary>Reruns due times that failed or never ran. The scheduler then continues their skipped dependent jobs. A report may be hours old and open for two users, so each due time is checked again, and a rerun's id is derived from the failure that it repairs.</summary>
-public sealed class RerunService(IDcronClient client, RerunQueue queue, TimeProvider clock, CallerContext? access = null)
+/// <summary>
+/// Reruns due times that failed or never ran. The scheduler then continues their skipped dependent jobs. A report may
+/// be hours old and open for two users, so each due time is checked again, and a rerun's id is derived from the failure
+/// that it repairs.
+/// </summary>
+public sealed class RerunService(
+    IDcronClient client,
+    RerunQueue queue,
+    TimeProvider clock,
+    CallerContext? access = null
+)
 {
     private const string JobNotFoundMessage = "the job does not exist";
 
@@ -22,57 +31,107 @@ public sealed class RerunService(IDcronClient client, RerunQueue queue, TimeProv
     {
         var asked = dueTimes.DistinctBy(due => (due.Job, due.Due)).OrderBy(due => due.Due).ToList();
         var done = new List<Rerun>();
-var planned = new List<QueuedRerun>();
+        var planned = new List<QueuedRerun>();
         foreach (var some in asked.GroupBy(due => due.Job).Chunk(DueTimeCounter.MaxParallelRequests))
-            foreach (var job in await Task.WhenAll(some.Select(job => PlanAsync(job, by, cancel))))
-            {
-                done.AddRange(job.Done);
-                planned.AddRange(job.Planned);
-            }
+        foreach (var job in await Task.WhenAll(some.Select(job => PlanAsync(job, by, cancel))))
+        {
+            done.AddRange(job.Done);
+            planned.AddRange(job.Planned);
+        }
 
-        var results = done.Concat(await queue.SubmitAsync(planned, cancel)).ToDictionary(result => (result.DueTime.Job, result.DueTime.Due));
+        var results = done.Concat(await queue.SubmitAsync(planned, cancel))
+            .ToDictionary(result => (result.DueTime.Job, result.DueTime.Due));
         return asked.ConvertAll(due => results[(due.Job, due.Due)]);
     }
 
-    private async Task<(List<Rerun> Done, List<QueuedRerun> Planned)> PlanAsync(IGrouping<JobId, ExecutionId> asked, string by, CancellationToken cancel)
+    private async Task<(List<Rerun> Done, List<QueuedRerun> Planned)> PlanAsync(
+        IGrouping<JobId, ExecutionId> asked,
+        string by,
+        CancellationToken cancel
+    )
     {
-        if (await client.FindJobAsync(asked.Key, cancel) is not { } job) return ([.. asked.Select(due => new Rerun(due, null, JobNotFoundMessage))], []);
+        if (await client.FindJobAsync(asked.Key, cancel) is not { } job)
+            return ([.. asked.Select(due => new Rerun(due, null, JobNotFoundMessage))], []);
         var done = new List<Rerun>();
-var wanted = new List<DueFate>();
-var now = clock.GetUtcNow();
+        var wanted = new List<DueFate>();
+        var now = clock.GetUtcNow();
         foreach (var id in asked)
         {
             // The ID of an earlier rerun also identifies its due time.
-            var due = id.Due > now ? null
-                : await workflows.GetStateAsync(job, id, cancel) ?? await workflows.GetStateAsync(job, ExecutionId.Scheduled(id.Job, id.Due), cancel);
-            if (WhyNotRerunnable(job, due) is { } refusal) done.Add(new Rerun(id, null, refusal));
-            else wanted.Add(due!);
+            var due =
+                id.Due > now
+                    ? null
+                    : await workflows.GetStateAsync(job, id, cancel)
+                        ?? await workflows.GetStateAsync(job, ExecutionId.Scheduled(id.Job, id.Due), cancel);
+            if (WhyNotRerunnable(job, due) is { } refusal)
+                done.Add(new Rerun(id, null, refusal));
+            else
+                wanted.Add(due!);
         }
 
         var given = new List<RunOverrides>();
-        foreach (var due in wanted) given.Add(await GetEarlierOverridesAsync(job, due, cancel));
+        foreach (var due in wanted)
+            given.Add(await GetEarlierOverridesAsync(job, due, cancel));
 
-        // A backfill runs due times in order, but it starts a separate dependency chain without the other upstream jobs, and it carries no inputs.
-        if (wanted.Count > 1 && job is { Dependents.IsEmpty: true, Definition.Schedule: not AfterSchedule } && given.TrueForAll(one => one.IsEmpty)
-            && wanted.TrueForAll(due => due.Entry.Suffix.Length == 0))
+        // A backfill runs due times in order, but it starts a separate dependency chain without the other upstream
+        // jobs, and it carries no inputs.
+        if (
+            wanted.Count > 1
+            && job is { Dependents.IsEmpty: true, Definition.Schedule: not AfterSchedule }
+            && given.TrueForAll(one => one.IsEmpty)
+            && wanted.TrueForAll(due => due.Entry.Suffix.Length == 0)
+        )
         {
             var suffix = CreateSuffix(job, wanted);
-            var backfill = new JobCommand.Backfill(asked.Key, suffix, job.Revision, wanted[0].Due, wanted[^1].Due, [.. wanted.Select(due => due.Due)], 1);
+            var backfill = new JobCommand.Backfill(
+                asked.Key,
+                suffix,
+                job.Revision,
+                wanted[0].Due,
+                wanted[^1].Due,
+                [.. wanted.Select(due => due.Due)],
+                1
+            );
             var refusal = GetError(await client.SendAsync(backfill, cancel));
-            return ([.. done, .. wanted.Select(due => new Rerun(due.RerunTarget, refusal is null ? due.RerunTarget with { Suffix = suffix } : null, refusal))], []);
+            return (
+                [
+                    .. done,
+                    .. wanted.Select(due => new Rerun(
+                        due.RerunTarget,
+                        refusal is null ? due.RerunTarget with { Suffix = suffix } : null,
+                        refusal
+                    )),
+                ],
+                []
+            );
         }
 
         var planned = new List<QueuedRerun>();
         foreach (var (due, overrides) in wanted.Zip(given))
         {
-            var run = new JobCommand.Run(due.Job, CreateSuffix(job, [due])) { InPlaceOf = due.RerunTarget, By = by, Overrides = overrides };
+            var run = new JobCommand.Run(due.Job, CreateSuffix(job, [due]))
+            {
+                InPlaceOf = due.RerunTarget,
+                By = by,
+                Overrides = overrides,
+            };
             if (overrides != overrides.OnlyInputs() || overrides.Environment.ContainsValue(SecretNames.Mask))
-                done.Add(new Rerun(due.RerunTarget, null, "its last run used overrides; use Run again on that execution's page"));
+                done.Add(
+                    new Rerun(
+                        due.RerunTarget,
+                        null,
+                        "its last run used overrides; use Run again on that execution's page"
+                    )
+                );
             else
-                planned.Add(new QueuedRerun(due.RerunTarget, due.RerunTarget with { Suffix = run.Suffix }, stop => StartAsync(due, run, stop))
-                {
-                    Owner = access?.Caller is { IsLimitedToLabels: true } limited ? limited.Subject : null,
-                });
+                planned.Add(
+                    new QueuedRerun(due.RerunTarget, due.RerunTarget with { Suffix = run.Suffix }, stop =>
+                        StartAsync(due, run, stop)
+                    )
+                    {
+                        Owner = access?.Caller is { IsLimitedToLabels: true } limited ? limited.Subject : null,
+                    }
+                );
         }
 
         return (done, planned);
@@ -80,44 +139,55 @@ var now = clock.GetUtcNow();
 
     // The earlier run may have had its own or inherited inputs. Without them, the rerun would do something different.
     private async Task<RunOverrides> GetEarlierOverridesAsync(JobView job, DueFate due, CancellationToken cancel) =>
-        due.Entry.Execution is { } id && (id.Suffix is { Length: > 0 } || !job.Definition.Inputs.IsEmpty)
-            && await client.FindExecutionAsync(id, cancel) is { } earlier
+        due.Entry.Execution is { } id
+        && (id.Suffix is { Length: > 0 } || !job.Definition.Inputs.IsEmpty)
+        && await client.FindExecutionAsync(id, cancel) is { } earlier
             ? earlier.Request.Overrides
             : RunOverrides.None;
 
-    // This may run hours after the request. The client checks the caller's permissions again, and audits the run under their name.
+    // This may run hours after the request. The client checks the caller's permissions again, and audits the run under
+    // their name.
     private async Task<string?> StartAsync(DueFate asked, JobCommand.Run run, CancellationToken cancel)
     {
-        if (await client.FindJobAsync(run.Job, cancel) is not { } job) return JobNotFoundMessage;
+        if (await client.FindJobAsync(run.Job, cancel) is not { } job)
+            return JobNotFoundMessage;
         var due = await workflows.GetStateAsync(job, asked.RerunTarget, cancel);
-        if (WhyNotRerunnable(job, due) is { } refusal) return refusal;
-        if (due!.Entry.Execution != asked.Entry.Execution) return "it has been rerun in the meantime";
+        if (WhyNotRerunnable(job, due) is { } refusal)
+            return refusal;
+        if (due!.Entry.Execution != asked.Entry.Execution)
+            return "it has been rerun in the meantime";
         return job.Definition.Overlap == OverlapPolicy.Replace && RerunOrder.WouldOverlap(job, clock.GetUtcNow())
             ? "the job's overlap policy allows only one run at a time; try again when the current run finishes"
             : GetError(await client.SendAsync(run, cancel));
     }
 
-    private static string? WhyNotRerunnable(JobView job, DueFate? due) => due switch
-    {
-        null => "the job was not due at that time",
-        { IsBlockedByUpstream: true } => "it is waiting for an upstream job; rerun from that job",
-        { Fate: Fate.Ran } => "it already succeeded",
-        { Fate: Fate.Marked } => "it was marked as succeeded",
-        { IsLocal: true } => WatchedJobs.WhyNoRerun(job.Definition),
-        { CanRunAgain: false } => $"it is {RunReportWords.State(due)}",
-        _ when job.Pause is not null => "the job is paused; resume it first",
-        _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,
-    };
+    private static string? WhyNotRerunnable(JobView job, DueFate? due) =>
+        due switch
+        {
+            null => "the job was not due at that time",
+            { IsBlockedByUpstream: true } => "it is waiting for an upstream job; rerun from that job",
+            { Fate: Fate.Ran } => "it already succeeded",
+            { Fate: Fate.Marked } => "it was marked as succeeded",
+            { IsLocal: true } => WatchedJobs.WhyNoRerun(job.Definition),
+            { CanRunAgain: false } => $"it is {RunReportWords.State(due)}",
+            _ when job.Pause is not null => "the job is paused; resume it first",
+            _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,
+        };
 
     // If a finished run has this suffix and the failure remains, that run never started. Hash again to get a new id.
     private static string CreateSuffix(JobView job, List<DueFate> failures)
     {
         var suffix = string.Join(' ', failures.Select(due => due.Entry.Execution ?? due.RerunTarget));
         do suffix = $"r{StableHash.Compute(suffix):x16}";
-        while (job.Last.Any(last => last.Execution.Suffix == suffix) || (job.Backfill is { EndedAt: not null } over && over.Id == suffix));
+        while (
+            job.Last.Any(last => last.Execution.Suffix == suffix)
+            || (job.Backfill is { EndedAt: not null } over && over.Id == suffix)
+        );
         return suffix;
     }
 
     private static string? GetError(JobReply reply) =>
-        reply is JobReply.RunAccepted or JobReply.Accepted ? null : (reply as JobReply.Refused)?.Reason ?? JobNotFoundMessage;
+        reply is JobReply.RunAccepted or JobReply.Accepted
+            ? null
+            : (reply as JobReply.Refused)?.Reason ?? JobNotFoundMessage;
 }

@@ -12,14 +12,23 @@ namespace Dcron.Application.RunReports;
 /// <param name="IsQuiet">Whether nothing in it needs attention.</param>
 public sealed record RunReportDigest(string Subject, string Text, string Html, bool IsQuiet)
 {
-    /// <summary>Works on a node of any role. The content is masked as for a viewer, so no variable or header value is emailed.</summary>
+    /// <summary>
+    /// Works on a node of any role. The content is masked as for a viewer, so no variable or header value is emailed.
+    /// </summary>
     /// <param name="audit">If null, the authors of edits are not named.</param>
     /// <param name="site">The cluster's public URL. If null, the digest has no links.</param>
     public static async Task<RunReportDigest> WriteAsync(
-        IDcronClient client, IAudit? audit, IAlertClient? alerts, RunReportQuestion question, Uri? site, TimeProvider clock, CancellationToken cancel)
+        IDcronClient client,
+        IAudit? audit,
+        IAlertClient? alerts,
+        RunReportQuestion question,
+        Uri? site,
+        TimeProvider clock,
+        CancellationToken cancel
+    )
     {
         var jobs = new List<JobView>();
-        for (var more = true; more;)
+        for (var more = true; more; )
         {
             var page = await client.ListJobsAsync(jobs.LastOrDefault()?.Definition.Name, 1000, cancel);
             jobs.AddRange(page.Items);
@@ -28,10 +37,25 @@ public sealed record RunReportDigest(string Subject, string Text, string Html, b
 
         JobAuditSource? edits = audit is null
             ? null
-            : (job, cursor, limit, stop) => audit.ListAsync(new AuditQuery { Thing = AuditObserver.JobPrefix + job.Value }, cursor, limit, stop);
-        var reader = new RunReportReader(client, edits, clock) { CountTimeout = TimeSpan.FromMinutes(2), MaskSecrets = true, Alerts = alerts };
-        var report = await reader.ReadAsync(question, JobReadModel.Create(jobs, 0, complete: true, staleSince: null), cancel);
-        return new RunReportDigest(RunReportText.Subject(report), RunReportText.Render(report, site), RunReportHtml.Render(report, site), report.IsAllClear);
+            : (job, cursor, limit, stop) =>
+                audit.ListAsync(new AuditQuery { Thing = AuditObserver.JobPrefix + job.Value }, cursor, limit, stop);
+        var reader = new RunReportReader(client, edits, clock)
+        {
+            CountTimeout = TimeSpan.FromMinutes(2),
+            MaskSecrets = true,
+            Alerts = alerts,
+        };
+        var report = await reader.ReadAsync(
+            question,
+            JobReadModel.Create(jobs, 0, complete: true, staleSince: null),
+            cancel
+        );
+        return new RunReportDigest(
+            RunReportText.Subject(report),
+            RunReportText.Render(report, site),
+            RunReportHtml.Render(report, site),
+            report.IsAllClear
+        );
     }
 
     /// <summary>Returns a permanent link to the same report.</summary>
@@ -41,7 +65,9 @@ public sealed record RunReportDigest(string Subject, string Text, string Html, b
     public static string GetPagePath(string? when, string? label, string? owner)
     {
         KeyValuePair<string, string?>[] parts = [new("when", when), new("label", label), new("owner", owner)];
-        var given = parts.Where(part => !string.IsNullOrWhiteSpace(part.Value)).Select(part => $"{part.Key}={UrlEncoder.Default.Encode(part.Value!)}");
+        var given = parts
+            .Where(part => !string.IsNullOrWhiteSpace(part.Value))
+            .Select(part => $"{part.Key}={UrlEncoder.Default.Encode(part.Value!)}");
         return $"night?{string.Join('&', given)}".TrimEnd('?');
     }
 }

@@ -5,16 +5,19 @@ namespace Dcron.Application.RunReports;
 /// <summary>Renders the run report as HTML email, with inline styles and no external resources.</summary>
 public static class RunReportHtml
 {
-    private const string Mono = "font:13px/1.5 ui-monospace,Menlo,Consolas,monospace;white-space:pre-wrap;word-break:break-word;";
+    private const string Mono =
+        "font:13px/1.5 ui-monospace,Menlo,Consolas,monospace;white-space:pre-wrap;word-break:break-word;";
     private const string Muted = "color:#57617a;";
     private const string Subheading = Muted + "font-size:13px;font-weight:600;margin-top:16px;";
 
     public static string Render(RunReport report, Uri? site)
     {
         var question = report.Question;
-var counts = report.Counts;
+        var counts = report.Counts;
         var link = site is null ? null : RunReportDigest.Link(site, question);
-        var numbers = counts.DisplayedFates.Select(fate => RenderCount(counts[fate], fate.DisplayName(), counts[fate] > 0 ? GetColours(fate).OnDark : "#b4bfdc"));
+        var numbers = counts.DisplayedFates.Select(fate =>
+            RenderCount(counts[fate], fate.DisplayName(), counts[fate] > 0 ? GetColours(fate).OnDark : "#b4bfdc")
+        );
         return $"""
             <!DOCTYPE html>
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
@@ -22,50 +25,88 @@ var counts = report.Counts;
             <body style="margin:0;padding:16px 12px;background:#f5f6f9;color:#1b2333;font:15px/1.45 Inter,'Segoe UI',Helvetica,Arial,sans-serif">
             <div style="max-width:680px;margin:0 auto;word-break:break-word">
             <div style="padding:22px;border-radius:12px;background:#151d3f;color:#ffffff">
-            <div style="color:#b4bfdc;font-size:13px">{Encode(RunReportText.Heading(question))} · {Encode(question.Window.DisplayRange)}</div>
+            <div style="color:#b4bfdc;font-size:13px">{Encode(RunReportText.Heading(question))} · {Encode(
+                question.Window.DisplayRange
+            )}</div>
             <h1 style="margin:4px 0 6px;font-size:22px">{report.Verdict}</h1>
             {RenderCount(counts.Due, "due", "#ffffff")}{string.Concat(numbers)}
             </div>
-            {string.Concat(report.Alerts.Select(alert => Paragraph(EncodeWithBoldNames(alert.Sentence), $"color:{GetColours(Fate.Failed).Text}")))}
+            {string.Concat(
+                report.Alerts.Select(alert =>
+                    Paragraph(EncodeWithBoldNames(alert.Sentence), $"color:{GetColours(Fate.Failed).Text}")
+                )
+            )}
             {string.Concat(report.Notes.Select(note => Paragraph(EncodeWithBoldNames(note), Muted)))}
             {string.Join('\n', report.Groups.Select(group => RenderGroup(group, question.Window, link)))}
-            {(link is null ? "" : $"<p style=\"text-align:center\"><a href=\"{Encode(link)}\" style=\"color:#2a4fd0\">Open this report in Dcron</a></p>")}
+            {(
+                link is null
+                    ? ""
+                    : $"<p style=\"text-align:center\"><a href=\"{Encode(link)}\" style=\"color:#2a4fd0\">Open this report in Dcron</a></p>"
+            )}
             </div></body></html>
             """;
     }
 
     private static string RenderGroup(RunReportGroup group, RunReportWindow window, string? link)
     {
-        const string Button = "display:inline-block;margin-top:16px;padding:9px 16px;border-radius:8px;background:#2a4fd0;color:#ffffff;text-decoration:none";
+        const string Button =
+            "display:inline-block;margin-top:16px;padding:9px 16px;border-radius:8px;background:#2a4fd0;color:#ffffff;text-decoration:none";
         var colour = GetColours(group.Root.Fate).Text;
         return $"""
             <div style="margin-top:14px;padding:18px;border-radius:12px;background:#ffffff;border-left:4px solid {colour}">
             <h2 style="margin:0;font-size:17px;font-weight:400">{EncodeWithBoldNames(group.Title())}</h2>
-            {Paragraph(Encode(StoredReason.Display(group.Cause)), $"color:{colour};font-weight:600")}{Paragraph(EncodeWithBoldNames(group.Consequence()))}
+            {Paragraph(Encode(StoredReason.Display(group.Cause)), $"color:{colour};font-weight:600")}{Paragraph(
+                EncodeWithBoldNames(group.Consequence())
+            )}
             {Paragraph(Encode(group.Circumstances(window)), Muted + "font-size:13px")}
-            {Paragraph(string.Join(" → ", group.Chain.GroupBy(step => step.Depth, RenderStep).Select(same => string.Join(' ', same))))}
-            {(group.Comparison is { } comparison ? string.Concat(RenderComparison(comparison, group.Cause, window)) : "")}{Paragraph(EncodeWithBoldNames(group.Since), Muted)}
-            {(link is null || group.Reruns.IsEmpty ? "" : $"<a href=\"{Encode(link)}\" style=\"{Button}\">Open in Dcron to rerun</a>")}
+            {Paragraph(
+                string.Join(
+                    " → ",
+                    group.Chain.GroupBy(step => step.Depth, RenderStep).Select(same => string.Join(' ', same))
+                )
+            )}
+            {(
+                group.Comparison is { } comparison
+                    ? string.Concat(RenderComparison(comparison, group.Cause, window))
+                    : ""
+            )}{Paragraph(EncodeWithBoldNames(group.Since), Muted)}
+            {(
+                link is null || group.Reruns.IsEmpty
+                    ? ""
+                    : $"<a href=\"{Encode(link)}\" style=\"{Button}\">Open in Dcron to rerun</a>"
+            )}
             </div>
             """;
     }
 
     private static IEnumerable<string> RenderComparison(RunComparison comparison, string cause, RunReportWindow window)
     {
-        yield return Paragraph(comparison.Title + (comparison.LastGood is { } good ? $", {window.FormatTime(good.Due)}" : ""), Subheading);
+        yield return Paragraph(
+            comparison.Title + (comparison.LastGood is { } good ? $", {window.FormatTime(good.Due)}" : ""),
+            Subheading
+        );
         foreach (var (what, before, after) in comparison.Differences)
-            yield return Paragraph($"{what}: {Encode(before)} → <b>{Encode(after)}</b>&ensp;{(what == RunComparison.Revision ? Encode(comparison.DescribeEdit(window)) : "")}");
+            yield return Paragraph(
+                $"{what}: {Encode(before)} → <b>{Encode(after)}</b>&ensp;{(what == RunComparison.Revision ? Encode(comparison.DescribeEdit(window)) : "")}"
+            );
         foreach (var (field, before, after) in comparison.Edits)
         {
             yield return Paragraph(Encode(field), Mono + Muted);
-            if (before.Length > 0) yield return Paragraph("− " + Encode(before), Mono + "margin:0;padding:3px 8px;background:#fbeaea");
-            if (after.Length > 0) yield return Paragraph("+ " + Encode(after), Mono + "margin:0;padding:3px 8px;background:#e7f3eb");
+            if (before.Length > 0)
+                yield return Paragraph("− " + Encode(before), Mono + "margin:0;padding:3px 8px;background:#fbeaea");
+            if (after.Length > 0)
+                yield return Paragraph("+ " + Encode(after), Mono + "margin:0;padding:3px 8px;background:#e7f3eb");
         }
 
-        if (!comparison.Same.IsEmpty) yield return Paragraph($"Unchanged: {string.Join(", ", comparison.Same)}", Muted + "font-size:13px");
-        if (!comparison.HasLinesBeyond(cause)) yield break;
+        if (!comparison.Same.IsEmpty)
+            yield return Paragraph($"Unchanged: {string.Join(", ", comparison.Same)}", Muted + "font-size:13px");
+        if (!comparison.HasLinesBeyond(cause))
+            yield break;
         yield return Paragraph(comparison.LinesTitle, Subheading);
-        yield return Paragraph(string.Join("<br>", comparison.Lines.Select(Encode)), Mono + "padding:10px 12px;border-radius:8px;background:#10151f;color:#dfe5f0");
+        yield return Paragraph(
+            string.Join("<br>", comparison.Lines.Select(Encode)),
+            Mono + "padding:10px 12px;border-radius:8px;background:#10151f;color:#dfe5f0"
+        );
     }
 
     private static string RenderStep(ChainStep step)
@@ -78,19 +119,22 @@ var counts = report.Counts;
     private static string RenderCount(long count, string word, string colour) =>
         $"<span style=\"display:inline-block;margin:8px 18px 0 0;color:#b4bfdc\"><b style=\"font-size:28px;color:{colour}\">{count:N0}</b> {word}</span> ";
 
-    private static (string Text, string Tint, string OnDark) GetColours(Fate? fate) => fate switch
-    {
-        Fate.Ran => ("#106a31", "#e7f3eb", "#5ed28a"),
-        Fate.Marked => ("#0b645e", "#e4f2f1", "#5eead4"),
-        Fate.Failed => ("#c81e1e", "#fbeaea", "#ff8585"),
-        Fate.NeverRan => ("#a04a00", "#fbf0e3", "#f3b35a"),
-        Fate.Open => ("#0369a1", "#e6f1f8", "#6cc3f5"),
-        _ => ("#57617a", "#eceef3", "#b4bfdc"),
-    };
+    private static (string Text, string Tint, string OnDark) GetColours(Fate? fate) =>
+        fate switch
+        {
+            Fate.Ran => ("#106a31", "#e7f3eb", "#5ed28a"),
+            Fate.Marked => ("#0b645e", "#e4f2f1", "#5eead4"),
+            Fate.Failed => ("#c81e1e", "#fbeaea", "#ff8585"),
+            Fate.NeverRan => ("#a04a00", "#fbf0e3", "#f3b35a"),
+            Fate.Open => ("#0369a1", "#e6f1f8", "#6cc3f5"),
+            _ => ("#57617a", "#eceef3", "#b4bfdc"),
+        };
 
-    private static string Paragraph(string html, string style = "") => html.Length == 0 ? "" : $"<p style=\"margin:6px 0 0;{style}\">{html}</p>";
+    private static string Paragraph(string html, string style = "") =>
+        html.Length == 0 ? "" : $"<p style=\"margin:6px 0 0;{style}\">{html}</p>";
 
-    private static string EncodeWithBoldNames(string sentence) => string.Concat(Encode(sentence).Split('`').Select((part, i) => i % 2 == 1 ? $"<b>{part}</b>" : part));
+    private static string EncodeWithBoldNames(string sentence) =>
+        string.Concat(Encode(sentence).Split('`').Select((part, i) => i % 2 == 1 ? $"<b>{part}</b>" : part));
 
     private static string Encode(string text) => WebUtility.HtmlEncode(text);
 }

@@ -21,7 +21,10 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     /// <summary>The default suits an interactive request.</summary>
     public TimeSpan CountTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>For an unguarded client: hides values that a viewer may not see, and the output and edits of jobs outside the report's filter.</summary>
+    /// <summary>
+    /// For an unguarded client: hides values that a viewer may not see, and the output and edits of jobs outside the
+    /// report's filter.
+    /// </summary>
     public bool MaskSecrets { get; init; }
 
     /// <summary>Whether the caller is label-restricted, so that causes must not name other jobs.</summary>
@@ -30,56 +33,94 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     /// <summary>Used to find resolved SLA alerts. If null, only firing alerts are reported.</summary>
     public IAlertClient? Alerts { get; init; }
 
-    /// <param name="jobs">Must come from <see cref="IJobProjection.LatestAsync"/>, because executions that it shows as open are counted as open.</param>
+    /// <param name="jobs">Must come from <see cref="IJobProjection.LatestAsync"/>, because executions that it shows as
+    /// open are counted as open.</param>
     public async Task<RunReport> ReadAsync(RunReportQuestion question, JobReadModel jobs, CancellationToken cancel)
     {
         var chains = new JobChains(jobs.Find);
         var selected = jobs.Jobs.Where(job => question.Covers(job.Definition)).ToList();
         // Include upstream jobs, because the root cause may be another team's job.
-        var upstream = selected.Count == jobs.Count ? [] : chains.GetAncestors(selected.Select(job => job.Definition.Name)).Select(job => jobs.Find(job)!);
+        var upstream =
+            selected.Count == jobs.Count
+                ? []
+                : chains.GetAncestors(selected.Select(job => job.Definition.Name)).Select(job => jobs.Find(job)!);
         var census = new DueTimeCounter(client, question, clock, clock.GetUtcNow() + CountTimeout);
         var tally = await census.CountAsync(selected.Concat(upstream), jobs, cancel);
 
         var diagnoses = await DiagnoseAsync(tally.Notable.FindAll(IsShown), jobs, census, cancel);
-        var groups = RootCauses.GroupByCause(tally.Notable, chains, due => diagnoses.GetValueOrDefault(due.RerunTarget))
-            .FindAll(group => group.Roots.Concat(group.Downstream).Any(due => question.Covers(jobs.Find(due.Job)!.Definition)));
+        var groups = RootCauses
+            .GroupByCause(tally.Notable, chains, due => diagnoses.GetValueOrDefault(due.RerunTarget))
+            .FindAll(group =>
+                group.Roots.Concat(group.Downstream).Any(due => question.Covers(jobs.Find(due.Job)!.Definition))
+            );
         var shown = new List<RunReportGroup>();
         foreach (var some in groups.Take(RunReport.MaxGroups).Chunk(DueTimeCounter.MaxParallelRequests))
             shown.AddRange(await Task.WhenAll(some.Select(ExplainUnlessSkippedAsync)));
         shown = shown.ConvertAll(group => IsShown(group.Root) ? group : group with { Comparison = null });
 
         var quarantined = selected.Where(job => job.Fault is not null).Select(job => job.Definition.Name).ToList();
-        var alerts = ReportedAlert.Collect(selected, await ReadBreachesAsync(question.Window, cancel), groups, question.Window);
-        var notes = GetNotes(tally, quarantined, groups.Count - shown.Count + Math.Max(0, alerts.Count - RunReport.MaxGroups)).ToList();
-        if (selected.Count == 0 && question.Scope.Length > 0) notes.Add("No job has this label or owner.");
+        var alerts = ReportedAlert.Collect(
+            selected,
+            await ReadBreachesAsync(question.Window, cancel),
+            groups,
+            question.Window
+        );
+        var notes = GetNotes(
+                tally,
+                quarantined,
+                groups.Count - shown.Count + Math.Max(0, alerts.Count - RunReport.MaxGroups)
+            )
+            .ToList();
+        if (selected.Count == 0 && question.Scope.Length > 0)
+            notes.Add("No job has this label or owner.");
 
         // An open run has its own card, so its alerts do not count as additional problems.
         var open = groups.Where(group => group.Root.Fate == Fate.Open).SelectMany(group => group.Jobs).ToHashSet();
         var otherAlerts = alerts.FindAll(alert => !alert.Jobs.All(open.Contains));
-        return new RunReport(question, tally.Counts, tally.Steps, [.. shown], [.. notes], tally.UnreadJobs.Count == 0 && quarantined.Count == 0)
+        return new RunReport(
+            question,
+            tally.Counts,
+            tally.Steps,
+            [.. shown],
+            [.. notes],
+            tally.UnreadJobs.Count == 0 && quarantined.Count == 0
+        )
         {
             ProblemCount = groups.Count(group => group.NeedsAttention) + otherAlerts.Count,
             Recovered = groups.Count(HasRecovered) + otherAlerts.Count(alert => !alert.IsFiring),
-            Alerts = [.. alerts.Take(RunReport.MaxGroups).Select(alert => IsLimited ? alert with { Cause = chains.Redact(alert.Cause) } : alert)],
+            Alerts =
+            [
+                .. alerts
+                    .Take(RunReport.MaxGroups)
+                    .Select(alert => IsLimited ? alert with { Cause = chains.Redact(alert.Cause) } : alert),
+            ],
         };
 
         Task<RunReportGroup> ExplainUnlessSkippedAsync(RunReportGroup group) =>
             group.Root.Fate == Fate.LeftOut ? Task.FromResult(group) : ExplainAsync(group, [], chains, cancel);
 
-        bool HasRecovered(RunReportGroup group) => group.Root.IsFailure && group.Roots.All(root => HasSucceededAfter(jobs.Find(root.Job)!, root.Due));
+        bool HasRecovered(RunReportGroup group) =>
+            group.Root.IsFailure && group.Roots.All(root => HasSucceededAfter(jobs.Find(root.Job)!, root.Due));
 
         bool IsShown(DueFate due) => !MaskSecrets || question.Covers(jobs.Find(due.Job)!.Definition);
     }
 
-    /// <summary>Returns the current report group for one execution of any age, or null if its due time is unknown.</summary>
+    /// <summary>
+    /// Returns the current report group for one execution of any age, or null if its due time is unknown.
+    /// </summary>
     /// <param name="place">The execution, or the original one if it is a rerun.</param>
     public async Task<ExecutionCause?> ReadCauseAsync(ExecutionId place, JobReadModel jobs, CancellationToken cancel)
     {
-        if (jobs.Find(place.Job) is not { } job || await workflows.GetStateAsync(job, place, cancel) is not { } own) return null;
+        if (jobs.Find(place.Job) is not { } job || await workflows.GetStateAsync(job, place, cancel) is not { } own)
+            return null;
         var chains = new JobChains(jobs.Find);
         var upstream = chains.GetAncestors([own.Job]).ToList();
         var others = upstream.Union(chains.Workflow(own.Job)).Where(name => name != own.Job).Take(MaxRelatedJobs);
-        List<DueFate> fates = [own, .. await workflows.GetStatesAsync(others.Select(jobs.Find).OfType<JobView>(), own.RerunTarget, cancel)];
+        List<DueFate> fates =
+        [
+            own,
+            .. await workflows.GetStatesAsync(others.Select(jobs.Find).OfType<JobView>(), own.RerunTarget, cancel),
+        ];
 
         var notable = fates.FindAll(due => due.IsFailure || due.IsRerun || (due == own && due.Fate == Fate.LeftOut));
         var diagnoses = await DiagnoseAsync(notable, jobs, census: null, cancel);
@@ -87,10 +128,16 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         var group = groups.Find(one => one.Roots.Contains(own) || one.Downstream.Contains(own))
             ?? groups.Find(one => one.Roots.Any(root => root.IsRerun && upstream.Contains(root.Job)));
         // This branch is repaired, but the workflow still waits for another.
-        if (group is { Reruns.IsEmpty: true, OtherBlockers: [var blocker, ..] }) group = groups.Find(one => one.Roots.Contains(blocker));
-        if (group is null) return new ExecutionCause(own, null);
+        if (group is { Reruns.IsEmpty: true, OtherBlockers: [var blocker, ..] })
+            group = groups.Find(one => one.Roots.Contains(blocker));
+        if (group is null)
+            return new ExecutionCause(own, null);
         if (group.Root != own && group.Roots.Contains(own))
-            group = new RunReportGroup(diagnoses.GetValueOrDefault(own.RerunTarget)?.Text ?? group.Cause, [own, .. group.Roots.Remove(own)], group.Downstream)
+            group = new RunReportGroup(
+                diagnoses.GetValueOrDefault(own.RerunTarget)?.Text ?? group.Cause,
+                [own, .. group.Roots.Remove(own)],
+                group.Downstream
+            )
             {
                 Blocked = group.Blocked,
                 OtherBlockers = group.OtherBlockers,
@@ -101,14 +148,19 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     private async Task<List<Alert>> ReadBreachesAsync(RunReportWindow window, CancellationToken cancel)
     {
         List<Alert> found = [];
-        if (Alerts is null) return found;
+        if (Alerts is null)
+            return found;
         foreach (var kind in AlertWords.IncidentKinds.Where(kind => kind.IsSlaBreach()))
         {
-            for (var before = ""; ;)
+            for (var before = ""; ; )
             {
-                var page = await Alerts.AskAsync(new ShowAlerts([], "", before, AlertsShown.MaxShown) { Search = kind.ToName() }, cancel);
+                var page = await Alerts.AskAsync(
+                    new ShowAlerts([], "", before, AlertsShown.MaxShown) { Search = kind.ToName() },
+                    cancel
+                );
                 found.AddRange(page.Alerts.Where(alert => alert.Kind == kind));
-                if (page is not { More: true, Alerts: [.., var oldest] } || oldest.At < window.From) break;
+                if (page is not { More: true, Alerts: [.., var oldest] } || oldest.At < window.From)
+                    break;
                 before = oldest.Id;
             }
         }
@@ -121,37 +173,59 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         if (tally.UnreadJobs.Count > 0)
             yield return $"Not counted (too much history to read): {RunReportWords.FormatJobNames([.. tally.UnreadJobs])}. "
                 + "Choose a shorter period, or filter by label or owner.";
-        if (quarantined.Count > 0) yield return $"Quarantined (not run and not counted): {RunReportWords.FormatJobNames(quarantined)}.";
+        if (quarantined.Count > 0)
+            yield return $"Quarantined (not run and not counted): {RunReportWords.FormatJobNames(quarantined)}.";
         if (tally.Trimmed.Count > 0)
             yield return $"The history of {RunReportWords.FormatJobNames([.. tally.Trimmed])} does not cover the whole period. "
                 + "Older runs were removed by history retention or deleted.";
-        if (unlisted > 0) yield return $"Additional causes, counted but not listed: {unlisted:N0}. Choose a shorter period, or filter by label or owner.";
+        if (unlisted > 0)
+            yield return $"Additional causes, counted but not listed: {unlisted:N0}. Choose a shorter period, or filter by label or owner.";
     }
 
-    // Reads each job's latest failures first. A failure that is not read, or whose output was removed by retention, gets the diagnosis of the job's next failure with the same recorded reason.
+    // Reads each job's latest failures first. A failure that is not read, or whose output was removed by retention,
+    // gets the diagnosis of the job's next failure with the same recorded reason.
     private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseAsync(
-        List<DueFate> notable, JobReadModel jobs, DueTimeCounter? census, CancellationToken cancel)
+        List<DueFate> notable,
+        JobReadModel jobs,
+        DueTimeCounter? census,
+        CancellationToken cancel
+    )
     {
-        var series = notable.Where(due => due.Entry is { Outcome: nameof(Outcome.Failed), Execution: not null })
-            .OrderByDescending(due => due.Due).ThenBy(due => due.Job).GroupBy(due => (due.Job, due.Entry.Reason)).ToList();
-        var read = series.SelectMany(one => one.Take(MaxOutputsPerJob).Index()).OrderBy(one => one.Index).Take(MaxOutputs).Select(one => one.Item);
+        var series = notable
+            .Where(due => due.Entry is { Outcome: nameof(Outcome.Failed), Execution: not null })
+            .OrderByDescending(due => due.Due)
+            .ThenBy(due => due.Job)
+            .GroupBy(due => (due.Job, due.Entry.Reason))
+            .ToList();
+        var read = series
+            .SelectMany(one => one.Take(MaxOutputsPerJob).Index())
+            .OrderBy(one => one.Index)
+            .Take(MaxOutputs)
+            .Select(one => one.Item);
         var found = new Dictionary<ExecutionId, Diagnosis?>();
-var withoutOutput = new Dictionary<ExecutionId, Diagnosis>();
+        var withoutOutput = new Dictionary<ExecutionId, Diagnosis>();
         foreach (var some in read.Chunk(DueTimeCounter.MaxParallelRequests))
-            foreach (var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => FindAsync(due.Entry.Execution!.Value)))))
-            {
-                if (run is null || RunComparison.FindDecidingAttempt(run, due.Entry.Node) is not { } attempt) continue;
-                if (attempt.Output is { } output && !HistoryLimit.IsOutputRemoved(output)) found[due.RerunTarget] = Diagnosis.FromAttempt(attempt, IsHttp(due.Job));
-                else withoutOutput[due.RerunTarget] = Diagnosis.FromAttempt(attempt with { Output = null }, IsHttp(due.Job));
-            }
+        foreach (
+            var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => FindAsync(due.Entry.Execution!.Value))))
+        )
+        {
+            if (run is null || RunComparison.FindDecidingAttempt(run, due.Entry.Node) is not { } attempt)
+                continue;
+            if (attempt.Output is { } output && !HistoryLimit.IsOutputRemoved(output))
+                found[due.RerunTarget] = Diagnosis.FromAttempt(attempt, IsHttp(due.Job));
+            else
+                withoutOutput[due.RerunTarget] = Diagnosis.FromAttempt(attempt with { Output = null }, IsHttp(due.Job));
+        }
 
         foreach (var one in series)
         {
             Diagnosis? later = null;
             foreach (var due in one)
             {
-                if (found.TryGetValue(due.RerunTarget, out var own)) later = own;
-                else if ((later ??= withoutOutput.GetValueOrDefault(due.RerunTarget)) is not null) found[due.RerunTarget] = later;
+                if (found.TryGetValue(due.RerunTarget, out var own))
+                    later = own;
+                else if ((later ??= withoutOutput.GetValueOrDefault(due.RerunTarget)) is not null)
+                    found[due.RerunTarget] = later;
             }
         }
 
@@ -160,26 +234,44 @@ var withoutOutput = new Dictionary<ExecutionId, Diagnosis>();
         bool IsHttp(JobId job) => jobs.Find(job)!.Definition.Work is HttpWork or ConnectorWork;
 
         // The diagnosis of an HTTP call does not use its output.
-        async Task<ExecutionView?> FindAsync(ExecutionId id) => (IsHttp(id.Job) ? census?.Find(id) : null) ?? await client.FindExecutionAsync(id, cancel);
+        async Task<ExecutionView?> FindAsync(ExecutionId id) =>
+            (IsHttp(id.Job) ? census?.Find(id) : null) ?? await client.FindExecutionAsync(id, cancel);
     }
 
     private static bool HasSucceededAfter(JobView job, DateTimeOffset due) =>
-        job.Last is [{ Outcome: Outcome.Succeeded } last, ..] && last.Execution.Due > due && !StoredReason.IsMark(last.Outcome, last.Reason);
+        job.Last is [{ Outcome: Outcome.Succeeded } last, ..]
+        && last.Execution.Due > due
+        && !StoredReason.IsMark(last.Outcome, last.Reason);
 
-    private async Task<RunReportGroup> ExplainAsync(RunReportGroup group, List<DueFate> known, JobChains chains, CancellationToken cancel)
+    private async Task<RunReportGroup> ExplainAsync(
+        RunReportGroup group,
+        List<DueFate> known,
+        JobChains chains,
+        CancellationToken cancel
+    )
     {
         var root = group.Root;
-var job = chains.Find(group.Root.Job)!;
-        var sameRun = known.Concat(group.Roots).Concat(group.OtherBlockers).Concat(group.Downstream).Where(due => due.Due == root.Due);
-        var failed = root is { Fate: Fate.Failed, Entry.Execution: { } id } ? await client.FindExecutionAsync(id, cancel) : null;
+        var job = chains.Find(group.Root.Job)!;
+        var sameRun = known
+            .Concat(group.Roots)
+            .Concat(group.OtherBlockers)
+            .Concat(group.Downstream)
+            .Where(due => due.Due == root.Due);
+        var failed = root is { Fate: Fate.Failed, Entry.Execution: { } id }
+            ? await client.FindExecutionAsync(id, cancel)
+            : null;
         var hasRecovered = root.IsFailure && HasSucceededAfter(job, group.Roots.Max(one => one.Due));
         return group with
         {
             Cause = IsLimited ? chains.Redact(group.Cause) : group.Cause,
             Workflow = await workflows.ReadAsync(chains, root.RerunTarget, sameRun, cancel),
-            Comparison = failed is null ? null : await new LastGoodRun(client, audit, MaskSecrets).CompareAsync(job, failed, cancel),
-            Since = hasRecovered ? $"A later run of `{root.Job}` succeeded."
-                : failed?.Revision < job.Revision ? $"`{root.Job}` has since been edited; a new run uses revision {job.Revision}."
+            Comparison = failed is null
+                ? null
+                : await new LastGoodRun(client, audit, MaskSecrets).CompareAsync(job, failed, cancel),
+            Since =
+                hasRecovered ? $"A later run of `{root.Job}` succeeded."
+                : failed?.Revision < job.Revision
+                    ? $"`{root.Job}` has since been edited; a new run uses revision {job.Revision}."
                 : group is { Root.Fate: Fate.Ran or Fate.Marked, NeedsAttention: true }
                     ? "If a dependent job does not start automatically, rerun it from its own page."
                 : "",

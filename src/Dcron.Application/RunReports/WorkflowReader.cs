@@ -2,7 +2,10 @@ using Dcron.Actors.Client;
 
 namespace Dcron.Application.RunReports;
 
-/// <summary>Reads the state of jobs in one run of their workflow. A run is a due time, plus a suffix if a manual run or a backfill began it.</summary>
+/// <summary>
+/// Reads the state of jobs in one run of their workflow. A run is a due time, plus a suffix if a manual run or a
+/// backfill began it.
+/// </summary>
 public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
 {
     private const int MaxExecutionsPerDueTime = 100;
@@ -12,63 +15,111 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
     public async Task<DueFate?> GetStateAsync(JobView job, ExecutionId place, CancellationToken cancel)
     {
         var name = job.Definition.Name;
-var due = place.Due;
-var now = clock.GetUtcNow();
-        if (due <= DateTimeOffset.UnixEpoch) return null;
+        var due = place.Due;
+        var now = clock.GetUtcNow();
+        if (due <= DateTimeOffset.UnixEpoch)
+            return null;
         var entries = await client.ListDueTimeOutcomesAsync(name, due.AddSeconds(-1), due, cancel) ?? [];
         var scheduled = DueFate.FromEntries(job, entries, now).FirstOrDefault(one => one.Due == due);
-        if (string.IsNullOrEmpty(place.Suffix)) return scheduled;
+        if (string.IsNullOrEmpty(place.Suffix))
+            return scheduled;
 
         // Accounting omits manual runs.
-        var recorded = await client.FindExecutionsAsync(new ExecutionQuery { Job = name, From = due, To = due }, null, MaxExecutionsPerDueTime, cancel);
+        var recorded = await client.FindExecutionsAsync(
+            new ExecutionQuery
+            {
+                Job = name,
+                From = due,
+                To = due,
+            },
+            null,
+            MaxExecutionsPerDueTime,
+            cancel
+        );
         var runs = job.Open.Where(open => open.Id.Due == due).Concat(recorded.Items).ToList();
         var original = runs.Find(run => run.Id.Suffix == place.Suffix);
         // A backfill has the state of the scheduled due time that it fills.
-        if (original is { Trigger: Trigger.Backfill, InPlaceOf: null }) return scheduled;
+        if (original is { Trigger: Trigger.Backfill, InPlaceOf: null })
+            return scheduled;
         return DueFate.ForWorkflowRun(job, place.Suffix, runs, now);
     }
 
     /// <summary>The latest states of several jobs in one run. Jobs without a state are omitted.</summary>
-    public async Task<List<DueFate>> GetStatesAsync(IEnumerable<JobView> jobs, ExecutionId place, CancellationToken cancel)
+    public async Task<List<DueFate>> GetStatesAsync(
+        IEnumerable<JobView> jobs,
+        ExecutionId place,
+        CancellationToken cancel
+    )
     {
         var found = new List<DueFate>();
         foreach (var some in jobs.Chunk(DueTimeCounter.MaxParallelRequests))
-            found.AddRange((await Task.WhenAll(some.Select(job => GetStateAsync(job, place, cancel)))).OfType<DueFate>());
+            found.AddRange(
+                (await Task.WhenAll(some.Select(job => GetStateAsync(job, place, cancel)))).OfType<DueFate>()
+            );
         return found;
     }
 
     /// <summary>The workflow around the job of <paramref name="place"/>, with the state of each step.</summary>
-    /// <param name="known">States of this run that were already read. Their failures are kept if the workflow is truncated.</param>
-    public async Task<WorkflowRun> ReadAsync(JobChains chains, ExecutionId place, IEnumerable<DueFate> known, CancellationToken cancel)
+    /// <param name="known">States of this run that were already read. Their failures are kept if the workflow is
+    /// truncated.</param>
+    public async Task<WorkflowRun> ReadAsync(
+        JobChains chains,
+        ExecutionId place,
+        IEnumerable<DueFate> known,
+        CancellationToken cancel
+    )
     {
         var fates = known.DistinctBy(due => due.Job).ToDictionary(due => due.Job);
-        var workflow = chains.GetWorkflowAround(place.Job, job => fates.GetValueOrDefault(job) is { IsFailure: true, IsBlockedByUpstream: false });
-        var missing = workflow.Steps.Where(step => !fates.ContainsKey(step.Job)).Select(step => chains.Find(step.Job)).OfType<JobView>().ToList();
-        foreach (var due in await GetStatesAsync(missing, place, cancel)) fates[due.Job] = due;
-        return workflow with { Steps = [.. workflow.Steps.Select(step => step with { Due = fates.GetValueOrDefault(step.Job) })] };
+        var workflow = chains.GetWorkflowAround(place.Job, job =>
+            fates.GetValueOrDefault(job) is { IsFailure: true, IsBlockedByUpstream: false }
+        );
+        var missing = workflow
+            .Steps.Where(step => !fates.ContainsKey(step.Job))
+            .Select(step => chains.Find(step.Job))
+            .OfType<JobView>()
+            .ToList();
+        foreach (var due in await GetStatesAsync(missing, place, cancel))
+            fates[due.Job] = due;
+        return workflow with
+        {
+            Steps = [.. workflow.Steps.Select(step => step with { Due = fates.GetValueOrDefault(step.Job) })],
+        };
     }
 
     /// <param name="jobs">The rows, at most <see cref="RunGrid.MaxRows"/>.</param>
     /// <param name="through">The latest due time to include.</param>
-    public async Task<RunGrid> ReadGridAsync(IReadOnlyList<JobView> jobs, DateTimeOffset through, CancellationToken cancel)
+    public async Task<RunGrid> ReadGridAsync(
+        IReadOnlyList<JobView> jobs,
+        DateTimeOffset through,
+        CancellationToken cancel
+    )
     {
         // Fetch one extra column to detect older due times.
         const int Wanted = RunGrid.MaxColumns + 1;
         var dueTimes = new SortedSet<DateTimeOffset>();
         foreach (var some in jobs.Chunk(DueTimeCounter.MaxParallelRequests))
-            dueTimes.UnionWith((await Task.WhenAll(some.Select(job => GetLatestDueTimesAsync(job, through, Wanted, cancel)))).SelectMany(latest => latest));
+            dueTimes.UnionWith(
+                (
+                    await Task.WhenAll(some.Select(job => GetLatestDueTimesAsync(job, through, Wanted, cancel)))
+                ).SelectMany(latest => latest)
+            );
 
         var fates = new List<DueFate>();
-var unread = ImmutableArray.CreateBuilder<JobId>();
+        var unread = ImmutableArray.CreateBuilder<JobId>();
         var after = dueTimes.TakeLast(Wanted).DefaultIfEmpty(through).First().AddSeconds(-1);
         foreach (var some in jobs.Chunk(DueTimeCounter.MaxParallelRequests))
-            foreach (var (job, entries) in some.Zip(await Task.WhenAll(some.Select(AccountAsync))))
-            {
-                if (entries is { } read) fates.AddRange(DueFate.FromEntries(job, read, clock.GetUtcNow()));
-                else unread.Add(job.Definition.Name);
-            }
+        foreach (var (job, entries) in some.Zip(await Task.WhenAll(some.Select(AccountAsync))))
+        {
+            if (entries is { } read)
+                fates.AddRange(DueFate.FromEntries(job, read, clock.GetUtcNow()));
+            else
+                unread.Add(job.Definition.Name);
+        }
 
-        return RunGrid.Create(jobs.Select(job => job.Definition.Name), fates) with { UnreadJobs = unread.ToImmutable() };
+        return RunGrid.Create(jobs.Select(job => job.Definition.Name), fates) with
+        {
+            UnreadJobs = unread.ToImmutable(),
+        };
 
         async Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobView job)
         {
@@ -83,12 +134,28 @@ var unread = ImmutableArray.CreateBuilder<JobId>();
         }
     }
 
-    // The schedule adds due times that have no execution. The history adds those of earlier schedules and of dependent jobs.
-    private async Task<IEnumerable<DateTimeOffset>> GetLatestDueTimesAsync(JobView job, DateTimeOffset through, int limit, CancellationToken cancel)
+    // The schedule adds due times that have no execution. The history adds those of earlier schedules and of dependent
+    // jobs.
+    private async Task<IEnumerable<DateTimeOffset>> GetLatestDueTimesAsync(
+        JobView job,
+        DateTimeOffset through,
+        int limit,
+        CancellationToken cancel
+    )
     {
-        var recorded = await client.FindExecutionsAsync(new ExecutionQuery { Job = job.Definition.Name, To = through }, null, 4 * limit, cancel);
-        var runs = job.Open.Concat(recorded.Items).Where(run => run.Id.Due <= through && IsScheduled(run)).Select(run => run.Id.Due);
-        return job.Fault is null && job.UpdatedAt < through ? runs.Concat(DueTimes.LatestBetween(job.Definition, job.UpdatedAt, through, limit)) : runs;
+        var recorded = await client.FindExecutionsAsync(
+            new ExecutionQuery { Job = job.Definition.Name, To = through },
+            null,
+            4 * limit,
+            cancel
+        );
+        var runs = job
+            .Open.Concat(recorded.Items)
+            .Where(run => run.Id.Due <= through && IsScheduled(run))
+            .Select(run => run.Id.Due);
+        return job.Fault is null && job.UpdatedAt < through
+            ? runs.Concat(DueTimes.LatestBetween(job.Definition, job.UpdatedAt, through, limit))
+            : runs;
     }
 
     private static bool IsScheduled(ExecutionView run) =>

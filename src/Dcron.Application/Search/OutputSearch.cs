@@ -6,7 +6,10 @@ namespace Dcron.Application.Search;
 /// <param name="Lines">The first few lines that contain the text.</param>
 public sealed record OutputHit(ExecutionId Execution, Outcome? Outcome, ImmutableArray<string> Lines);
 
-/// <summary>Searches the output of recorded runs, newest first. It scans page by page, because an index would add cost to every run.</summary>
+/// <summary>
+/// Searches the output of recorded runs, newest first. It scans page by page, because an index would add cost to every
+/// run.
+/// </summary>
 public static class OutputSearch
 {
     public const int MinLength = 3;
@@ -16,12 +19,26 @@ public static class OutputSearch
     private const int RunsPerPage = 10;
 
     /// <summary>A page may be empty. The search is complete only when a page has no next cursor.</summary>
-    public static async Task<Page<OutputHit>> SearchPageAsync(IDcronClient client, string text, string? cursor, CancellationToken cancel)
+    public static async Task<Page<OutputHit>> SearchPageAsync(
+        IDcronClient client,
+        string text,
+        string? cursor,
+        CancellationToken cancel
+    )
     {
         var page = await client.FindExecutionsAsync(new ExecutionQuery { Output = text }, cursor, RunsPerPage, cancel);
         var runs = await Task.WhenAll(page.Items.Select(run => client.FindExecutionAsync(run.Id, cancel)));
-        var hits = runs.OfType<ExecutionView>().Select(run =>
-            new OutputHit(run.Id, run.Outcome, [.. run.Attempts.SelectMany(attempt => OutputLines.FindContaining(attempt.Output, text)).Distinct().Take(MaxLines)]));
+        var hits = runs.OfType<ExecutionView>()
+            .Select(run => new OutputHit(
+                run.Id,
+                run.Outcome,
+                [
+                    .. run
+                        .Attempts.SelectMany(attempt => OutputLines.FindContaining(attempt.Output, text))
+                        .Distinct()
+                        .Take(MaxLines),
+                ]
+            ));
         return new Page<OutputHit>([.. hits.Where(hit => !hit.Lines.IsEmpty)], page.Next);
     }
 }

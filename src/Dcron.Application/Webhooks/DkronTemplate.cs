@@ -4,11 +4,23 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Application.Webhooks;
 
-/// <summary>A Dkron webhook template. Supports the subset of Go templates that inserts a variable, as in <c>{{ .JobName }}</c>, optionally through an escaping function: <c>{{ js .Output }}</c> or <c>{{ .Output | js }}</c>.</summary>
+/// <summary>
+/// A Dkron webhook template. Supports the subset of Go templates that inserts a variable, as in <c>{{ .JobName }}</c>,
+/// optionally through an escaping function: <c>{{ js .Output }}</c> or <c>{{ .Output | js }}</c>.
+/// </summary>
 public sealed partial class DkronTemplate
 {
     public static readonly ImmutableArray<string> Variables =
-        ["Report", "JobName", "ReportingNode", "StartTime", "FinishedAt", "Success", "NodeName", "Output"];
+    [
+        "Report",
+        "JobName",
+        "ReportingNode",
+        "StartTime",
+        "FinishedAt",
+        "Success",
+        "NodeName",
+        "Output",
+    ];
 
     private readonly string text;
 
@@ -22,34 +34,43 @@ public sealed partial class DkronTemplate
     {
         foreach (Match action in AnyExpressionPattern().Matches(text))
         {
-            if (variables.Contains(VariablePattern().Match(action.Value).Groups["name"].Value)) continue;
+            if (variables.Contains(VariablePattern().Match(action.Value).Groups["name"].Value))
+                continue;
             // Only a variable's name is quoted, because a body may hold a credential.
-            var name = VariablePattern().Match(action.Value).Groups["name"] is { Success: true } unknown ? $" '.{unknown.Value}'" : "";
-            throw new FormatException($"unsupported expression{name} at character {action.Index + 1}: "
-                + $"use {{{{ .NAME }}}} or {{{{ js .NAME }}}}, where NAME is one of {string.Join(", ", variables)}");
+            var name = VariablePattern().Match(action.Value).Groups["name"] is { Success: true } unknown
+                ? $" '.{unknown.Value}'"
+                : "";
+            throw new FormatException(
+                $"unsupported expression{name} at character {action.Index + 1}: "
+                    + $"use {{{{ .NAME }}}} or {{{{ js .NAME }}}}, where NAME is one of {string.Join(", ", variables)}"
+            );
         }
 
         return new DkronTemplate(text);
     }
 
     /// <param name="function">The default escaping function, for expressions that specify none.</param>
-    public string Render(Func<string, string> valueOf, string function = "") => VariablePattern().Replace(text, action =>
-    {
-        var value = valueOf(action.Groups["name"].Value);
-        return (action.Groups["function"] is { Success: true } named ? named.Value : function) switch
-        {
-            "js" => JavaScriptEncoder.Default.Encode(value),
-            "html" => HtmlEncoder.Default.Encode(XmlText.ReplaceInvalid(value)),
-            "urlquery" => Uri.EscapeDataString(value),
-            _ => value,
-        };
-    });
+    public string Render(Func<string, string> valueOf, string function = "") =>
+        VariablePattern()
+            .Replace(text, action =>
+            {
+                var value = valueOf(action.Groups["name"].Value);
+                return (action.Groups["function"] is { Success: true } named ? named.Value : function) switch
+                {
+                    "js" => JavaScriptEncoder.Default.Encode(value),
+                    "html" => HtmlEncoder.Default.Encode(XmlText.ReplaceInvalid(value)),
+                    "urlquery" => Uri.EscapeDataString(value),
+                    _ => value,
+                };
+            });
 
     [GeneratedRegex(@"\{\{.*?(\}\}|$)", RegexOptions.ExplicitCapture | RegexOptions.Singleline, Timeout.Infinite)]
     private static partial Regex AnyExpressionPattern();
 
     [GeneratedRegex(
         @"\{\{\s*((?<function>js|html|urlquery)\s+)?\.(?<name>\w+)(\s*\|\s*(?<function>js|html|urlquery))?\s*\}\}",
-        RegexOptions.ExplicitCapture, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex VariablePattern();
 }

@@ -8,16 +8,24 @@ public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray
     {
         var colon = header.IndexOf(':', StringComparison.Ordinal);
         var name = colon < 0 ? "" : header[..colon].Trim();
-        if (name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_') || header.Any(char.IsControl))
+        if (
+            name.Length == 0
+            || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
+            || header.Any(char.IsControl)
+        )
             throw new FormatException("a header must have the form 'Name: value'");
         return (name, header[(colon + 1)..].Trim());
     }
 
     public HttpRequestMessage CreateRequest(Func<string, string> valueOf)
     {
-        var request = new HttpRequestMessage(HttpMethod.Post, Url) { Content = new ByteArrayContent(System.Text.Encoding.UTF8.GetBytes(Payload.Render(valueOf))) };
+        var request = new HttpRequestMessage(HttpMethod.Post, Url)
+        {
+            Content = new ByteArrayContent(System.Text.Encoding.UTF8.GetBytes(Payload.Render(valueOf))),
+        };
         foreach (var (name, value) in Headers)
-            if (!request.Headers.TryAddWithoutValidation(name, value)) request.Content.Headers.TryAddWithoutValidation(name, value);
+            if (!request.Headers.TryAddWithoutValidation(name, value))
+                request.Content.Headers.TryAddWithoutValidation(name, value);
         return request;
     }
 }

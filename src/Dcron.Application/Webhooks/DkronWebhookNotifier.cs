@@ -7,7 +7,13 @@ using Dcron.Application.Notifications;
 namespace Dcron.Application.Webhooks;
 
 /// <summary>Calls Dkron's webhooks for the same executions that Dkron would call them for.</summary>
-public sealed class DkronWebhookNotifier(DkronWebhooks webhooks, string nodeName, IDcronClient client, WebhookSender sender, TimeProvider clock) : IExecutionNotifier
+public sealed class DkronWebhookNotifier(
+    DkronWebhooks webhooks,
+    string nodeName,
+    IDcronClient client,
+    WebhookSender sender,
+    TimeProvider clock
+) : IExecutionNotifier
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
@@ -16,14 +22,21 @@ public sealed class DkronWebhookNotifier(DkronWebhooks webhooks, string nodeName
 
     public async Task NotifyStartedAsync(ExecutionId execution, CancellationToken cancel)
     {
-        if (webhooks.Before is not { } webhook) return;
+        if (webhooks.Before is not { } webhook)
+            return;
         var shown = ToDkronExecutions(await FindAsync(execution, cancel));
-        if (shown.Count > 0) await sender.SendAsync(() => webhook.CreateRequest(name => GetVariable(name, shown, success: false)), execution, cancel);
+        if (shown.Count > 0)
+            await sender.SendAsync(
+                () => webhook.CreateRequest(name => GetVariable(name, shown, success: false)),
+                execution,
+                cancel
+            );
     }
 
     public async Task NotifyEndedAsync(OwedEnd execution, CancellationToken cancel)
     {
-        if (webhooks.After is not { } webhook) return;
+        if (webhooks.After is not { } webhook)
+            return;
         var since = clock.GetTimestamp();
         var view = await FindAsync(execution.Id, cancel);
         while (!IsFullyRecorded(view, execution) && clock.GetElapsedTime(since) < HistoryTimeout)
@@ -33,8 +46,14 @@ public sealed class DkronWebhookNotifier(DkronWebhooks webhooks, string nodeName
         }
 
         var shown = ToDkronExecutions(view);
-        if (shown.Count == 0) return;
-        await sender.SendAsync(() => webhook.CreateRequest(name => GetVariable(name, shown, execution.Outcome == Outcome.Succeeded)), execution.Id, cancel, RefreshAsync);
+        if (shown.Count == 0)
+            return;
+        await sender.SendAsync(
+            () => webhook.CreateRequest(name => GetVariable(name, shown, execution.Outcome == Outcome.Succeeded)),
+            execution.Id,
+            cancel,
+            RefreshAsync
+        );
 
         // The output may have been deleted meanwhile.
         async Task RefreshAsync()
@@ -42,7 +61,10 @@ public sealed class DkronWebhookNotifier(DkronWebhooks webhooks, string nodeName
             try
             {
                 var fresh = await client.FindExecutionAsync(execution.Id, cancel);
-                shown = IsFullyRecorded(fresh, execution) && ToDkronExecutions(fresh) is { Count: > 0 } whole ? whole : shown.ConvertAll(one => one with { Output = null });
+                shown =
+                    IsFullyRecorded(fresh, execution) && ToDkronExecutions(fresh) is { Count: > 0 } whole
+                        ? whole
+                        : shown.ConvertAll(one => one with { Output = null });
             }
             catch (SchedulerUnavailableException)
             {
@@ -63,7 +85,8 @@ public sealed class DkronWebhookNotifier(DkronWebhooks webhooks, string nodeName
         }
     }
 
-    private static bool IsFullyRecorded(ExecutionView? view, OwedEnd execution) => view?.Outcome == execution.Outcome && view.Attempts.All(a => a.Result is not null);
+    private static bool IsFullyRecorded(ExecutionView? view, OwedEnd execution) =>
+        view?.Outcome == execution.Outcome && view.Attempts.All(a => a.Result is not null);
 
     private static List<DkronExecution> ToDkronExecutions(ExecutionView? view) =>
         [.. (view?.Attempts ?? []).Select(DkronExecution.From).OfType<DkronExecution>().OrderBy(e => e.Started)];
@@ -90,12 +113,18 @@ public sealed class DkronWebhookNotifier(DkronWebhooks webhooks, string nodeName
         string[] names = ["JobName", "ReportingNode", "StartTime", "FinishedAt", "Success", "NodeName", "Output"];
         string[] labels = ["Executed", "Reporting node", "Start time", "End time", "Success", "Node", "Output"];
         var lines = labels.Zip(names, (label, name) => $"{label}: {GetVariable(name, executions, success)}");
-        var each = executions.Select(e => $"\t[Node]: {e.Node} [Start]: {FormatTime(e.Started)} [End]: {FormatTime(e.Finished)} [Success]: {FormatBool(e.Success)}");
+        var each = executions.Select(e =>
+            $"\t[Node]: {e.Node} [Start]: {FormatTime(e.Started)} [End]: {FormatTime(e.Finished)} [Success]: {FormatBool(e.Success)}"
+        );
         return string.Join('\n', lines.Concat(each)) + "\n";
     }
 
     private static string FormatBool(bool value) => value ? "true" : "false";
 
     // Go's time format. Year 1 means that the execution has not finished.
-    private static string FormatTime(DateTimeOffset? time) => (time ?? DateTimeOffset.MinValue).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.FFFFFFF '+0000 UTC'", CultureInfo.InvariantCulture);
+    private static string FormatTime(DateTimeOffset? time) =>
+        (time ?? DateTimeOffset.MinValue).UtcDateTime.ToString(
+            "yyyy-MM-dd HH:mm:ss.FFFFFFF '+0000 UTC'",
+            CultureInfo.InvariantCulture
+        );
 }

@@ -8,29 +8,46 @@ namespace Dcron.Cli.Alerts;
 
 internal static class AlertCommands
 {
-    public static Command Build(GlobalOptions options, Command channel) => Noun.Create(
-        "alert", "Lists, acknowledges and silences alerts, and manages notification channels.",
-        Status(options), List(options), SilenceCommands.Acknowledge(options), SilenceCommands.Build(options), channel,
-        Deliveries(options), Test(options));
+    public static Command Build(GlobalOptions options, Command channel) =>
+        Noun.Create(
+            "alert",
+            "Lists, acknowledges and silences alerts, and manages notification channels.",
+            Status(options),
+            List(options),
+            SilenceCommands.Acknowledge(options),
+            SilenceCommands.Build(options),
+            channel,
+            Deliveries(options),
+            Test(options)
+        );
 
-    private static Verb Status(GlobalOptions options) => new(
-        "status",
-        "Shows the notification channels and the firing job and node alerts.",
-        "dcron alert status",
-        options,
-        async (_, session, cancel) =>
-        {
-            session.Print(
-                await session.Api.GetAlertStatusAsync(cancel),
-                status => status.Open.Select(alert => alert.Job ?? alert.Node ?? "").Distinct(),
-                status => PrintStatus(session.Terminal, status));
-            if (session.IsHumanReadable) await ServerFindings.WarnOfChannelProblemsAsync(session, cancel);
-        });
+    private static Verb Status(GlobalOptions options) =>
+        new(
+            "status",
+            "Shows the notification channels and the firing job and node alerts.",
+            "dcron alert status",
+            options,
+            async (_, session, cancel) =>
+            {
+                session.Print(
+                    await session.Api.GetAlertStatusAsync(cancel),
+                    status => status.Open.Select(alert => alert.Job ?? alert.Node ?? "").Distinct(),
+                    status => PrintStatus(session.Terminal, status)
+                );
+                if (session.IsHumanReadable)
+                    await ServerFindings.WarnOfChannelProblemsAsync(session, cancel);
+            }
+        );
 
     private static Verb List(GlobalOptions options)
     {
         var job = new Option<string?>("--job") { Description = "Filter by job.", HelpName = "NAME" };
-        var limit = new Option<int>("--limit", "-n") { Description = "Number of alerts, up to 100.", HelpName = "N", DefaultValueFactory = _ => 20 };
+        var limit = new Option<int>("--limit", "-n")
+        {
+            Description = "Number of alerts, up to 100.",
+            HelpName = "N",
+            DefaultValueFactory = _ => 20,
+        };
         return new Verb(
             "list",
             "Lists recent alerts and their delivery status.",
@@ -39,31 +56,53 @@ internal static class AlertCommands
             async (parsed, session, cancel) =>
             {
                 var wanted = parsed.GetValue(limit);
-                if (wanted is < 1 or > 100) throw Failure.UsageError($"--limit must be from 1 to 100, not {wanted}.");
-                var answer = await session.Api.ListAlertsAsync(await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel), wanted, cancel);
+                if (wanted is < 1 or > 100)
+                    throw Failure.UsageError($"--limit must be from 1 to 100, not {wanted}.");
+                var answer = await session.Api.ListAlertsAsync(
+                    await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel),
+                    wanted,
+                    cancel
+                );
                 var grid = new Grid("At", "Alert", "Told", "Cause") { EndsWithReason = true };
                 foreach (var alert in answer.Select(item => item.Value))
                 {
-                    var told = (alert.Deliveries ?? []).Select(one => $"{one.Channel}: {one.State}").Distinct().DefaultIfEmpty("nobody");
+                    var told = (alert.Deliveries ?? [])
+                        .Select(one => $"{one.Channel}: {one.State}")
+                        .Distinct()
+                        .DefaultIfEmpty("nobody");
                     grid.Add(Instants.Text(alert.At), alert.Title, string.Join(", ", told), alert.Cause);
                 }
 
                 Print(session, answer, alert => alert.Id, grid, "No alerts found.");
-            })
-        { job, limit };
+            }
+        )
+        {
+            job,
+            limit,
+        };
     }
 
-    private static Verb Deliveries(GlobalOptions options) => new(
-        "deliveries",
-        "Lists recent notifications and email digests with their delivery status.",
-        "dcron alert deliveries",
-        options,
-        async (_, session, cancel) => PrintDeliveries(session, await session.Api.ListDeliveriesAsync(cancel)));
+    private static Verb Deliveries(GlobalOptions options) =>
+        new(
+            "deliveries",
+            "Lists recent notifications and email digests with their delivery status.",
+            "dcron alert deliveries",
+            options,
+            async (_, session, cancel) => PrintDeliveries(session, await session.Api.ListDeliveriesAsync(cancel))
+        );
 
     private static Verb Test(GlobalOptions options)
     {
-        var channel = new Argument<string?>("channel") { Description = "Channel or digest name. Default: all channels.", Arity = ArgumentArity.ZeroOrOne };
-        var job = new Option<string?>("--job") { Description = "Send only to the recipients of this job's alerts, including its owner.", HelpName = "NAME" };
+        var channel = new Argument<string?>("channel")
+        {
+            Description = "Channel or digest name. Default: all channels.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var job = new Option<string?>("--job")
+        {
+            Description = "Send only to the recipients of this job's alerts, including its owner.",
+            HelpName = "NAME",
+        };
         return new Verb(
             "test",
             "Sends a test alert or an email digest now. Exits with 1 if any delivery fails.",
@@ -74,19 +113,36 @@ internal static class AlertCommands
                 var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
                 var answer = await session.Api.TestAlertsAsync(parsed.GetValue(channel), name, cancel);
                 PrintDeliveries(session, answer);
-                if (parsed.GetValue(channel) is null && parsed.GetValue(job) is null) await WarnOfUntestedChannelsAsync(session, answer, cancel);
-                var failed = answer.Select(item => item.Value).Where(one => one.State != "delivered").Select(one => $"{FormatRecipient(one)}: {one.Detail}");
-                if (failed.ToList() is [_, ..] all) throw Failure.Refused("The test was not delivered to all recipients.", all);
-            })
-        { channel, job };
+                if (parsed.GetValue(channel) is null && parsed.GetValue(job) is null)
+                    await WarnOfUntestedChannelsAsync(session, answer, cancel);
+                var failed = answer
+                    .Select(item => item.Value)
+                    .Where(one => one.State != "delivered")
+                    .Select(one => $"{FormatRecipient(one)}: {one.Detail}");
+                if (failed.ToList() is [_, ..] all)
+                    throw Failure.Refused("The test was not delivered to all recipients.", all);
+            }
+        )
+        {
+            channel,
+            job,
+        };
     }
 
     // A channel that emails only owners has no recipient without a job.
-    private static async Task WarnOfUntestedChannelsAsync(Session session, IReadOnlyList<Response<DeliveryResponse>> tests, CancellationToken cancel)
+    private static async Task WarnOfUntestedChannelsAsync(
+        Session session,
+        IReadOnlyList<Response<DeliveryResponse>> tests,
+        CancellationToken cancel
+    )
     {
-        var channels = (await session.Api.GetAlertStatusAsync(cancel)).Value.Channels.Where(one => one.Type == "email").Select(one => one.Name);
+        var channels = (await session.Api.GetAlertStatusAsync(cancel))
+            .Value.Channels.Where(one => one.Type == "email")
+            .Select(one => one.Name);
         if (string.Join(", ", channels.Except(tests.Select(test => test.Value.Channel))) is { Length: > 0 } untested)
-            session.Terminal.PrintNote($"Not tested, because they email only job owners: {untested}. Run 'dcron alert test --job NAME' to test them.");
+            session.Terminal.PrintNote(
+                $"Not tested, because they email only job owners: {untested}. Run 'dcron alert test --job NAME' to test them."
+            );
     }
 
     private static string FormatRecipient(DeliveryResponse delivery) => $"{delivery.Channel} {delivery.To}".TrimEnd();
@@ -96,35 +152,60 @@ internal static class AlertCommands
         var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail");
         foreach (var one in answer.Select(item => item.Value))
             grid.Add(Instants.Text(one.ChangedAt), FormatRecipient(one), one.State, one.Tries, one.Title, one.Detail);
-        Print(session, answer, one => one.Id, grid, "No notifications have been sent. Run 'dcron alert test' to send a test.");
+        Print(
+            session,
+            answer,
+            one => one.Id,
+            grid,
+            "No notifications have been sent. Run 'dcron alert test' to send a test."
+        );
     }
 
-    private static void Print<T>(Session session, IReadOnlyList<Response<T>> answer, Func<T, string> id, Grid grid, string emptyMessage) where T : class =>
-        session.PrintAll(answer, answer.Select(one => id(one.Value)), _ =>
+    private static void Print<T>(
+        Session session,
+        IReadOnlyList<Response<T>> answer,
+        Func<T, string> id,
+        Grid grid,
+        string emptyMessage
+    )
+        where T : class => session.PrintAll(answer, answer.Select(one => id(one.Value)), _ =>
         {
-            if (grid.Count == 0) session.Terminal.PrintNote(emptyMessage);
-            else grid.Print(session.Terminal);
+            if (grid.Count == 0)
+                session.Terminal.PrintNote(emptyMessage);
+            else
+                grid.Print(session.Terminal);
         });
 
     private static string FormatStateSuffix(AlertResponse alert)
     {
         var suffix = "";
-        if (alert.Acknowledged is { } given) suffix = given.By.Length > 0 ? $" (acknowledged by {given.By})" : " (acknowledged)";
-        if (alert.SilencedUntil is { } until) suffix += $" (silenced until {Instants.Text(until)})";
+        if (alert.Acknowledged is { } given)
+            suffix = given.By.Length > 0 ? $" (acknowledged by {given.By})" : " (acknowledged)";
+        if (alert.SilencedUntil is { } until)
+            suffix += $" (silenced until {Instants.Text(until)})";
         return suffix;
     }
 
     private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
         var channels = new Grid("Channel", "Type", "Gets");
-var open = new Grid("Since", "Not over", "Cause") { EndsWithReason = true };
-        foreach (var one in status.Channels) channels.Add(one.Name, one.Type, one.Gets);
-        foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title + FormatStateSuffix(one), one.Cause);
-        if (channels.Count > 0) channels.Print(terminal);
-        else terminal.Out.WriteLine("No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page.");
+        var open = new Grid("Since", "Not over", "Cause") { EndsWithReason = true };
+        foreach (var one in status.Channels)
+            channels.Add(one.Name, one.Type, one.Gets);
+        foreach (var one in status.Open)
+            open.Add(Instants.Text(one.At), one.Title + FormatStateSuffix(one), one.Cause);
+        if (channels.Count > 0)
+            channels.Print(terminal);
+        else
+            terminal.Out.WriteLine(
+                "No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page."
+            );
         terminal.Out.WriteLine();
-        if (open.Count == 0) terminal.Out.WriteLine("No alerts are firing.");
-        else open.Print(terminal);
-        if (status.OpenCount != open.Count) terminal.PrintNote($"Showing the latest {open.Count} of {status.OpenCount}.");
+        if (open.Count == 0)
+            terminal.Out.WriteLine("No alerts are firing.");
+        else
+            open.Print(terminal);
+        if (status.OpenCount != open.Count)
+            terminal.PrintNote($"Showing the latest {open.Count} of {status.OpenCount}.");
     }
 }

@@ -10,14 +10,24 @@ namespace Dcron.Cli.Alerts;
 internal static class SilenceCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create("silence", "Holds back alert notifications for a limited time.", Create(options), List(options), Delete(options));
+        Noun.Create(
+            "silence",
+            "Holds back alert notifications for a limited time.",
+            Create(options),
+            List(options),
+            Delete(options)
+        );
 
     public static Verb Acknowledge(GlobalOptions options)
     {
         var job = new Argument<string?>("job") { Description = "Job name.", Arity = ArgumentArity.ZeroOrOne };
-        var node = new Option<string?>("--node") { Description = "Acknowledge the alerts of this node instead.", HelpName = "NAME" };
+        var node = new Option<string?>("--node")
+        {
+            Description = "Acknowledge the alerts of this node instead.",
+            HelpName = "NAME",
+        };
         var remove = new Option<bool>("--remove") { Description = "Remove the acknowledgement." };
-var reason = new ReasonOptions();
+        var reason = new ReasonOptions();
         var verb = new Verb(
             "ack",
             "Acknowledges the firing alerts of a job or node, which stops their reminders. Exits with 1 if none is firing.",
@@ -26,31 +36,72 @@ var reason = new ReasonOptions();
             async (parsed, session, cancel) =>
             {
                 var jobName = parsed.GetValue(job);
-var nodeName = parsed.GetValue(node);
-var removes = parsed.GetValue(remove);
-                if (jobName is null == nodeName is null) throw Failure.UsageError("Specify either a job name or --node NAME.");
+                var nodeName = parsed.GetValue(node);
+                var removes = parsed.GetValue(remove);
+                if (jobName is null == nodeName is null)
+                    throw Failure.UsageError("Specify either a job name or --node NAME.");
                 jobName = await JobName.ResolveFilterAsync(jobName, session, cancel);
-                var answer = await (removes
-                    ? session.Api.UnacknowledgeAlertsAsync(jobName, nodeName, cancel)
-                    : session.Api.AcknowledgeAlertsAsync(jobName, nodeName, reason.Read(parsed, session.Terminal), cancel));
-                if (answer.Count == 0) throw Failure.Refused($"No alert is firing for '{jobName ?? nodeName}'. Run 'dcron alert status' to list them.", []);
+                var answer = await (
+                    removes
+                        ? session.Api.UnacknowledgeAlertsAsync(jobName, nodeName, cancel)
+                        : session.Api.AcknowledgeAlertsAsync(
+                            jobName,
+                            nodeName,
+                            reason.Read(parsed, session.Terminal),
+                            cancel
+                        )
+                );
+                if (answer.Count == 0)
+                    throw Failure.Refused(
+                        $"No alert is firing for '{jobName ?? nodeName}'. Run 'dcron alert status' to list them.",
+                        []
+                    );
                 session.PrintAll(answer, answer.Select(alert => alert.Value.Kind), alerts =>
                 {
-                    foreach (var alert in alerts) session.Terminal.Out.WriteLine($"{(removes ? "unacknowledged" : "acknowledged")}: {alert.Title}");
+                    foreach (var alert in alerts)
+                        session.Terminal.Out.WriteLine(
+                            $"{(removes ? "unacknowledged" : "acknowledged")}: {alert.Title}"
+                        );
                 });
-            })
-        { job, node, remove };
+            }
+        )
+        {
+            job,
+            node,
+            remove,
+        };
         reason.AddTo(verb);
         return verb;
     }
 
     private static Verb Create(GlobalOptions options)
     {
-        var jobs = new Argument<string[]>("jobs") { Description = "Job names, in which * is a wildcard.", Arity = ArgumentArity.ZeroOrMore };
-        var labels = new Option<string[]>("--label") { Description = "Only jobs with this label. If repeated, all must match.", HelpName = "NAME=VALUE" };
-        var nodes = new Option<string[]>("--node") { Description = "Silence the alerts of this node instead of jobs. Can be repeated.", HelpName = "NAME" };
-        var kinds = new Option<string[]>("--kind") { Description = "Only this kind of alert, such as late. Can be repeated.", HelpName = "KIND" };
-        var until = new Option<string>("--until", "--for") { Description = "Expiry time, or a duration such as 2h.", HelpName = "TIME", Required = true };
+        var jobs = new Argument<string[]>("jobs")
+        {
+            Description = "Job names, in which * is a wildcard.",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var labels = new Option<string[]>("--label")
+        {
+            Description = "Only jobs with this label. If repeated, all must match.",
+            HelpName = "NAME=VALUE",
+        };
+        var nodes = new Option<string[]>("--node")
+        {
+            Description = "Silence the alerts of this node instead of jobs. Can be repeated.",
+            HelpName = "NAME",
+        };
+        var kinds = new Option<string[]>("--kind")
+        {
+            Description = "Only this kind of alert, such as late. Can be repeated.",
+            HelpName = "KIND",
+        };
+        var until = new Option<string>("--until", "--for")
+        {
+            Description = "Expiry time, or a duration such as 2h.",
+            HelpName = "TIME",
+            Required = true,
+        };
         var reason = new ReasonOptions();
         var verb = new Verb(
             "create",
@@ -61,7 +112,11 @@ var removes = parsed.GetValue(remove);
             {
                 var (why, by) = reason.Read(parsed, session.Terminal);
                 var given = parsed.GetResult(until)!.IdentifierToken!.Value;
-                var request = new SilenceRequest(TimeText.Read(given, parsed.GetRequiredValue(until), session.Terminal, ahead: true)!, why, by)
+                var request = new SilenceRequest(
+                    TimeText.Read(given, parsed.GetRequiredValue(until), session.Terminal, ahead: true)!,
+                    why,
+                    by
+                )
                 {
                     Jobs = parsed.GetValue(jobs),
                     Labels = LabelOptions.Read(parsed.GetValue(labels) ?? [], "Create a silence for each value."),
@@ -70,33 +125,55 @@ var removes = parsed.GetValue(remove);
                 };
                 var answer = await session.Api.CreateSilenceAsync(request, cancel);
                 var silence = answer.Value;
-                session.PrintMessage(answer, silence.Id, $"created silence {silence.Id} for {silence.Description} until {Instants.Text(silence.Until)}");
+                session.PrintMessage(
+                    answer,
+                    silence.Id,
+                    $"created silence {silence.Id} for {silence.Description} until {Instants.Text(silence.Until)}"
+                );
                 foreach (var unmatched in await FindUnmatchedFiltersAsync(session.Api, silence, cancel))
-                    session.Terminal.PrintNote($"Nothing matches {unmatched} now. If it is mistyped, run 'dcron alert silence delete {silence.Id}'.");
-            })
-        { jobs, labels, nodes, kinds, until };
+                    session.Terminal.PrintNote(
+                        $"Nothing matches {unmatched} now. If it is mistyped, run 'dcron alert silence delete {silence.Id}'."
+                    );
+            }
+        )
+        {
+            jobs,
+            labels,
+            nodes,
+            kinds,
+            until,
+        };
         reason.AddTo(verb);
         return verb;
     }
 
-    private static Task<List<string>> FindUnmatchedFiltersAsync(DcronApiClient api, SilenceResponse silence, CancellationToken cancel) => silence.Nodes.Count > 0
-        ? UnmatchedFilters.FindForNodesAsync(api, silence.Nodes, cancel)
-        : UnmatchedFilters.FindForJobsAsync(api, silence.Jobs, silence.Labels.Select(label => $"{label.Key}={label.Value}"), cancel);
+    private static Task<List<string>> FindUnmatchedFiltersAsync(
+        DcronApiClient api,
+        SilenceResponse silence,
+        CancellationToken cancel
+    ) =>
+        silence.Nodes.Count > 0
+            ? UnmatchedFilters.FindForNodesAsync(api, silence.Nodes, cancel)
+            : UnmatchedFilters.FindForJobsAsync(
+                api,
+                silence.Jobs,
+                silence.Labels.Select(label => $"{label.Key}={label.Value}"),
+                cancel
+            );
 
-    private static Verb List(GlobalOptions options) => new(
-        "list",
-        "Lists the active silences.",
-        "dcron alert silence list",
-        options,
-        async (_, session, cancel) =>
+    private static Verb List(GlobalOptions options) =>
+        new("list", "Lists the active silences.", "dcron alert silence list", options, async (_, session, cancel) =>
         {
             var answer = await session.Api.ListSilencesAsync(cancel);
             session.PrintAll(answer, answer.Select(silence => silence.Value.Id), silences =>
             {
                 var grid = new Grid("Id", "Until", "Matches", "By", "Reason");
-                foreach (var silence in silences) grid.Add(silence.Id, Instants.Text(silence.Until), silence.Description, silence.By, silence.Reason);
-                if (grid.Count == 0) session.Terminal.PrintNote("No silences are active.");
-                else grid.Print(session.Terminal);
+                foreach (var silence in silences)
+                    grid.Add(silence.Id, Instants.Text(silence.Until), silence.Description, silence.By, silence.Reason);
+                if (grid.Count == 0)
+                    session.Terminal.PrintNote("No silences are active.");
+                else
+                    grid.Print(session.Terminal);
             });
         });
 
@@ -112,7 +189,10 @@ var removes = parsed.GetValue(remove);
             {
                 var answer = await session.Api.DeleteSilenceAsync(parsed.GetRequiredValue(id), cancel);
                 session.PrintMessage(answer, answer.Value.Id, $"deleted silence {answer.Value.Id}");
-            })
-        { id };
+            }
+        )
+        {
+            id,
+        };
     }
 }

@@ -6,27 +6,51 @@ namespace Dcron.Cli.Alerts;
 internal static class UnmatchedFilters
 {
     /// <param name="labels">Each as <c>name=value</c>.</param>
-    public static async Task<List<string>> FindForJobsAsync(DcronApiClient api, IEnumerable<string> jobs, IEnumerable<string> labels, CancellationToken cancel)
+    public static async Task<List<string>> FindForJobsAsync(
+        DcronApiClient api,
+        IEnumerable<string> jobs,
+        IEnumerable<string> labels,
+        CancellationToken cancel
+    )
     {
         List<string> unmatched = [];
         foreach (var pattern in jobs)
         {
-            var candidates = api.ListJobsAsync(new JobFilter(Search: pattern.Split('*').MaxBy(part => part.Length)), cancel: cancel);
-            var names = candidates.Select(job => new JobOutline(job.Json))
-                .SelectMany(job => job.Crontab is null ? [job.Name] : new[] { job.Name, WatchedNames.GetShortName(job.Name) });
-            if (!await names.AnyAsync(name => FileSystemName.MatchesSimpleExpression(pattern, name), cancel)) unmatched.Add($"job '{pattern}'");
+            var candidates = api.ListJobsAsync(
+                new JobFilter(Search: pattern.Split('*').MaxBy(part => part.Length)),
+                cancel: cancel
+            );
+            var names = candidates
+                .Select(job => new JobOutline(job.Json))
+                .SelectMany(job =>
+                    job.Crontab is null ? [job.Name] : new[] { job.Name, WatchedNames.GetShortName(job.Name) }
+                );
+            if (!await names.AnyAsync(name => FileSystemName.MatchesSimpleExpression(pattern, name), cancel))
+                unmatched.Add($"job '{pattern}'");
         }
 
         foreach (var label in labels)
-            if (await api.CountJobsAsync(new JobFilter(Label: label), cancel) == 0) unmatched.Add($"label '{label}'");
+            if (await api.CountJobsAsync(new JobFilter(Label: label), cancel) == 0)
+                unmatched.Add($"label '{label}'");
         return unmatched;
     }
 
-    public static async Task<List<string>> FindForNodesAsync(DcronApiClient api, IEnumerable<string> names, CancellationToken cancel)
+    public static async Task<List<string>> FindForNodesAsync(
+        DcronApiClient api,
+        IEnumerable<string> names,
+        CancellationToken cancel
+    )
     {
         // A node that is down is no longer a member, but has an alert.
-        var nodes = (await api.ListNodesAsync(cancel: cancel)).Select(node => node.Value.Name)
-            .Concat((await api.GetAlertStatusAsync(cancel)).Value.Open.Select(alert => alert.Node ?? "")).ToList();
-        return [.. names.Where(pattern => !nodes.Exists(node => FileSystemName.MatchesSimpleExpression(pattern, node))).Select(one => $"node '{one}'")];
+        var nodes = (await api.ListNodesAsync(cancel: cancel))
+            .Select(node => node.Value.Name)
+            .Concat((await api.GetAlertStatusAsync(cancel)).Value.Open.Select(alert => alert.Node ?? ""))
+            .ToList();
+        return
+        [
+            .. names
+                .Where(pattern => !nodes.Exists(node => FileSystemName.MatchesSimpleExpression(pattern, node)))
+                .Select(one => $"node '{one}'"),
+        ];
     }
 }

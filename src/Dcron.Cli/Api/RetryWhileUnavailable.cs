@@ -3,7 +3,9 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Api;
 
-/// <summary>Lets a polling loop survive a failover or a node restart. Use it only after the server has responded once.</summary>
+/// <summary>
+/// Lets a polling loop survive a failover or a node restart. Use it only after the server has responded once.
+/// </summary>
 internal static class RetryWhileUnavailable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
@@ -19,7 +21,8 @@ internal static class RetryWhileUnavailable
             }
             catch (Failure failure) when (failure.ExitCode == ExitCode.Unreachable)
             {
-                if (!warned) terminal.PrintNote(failure.Message + " Retrying until the server responds.");
+                if (!warned)
+                    terminal.PrintNote(failure.Message + " Retrying until the server responds.");
             }
 
             await Task.Delay(RetryDelay, terminal.Clock, cancel);

@@ -9,7 +9,10 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Api;
 
-/// <summary>Validates a server before a token is sent to it. Trusts API nodes of the CA that the token identifies, and servers certified by a system CA or the CA file.</summary>
+/// <summary>
+/// Validates a server before a token is sent to it. Trusts API nodes of the CA that the token identifies, and servers
+/// certified by a system CA or the CA file.
+/// </summary>
 internal sealed class ServerTrust : IServerTrust
 {
     private const string CaFileVariable = "DCRON_CA_FILE";
@@ -18,15 +21,21 @@ internal sealed class ServerTrust : IServerTrust
     private readonly ImmutableArray<X509Certificate2> authorities;
     private readonly TimeProvider clock;
 
-    /// <exception cref="Failure">The token is malformed or would be sent in plain text, or the CA file is unusable.</exception>
+    /// <exception cref="Failure">The token is malformed or would be sent in plain text, or the CA file is
+    /// unusable.</exception>
     public ServerTrust(Uri endpoint, string? token, Terminal terminal)
     {
         fingerprint = ReadFingerprint(token);
-clock = terminal.Clock;
+        clock = terminal.Clock;
         var isPlain = endpoint.Scheme == Uri.UriSchemeHttp;
         if (isPlain && fingerprint is not null && !endpoint.IsLoopback)
-            throw Failure.UsageError($"The token belongs to an HTTPS cluster and will not be sent over plain HTTP. Use https://{endpoint.Authority}.");
-        authorities = !isPlain && terminal.Variable(CaFileVariable) is { Length: > 0 } file ? LoadAuthorities(file, terminal) : [];
+            throw Failure.UsageError(
+                $"The token belongs to an HTTPS cluster and will not be sent over plain HTTP. Use https://{endpoint.Authority}."
+            );
+        authorities =
+            !isPlain && terminal.Variable(CaFileVariable) is { Length: > 0 } file
+                ? LoadAuthorities(file, terminal)
+                : [];
     }
 
     /// <summary>Accept only API nodes of the token's cluster, even if this machine trusts other CAs.</summary>
@@ -41,12 +50,17 @@ clock = terminal.Clock;
     /// <exception cref="Failure">The token is malformed or is not an API token.</exception>
     public static string? ReadFingerprint(string? text)
     {
-        if (text?.Any(c => c is < ' ' or > '~') == true) throw Failure.UsageError("The token contains a control or non-ASCII character. Copy it again.");
-        if (!IsDcronToken(text)) return null;
-        if (!Token.TryParse(text, out var token, out var problem)) throw Failure.UsageError(problem);
+        if (text?.Any(c => c is < ' ' or > '~') == true)
+            throw Failure.UsageError("The token contains a control or non-ASCII character. Copy it again.");
+        if (!IsDcronToken(text))
+            return null;
+        if (!Token.TryParse(text, out var token, out var problem))
+            throw Failure.UsageError(problem);
         return token.Kind != Token.Join
             ? token.Fingerprint
-            : throw Failure.UsageError("This is an invitation token for 'dcrond join'. Use an API token from 'dcrond init' or 'dcron token create'.");
+            : throw Failure.UsageError(
+                "This is an invitation token for 'dcrond join'. Use an API token from 'dcrond init' or 'dcron token create'."
+            );
     }
 
     public bool Accepts(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
@@ -61,17 +75,22 @@ clock = terminal.Clock;
     private string? WhyNotTrusted(X509Certificate2 certificate, X509Certificate2Collection sent, SslPolicyErrors errors)
     {
         var now = clock.GetUtcNow();
-var isNode = NodeIdentity.FromCertificate(certificate) is not null;
+        var isNode = NodeIdentity.FromCertificate(certificate) is not null;
         // Any API node of the token's cluster is trusted, regardless of its host name.
-        if (isNode && fingerprint is not null) return Chains.ValidateByFingerprint(certificate, fingerprint, [NodeRoles.Api], now);
-        if (NodesOnly) return "it is not a node of the token's cluster";
-        if (NodeIdentity.FromCertificate(certificate)?.HasRole(NodeRoles.Api) == false) return "the node does not have the api role";
-        if (errors == SslPolicyErrors.None) return null;
+        if (isNode && fingerprint is not null)
+            return Chains.ValidateByFingerprint(certificate, fingerprint, [NodeRoles.Api], now);
+        if (NodesOnly)
+            return "it is not a node of the token's cluster";
+        if (NodeIdentity.FromCertificate(certificate)?.HasRole(NodeRoles.Api) == false)
+            return "the node does not have the api role";
+        if (errors == SslPolicyErrors.None)
+            return null;
         if (isNode && authorities.IsEmpty)
             return "verifying a node requires a token from its cluster. Set DCRON_TOKEN to a token from 'dcrond init' or 'dcron token create'";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
             return $"its certificate was issued for a different host name ({Chains.NameOf(certificate)})";
-        if (!authorities.IsEmpty) return Chains.Validate(certificate, authorities.Where(Chains.IsRoot), authorities.Concat(sent), now);
+        if (!authorities.IsEmpty)
+            return Chains.Validate(certificate, authorities.Where(Chains.IsRoot), authorities.Concat(sent), now);
         return Chains.CheckValidityPeriod(certificate, now)
             ?? $"this machine does not trust its certificate authority ({Chains.IssuerOf(certificate)}). Set {CaFileVariable} to the CA certificate file";
     }
@@ -80,7 +99,9 @@ var isNode = NodeIdentity.FromCertificate(certificate) is not null;
     {
         try
         {
-            return Pem.ReadCertificates(InputFile.ReadText(file, terminal)) is { IsEmpty: false } all ? all : throw new CryptographicException();
+            return Pem.ReadCertificates(InputFile.ReadText(file, terminal)) is { IsEmpty: false } all
+                ? all
+                : throw new CryptographicException();
         }
         catch (CryptographicException)
         {

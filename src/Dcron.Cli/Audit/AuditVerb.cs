@@ -12,45 +12,97 @@ internal static class AuditVerb
 
     public static Verb Build(GlobalOptions options)
     {
-        var job = StringOption("--job", "NAME", "Filter by job. Used alone, it needs only read access to the job; other queries need an administrator.");
-        var thing = StringOption("--thing", "THING", "Filter by resource, such as node/host2, or job/backup for a deleted job.");
+        var job = StringOption(
+            "--job",
+            "NAME",
+            "Filter by job. Used alone, it needs only read access to the job; other queries need an administrator."
+        );
+        var thing = StringOption(
+            "--thing",
+            "THING",
+            "Filter by resource, such as node/host2, or job/backup for a deleted job."
+        );
         var who = StringOption("--who", "NAME", "Filter by caller name or token ID.");
-        var action = StringOption("--action", "ACTION", "Filter by action, such as job.put. 'job' matches all job actions.");
-        var outcome = StringOption("--outcome", "OUTCOME", "Filter by outcome: Done, Unchanged, Failed, Denied or Unknown.");
+        var action = StringOption(
+            "--action",
+            "ACTION",
+            "Filter by action, such as job.put. 'job' matches all job actions."
+        );
+        var outcome = StringOption(
+            "--outcome",
+            "OUTCOME",
+            "Filter by outcome: Done, Unchanged, Failed, Denied or Unknown."
+        );
         var from = StringOption("--from", "TIME", "Only entries at or after this time.");
         var to = StringOption("--to", "TIME", "Only entries before this time.");
-        var export = StringOption("--export", "jsonl|csv", "Export all matching entries with their documents, one per line.").AcceptOnlyFromAmong("jsonl", "csv");
-        var limit = new Option<int?>("--limit", "-n") { Description = $"Maximum number of entries. Default: {DefaultLimit}.", HelpName = "N" };
-        return new Verb("audit", "Lists audit log entries, newest first.", "dcron audit --who deploy --from 24h", options, RunAsync)
+        var export = StringOption(
+                "--export",
+                "jsonl|csv",
+                "Export all matching entries with their documents, one per line."
+            )
+            .AcceptOnlyFromAmong("jsonl", "csv");
+        var limit = new Option<int?>("--limit", "-n")
         {
-            job, thing, who, action, outcome, from, to, export, limit,
+            Description = $"Maximum number of entries. Default: {DefaultLimit}.",
+            HelpName = "N",
+        };
+        return new Verb(
+            "audit",
+            "Lists audit log entries, newest first.",
+            "dcron audit --who deploy --from 24h",
+            options,
+            RunAsync
+        )
+        {
+            job,
+            thing,
+            who,
+            action,
+            outcome,
+            from,
+            to,
+            export,
+            limit,
         };
 
         async Task RunAsync(ParseResult parsed, Session session, CancellationToken cancel)
         {
             var most = parsed.GetValue(limit);
-var format = parsed.GetValue(export);
-var name = parsed.GetValue(job);
-            if (most < 1) throw Failure.UsageError($"--limit must be at least 1, not {most}.");
-            if (format is not null && (most is not null || !session.IsHumanReadable)) throw Failure.UsageError("--export cannot be used with --limit or --output.");
-            if (name is not null && parsed.GetValue(thing) is not null) throw Failure.UsageError("Specify --job or --thing, not both.");
+            var format = parsed.GetValue(export);
+            var name = parsed.GetValue(job);
+            if (most < 1)
+                throw Failure.UsageError($"--limit must be at least 1, not {most}.");
+            if (format is not null && (most is not null || !session.IsHumanReadable))
+                throw Failure.UsageError("--export cannot be used with --limit or --output.");
+            if (name is not null && parsed.GetValue(thing) is not null)
+                throw Failure.UsageError("Specify --job or --thing, not both.");
             name = await JobName.ResolveFilterAsync(name, session, cancel);
             var filter = new AuditFilter(
-                parsed.GetValue(who), parsed.GetValue(action), parsed.GetValue(outcome), TimeText.ReadOption(parsed, from, session.Terminal),
-                TimeText.ReadOption(parsed, to, session.Terminal), name is null ? parsed.GetValue(thing) : $"job/{name}");
-            var entries = name?.Trim('.') is { Length: > 0 } && filter == new AuditFilter(Thing: filter.Thing)
-                ? session.Api.ListJobAuditAsync(name, most ?? DefaultLimit, cancel)
-                : session.Api.ListAuditAsync(filter, most ?? DefaultLimit, cancel);
-            if (format is not null) await ExportAsync(session, filter, format, cancel);
-            else await session.PrintListAsync(entries, entry => entry.Id, () => PrintAsync(session.Terminal, entries));
+                parsed.GetValue(who),
+                parsed.GetValue(action),
+                parsed.GetValue(outcome),
+                TimeText.ReadOption(parsed, from, session.Terminal),
+                TimeText.ReadOption(parsed, to, session.Terminal),
+                name is null ? parsed.GetValue(thing) : $"job/{name}"
+            );
+            var entries =
+                name?.Trim('.') is { Length: > 0 } && filter == new AuditFilter(Thing: filter.Thing)
+                    ? session.Api.ListJobAuditAsync(name, most ?? DefaultLimit, cancel)
+                    : session.Api.ListAuditAsync(filter, most ?? DefaultLimit, cancel);
+            if (format is not null)
+                await ExportAsync(session, filter, format, cancel);
+            else
+                await session.PrintListAsync(entries, entry => entry.Id, () => PrintAsync(session.Terminal, entries));
         }
     }
 
-    private static Option<string?> StringOption(string name, string help, string description) => new(name) { Description = description, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string description) =>
+        new(name) { Description = description, HelpName = help };
 
     private static async Task ExportAsync(Session session, AuditFilter filter, string format, CancellationToken cancel)
     {
-        await foreach (var line in session.Api.ExportAuditAsync(filter, format, cancel)) session.Terminal.Out.WriteLine(line);
+        await foreach (var line in session.Api.ExportAuditAsync(filter, format, cancel))
+            session.Terminal.Out.WriteLine(line);
     }
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<AuditEntryResponse>> entries)
@@ -60,7 +112,16 @@ var name = parsed.GetValue(job);
         {
             var times = entry.Count == 1 ? "" : $" ({entry.Count} times)";
             var at = Instants.Text(new DateTimeOffset(entry.At));
-            grid.Add(at, entry.Who, entry.Address, entry.Door, entry.Action, entry.Thing, entry.Outcome + times, entry.Detail);
+            grid.Add(
+                at,
+                entry.Who,
+                entry.Address,
+                entry.Door,
+                entry.Action,
+                entry.Thing,
+                entry.Outcome + times,
+                entry.Detail
+            );
         }
 
         grid.Print(terminal);

@@ -9,12 +9,23 @@ namespace Dcron.Cli.Backups;
 internal static class BackupCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create("backup", "Backs up the cluster state to a file, and restores it on any storage backend.", Create(options), Restore(options));
+        Noun.Create(
+            "backup",
+            "Backs up the cluster state to a file, and restores it on any storage backend.",
+            Create(options),
+            Restore(options)
+        );
 
     private static Verb Create(GlobalOptions options)
     {
-        var file = new Argument<string>("file") { Description = "File to create, readable only by you, or '-' for standard output." };
-        var force = new Option<bool>("--force") { Description = "Overwrite an existing file once the new backup is complete." };
+        var file = new Argument<string>("file")
+        {
+            Description = "File to create, readable only by you, or '-' for standard output.",
+        };
+        var force = new Option<bool>("--force")
+        {
+            Description = "Overwrite an existing file once the new backup is complete.",
+        };
         return new Verb(
             "create",
             "Backs up a running cluster: jobs and their state, the trash, calendars, pauses, drained nodes, tokens, channels and firing alerts.",
@@ -34,19 +45,33 @@ internal static class BackupCommands
 
                 target.Write(JsonMarshal.GetRawUtf8Value(backup));
                 session.PrintMessage(contents, path, $"saved {DescribeContents(contents.Value)} in {path}");
-            })
-        { file, force };
+            }
+        )
+        {
+            file,
+            force,
+        };
     }
 
     private static Verb Restore(GlobalOptions options)
     {
-        var file = new Argument<string>("file") { Description = "File from 'dcron backup create', or '-' for standard input." };
+        var file = new Argument<string>("file")
+        {
+            Description = "File from 'dcron backup create', or '-' for standard input.",
+        };
         var catchUp = new Option<bool>("--catch-up")
         {
-            Description = "Apply each job's misfire policy to the runs due since the backup. This can repeat runs that already happened.",
+            Description =
+                "Apply each job's misfire policy to the runs due since the backup. This can repeat runs that already happened.",
         };
-        var paused = new Option<bool>("--paused") { Description = "Keep all jobs paused until you run 'dcron cluster resume'." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Validate the file and the cluster without restoring." };
+        var paused = new Option<bool>("--paused")
+        {
+            Description = "Keep all jobs paused until you run 'dcron cluster resume'.",
+        };
+        var dryRun = new Option<bool>("--dry-run")
+        {
+            Description = "Validate the file and the cluster without restoring.",
+        };
         return new Verb(
             "restore",
             "Restores a backup into an empty cluster, skipping runs due since the backup. Stop the source cluster first, or both will run the jobs.",
@@ -56,18 +81,44 @@ internal static class BackupCommands
             {
                 var path = parsed.GetRequiredValue(file);
                 await using var backup = InputFile.Open(path, session.Terminal);
-                var answer = await RestoreAsync(session.Api, backup, parsed.GetValue(catchUp), parsed.GetValue(paused), parsed.GetValue(dryRun), cancel);
-                session.Print(answer, _ => [path], restored =>
-                {
-                    session.Terminal.Out.WriteLine($"{(parsed.GetValue(dryRun) ? "would restore" : "restored")} {DescribeContents(restored.Contents)}");
-                    foreach (var note in restored.Notes) session.Terminal.Out.WriteLine(note);
-                });
-            })
-        { file, catchUp, paused, dryRun };
+                var answer = await RestoreAsync(
+                    session.Api,
+                    backup,
+                    parsed.GetValue(catchUp),
+                    parsed.GetValue(paused),
+                    parsed.GetValue(dryRun),
+                    cancel
+                );
+                session.Print(
+                    answer,
+                    _ => [path],
+                    restored =>
+                    {
+                        session.Terminal.Out.WriteLine(
+                            $"{(parsed.GetValue(dryRun) ? "would restore" : "restored")} {DescribeContents(restored.Contents)}"
+                        );
+                        foreach (var note in restored.Notes)
+                            session.Terminal.Out.WriteLine(note);
+                    }
+                );
+            }
+        )
+        {
+            file,
+            catchUp,
+            paused,
+            dryRun,
+        };
     }
 
     private static async Task<Response<BackupRestoredResponse>> RestoreAsync(
-        DcronApiClient api, Stream backup, bool catchUp, bool paused, bool dryRun, CancellationToken cancel)
+        DcronApiClient api,
+        Stream backup,
+        bool catchUp,
+        bool paused,
+        bool dryRun,
+        CancellationToken cancel
+    )
     {
         // Check the connection and token first, so that their failure is not reported as an interrupted restore.
         await api.WhoAmIAsync(cancel);
@@ -77,8 +128,10 @@ internal static class BackupCommands
         }
         catch (Failure failure) when (failure is { ExitCode: ExitCode.Unreachable, Status: null })
         {
-            throw Failure.Unreachable($"The connection to {api.Connection.Endpoint} was lost. "
-                + "Repeat the restore if 'dcron cluster show' lists its pause or there are no jobs. Otherwise it completed, and jobs may be running.");
+            throw Failure.Unreachable(
+                $"The connection to {api.Connection.Endpoint} was lost. "
+                    + "Repeat the restore if 'dcron cluster show' lists its pause or there are no jobs. Otherwise it completed, and jobs may be running."
+            );
         }
     }
 
@@ -86,9 +139,20 @@ internal static class BackupCommands
     {
         (int Count, string Word)[] kinds =
         [
-            (contents.Jobs, "job"), (contents.DeletedJobs, "deleted job"), (contents.Calendars, "calendar"), (contents.Pauses, "pause"),
-            (contents.DrainedNodes, "drained node"), (contents.Tokens, "token"), (contents.Channels ?? 0, "channel"), (contents.OpenAlerts, "firing alert"),
+            (contents.Jobs, "job"),
+            (contents.DeletedJobs, "deleted job"),
+            (contents.Calendars, "calendar"),
+            (contents.Pauses, "pause"),
+            (contents.DrainedNodes, "drained node"),
+            (contents.Tokens, "token"),
+            (contents.Channels ?? 0, "channel"),
+            (contents.OpenAlerts, "firing alert"),
         ];
-        return string.Join(", ", kinds.Where((kind, i) => i == 0 || kind.Count > 0).Select(kind => $"{kind.Count} {kind.Word}{(kind.Count == 1 ? "" : "s")}"));
+        return string.Join(
+            ", ",
+            kinds
+                .Where((kind, i) => i == 0 || kind.Count > 0)
+                .Select(kind => $"{kind.Count} {kind.Word}{(kind.Count == 1 ? "" : "s")}")
+        );
     }
 }

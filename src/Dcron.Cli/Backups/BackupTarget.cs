@@ -5,7 +5,10 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Backups;
 
-/// <summary>A backup file that only its owner can read. It is written under a temporary name, and renamed once it is flushed to disk.</summary>
+/// <summary>
+/// A backup file that only its owner can read. It is written under a temporary name, and renamed once it is flushed to
+/// disk.
+/// </summary>
 internal sealed class BackupTarget : IDisposable
 {
     private readonly string path;
@@ -17,17 +20,29 @@ internal sealed class BackupTarget : IDisposable
     public BackupTarget(string path, bool overwrite)
     {
         (this.path, this.overwrite, tempPath) = (path, overwrite, $"{path}.{Guid.NewGuid():n}.part");
-        if (path.Length == 0 || Directory.Exists(path)) throw Failure.UsageError($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
+        if (path.Length == 0 || Directory.Exists(path))
+            throw Failure.UsageError($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
         // Never replace a link, or a device or pipe (which have length 0), with a regular file.
         if (new FileInfo(path) is { Exists: true } and ({ Length: 0 } or { LinkTarget: not null }))
-            throw Failure.UsageError($"{path} is empty, a link or a device, and will not be replaced. Specify another file, or '-' for standard output.");
-        if (File.Exists(path) && !overwrite) throw Failure.UsageError($"{path} already exists. Specify another file, or use --force to overwrite it.");
+            throw Failure.UsageError(
+                $"{path} is empty, a link or a device, and will not be replaced. Specify another file, or '-' for standard output."
+            );
+        if (File.Exists(path) && !overwrite)
+            throw Failure.UsageError($"{path} already exists. Specify another file, or use --force to overwrite it.");
         try
         {
-            file = OperatingSystem.IsWindows() ? CreateOnWindows(tempPath) : new FileStream(tempPath, new FileStreamOptions
-            {
-                Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            });
+            file = OperatingSystem.IsWindows()
+                ? CreateOnWindows(tempPath)
+                : new FileStream(
+                    tempPath,
+                    new FileStreamOptions
+                    {
+                        Mode = FileMode.CreateNew,
+                        Access = FileAccess.Write,
+                        BufferSize = 0,
+                        UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+                    }
+                );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -63,10 +78,21 @@ internal sealed class BackupTarget : IDisposable
         using var self = WindowsIdentity.GetCurrent();
         var rights = new FileSecurity();
         rights.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
-        rights.AddAccessRule(new FileSystemAccessRule(self.User!, FileSystemRights.FullControl, AccessControlType.Allow));
-        return new FileInfo(path).Create(FileMode.CreateNew, FileSystemRights.FullControl, FileShare.None, bufferSize: 1, FileOptions.None, rights);
+        rights.AddAccessRule(
+            new FileSystemAccessRule(self.User!, FileSystemRights.FullControl, AccessControlType.Allow)
+        );
+        return new FileInfo(path).Create(
+            FileMode.CreateNew,
+            FileSystemRights.FullControl,
+            FileShare.None,
+            bufferSize: 1,
+            FileOptions.None,
+            rights
+        );
     }
 
     private Failure WriteFailure(Exception e) =>
-        Failure.UsageError($"{path} cannot be written: {e.Message.Replace(tempPath[path.Length..], "", StringComparison.Ordinal).TrimEnd('.')}.");
+        Failure.UsageError(
+            $"{path} cannot be written: {e.Message.Replace(tempPath[path.Length..], "", StringComparison.Ordinal).TrimEnd('.')}."
+        );
 }

@@ -13,11 +13,24 @@ internal static class ImportVerb
 
     public static Verb Build(GlobalOptions options)
     {
-        var file = new Argument<string>("FILE") { Description = "Job definitions in JSON or YAML, as from 'dcron export', or '-' for standard input." };
-        var owner = new Option<string?>("--owner") { Description = "Label each job owner=NAME, and reject jobs that have another owner.", HelpName = "NAME" };
+        var file = new Argument<string>("FILE")
+        {
+            Description = "Job definitions in JSON or YAML, as from 'dcron export', or '-' for standard input.",
+        };
+        var owner = new Option<string?>("--owner")
+        {
+            Description = "Label each job owner=NAME, and reject jobs that have another owner.",
+            HelpName = "NAME",
+        };
         var prune = new Option<bool>("--prune") { Description = "Delete the owner's jobs that are not in the file." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would happen to each job without making changes." };
-        var paused = new Option<bool>("--paused") { Description = "Pause every job in the file. New jobs are paused before they can run." };
+        var dryRun = new Option<bool>("--dry-run")
+        {
+            Description = "Show what would happen to each job without making changes.",
+        };
+        var paused = new Option<bool>("--paused")
+        {
+            Description = "Pause every job in the file. New jobs are paused before they can run.",
+        };
         var consent = new Confirmation();
         return new Verb(
             "import",
@@ -27,22 +40,42 @@ internal static class ImportVerb
             async (parsed, session, cancel) =>
             {
                 var from = parsed.GetRequiredValue(file);
-var whose = parsed.GetValue(owner);
-var dry = parsed.GetValue(dryRun);
-                if (parsed.GetValue(prune) && whose is null) throw Failure.UsageError("--prune requires --owner, to limit which jobs can be deleted.");
+                var whose = parsed.GetValue(owner);
+                var dry = parsed.GetValue(dryRun);
+                if (parsed.GetValue(prune) && whose is null)
+                    throw Failure.UsageError("--prune requires --owner, to limit which jobs can be deleted.");
                 if (parsed.GetValue(prune) && !dry)
                 {
-                    var question = $"Delete all jobs of owner {whose} that are not in {InputFile.DisplayName(from)}? (--dry-run lists them.)";
+                    var question =
+                        $"Delete all jobs of owner {whose} that are not in {InputFile.DisplayName(from)}? (--dry-run lists them.)";
                     consent.Confirm(parsed, session.Terminal, question, named: false);
                 }
 
-                var answer = await SendAsync(
-                    session, from, documents => session.Api.ApplyJobsAsync(documents, whose, parsed.GetValue(prune), dry, parsed.GetValue(paused), cancel));
+                var answer = await SendAsync(session, from, documents =>
+                    session.Api.ApplyJobsAsync(
+                        documents,
+                        whose,
+                        parsed.GetValue(prune),
+                        dry,
+                        parsed.GetValue(paused),
+                        cancel
+                    )
+                );
                 var applied = answer.Value;
-                session.Print(answer.Json, applied.Items.Where(IsChanged).Select(item => item.Job ?? ""), () => Print(session.Terminal, applied, dry));
+                session.Print(answer.Json, applied.Items.Where(IsChanged).Select(item => item.Job ?? ""), () =>
+                    Print(session.Terminal, applied, dry)
+                );
                 ThrowIfRefused(applied);
-            })
-        { file, owner, prune, dryRun, paused, consent.Option };
+            }
+        )
+        {
+            file,
+            owner,
+            prune,
+            dryRun,
+            paused,
+            consent.Option,
+        };
     }
 
     private static async Task<T> SendAsync<T>(Session session, string file, Func<HttpContent, Task<T>> send)
@@ -54,15 +87,22 @@ var dry = parsed.GetValue(dryRun);
         }
 
         // The server reads only as fast as it applies jobs, so the bytes sent measure the progress.
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(session.Terminal.Error) });
-        return await console.Progress().AutoClear(true).StartAsync(async progress =>
-        {
-            var task = progress.AddTask("Importing");
-            using var upload = JobUpload.Open(file, session.Terminal, bytes => task.Increment(bytes));
-            if (upload.TotalBytes is { } total) task.MaxValue = total;
-            else task.IsIndeterminate = true;
-            return await send(upload);
-        });
+        var console = AnsiConsole.Create(
+            new AnsiConsoleSettings { Out = new AnsiConsoleOutput(session.Terminal.Error) }
+        );
+        return await console
+            .Progress()
+            .AutoClear(true)
+            .StartAsync(async progress =>
+            {
+                var task = progress.AddTask("Importing");
+                using var upload = JobUpload.Open(file, session.Terminal, bytes => task.Increment(bytes));
+                if (upload.TotalBytes is { } total)
+                    task.MaxValue = total;
+                else
+                    task.IsIndeterminate = true;
+                return await send(upload);
+            });
     }
 
     private static bool IsChanged(AppliedJobResponse item) => item.Result is "created" or "changed" or "deleted";
@@ -70,27 +110,40 @@ var dry = parsed.GetValue(dryRun);
     private static void Print(Terminal terminal, AppliedResponse answer, bool dryRun)
     {
         foreach (var item in answer.Items.Where(item => dryRun && IsChanged(item)))
-            terminal.Out.WriteLine($"{item.Result} {(item.Calendar is { Length: > 0 } calendar ? $"calendar {calendar}" : item.Job)}");
-        terminal.Out.WriteLine((dryRun ? "would be: " : "")
-            + string.Join(", ", Results.Select(result => $"{answer.Summary.GetValueOrDefault(result)} {result}")));
+            terminal.Out.WriteLine(
+                $"{item.Result} {(item.Calendar is { Length: > 0 } calendar ? $"calendar {calendar}" : item.Job)}"
+            );
+        terminal.Out.WriteLine(
+            (dryRun ? "would be: " : "")
+                + string.Join(", ", Results.Select(result => $"{answer.Summary.GetValueOrDefault(result)} {result}"))
+        );
         foreach (var item in answer.Items)
-            foreach (var warning in item.Warnings) terminal.PrintNote($"{DescribeLocation(item)}: {warning}");
+        foreach (var warning in item.Warnings)
+            terminal.PrintNote($"{DescribeLocation(item)}: {warning}");
         Unreached.Warn(terminal, answer.Items.SelectMany(item => item.Unreached));
     }
 
     private static void ThrowIfRefused(AppliedResponse answer)
     {
         var refused = answer.Items.Where(item => item.Result == "refused").ToList();
-        if (refused.Count == 0) return;
-        var lines = refused.SelectMany(item => item.Problems.Select(problem => $"{DescribeLocation(item)}: {problem}")).ToList();
-        throw Failure.Refused($"{refused.Count} of {answer.Items.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused", lines);
+        if (refused.Count == 0)
+            return;
+        var lines = refused
+            .SelectMany(item => item.Problems.Select(problem => $"{DescribeLocation(item)}: {problem}"))
+            .ToList();
+        throw Failure.Refused(
+            $"{refused.Count} of {answer.Items.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused",
+            lines
+        );
     }
 
     private static string DescribeLocation(AppliedJobResponse item)
     {
         var parts = new List<string>();
-        if (item.Item is { } number) parts.Add($"document {number}");
-        if (item.Job is { Length: > 0 } job) parts.Add($"job '{job}'");
+        if (item.Item is { } number)
+            parts.Add($"document {number}");
+        if (item.Job is { Length: > 0 } job)
+            parts.Add($"job '{job}'");
         return string.Join(", ", parts);
     }
 }

@@ -19,8 +19,8 @@ internal sealed class JobUpload : HttpContent
     private JobUpload(Stream source, byte[] head, string type, Action<long> onSent)
     {
         this.source = source;
-this.head = head;
-this.onSent = onSent;
+        this.head = head;
+        this.onSent = onSent;
         Headers.ContentType = new MediaTypeHeaderValue(type);
     }
 
@@ -50,9 +50,12 @@ this.onSent = onSent;
         var length = source.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
         head = head[..length];
         var start = Encoding.UTF8.GetString(head).TrimStart('\uFEFF', ' ', '\t', '\r', '\n');
-        if (start.StartsWith('[') || start.StartsWith('{')) ValidateEncoding(source, InputFile.DisplayName(file));
-        if (start.StartsWith('[')) return new JobUpload(source, head, JsonMediaType, onSent);
-        if (start.StartsWith('{')) return new JobUpload(source, head, NdjsonMediaType, onSent);
+        if (start.StartsWith('[') || start.StartsWith('{'))
+            ValidateEncoding(source, InputFile.DisplayName(file));
+        if (start.StartsWith('['))
+            return new JobUpload(source, head, JsonMediaType, onSent);
+        if (start.StartsWith('{'))
+            return new JobUpload(source, head, NdjsonMediaType, onSent);
 
         using (source)
         {
@@ -60,7 +63,10 @@ this.onSent = onSent;
             whole.Write(head);
             source.CopyTo(whole);
             whole.Position = 0;
-            var documents = JobFile.Parse(InputFile.ReadText(whole, InputFile.DisplayName(file)), InputFile.DisplayName(file));
+            var documents = JobFile.Parse(
+                InputFile.ReadText(whole, InputFile.DisplayName(file)),
+                InputFile.DisplayName(file)
+            );
             var lines = string.Concat(documents.Select(document => document.Json.GetRawText() + "\n"));
             return new JobUpload(new MemoryStream(Encoding.UTF8.GetBytes(lines)), [], NdjsonMediaType, onSent);
         }
@@ -69,26 +75,32 @@ this.onSent = onSent;
     // Report a wrong file encoding here. The server would only report an invalid character in some job.
     private static void ValidateEncoding(Stream source, string name)
     {
-        if (!source.CanSeek || source.Length > InputFile.MaxBytes) return;
+        if (!source.CanSeek || source.Length > InputFile.MaxBytes)
+            return;
         var at = source.Position;
         source.Position = 0;
         InputFile.ReadText(source, name);
         source.Position = at;
     }
 
-    protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
+    protected override async Task SerializeToStreamAsync(
+        Stream stream,
+        TransportContext? context,
+        CancellationToken cancellationToken
+    )
     {
         await stream.WriteAsync(head, cancellationToken);
         onSent(head.Length);
         var buffer = new byte[64 * 1024];
-        for (int read; (read = await source.ReadAsync(buffer, cancellationToken)) > 0;)
+        for (int read; (read = await source.ReadAsync(buffer, cancellationToken)) > 0; )
         {
             await stream.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
             onSent(read);
         }
     }
 
-    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) => SerializeToStreamAsync(stream, context, CancellationToken.None);
+    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
+        SerializeToStreamAsync(stream, context, CancellationToken.None);
 
     // The server accepts a body of unknown length, so the remaining length is not computed.
     protected override bool TryComputeLength(out long length)
@@ -99,7 +111,8 @@ this.onSent = onSent;
 
     protected override void Dispose(bool disposing)
     {
-        if (disposing) source.Dispose();
+        if (disposing)
+            source.Dispose();
         base.Dispose(disposing);
     }
 }

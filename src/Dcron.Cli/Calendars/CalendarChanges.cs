@@ -14,22 +14,32 @@ internal static class CalendarChanges
     {
         var file = new Option<string>("--file", "-f")
         {
-            Description = "JSON or YAML file with one or more calendars, or '-' for standard input.", HelpName = "FILE", Required = true,
+            Description = "JSON or YAML file with one or more calendars, or '-' for standard input.",
+            HelpName = "FILE",
+            Required = true,
         };
         return new Verb(
             "apply",
             "Creates the calendars in a file, or replaces those of the same name. Applying a file twice changes nothing.",
             "dcron calendar apply -f calendars.yaml",
             options,
-            (parsed, session, cancel) => ApplyAsync(parsed.GetRequiredValue(file), session, cancel))
-        { file };
+            (parsed, session, cancel) => ApplyAsync(parsed.GetRequiredValue(file), session, cancel)
+        )
+        {
+            file,
+        };
     }
 
     public static Verb Import(GlobalOptions options)
     {
         var name = CalendarName.Argument(options);
         var file = new Argument<string>("FILE") { Description = "iCalendar (.ics) file, or '-' for standard input." };
-        var years = new Option<int>("--years") { Description = "Years of recurring events to import.", HelpName = "N", DefaultValueFactory = _ => 5 };
+        var years = new Option<int>("--years")
+        {
+            Description = "Years of recurring events to import.",
+            HelpName = "N",
+            DefaultValueFactory = _ => 5,
+        };
         return new Verb(
             "import",
             "Replaces a calendar's dates with the all-day events in an iCalendar file. Creates the calendar if it does not exist.",
@@ -42,14 +52,19 @@ internal static class CalendarChanges
                 var answer = await session.Api.ImportCalendarAsync(calendar, text, parsed.GetValue(years), cancel);
                 session.Print(answer, _ => [calendar], value => Print(session.Terminal, calendar, value));
                 Unreached.Warn(session.Terminal, answer.Value.Unreached);
-            })
-        { name, file, years };
+            }
+        )
+        {
+            name,
+            file,
+            years,
+        };
     }
 
     public static Verb Delete(GlobalOptions options)
     {
         var name = CalendarName.Argument(options);
-var consent = new Confirmation();
+        var consent = new Confirmation();
         return new Verb(
             "delete",
             "Deletes a calendar that no job uses.",
@@ -62,40 +77,57 @@ var consent = new Confirmation();
                 var answer = await session.Api.DeleteCalendarAsync(calendar, cancel);
                 session.PrintMessage(answer, calendar, $"deleted {calendar}");
                 Unreached.Warn(session.Terminal, answer.Value.Unreached);
-            })
-        { name, consent.Option };
+            }
+        )
+        {
+            name,
+            consent.Option,
+        };
     }
 
     // Apply sequentially: each calendar reaches every partition before the next is accepted.
     private static async Task ApplyAsync(string file, Session session, CancellationToken cancel)
     {
-        var documents = JobFile.Parse(InputFile.ReadText(file, session.Terminal), InputFile.DisplayName(file), "calendar document");
+        var documents = JobFile.Parse(
+            InputFile.ReadText(file, session.Terminal),
+            InputFile.DisplayName(file),
+            "calendar document"
+        );
         var answers = new List<Response<CalendarResponse>>();
         foreach (var (name, json) in ValidateNames(documents))
         {
             var answer = await session.Api.PutCalendarAsync(name, json, cancel);
             answers.Add(answer);
-            if (session.IsHumanReadable) session.Terminal.Out.WriteLine($"{ValueText.FormatChange(answer.Value.Change)} {answer.Value.Name}");
+            if (session.IsHumanReadable)
+                session.Terminal.Out.WriteLine($"{ValueText.FormatChange(answer.Value.Change)} {answer.Value.Name}");
             Unreached.Warn(session.Terminal, answer.Value.Unreached);
         }
 
         session.PrintAll(answers, answers.Select(answer => answer.Value.Name), _ => { });
     }
 
-    /// <summary>Pairs each document with its name. Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
+    /// <summary>
+    /// Pairs each document with its name. Throws before anything is sent if a name is missing, invalid or duplicated.
+    /// </summary>
     private static List<(string Name, string Json)> ValidateNames(IReadOnlyList<JobFile.Document> documents)
     {
         var puts = new List<(string, string)>();
-var problems = new List<string>();
+        var problems = new List<string>();
         var places = new Dictionary<CalendarId, string>();
         foreach (var (place, json) in documents)
         {
-            if (json.ValueKind != JsonValueKind.Object) problems.Add($"{place}: a calendar document must be an object with a 'name' field");
-            else if (json.FindMember(nameof(CalendarResponse.Name)) is not { } member) problems.Add($"{place}: 'name' is required");
+            if (json.ValueKind != JsonValueKind.Object)
+                problems.Add($"{place}: a calendar document must be an object with a 'name' field");
+            else if (json.FindMember(nameof(CalendarResponse.Name)) is not { } member)
+                problems.Add($"{place}: 'name' is required");
             else if (!CalendarId.TryOf(member.AsText(), out var name))
-                problems.Add($"{place}: name {member.GetRawText()} is not a valid calendar name: it must be {CalendarId.WhyNot(member.AsText() ?? "")}");
-            else if (!places.TryAdd(name, place)) problems.Add($"{place}: calendar '{name}' is already defined in {places[name]}");
-            else puts.Add((name.Value, json.GetRawText()));
+                problems.Add(
+                    $"{place}: name {member.GetRawText()} is not a valid calendar name: it must be {CalendarId.WhyNot(member.AsText() ?? "")}"
+                );
+            else if (!places.TryAdd(name, place))
+                problems.Add($"{place}: calendar '{name}' is already defined in {places[name]}");
+            else
+                puts.Add((name.Value, json.GetRawText()));
         }
 
         return problems.Count == 0 ? puts : throw Failure.UsageError("nothing was applied", problems);
@@ -105,9 +137,13 @@ var problems = new List<string>();
     {
         var imported = answer.Imported;
         terminal.Out.WriteLine(
-            $"{ValueText.FormatChange(answer.Change)} {name}: {imported?.Dates} dates from {imported?.From.Text()} and before {imported?.Before.Text()}");
+            $"{ValueText.FormatChange(answer.Change)} {name}: {imported?.Dates} dates from {imported?.From.Text()} and before {imported?.Before.Text()}"
+        );
         if (imported is { TimedLeftOut: > 0 and var timed })
-            terminal.PrintNote($"Skipped {timed} events that are not all-day events. Use 'windows' in the calendar document to exclude parts of a day.");
-        if (imported is { CancelledLeftOut: > 0 and var cancelled }) terminal.PrintNote($"Skipped {cancelled} cancelled events.");
+            terminal.PrintNote(
+                $"Skipped {timed} events that are not all-day events. Use 'windows' in the calendar document to exclude parts of a day."
+            );
+        if (imported is { CancelledLeftOut: > 0 and var cancelled })
+            terminal.PrintNote($"Skipped {cancelled} cancelled events.");
     }
 }

@@ -8,10 +8,13 @@ namespace Dcron.Cli.Calendars;
 /// <summary>The argument that names a calendar.</summary>
 internal static class CalendarName
 {
-    public static Argument<string> Argument(GlobalOptions options) => new Argument<string>("NAME") { Description = "The calendar's name." }
-        .Suggest(options, async (api, _, cancel) => (await api.ListCalendarsAsync(cancel)).Select(calendar => calendar.Value.Name));
+    public static Argument<string> Argument(GlobalOptions options) =>
+        new Argument<string>("NAME") { Description = "The calendar's name." }.Suggest(options, async (api, _, cancel) =>
+            (await api.ListCalendarsAsync(cancel)).Select(calendar => calendar.Value.Name)
+        );
 
-    /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different URL.</exception>
+    /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different
+    /// URL.</exception>
     public static string Validate(string name) =>
         CalendarId.TryOf(name, out var calendar)
             ? calendar.Value

@@ -7,22 +7,31 @@ namespace Dcron.Cli.Calendars;
 /// <summary>The read-only calendar commands.</summary>
 internal static class CalendarViews
 {
-    public static Verb List(GlobalOptions options) => new(
-        "list",
-        "Lists all calendars.",
-        "dcron calendar list",
-        options,
-        async (_, session, cancel) =>
+    public static Verb List(GlobalOptions options) =>
+        new("list", "Lists all calendars.", "dcron calendar list", options, async (_, session, cancel) =>
         {
             var calendars = await session.Api.ListCalendarsAsync(cancel);
-            await session.PrintListAsync(calendars.ToAsyncEnumerable(), calendar => calendar.Name, () =>
-            {
-                var grid = new Grid("Name", "Kind", "Zone", "Weekly", "Dates", "Yearly", "Windows", "Description");
-                foreach (var c in calendars.Select(calendar => calendar.Value))
-                    grid.Add(c.Name, c.Blackout ? "blackout" : "named", c.Timezone, string.Join(',', c.Weekly), c.Dates, c.Yearly, c.Windows, c.Description);
-                grid.Print(session.Terminal);
-                return Task.CompletedTask;
-            });
+            await session.PrintListAsync(
+                calendars.ToAsyncEnumerable(),
+                calendar => calendar.Name,
+                () =>
+                {
+                    var grid = new Grid("Name", "Kind", "Zone", "Weekly", "Dates", "Yearly", "Windows", "Description");
+                    foreach (var c in calendars.Select(calendar => calendar.Value))
+                        grid.Add(
+                            c.Name,
+                            c.Blackout ? "blackout" : "named",
+                            c.Timezone,
+                            string.Join(',', c.Weekly),
+                            c.Dates,
+                            c.Yearly,
+                            c.Windows,
+                            c.Description
+                        );
+                    grid.Print(session.Terminal);
+                    return Task.CompletedTask;
+                }
+            );
         });
 
     public static Verb Show(GlobalOptions options)
@@ -35,18 +44,36 @@ internal static class CalendarViews
             options,
             async (parsed, session, cancel) =>
             {
-                var calendar = await session.Api.GetCalendarAsync(CalendarName.Validate(parsed.GetRequiredValue(name)), cancel);
+                var calendar = await session.Api.GetCalendarAsync(
+                    CalendarName.Validate(parsed.GetRequiredValue(name)),
+                    cancel
+                );
                 session.Print(calendar, value => [value.Name], _ => JsonOutput.Print(session.Terminal, calendar.Json));
-            })
-        { name };
+            }
+        )
+        {
+            name,
+        };
     }
 
     public static Verb Preview(GlobalOptions options)
     {
         var name = CalendarName.Argument(options);
-        var from = new Option<string?>("--from") { Description = "Start of the period. Default: today.", HelpName = "TIME" };
-        var to = new Option<string?>("--to") { Description = "End of the period. Default: one year after the start.", HelpName = "TIME" };
-        var zone = new Option<string?>("--timezone") { Description = "Time zone to use if the calendar has none. Default: UTC.", HelpName = "ZONE" };
+        var from = new Option<string?>("--from")
+        {
+            Description = "Start of the period. Default: today.",
+            HelpName = "TIME",
+        };
+        var to = new Option<string?>("--to")
+        {
+            Description = "End of the period. Default: one year after the start.",
+            HelpName = "TIME",
+        };
+        var zone = new Option<string?>("--timezone")
+        {
+            Description = "Time zone to use if the calendar has none. Default: UTC.",
+            HelpName = "ZONE",
+        };
         return new Verb(
             "preview",
             "Lists the days and windows that a calendar excludes.",
@@ -55,19 +82,38 @@ internal static class CalendarViews
             async (parsed, session, cancel) =>
             {
                 var begin = TimeText.ReadOption(parsed, from, session.Terminal);
-var end = TimeText.ReadOption(parsed, to, session.Terminal);
-                var answer = await session.Api.PreviewCalendarAsync(CalendarName.Validate(parsed.GetRequiredValue(name)), begin, end, parsed.GetValue(zone),
-                    cancel);
-                session.Print(answer, preview => preview.Days.Select(day => day.Day.Text()), preview => Print(session.Terminal, preview));
-            })
-        { name, from, to, zone };
+                var end = TimeText.ReadOption(parsed, to, session.Terminal);
+                var answer = await session.Api.PreviewCalendarAsync(
+                    CalendarName.Validate(parsed.GetRequiredValue(name)),
+                    begin,
+                    end,
+                    parsed.GetValue(zone),
+                    cancel
+                );
+                session.Print(
+                    answer,
+                    preview => preview.Days.Select(day => day.Day.Text()),
+                    preview => Print(session.Terminal, preview)
+                );
+            }
+        )
+        {
+            name,
+            from,
+            to,
+            zone,
+        };
     }
 
     private static void Print(Terminal terminal, CalendarPreviewResponse preview)
     {
-        foreach (var day in preview.Days) terminal.Out.WriteLine($"{day.Day.Text()}  {day.Reason}");
-        foreach (var window in preview.Windows) terminal.Out.WriteLine($"{window.Start.Text()} to {window.End.Text()}");
-        if (preview is { Days: [], Windows: [] }) terminal.PrintNote("Nothing is excluded in that period.");
-        else if (preview.Days.Count > 0) terminal.PrintNote($"Dates are in time zone {preview.Timezone}.");
+        foreach (var day in preview.Days)
+            terminal.Out.WriteLine($"{day.Day.Text()}  {day.Reason}");
+        foreach (var window in preview.Windows)
+            terminal.Out.WriteLine($"{window.Start.Text()} to {window.End.Text()}");
+        if (preview is { Days: [], Windows: [] })
+            terminal.PrintNote("Nothing is excluded in that period.");
+        else if (preview.Days.Count > 0)
+            terminal.PrintNote($"Dates are in time zone {preview.Timezone}.");
     }
 }

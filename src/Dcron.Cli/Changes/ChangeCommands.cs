@@ -11,26 +11,39 @@ internal static class ChangeCommands
 {
     private delegate JsonNode ReadBody(ParseResult parsed, Terminal terminal);
 
-    public static Command Build(GlobalOptions options) => Noun.Create(
-        "bulk",
-        "Makes bulk changes, with a preview of their impact over the next 24 hours, and undoes them.",
-        Edit(options),
-        Pause(options),
-        CreateJobSelectionVerb("resume", "Resumes the selected jobs.", "--label team=billing", options, (_, _) => new JsonObject()),
-        CreateJobSelectionVerb("delete", "Moves the selected jobs to the trash.", "--search old-import", options, (_, _) => new JsonObject()),
-        Spread(options),
-        Calendar(options),
-        Drain(options),
-        List(options),
-        Undo(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create(
+            "bulk",
+            "Makes bulk changes, with a preview of their impact over the next 24 hours, and undoes them.",
+            Edit(options),
+            Pause(options),
+            CreateJobSelectionVerb("resume", "Resumes the selected jobs.", "--label team=billing", options, (_, _) =>
+                new JsonObject()
+            ),
+            CreateJobSelectionVerb(
+                "delete",
+                "Moves the selected jobs to the trash.",
+                "--search old-import",
+                options,
+                (_, _) => new JsonObject()
+            ),
+            Spread(options),
+            Calendar(options),
+            Drain(options),
+            List(options),
+            Undo(options)
+        );
 
     private static Verb Edit(GlobalOptions options)
     {
         var edit = new EditOptions();
         var verb = CreateJobSelectionVerb(
-            "edit", "Sets the tags, time zone, timeout, retries, jitter, minute, labels or owner of the selected jobs.",
-            "--label team=billing --set-timeout 10m", options,
-            (parsed, _) => new JsonObject { ["set"] = edit.Read(parsed) });
+            "edit",
+            "Sets the tags, time zone, timeout, retries, jitter, minute, labels or owner of the selected jobs.",
+            "--label team=billing --set-timeout 10m",
+            options,
+            (parsed, _) => new JsonObject { ["set"] = edit.Read(parsed) }
+        );
         edit.AddTo(verb);
         return verb;
     }
@@ -39,32 +52,59 @@ internal static class ChangeCommands
     {
         var pause = new PauseOptions();
         var verb = CreateJobSelectionVerb(
-            "pause", "Pauses each of the selected jobs individually.", "--search backup --until 2h", options,
-            (parsed, terminal) => PauseBody(pause.Read(parsed, terminal)));
+            "pause",
+            "Pauses each of the selected jobs individually.",
+            "--search backup --until 2h",
+            options,
+            (parsed, terminal) => PauseBody(pause.Read(parsed, terminal))
+        );
         pause.AddTo(verb);
         return verb;
     }
 
     private static Verb Spread(GlobalOptions options)
     {
-        var hour = new Option<string?>("--hour") { Description = "Start of the next occurrence of the busy hour.", HelpName = "TIME", Required = true };
+        var hour = new Option<string?>("--hour")
+        {
+            Description = "Start of the next occurrence of the busy hour.",
+            HelpName = "TIME",
+            Required = true,
+        };
         var verb = CreateJobSelectionVerb(
-            "spread", "Spreads the jobs of a busy hour over later minutes of that hour.", "--all --hour 2027-01-31T02:00:00Z", options,
-            (parsed, terminal) => new JsonObject { ["hour"] = TimeText.Read(hour.Name, parsed.GetValue(hour), terminal, ahead: true) });
+            "spread",
+            "Spreads the jobs of a busy hour over later minutes of that hour.",
+            "--all --hour 2027-01-31T02:00:00Z",
+            options,
+            (parsed, terminal) =>
+                new JsonObject { ["hour"] = TimeText.Read(hour.Name, parsed.GetValue(hour), terminal, ahead: true) }
+        );
         verb.Add(hour);
         return verb;
     }
 
     private static Verb Calendar(GlobalOptions options)
     {
-        var file = new Argument<string>("FILE") { Description = "JSON or YAML file with one calendar, or '-' for standard input." };
-        var verb = CreateVerb("calendar", "Creates or replaces a calendar.", "holidays.yaml", options, (parsed, terminal) =>
+        var file = new Argument<string>("FILE")
         {
-            var path = parsed.GetRequiredValue(file);
-            return JobFile.Parse(InputFile.ReadText(path, terminal), InputFile.DisplayName(path), "calendar document") is [var one]
-                ? new JsonObject { ["calendar"] = JsonNode.Parse(one.Json.GetRawText()) }
-                : throw Failure.UsageError($"{InputFile.DisplayName(path)} contains more than one calendar. Provide only one, or use 'dcron calendar apply'.");
-        });
+            Description = "JSON or YAML file with one calendar, or '-' for standard input.",
+        };
+        var verb = CreateVerb(
+            "calendar",
+            "Creates or replaces a calendar.",
+            "holidays.yaml",
+            options,
+            (parsed, terminal) =>
+            {
+                var path = parsed.GetRequiredValue(file);
+                return
+                    JobFile.Parse(InputFile.ReadText(path, terminal), InputFile.DisplayName(path), "calendar document")
+                        is [var one]
+                    ? new JsonObject { ["calendar"] = JsonNode.Parse(one.Json.GetRawText()) }
+                    : throw Failure.UsageError(
+                        $"{InputFile.DisplayName(path)} contains more than one calendar. Provide only one, or use 'dcron calendar apply'."
+                    );
+            }
+        );
         verb.Add(file);
         return verb;
     }
@@ -72,84 +112,148 @@ internal static class ChangeCommands
     private static Verb Drain(GlobalOptions options)
     {
         var node = new Argument<string>("NODE") { Description = "The node's name." };
-var reason = new ReasonOptions();
-        var verb = CreateVerb(
-            "drain", "Drains a node.", "worker-3 --dry-run", options,
-            (parsed, terminal) => DrainBody(parsed.GetRequiredValue(node), reason.Read(parsed, terminal)));
+        var reason = new ReasonOptions();
+        var verb = CreateVerb("drain", "Drains a node.", "worker-3 --dry-run", options, (parsed, terminal) =>
+            DrainBody(parsed.GetRequiredValue(node), reason.Read(parsed, terminal))
+        );
         verb.Add(node);
         reason.AddTo(verb);
         return verb;
     }
 
-    private static Verb List(GlobalOptions options) => new(
-        "list", "Lists the cluster's recent changes, newest first.", "dcron bulk list", options,
-        async (_, session, cancel) =>
-        {
-            var changes = await session.Api.ListChangesAsync(cancel);
-            await session.PrintListAsync(changes.ToAsyncEnumerable(), change => change.Id, () =>
+    private static Verb List(GlobalOptions options) =>
+        new(
+            "list",
+            "Lists the cluster's recent changes, newest first.",
+            "dcron bulk list",
+            options,
+            async (_, session, cancel) =>
             {
-                var grid = new Grid("Id", "At", "By", "State", "Change");
-                foreach (var one in changes.Select(change => change.Value)) grid.Add(one.Id, one.At, one.By, one.State, one.Title);
-                grid.Print(session.Terminal);
-                return Task.CompletedTask;
-            });
-        });
+                var changes = await session.Api.ListChangesAsync(cancel);
+                await session.PrintListAsync(
+                    changes.ToAsyncEnumerable(),
+                    change => change.Id,
+                    () =>
+                    {
+                        var grid = new Grid("Id", "At", "By", "State", "Change");
+                        foreach (var one in changes.Select(change => change.Value))
+                            grid.Add(one.Id, one.At, one.By, one.State, one.Title);
+                        grid.Print(session.Terminal);
+                        return Task.CompletedTask;
+                    }
+                );
+            }
+        );
 
     private static Verb Undo(GlobalOptions options)
     {
         var id = new Argument<string>("ID")
         {
-            Description = "ID from 'dcron bulk list'; 'latest' is your last change that is not fully undone.", DefaultValueFactory = _ => "latest",
+            Description = "ID from 'dcron bulk list'; 'latest' is your last change that is not fully undone.",
+            DefaultValueFactory = _ => "latest",
         };
         var flow = new ChangeFlow();
-        return flow.AddTo(new Verb(
-            "undo", "Reverts a change, except for fields that have been modified since. Repeat it to go further back.",
-            "dcron bulk undo 4f1d09ab37", options,
-            (parsed, session, cancel) => flow.UndoAsync(parsed.GetRequiredValue(id), parsed, session, cancel))
-        { id });
+        return flow.AddTo(
+            new Verb(
+                "undo",
+                "Reverts a change, except for fields that have been modified since. Repeat it to go further back.",
+                "dcron bulk undo 4f1d09ab37",
+                options,
+                (parsed, session, cancel) => flow.UndoAsync(parsed.GetRequiredValue(id), parsed, session, cancel)
+            )
+            {
+                id,
+            }
+        );
     }
 
-    private static JsonObject PauseBody(PauseRequest pause) => new() { ["until"] = pause.Until, ["reason"] = pause.Reason, ["by"] = pause.By };
+    private static JsonObject PauseBody(PauseRequest pause) =>
+        new()
+        {
+            ["until"] = pause.Until,
+            ["reason"] = pause.Reason,
+            ["by"] = pause.By,
+        };
 
-    private static JsonObject DrainBody(string node, OperationReason why) => new() { ["node"] = node, ["reason"] = why.Reason, ["by"] = why.By };
+    private static JsonObject DrainBody(string node, OperationReason why) =>
+        new()
+        {
+            ["node"] = node,
+            ["reason"] = why.Reason,
+            ["by"] = why.By,
+        };
 
-    private static Verb CreateJobSelectionVerb(string action, string description, string example, GlobalOptions options, ReadBody read)
+    private static Verb CreateJobSelectionVerb(
+        string action,
+        string description,
+        string example,
+        GlobalOptions options,
+        ReadBody read
+    )
     {
         var names = JobName.ListArgument(options, ArgumentArity.ZeroOrMore);
-        var search = new Option<string?>("--search") { Description = "Select jobs by words in the name, description, labels or command.", HelpName = "WORDS" };
-        var label = new Option<string?>("--label") { Description = "Select jobs with this label.", HelpName = "NAME=VALUE" };
+        var search = new Option<string?>("--search")
+        {
+            Description = "Select jobs by words in the name, description, labels or command.",
+            HelpName = "WORDS",
+        };
+        var label = new Option<string?>("--label")
+        {
+            Description = "Select jobs with this label.",
+            HelpName = "NAME=VALUE",
+        };
         var all = new Option<bool>("--all") { Description = "Select all jobs." };
         var verb = CreateVerb(action, description, example, options, (parsed, terminal) =>
         {
             var body = read(parsed, terminal);
-var named = parsed.GetValue(names) ?? [];
-            if (new[] { named.Length > 0, (parsed.GetValue(search) ?? parsed.GetValue(label)) is not null, parsed.GetValue(all) }.Count(said => said) != 1)
-                throw Failure.UsageError("Select jobs in exactly one way: by name, with --search and/or --label, or with --all.");
+            var named = parsed.GetValue(names) ?? [];
+            if (
+                new[]
+                {
+                    named.Length > 0,
+                    (parsed.GetValue(search) ?? parsed.GetValue(label)) is not null,
+                    parsed.GetValue(all),
+                }.Count(said => said) != 1
+            )
+                throw Failure.UsageError(
+                    "Select jobs in exactly one way: by name, with --search and/or --label, or with --all."
+                );
             body["q"] = parsed.GetValue(search);
-body["label"] = parsed.GetValue(label);
-body["all"] = parsed.GetValue(all);
-            if (named.Length > 0) body["jobs"] = new JsonArray([.. named.Select(name => (JsonNode)name)]);
+            body["label"] = parsed.GetValue(label);
+            body["all"] = parsed.GetValue(all);
+            if (named.Length > 0)
+                body["jobs"] = new JsonArray([.. named.Select(name => (JsonNode)name)]);
             return body;
         });
         verb.Add(names);
-        foreach (var option in new Option[] { search, label, all }) verb.Add(option);
+        foreach (var option in new Option[] { search, label, all })
+            verb.Add(option);
         return verb;
     }
 
-    private static Verb CreateVerb(string action, string description, string example, GlobalOptions options, ReadBody read)
+    private static Verb CreateVerb(
+        string action,
+        string description,
+        string example,
+        GlobalOptions options,
+        ReadBody read
+    )
     {
         var flow = new ChangeFlow();
-        return flow.AddTo(new Verb(action, description, $"dcron bulk {action} {example}", options, async (parsed, session, cancel) =>
-        {
-            var body = read(parsed, session.Terminal);
-            body["action"] = action;
-            body["by"] ??= session.Terminal.UserName;
-            if (body["jobs"] is JsonArray named)
+        return flow.AddTo(
+            new Verb(action, description, $"dcron bulk {action} {example}", options, async (parsed, session, cancel) =>
             {
-                for (var i = 0; i < named.Count; i++) named[i] = await JobName.ResolveFilterAsync((string?)named[i], session, cancel);
-            }
+                var body = read(parsed, session.Terminal);
+                body["action"] = action;
+                body["by"] ??= session.Terminal.UserName;
+                if (body["jobs"] is JsonArray named)
+                {
+                    for (var i = 0; i < named.Count; i++)
+                        named[i] = await JobName.ResolveFilterAsync((string?)named[i], session, cancel);
+                }
 
-            await flow.ApplyAsync(body, parsed, session, cancel);
-        }));
+                await flow.ApplyAsync(body, parsed, session, cancel);
+            })
+        );
     }
 }

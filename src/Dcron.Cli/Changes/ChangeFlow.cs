@@ -26,16 +26,19 @@ internal sealed class ChangeFlow
     public async Task ApplyAsync(JsonNode body, ParseResult parsed, Session session, CancellationToken cancel)
     {
         var forecast = await session.Api.ForecastChangeAsync(body.ToJsonString(), cancel);
-        if (!PreviewAndConfirm(forecast, parsed, session)) return;
+        if (!PreviewAndConfirm(forecast, parsed, session))
+            return;
         body["fingerprint"] = forecast.Value.Fingerprint;
         ReportResult(await session.Api.MakeChangeAsync(body.ToJsonString(), cancel), session);
     }
 
     public async Task UndoAsync(string id, ParseResult parsed, Session session, CancellationToken cancel)
     {
-        if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit)) throw Failure.UsageError($"'{id}' is not a valid change ID. See 'dcron bulk list'.");
+        if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit))
+            throw Failure.UsageError($"'{id}' is not a valid change ID. See 'dcron bulk list'.");
         var forecast = await session.Api.ForecastUndoAsync(id, cancel);
-        if (!PreviewAndConfirm(forecast, parsed, session)) return;
+        if (!PreviewAndConfirm(forecast, parsed, session))
+            return;
         // Use the previewed ID, because 'latest' may refer to another change by now.
         ReportResult(await session.Api.UndoChangeAsync(forecast.Value.Undoes ?? id, cancel), session);
     }
@@ -57,26 +60,38 @@ internal sealed class ChangeFlow
         return proceeds;
     }
 
-    // Lazy, so that only --output name fails on an older server. Empty output would wrongly suggest that nothing changes.
+    // Lazy, so that only --output name fails on an older server. Empty output would wrongly suggest that nothing
+    // changes.
     private static IEnumerable<string> GetAffectedNames(ForecastResponse forecast)
     {
         if (forecast is { Steps: > 0, Names: null })
-            throw Failure.Refused("This server does not list the names in a preview. Upgrade it, or omit --output name.", []);
-        foreach (var name in forecast.Names ?? []) yield return name;
+            throw Failure.Refused(
+                "This server does not list the names in a preview. Upgrade it, or omit --output name.",
+                []
+            );
+        foreach (var name in forecast.Names ?? [])
+            yield return name;
     }
 
     private static void PrintForecast(ForecastResponse forecast, TextWriter to)
     {
-        if (forecast.Steps == 0) to.WriteLine("There is nothing to change.");
-        else if (forecast.Impacts.Count == 0) to.WriteLine($"{forecast.Title}. No scheduled runs in the next 24 hours are affected.");
-        else to.WriteLine($"{forecast.Title}. In the next 24 hours:");
+        if (forecast.Steps == 0)
+            to.WriteLine("There is nothing to change.");
+        else if (forecast.Impacts.Count == 0)
+            to.WriteLine($"{forecast.Title}. No scheduled runs in the next 24 hours are affected.");
+        else
+            to.WriteLine($"{forecast.Title}. In the next 24 hours:");
         foreach (var impact in forecast.Impacts)
             to.WriteLine($"  {impact.Text} ({FormatNames(impact.Named.Select(job => job.Name), impact.Jobs)})");
-        foreach (var line in GroupByReason(forecast.LeftOut)) to.WriteLine($"Not changed: {line}");
-        if (Curve(forecast.CurveBefore) is not [_, ..] before) return;
+        foreach (var line in GroupByReason(forecast.LeftOut))
+            to.WriteLine($"Not changed: {line}");
+        if (Curve(forecast.CurveBefore) is not [_, ..] before)
+            return;
         var top = Math.Max(1, before.Max());
         foreach (var (name, curve) in new[] { ("before", before), ("after ", Curve(forecast.CurveAfter)) })
-            to.WriteLine($"{name} |{string.Concat(curve.Select(jobs => Bars[(8 * Math.Min(jobs, top) + top - 1) / top]))}| peak: {curve.Max()} running");
+            to.WriteLine(
+                $"{name} |{string.Concat(curve.Select(jobs => Bars[(8 * Math.Min(jobs, top) + top - 1) / top]))}| peak: {curve.Max()} running"
+            );
 
         static int[] Curve(IReadOnlyList<int>? minutes) => [.. (minutes ?? []).Take(Spread.MinutesPerHour)];
     }
@@ -85,20 +100,28 @@ internal sealed class ChangeFlow
     {
         var change = answer.Value;
         var id = change.Id;
-var state = change.State;
+        var state = change.State;
         session.PrintMessage(answer, id, $"{state}: {change.Title}");
         Unreached.Warn(session.Terminal, change.Unreached);
         if (change.CanUndo && !state.EndsWith("undone", StringComparison.Ordinal))
             session.Terminal.PrintNote($"To undo: dcron bulk undo {id}");
         else if (change.CanUndo)
-            session.Terminal.PrintNote("'dcron bulk undo' retries this change. To go further back, pass an ID from 'dcron bulk list'.");
+            session.Terminal.PrintNote(
+                "'dcron bulk undo' retries this change. To go further back, pass an ID from 'dcron bulk list'."
+            );
         if (state is not ("done" or "undone"))
-            throw Failure.Refused($"only {change.Done} of {change.Steps} changes were applied", [.. GroupByReason(change.Refused)]);
+            throw Failure.Refused(
+                $"only {change.Done} of {change.Steps} changes were applied",
+                [.. GroupByReason(change.Refused)]
+            );
     }
 
     private static IEnumerable<string> GroupByReason(IEnumerable<ChangeRemark> remarks) =>
-        remarks.GroupBy(one => one.Reason, one => one.Name).Select(alike => $"{FormatNames(alike, alike.Count())}: {alike.Key}");
+        remarks
+            .GroupBy(one => one.Reason, one => one.Name)
+            .Select(alike => $"{FormatNames(alike, alike.Count())}: {alike.Key}");
 
     private static string FormatNames(IEnumerable<string> names, int count) =>
-        string.Join(", ", names.Take(MaxListedNames)) + (count > MaxListedNames ? $" and {count - MaxListedNames} more" : "");
+        string.Join(", ", names.Take(MaxListedNames))
+        + (count > MaxListedNames ? $" and {count - MaxListedNames} more" : "");
 }

@@ -9,29 +9,72 @@ namespace Dcron.Cli.Changes;
 /// <summary>The options of <c>dcron bulk edit</c>.</summary>
 internal sealed class EditOptions
 {
-    private readonly Option<string[]> tags = new("--set-tag") { Description = "Require a node tag. Can be repeated.", HelpName = "NAME=VALUE" };
-    private readonly Option<string[]> removeTags = new("--remove-tag") { Description = "Remove a required node tag. Can be repeated.", HelpName = "NAME" };
-    private readonly Option<string[]> labels = new("--set-label") { Description = "Set a label. Can be repeated.", HelpName = "NAME=VALUE" };
-    private readonly Option<string[]> removeLabels = new("--remove-label") { Description = "Remove a label. Can be repeated.", HelpName = "NAME" };
-    private readonly Option<string?> zone = new("--set-timezone") { Description = "Time zone, such as Europe/Berlin.", HelpName = "ZONE" };
-    private readonly Option<string?> minute = new("--set-minute") { Description = "Minute: 0 to 59, or H for a hash of the job name.", HelpName = "MINUTE" };
-    private readonly Option<string?> timeout = new("--set-timeout") { Description = "Timeout, such as 10m, or none.", HelpName = "DURATION" };
-    private readonly Option<string?> jitter = new("--set-jitter") { Description = "Jitter, such as 5m, or none.", HelpName = "DURATION" };
-    private readonly Option<int?> retries = new("--set-retries") { Description = "Number of retries after the first attempt.", HelpName = "N" };
-    private readonly Option<string?> owner = new("--set-owner") { Description = "Owner, such as 'Ops <ops@example.org>', or none.", HelpName = "OWNER" };
+    private readonly Option<string[]> tags = new("--set-tag")
+    {
+        Description = "Require a node tag. Can be repeated.",
+        HelpName = "NAME=VALUE",
+    };
+    private readonly Option<string[]> removeTags = new("--remove-tag")
+    {
+        Description = "Remove a required node tag. Can be repeated.",
+        HelpName = "NAME",
+    };
+    private readonly Option<string[]> labels = new("--set-label")
+    {
+        Description = "Set a label. Can be repeated.",
+        HelpName = "NAME=VALUE",
+    };
+    private readonly Option<string[]> removeLabels = new("--remove-label")
+    {
+        Description = "Remove a label. Can be repeated.",
+        HelpName = "NAME",
+    };
+    private readonly Option<string?> zone = new("--set-timezone")
+    {
+        Description = "Time zone, such as Europe/Berlin.",
+        HelpName = "ZONE",
+    };
+    private readonly Option<string?> minute = new("--set-minute")
+    {
+        Description = "Minute: 0 to 59, or H for a hash of the job name.",
+        HelpName = "MINUTE",
+    };
+    private readonly Option<string?> timeout = new("--set-timeout")
+    {
+        Description = "Timeout, such as 10m, or none.",
+        HelpName = "DURATION",
+    };
+    private readonly Option<string?> jitter = new("--set-jitter")
+    {
+        Description = "Jitter, such as 5m, or none.",
+        HelpName = "DURATION",
+    };
+    private readonly Option<int?> retries = new("--set-retries")
+    {
+        Description = "Number of retries after the first attempt.",
+        HelpName = "N",
+    };
+    private readonly Option<string?> owner = new("--set-owner")
+    {
+        Description = "Owner, such as 'Ops <ops@example.org>', or none.",
+        HelpName = "OWNER",
+    };
 
     private Option[] All => [tags, removeTags, labels, removeLabels, zone, minute, timeout, jitter, retries, owner];
 
     public void AddTo(Verb verb)
     {
-        foreach (var option in All) verb.Add(option);
+        foreach (var option in All)
+            verb.Add(option);
     }
 
     /// <exception cref="Failure">Nothing is set, or a tag or a label has no value.</exception>
     public JsonObject Read(ParseResult parsed)
     {
         if (All.All(option => parsed.GetResult(option) is null))
-            throw Failure.UsageError($"Nothing to change. Specify at least one of {string.Join(", ", All.Select(option => option.Name))}.");
+            throw Failure.UsageError(
+                $"Nothing to change. Specify at least one of {string.Join(", ", All.Select(option => option.Name))}."
+            );
         return new JsonObject
         {
             ["tags"] = ReadPairs(parsed, tags),
@@ -47,14 +90,16 @@ internal sealed class EditOptions
         };
     }
 
-    private static JsonArray ReadNames(ParseResult parsed, Option<string[]> option) => new([.. (parsed.GetValue(option) ?? []).Select(name => (JsonNode)name)]);
+    private static JsonArray ReadNames(ParseResult parsed, Option<string[]> option) =>
+        new([.. (parsed.GetValue(option) ?? []).Select(name => (JsonNode)name)]);
 
     private static JsonObject ReadPairs(ParseResult parsed, Option<string[]> option)
     {
         var pairs = new JsonObject();
         foreach (var text in parsed.GetValue(option) ?? [])
         {
-            if (!JobLabel.TryParse(text, out var pair)) throw Failure.UsageError($"{option.Name} takes NAME=VALUE, not '{text}'.");
+            if (!JobLabel.TryParse(text, out var pair))
+                throw Failure.UsageError($"{option.Name} takes NAME=VALUE, not '{text}'.");
             pairs[pair.Name] = pair.Value;
         }
 

@@ -9,33 +9,52 @@ namespace Dcron.Cli.Channels;
 
 internal static class ChannelCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Create(
-        "channel", "Manages notification channels.", List(options), Show(options), ChannelSet.Build(options), Delete(options), Test(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create(
+            "channel",
+            "Manages notification channels.",
+            List(options),
+            Show(options),
+            ChannelSet.Build(options),
+            Delete(options),
+            Test(options)
+        );
 
     public static Argument<string> NameArgument() => new("channel") { Description = "Channel name." };
 
     public static void WarnOfUnreachedNodes(Terminal terminal, IReadOnlyList<string> nodes)
     {
-        if (nodes.Count > 0) terminal.PrintNote($"Not yet confirmed by {NameList.Summarize([.. nodes])}. A node gets the change when it is reachable.");
+        if (nodes.Count > 0)
+            terminal.PrintNote(
+                $"Not yet confirmed by {NameList.Summarize([.. nodes])}. A node gets the change when it is reachable."
+            );
     }
 
-    private static Verb List(GlobalOptions options) => new(
-        "list",
-        "Lists the managed channels and those in configuration files.",
-        "dcron alert channel list",
-        options,
-        async (_, session, cancel) =>
-        {
-            var answer = await session.Api.ListChannelsAsync(cancel);
-            session.PrintAll(answer, answer.Select(item => item.Value.Name).Distinct(), channels =>
+    private static Verb List(GlobalOptions options) =>
+        new(
+            "list",
+            "Lists the managed channels and those in configuration files.",
+            "dcron alert channel list",
+            options,
+            async (_, session, cancel) =>
             {
-                var grid = new Grid("Channel", "Type", "Source", "Status", "Receives");
-                foreach (var one in channels) grid.Add(one.Name, one.Type, one.Source, one.Status, one.Receives);
-                if (grid.Count == 0) session.Terminal.PrintNote("No channels found. Add one with 'dcron alert channel set NAME type=slack --ask url'.");
-                else grid.Print(session.Terminal);
-            });
-            if (session.IsHumanReadable && answer.Any(item => item.Value.Status != "ok")) await ServerFindings.WarnOfChannelProblemsAsync(session, cancel);
-        });
+                var answer = await session.Api.ListChannelsAsync(cancel);
+                session.PrintAll(answer, answer.Select(item => item.Value.Name).Distinct(), channels =>
+                {
+                    var grid = new Grid("Channel", "Type", "Source", "Status", "Receives");
+                    foreach (var one in channels)
+                        grid.Add(one.Name, one.Type, one.Source, one.Status, one.Receives);
+                    if (grid.Count == 0)
+                        session.Terminal.PrintNote(
+                            "No channels found. Add one with 'dcron alert channel set NAME type=slack --ask url'."
+                        );
+                    else
+                        grid.Print(session.Terminal);
+                });
+                if (session.IsHumanReadable && answer.Any(item => item.Value.Status != "ok"))
+                    await ServerFindings.WarnOfChannelProblemsAsync(session, cancel);
+            }
+        );
 
     private static Verb Show(GlobalOptions options)
     {
@@ -45,15 +64,22 @@ internal static class ChannelCommands
             "Shows a channel's settings and its latest delivery. Credentials are listed by name only.",
             "dcron alert channel show ops",
             options,
-            async (parsed, session, cancel) => session.Print(
-                await session.Api.GetChannelAsync(parsed.GetRequiredValue(name), cancel), one => [one.Name], one => Print(session.Terminal, one)))
-        { name };
+            async (parsed, session, cancel) =>
+                session.Print(
+                    await session.Api.GetChannelAsync(parsed.GetRequiredValue(name), cancel),
+                    one => [one.Name],
+                    one => Print(session.Terminal, one)
+                )
+        )
+        {
+            name,
+        };
     }
 
     private static Verb Delete(GlobalOptions options)
     {
         var name = NameArgument();
-var confirmation = new Confirmation();
+        var confirmation = new Confirmation();
         return new Verb(
             "delete",
             "Deletes a managed channel and its credentials. Its pending notifications are not sent.",
@@ -66,8 +92,12 @@ var confirmation = new Confirmation();
                 var answer = await session.Api.DeleteChannelAsync(channel, cancel);
                 session.PrintMessage(answer, channel, $"deleted {channel}");
                 WarnOfUnreachedNodes(session.Terminal, answer.Value.Unreached);
-            })
-        { name, confirmation.Option };
+            }
+        )
+        {
+            name,
+            confirmation.Option,
+        };
     }
 
     private static Verb Test(GlobalOptions options)
@@ -81,11 +111,16 @@ var confirmation = new Confirmation();
             async (parsed, session, cancel) =>
             {
                 var answer = await session.Api.TestAlertsAsync(parsed.GetRequiredValue(name), null, cancel);
-                session.PrintAll(answer, answer.Select(item => item.Value.Id),
-                    all => all.ForEach(one => session.Terminal.Out.WriteLine($"{one.State}: {one.Detail}")));
-                if (answer.Any(item => item.Value.State != "delivered")) throw Failure.Refused("The test was not delivered.", []);
-            })
-        { name };
+                session.PrintAll(answer, answer.Select(item => item.Value.Id), all =>
+                    all.ForEach(one => session.Terminal.Out.WriteLine($"{one.State}: {one.Detail}"))
+                );
+                if (answer.Any(item => item.Value.State != "delivered"))
+                    throw Failure.Refused("The test was not delivered.", []);
+            }
+        )
+        {
+            name,
+        };
     }
 
     private static void Print(Terminal terminal, ChannelResponse channel)
@@ -97,12 +132,23 @@ var confirmation = new Confirmation();
         facts.Add("Status", channel.Status);
         facts.Add("Problem", channel.Problem);
         facts.Add("Receives", channel.Receives);
-        var settings = channel.Settings is { } document ? ChannelDocument.Read(document, out _).Remove("type") : ChannelField.NoValues;
-        facts.Add("Settings", string.Join('\n',
-            from setting in settings from item in ChannelField.SplitItems(setting.Value) select $"{ChannelField.Find(setting.Key)!.Key}={item}"));
+        var settings = channel.Settings is { } document
+            ? ChannelDocument.Read(document, out _).Remove("type")
+            : ChannelField.NoValues;
+        facts.Add(
+            "Settings",
+            string.Join(
+                '\n',
+                from setting in settings
+                from item in ChannelField.SplitItems(setting.Value)
+                select $"{ChannelField.Find(setting.Key)!.Key}={item}"
+            )
+        );
         facts.Add("Credentials", string.Join(", ", channel.Credentials));
-        if (channel.UpdatedAt is { } at) facts.Add("Updated", Instants.Text(at) + (channel.UpdatedBy.Length > 0 ? $" by {channel.UpdatedBy}" : ""));
-        if (channel.LatestDelivery is { } latest) facts.Add("Latest delivery", $"{Instants.Text(latest.ChangedAt)} {latest.State}: {latest.Detail}");
+        if (channel.UpdatedAt is { } at)
+            facts.Add("Updated", Instants.Text(at) + (channel.UpdatedBy.Length > 0 ? $" by {channel.UpdatedBy}" : ""));
+        if (channel.LatestDelivery is { } latest)
+            facts.Add("Latest delivery", $"{Instants.Text(latest.ChangedAt)} {latest.State}: {latest.Detail}");
         facts.Print(terminal);
     }
 }

@@ -17,11 +17,20 @@ internal static class ChannelSet
         var name = ChannelCommands.NameArgument();
         var pairs = new Argument<string[]>("setting")
         {
-            Description = "KEY=VALUE, with the keys of a channel in a configuration file. Repeat a key for a list. KEY= removes a setting.",
+            Description =
+                "KEY=VALUE, with the keys of a channel in a configuration file. Repeat a key for a list. KEY= removes a setting.",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var ask = new Option<string[]>("--ask") { Description = "Prompt for a credential without echo. Repeatable.", HelpName = "KEY" };
-        var fromFile = PairOptions.Create("--from-file", "Read a value from a file, or from standard input with '-'.", "KEY=FILE");
+        var ask = new Option<string[]>("--ask")
+        {
+            Description = "Prompt for a credential without echo. Repeatable.",
+            HelpName = "KEY",
+        };
+        var fromFile = PairOptions.Create(
+            "--from-file",
+            "Read a value from a file, or from standard input with '-'.",
+            "KEY=FILE"
+        );
         return new Verb(
             "set",
             "Creates a managed channel, or changes the given settings and keeps the others.",
@@ -30,41 +39,77 @@ internal static class ChannelSet
             async (parsed, session, cancel) =>
             {
                 var channel = parsed.GetRequiredValue(name);
-var terminal = session.Terminal;
+                var terminal = session.Terminal;
                 // Validate locally: a misplaced credential would be sent in the URL path, which proxies log.
-                if (!ChannelRules.IsValidName(channel)) throw Failure.UsageError($"The first argument must be the channel's name: {ChannelRules.NameRule}.");
+                if (!ChannelRules.IsValidName(channel))
+                    throw Failure.UsageError(
+                        $"The first argument must be the channel's name: {ChannelRules.NameRule}."
+                    );
                 List<(ChannelField Field, string Value)> given =
                 [
                     .. (parsed.GetValue(pairs) ?? []).Select(ParseSetting),
-                    .. PairOptions.Read(parsed, fromFile).Select(pair => ReadFromFile(terminal, GetField(pair.Key), pair.Value)),
+                    .. PairOptions
+                        .Read(parsed, fromFile)
+                        .Select(pair => ReadFromFile(terminal, GetField(pair.Key), pair.Value)),
                     .. (parsed.GetValue(ask) ?? []).Select(GetField).Select(field => (field, Prompt(terminal, field))),
                 ];
-                var before = (await session.Api.ListChannelsAsync(cancel)).Select(item => item.Value).FirstOrDefault(one => one.Name == channel);
+                var before = (await session.Api.ListChannelsAsync(cancel))
+                    .Select(item => item.Value)
+                    .FirstOrDefault(one => one.Name == channel);
                 var stored = ReadStoredSettings(before);
                 var values = Apply(stored, given);
                 if (stored.IsEmpty && !values.ContainsKey("type"))
                     throw Failure.UsageError(
-                            $"There is no managed channel '{channel}'. To create it, add type=TYPE. Run 'dcron alert channel list' for the names.");
-                var answer = await session.Api.PutChannelAsync(channel, ChannelDocument.Write(values).GetRawText(), cancel);
-                session.PrintMessage(answer, channel, $"{(answer.Value.Change == "none" ? "unchanged" : answer.Value.Change)} {channel}");
+                        $"There is no managed channel '{channel}'. To create it, add type=TYPE. Run 'dcron alert channel list' for the names."
+                    );
+                var answer = await session.Api.PutChannelAsync(
+                    channel,
+                    ChannelDocument.Write(values).GetRawText(),
+                    cancel
+                );
+                session.PrintMessage(
+                    answer,
+                    channel,
+                    $"{(answer.Value.Change == "none" ? "unchanged" : answer.Value.Change)} {channel}"
+                );
                 ChannelCommands.WarnOfUnreachedNodes(terminal, answer.Value.Unreached);
                 if (before?.Status == "failing")
-                        terminal.PrintNote($"Run 'dcron alert channel test {channel}'. If it succeeds, the rejected alerts are sent again.");
-                foreach (var unmatched in await UnmatchedFilters.FindForJobsAsync(session.Api, GivenValues("jobs"), GivenValues("labels"), cancel))
+                    terminal.PrintNote(
+                        $"Run 'dcron alert channel test {channel}'. If it succeeds, the rejected alerts are sent again."
+                    );
+                foreach (
+                    var unmatched in await UnmatchedFilters.FindForJobsAsync(
+                        session.Api,
+                        GivenValues("jobs"),
+                        GivenValues("labels"),
+                        cancel
+                    )
+                )
                     terminal.PrintNote($"Nothing matches {unmatched} now. Check that it is not mistyped.");
 
-                IEnumerable<string> GivenValues(string key) => given.Where(one => one.Field.Key == key && one.Value.Length > 0).Select(one => one.Value);
-            })
-        { name, pairs, ask, fromFile };
+                IEnumerable<string> GivenValues(string key) =>
+                    given.Where(one => one.Field.Key == key && one.Value.Length > 0).Select(one => one.Value);
+            }
+        )
+        {
+            name,
+            pairs,
+            ask,
+            fromFile,
+        };
     }
 
-    private static (ChannelField, string) ParseSetting(string text, int index) => text.Split('=', 2) is [var key, var value]
-        ? (GetField(key), value)
-        : throw Failure.UsageError($"Setting {index + 1} must have the form KEY=VALUE.");
+    private static (ChannelField, string) ParseSetting(string text, int index) =>
+        text.Split('=', 2) is [var key, var value]
+            ? (GetField(key), value)
+            : throw Failure.UsageError($"Setting {index + 1} must have the form KEY=VALUE.");
 
-    private static ChannelField GetField(string key) => ChannelField.Find(key) ?? throw Failure.UsageError(
-        $"Unknown key{(ChannelRules.IsValidName(key.Replace('.', '-')) ? $" '{key}'" : "")}. "
-        + $"Valid keys: {string.Join(", ", ChannelField.All.Select(one => one.Key))}.");
+    private static ChannelField GetField(string key) =>
+        ChannelField.Find(key)
+        ?? throw Failure.UsageError(
+            $"Unknown key{(ChannelRules.IsValidName(key.Replace('.', '-')) ? $" '{key}'" : "")}. "
+                + $"Valid keys: {string.Join(", ", ChannelField.All.Select(one => one.Key))}."
+        );
 
     // An empty value would remove the setting, which only KEY= may do.
     private static (ChannelField, string) ReadFromFile(Terminal terminal, ChannelField field, string file) =>
@@ -72,26 +117,35 @@ var terminal = session.Terminal;
 
     private static string Prompt(Terminal terminal, ChannelField field)
     {
-        if (!terminal.CanPrompt) throw Failure.UsageError($"Cannot prompt without a terminal. Use --from-file {field.Key}=FILE.");
+        if (!terminal.CanPrompt)
+            throw Failure.UsageError($"Cannot prompt without a terminal. Use --from-file {field.Key}=FILE.");
         return HiddenLine.Ask(terminal, $"{field.Key}:").Trim() is { Length: > 0 } value
             ? value
-            : throw Failure.UsageError($"Nothing was entered for {field.Key}. To remove the setting, pass {field.Key}=.");
+            : throw Failure.UsageError(
+                $"Nothing was entered for {field.Key}. To remove the setting, pass {field.Key}=."
+            );
     }
 
     private static ImmutableSortedDictionary<string, string> ReadStoredSettings(ChannelResponse? stored)
     {
-        if (stored?.Settings is not { } document) return ChannelField.NoValues;
+        if (stored?.Settings is not { } document)
+            return ChannelField.NoValues;
         var values = ChannelDocument.Read(document, out var problems);
-        return problems.Count == 0 ? values : throw Failure.Refused($"Channel '{stored.Name}' has settings unknown to this dcron. Upgrade dcron.", []);
+        return problems.Count == 0
+            ? values
+            : throw Failure.Refused($"Channel '{stored.Name}' has settings unknown to this dcron. Upgrade dcron.", []);
     }
 
     private static ImmutableSortedDictionary<string, string> Apply(
-        ImmutableSortedDictionary<string, string> stored, List<(ChannelField Field, string Value)> given)
+        ImmutableSortedDictionary<string, string> stored,
+        List<(ChannelField Field, string Value)> given
+    )
     {
         var values = stored;
         foreach (var same in given.GroupBy(one => one.Field, one => one.Value))
         {
-            if (same.Count() > 1 && same.Key.Kind != ChannelFieldKind.List) throw Failure.UsageError($"{same.Key.Key} is given twice, but takes one value.");
+            if (same.Count() > 1 && same.Key.Kind != ChannelFieldKind.List)
+                throw Failure.UsageError($"{same.Key.Key} is given twice, but takes one value.");
             if (same.Key.Key is "kinds" or "jobs" && same.Any(value => value.Contains(',')))
                 throw Failure.UsageError($"Repeat {same.Key.Key}= for each value, without commas.");
 
@@ -101,6 +155,9 @@ var terminal = session.Terminal;
         // A change of type drops the stored settings that the new type lacks.
         var type = values.GetValueOrDefault("type", "");
         return values.RemoveRange(
-            ChannelField.All.Where(field => !field.AppliesTo(type) && !given.Exists(one => one.Field == field)).Select(field => field.Name));
+            ChannelField
+                .All.Where(field => !field.AppliesTo(type) && !given.Exists(one => one.Field == field))
+                .Select(field => field.Name)
+        );
     }
 }

@@ -12,11 +12,13 @@ internal static class CheckVerb
     {
         var files = new Argument<string[]>("FILE")
         {
-            Description = "Crontabs, job files, directories of them, or '-' for standard input.", Arity = ArgumentArity.OneOrMore,
+            Description = "Crontabs, job files, directories of them, or '-' for standard input.",
+            Arity = ArgumentArity.OneOrMore,
         };
         var kind = new Option<string?>("--as")
         {
-            Description = "Kind of file; container is for dcrond --crontab. Default: jobs for YAML and JSON extensions, otherwise user or system by its lines.",
+            Description =
+                "Kind of file; container is for dcrond --crontab. Default: jobs for YAML and JSON extensions, otherwise user or system by its lines.",
         };
         kind.AcceptOnlyFromAmong(FileCheck.Kinds);
         var lenient = new Option<bool>("--allow-warnings") { Description = "Fail only on errors." };
@@ -28,19 +30,33 @@ internal static class CheckVerb
             (parsed, session, _) =>
             {
                 var check = new FileCheck(parsed.GetValue(kind), session.Terminal);
-                foreach (var path in parsed.GetRequiredValue(files)) check.Read(path);
-                session.Print(json => Write(json, check.Problems), check.Problems.Select(one => one.File).Distinct(), () =>
-                {
-                    foreach (var found in check.Problems) session.Terminal.Out.WriteLine(found);
-                    if (check.Problems.Count == 0) session.Terminal.Out.WriteLine($"{Pluralize(check.FileCount, "file")} checked, no problems");
-                });
+                foreach (var path in parsed.GetRequiredValue(files))
+                    check.Read(path);
+                session.Print(
+                    json => Write(json, check.Problems),
+                    check.Problems.Select(one => one.File).Distinct(),
+                    () =>
+                    {
+                        foreach (var found in check.Problems)
+                            session.Terminal.Out.WriteLine(found);
+                        if (check.Problems.Count == 0)
+                            session.Terminal.Out.WriteLine(
+                                $"{Pluralize(check.FileCount, "file")} checked, no problems"
+                            );
+                    }
+                );
                 var errors = check.Problems.Count(one => one.IsError);
-var warnings = check.Problems.Count(one => !one.IsError);
+                var warnings = check.Problems.Count(one => !one.IsError);
                 return errors > 0 || (warnings > 0 && !parsed.GetValue(lenient))
                     ? throw Failure.Refused($"{Pluralize(errors, "error")} and {Pluralize(warnings, "warning")}", [])
                     : Task.CompletedTask;
-            })
-        { files, kind, lenient };
+            }
+        )
+        {
+            files,
+            kind,
+            lenient,
+        };
     }
 
     private static string Pluralize(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";

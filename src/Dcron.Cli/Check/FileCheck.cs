@@ -21,7 +21,10 @@ internal sealed record FileProblem(string File, int Line, bool IsError, string M
 /// <param name="kind">One of <see cref="Kinds"/>, or null to detect it from each file's name and content.</param>
 internal sealed class FileCheck(string? kind, Terminal terminal)
 {
-    private const string Jobs = "jobs", User = "user", System = "system", Container = "container";
+    private const string Jobs = "jobs",
+        User = "user",
+        System = "system",
+        Container = "container";
 
     public static readonly string[] Kinds = [Jobs, User, System, Container];
 
@@ -40,39 +43,65 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
             return;
         }
 
-        var entries = Directory.GetFileSystemEntries(path).Where(file => !Path.GetFileName(file).StartsWith('.')).Order(StringComparer.Ordinal).ToList();
-        if (entries.Count == 0) throw Failure.UsageError($"{path} contains no files.");
+        var entries = Directory
+            .GetFileSystemEntries(path)
+            .Where(file => !Path.GetFileName(file).StartsWith('.'))
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        if (entries.Count == 0)
+            throw Failure.UsageError($"{path} contains no files.");
         foreach (var file in entries)
         {
-            if (Directory.Exists(file)) Problems.Add(new FileProblem(file, 1, IsError: false, "a subdirectory is not read; name it as an argument"));
-            else if (IsJobFile(file) || CrontabReader.IsCronFileName(Path.GetFileName(file), SystemCron.Detect().Flavor)) ReadFile(file);
-            else Problems.Add(new FileProblem(file, 1, IsError: false, CrontabReader.IgnoredFileNameReason));
+            if (Directory.Exists(file))
+                Problems.Add(
+                    new FileProblem(file, 1, IsError: false, "a subdirectory is not read; name it as an argument")
+                );
+            else if (
+                IsJobFile(file) || CrontabReader.IsCronFileName(Path.GetFileName(file), SystemCron.Detect().Flavor)
+            )
+                ReadFile(file);
+            else
+                Problems.Add(new FileProblem(file, 1, IsError: false, CrontabReader.IgnoredFileNameReason));
         }
     }
 
     private bool IsJobFile(string path) =>
-        kind is null ? Path.GetExtension(path).ToLowerInvariant() is ".yaml" or ".yml" or ".json" or ".jsonl" or ".ndjson" : kind == Jobs;
+        kind is null
+            ? Path.GetExtension(path).ToLowerInvariant() is ".yaml" or ".yml" or ".json" or ".jsonl" or ".ndjson"
+            : kind == Jobs;
 
     private void ReadFile(string path)
     {
         FileCount++;
         var name = InputFile.DisplayName(path);
         var content = InputFile.ReadBytes(path, terminal);
-        if (IsJobFile(path)) CheckJobs(name, content);
-        else CheckCrontab(name, content, isInCronD: path != InputFile.StandardInput && new FileInfo(path).Directory?.Name == "cron.d");
+        if (IsJobFile(path))
+            CheckJobs(name, content);
+        else
+            CheckCrontab(
+                name,
+                content,
+                isInCronD: path != InputFile.StandardInput && new FileInfo(path).Directory?.Name == "cron.d"
+            );
     }
 
     private void CheckCrontab(string name, byte[] content, bool isInCronD)
     {
         if (content.Length > WatchedFile.MaxBytes)
         {
-            Problems.Add(new FileProblem(name, 1, IsError: true, $"a crontab can have at most {WatchedFile.MaxBytes / 1024} KiB"));
+            Problems.Add(
+                new FileProblem(name, 1, IsError: true, $"a crontab can have at most {WatchedFile.MaxBytes / 1024} KiB")
+            );
             return;
         }
 
-        var isSystem = kind is null ? isInCronD || CrontabReader.LooksLikeSystem(Encoding.UTF8.GetString(content)) : kind == System;
+        var isSystem = kind is null
+            ? isInCronD || CrontabReader.LooksLikeSystem(Encoding.UTF8.GetString(content))
+            : kind == System;
         var notes = CrontabReader.Check(content, isRoots: true, isSystem, isStandalone: kind == Container);
-        Problems.AddRange(notes.Select(note => new FileProblem(name, note.Line, note.Severity == CrontabSeverity.Error, note.Message)));
+        Problems.AddRange(
+            notes.Select(note => new FileProblem(name, note.Line, note.Severity == CrontabSeverity.Error, note.Message))
+        );
     }
 
     private void CheckJobs(string name, byte[] content)
@@ -85,26 +114,55 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
             foreach (var (index, document) in documents.Index())
             {
                 var problems = ValidateDocument(document.Json, $"{name}:{lines.LineOf(index, "name")}", out var job);
-                Problems.AddRange(problems.Select(problem => new FileProblem(name, lines.LineOf(index, problem.Field), IsError: true, problem.ToString())));
+                Problems.AddRange(
+                    problems.Select(problem => new FileProblem(
+                        name,
+                        lines.LineOf(index, problem.Field),
+                        IsError: true,
+                        problem.ToString()
+                    ))
+                );
                 // Each warning starts with its field name.
-                var warnings = job is null ? [] : JobWarnings.ForSchedule(job.Schedule).AddRange(SecretReferences.GetWarnings(job.Work));
-                Problems.AddRange(warnings.Select(warning => new FileProblem(name, lines.LineOf(index, warning.Split(':')[0]), IsError: false, warning)));
+                var warnings = job is null
+                    ? []
+                    : JobWarnings.ForSchedule(job.Schedule).AddRange(SecretReferences.GetWarnings(job.Work));
+                Problems.AddRange(
+                    warnings.Select(warning => new FileProblem(
+                        name,
+                        lines.LineOf(index, warning.Split(':')[0]),
+                        IsError: false,
+                        warning
+                    ))
+                );
             }
         }
         catch (Failure unreadable)
         {
-            Problems.Add(new FileProblem(name, unreadable.Line ?? 1, IsError: true, unreadable.Message.Replace(name, "the file").TrimEnd('.')));
+            Problems.Add(
+                new FileProblem(
+                    name,
+                    unreadable.Line ?? 1,
+                    IsError: true,
+                    unreadable.Message.Replace(name, "the file").TrimEnd('.')
+                )
+            );
         }
     }
 
     private IEnumerable<Problem> ValidateDocument(JsonElement document, string place, out JobDefinition? job)
     {
         job = null;
-        if (document.ValueKind != JsonValueKind.Object) return [new Problem("", "not a job document; expected an object with 'name', 'schedule' and 'work'")];
+        if (document.ValueKind != JsonValueKind.Object)
+            return [new Problem("", "not a job document; expected an object with 'name', 'schedule' and 'work'")];
         // An export can also contain calendars.
         if (document.TryGetProperty("calendar", out var calendar))
-            return CalendarDocument.TryRead(calendar, null, out _, out var wrong) ? [] : wrong.Select(one => one with { Field = $"calendar.{one.Field}" });
-        if (!JobDocument.TryReadExported(document, out job, out _, out var problems)) return problems;
-        return jobLocations.TryAdd(job.Name, place) ? [] : [new Problem("name", $"job '{job.Name}' is already defined at {jobLocations[job.Name]}")];
+            return CalendarDocument.TryRead(calendar, null, out _, out var wrong)
+                ? []
+                : wrong.Select(one => one with { Field = $"calendar.{one.Field}" });
+        if (!JobDocument.TryReadExported(document, out job, out _, out var problems))
+            return problems;
+        return jobLocations.TryAdd(job.Name, place)
+            ? []
+            : [new Problem("name", $"job '{job.Name}' is already defined at {jobLocations[job.Name]}")];
     }
 }

@@ -7,35 +7,54 @@ namespace Dcron.Cli.Cluster;
 
 internal static class ClusterCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Create(
-        "cluster",
-        "Inspects, pauses and resumes the cluster, and manages its membership.",
-        Show(options),
-        ClusterStatus.Build(options),
-        ClusterStatus.Tail(options),
-        Pause(options),
-        Resume(options),
-        ResetClock(options),
-        MembershipCommands.Leave(options),
-        MembershipCommands.Down(options),
-        MembershipCommands.DownUnreachable(options),
-        MembershipCommands.Handover(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create(
+            "cluster",
+            "Inspects, pauses and resumes the cluster, and manages its membership.",
+            Show(options),
+            ClusterStatus.Build(options),
+            ClusterStatus.Tail(options),
+            Pause(options),
+            Resume(options),
+            ResetClock(options),
+            MembershipCommands.Leave(options),
+            MembershipCommands.Down(options),
+            MembershipCommands.DownUnreachable(options),
+            MembershipCommands.Handover(options)
+        );
 
-    private static Verb ResetClock(GlobalOptions options) => new(
-        "reset-clock",
-        "Resumes the jobs that stopped because the clock was set back. Due times that ran under the wrong clock will run again.",
-        "dcron cluster reset-clock",
-        options,
-        async (_, session, cancel) => session.Print(await session.Api.ResetClockAsync(cancel), reset => reset.Jobs, reset =>
-            session.Terminal.Out.WriteLine(reset.Jobs.Count == 0 ? "no job is ahead of the clock" : $"reset {NameList.Summarize(reset.Jobs)}")));
+    private static Verb ResetClock(GlobalOptions options) =>
+        new(
+            "reset-clock",
+            "Resumes the jobs that stopped because the clock was set back. Due times that ran under the wrong clock will run again.",
+            "dcron cluster reset-clock",
+            options,
+            async (_, session, cancel) =>
+                session.Print(
+                    await session.Api.ResetClockAsync(cancel),
+                    reset => reset.Jobs,
+                    reset =>
+                        session.Terminal.Out.WriteLine(
+                            reset.Jobs.Count == 0
+                                ? "no job is ahead of the clock"
+                                : $"reset {NameList.Summarize(reset.Jobs)}"
+                        )
+                )
+        );
 
-    private static Verb Show(GlobalOptions options) => new(
-        "show",
-        "Shows the active scheduler, its term and start time, and the cluster members.",
-        "dcron cluster show --output json | jq -r .scheduler.node",
-        options,
-        async (_, session, cancel) =>
-            session.Print(await session.Api.GetClusterAsync(cancel), cluster => [cluster.Scheduler.Node], cluster => Print(session.Terminal, cluster)));
+    private static Verb Show(GlobalOptions options) =>
+        new(
+            "show",
+            "Shows the active scheduler, its term and start time, and the cluster members.",
+            "dcron cluster show --output json | jq -r .scheduler.node",
+            options,
+            async (_, session, cancel) =>
+                session.Print(
+                    await session.Api.GetClusterAsync(cancel),
+                    cluster => [cluster.Scheduler.Node],
+                    cluster => Print(session.Terminal, cluster)
+                )
+        );
 
     private static void Print(Terminal terminal, ClusterResponse cluster)
     {
@@ -45,8 +64,10 @@ internal static class ClusterCommands
         facts.Add("term", $"{scheduler.Term}, since {scheduler.Since.Text()}");
         facts.Add("partitions", cluster.Partitions);
         foreach (var pause in cluster.Pauses)
-            facts.Add("paused",
-                $"{(pause.Label is { Length: > 0 } label ? $"all jobs with label {label}" : "all jobs")}, {PauseOptions.Describe(pause)} (rule {pause.Id})");
+            facts.Add(
+                "paused",
+                $"{(pause.Label is { Length: > 0 } label ? $"all jobs with label {label}" : "all jobs")}, {PauseOptions.Describe(pause)} (rule {pause.Id})"
+            );
         facts.Print(terminal);
         terminal.Out.WriteLine();
         NodeCommands.CreateGrid(cluster.Members).Print(terminal);
@@ -61,21 +82,32 @@ internal static class ClusterCommands
             "dcron cluster pause --reason 'rack maintenance' --until 4h",
             options,
             async (parsed, session, cancel) =>
-                PrintResult(session, await session.Api.PauseClusterAsync(pause.Read(parsed, session.Terminal), cancel), "paused all jobs"));
+                PrintResult(
+                    session,
+                    await session.Api.PauseClusterAsync(pause.Read(parsed, session.Terminal), cancel),
+                    "paused all jobs"
+                )
+        );
         pause.AddTo(verb);
         return verb;
     }
 
-    private static Verb Resume(GlobalOptions options) => new(
-        "resume",
-        "Resumes the cluster. Jobs that were paused individually or by label stay paused.",
-        "dcron cluster resume",
-        options,
-        async (_, session, cancel) =>
-        {
-            var answer = await session.Api.ResumeClusterAsync(cancel);
-            PrintResult(session, answer, answer.Value.Change == "none" ? "the cluster was not paused" : "resumed all jobs");
-        });
+    private static Verb Resume(GlobalOptions options) =>
+        new(
+            "resume",
+            "Resumes the cluster. Jobs that were paused individually or by label stay paused.",
+            "dcron cluster resume",
+            options,
+            async (_, session, cancel) =>
+            {
+                var answer = await session.Api.ResumeClusterAsync(cancel);
+                PrintResult(
+                    session,
+                    answer,
+                    answer.Value.Change == "none" ? "the cluster was not paused" : "resumed all jobs"
+                );
+            }
+        );
 
     private static void PrintResult(Session session, Response<PauseResponse> answer, string message)
     {

@@ -16,20 +16,36 @@ internal static class ClusterStatus
             "Shows the active scheduler, whether all nodes are reachable and agree on membership, and the journal's write latency.",
             "dcron cluster status --watch",
             options,
-            (parsed, session, cancel) => watching.RunAsync(parsed, session, on => PrintAsync(on, cancel), cancel))
-        { watching.Option };
+            (parsed, session, cancel) => watching.RunAsync(parsed, session, on => PrintAsync(on, cancel), cancel)
+        )
+        {
+            watching.Option,
+        };
     }
 
-    public static Verb Tail(GlobalOptions options) => new(
-        "tail",
-        "Streams membership changes and scheduler failovers until interrupted.",
-        "dcron cluster tail",
-        options,
-        (_, session, cancel) => EventsCommands.FollowAsync(session, "node-up,node-gone,term-began,scheduler-silent", job: null, int.MaxValue, cancel));
+    public static Verb Tail(GlobalOptions options) =>
+        new(
+            "tail",
+            "Streams membership changes and scheduler failovers until interrupted.",
+            "dcron cluster tail",
+            options,
+            (_, session, cancel) =>
+                EventsCommands.FollowAsync(
+                    session,
+                    "node-up,node-gone,term-began,scheduler-silent",
+                    job: null,
+                    int.MaxValue,
+                    cancel
+                )
+        );
 
     private static async Task<bool> PrintAsync(Session session, CancellationToken cancel)
     {
-        session.Print(await session.Api.GetClusterAsync(cancel), cluster => [cluster.Scheduler.Node], cluster => Print(session.Terminal, cluster));
+        session.Print(
+            await session.Api.GetClusterAsync(cancel),
+            cluster => [cluster.Scheduler.Node],
+            cluster => Print(session.Terminal, cluster)
+        );
         return false;
     }
 
@@ -39,29 +55,63 @@ internal static class ClusterStatus
         var members = cluster.Members;
         var facts = new Facts();
         facts.Add("scheduler", $"{scheduler.Node}, term {scheduler.Term} since {scheduler.Since.Text()}");
-        facts.Add("previous", piped: "before",
-            string.Join(", ", cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")));
+        facts.Add(
+            "previous",
+            piped: "before",
+            string.Join(
+                ", ",
+                cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")
+            )
+        );
         facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count} up");
         facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(SummarizeStall)));
-        facts.Add("not up", piped: "away", string.Join('\n', members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")));
+        facts.Add(
+            "not up",
+            piped: "away",
+            string.Join(
+                '\n',
+                members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")
+            )
+        );
         facts.Add("downed", piped: "taken out", string.Join('\n', DescribeDownedNodes(cluster)));
-        facts.Add("drained", string.Join(", ", members.Where(node => node.Drained is not null).Select(node => node.Name)));
+        facts.Add(
+            "drained",
+            string.Join(", ", members.Where(node => node.Drained is not null).Select(node => node.Name))
+        );
         facts.Add("journal", DescribeJournalLatency(cluster));
         facts.Add("mismatch", piped: "disagree", string.Join('\n', DescribeDisagreements(cluster)));
-        facts.Add("paused", string.Join('\n',
-            cluster.Pauses.Select(pause => $"{(pause.Label is { Length: > 0 } label ? $"jobs with label {label}" : "all jobs")}, {PauseOptions.Describe(pause)}")));
-        facts.Add("warning", string.Join('\n', members.Where(node => node.Warning is { Length: > 0 }).Select(node => $"{node.Name}: {node.Warning}")));
+        facts.Add(
+            "paused",
+            string.Join(
+                '\n',
+                cluster.Pauses.Select(pause =>
+                    $"{(pause.Label is { Length: > 0 } label ? $"jobs with label {label}" : "all jobs")}, {PauseOptions.Describe(pause)}"
+                )
+            )
+        );
+        facts.Add(
+            "warning",
+            string.Join(
+                '\n',
+                members.Where(node => node.Warning is { Length: > 0 }).Select(node => $"{node.Name}: {node.Warning}")
+            )
+        );
         facts.Print(terminal);
     }
 
     private static IEnumerable<string> DescribeDownedNodes(ClusterResponse cluster) =>
-        from change in (cluster.Membership?.Changes ?? []).Reverse().Where(change => change.Change == "taken-out").Take(3)
+        from change in (cluster.Membership?.Changes ?? [])
+            .Reverse()
+            .Where(change => change.Change == "taken-out")
+            .Take(3)
         let nodes = string.Join(", ", change.Nodes)
         select $"{nodes} by {change.By} at {change.At.Text()}: {change.Reason}";
 
     private static string DescribeJournalLatency(ClusterResponse cluster)
     {
-        var slowest = cluster.Journals.Max(journal => DurationText.TryParse(journal.LastWrite, out var took) ? took : (TimeSpan?)null);
+        var slowest = cluster.Journals.Max(journal =>
+            DurationText.TryParse(journal.LastWrite, out var took) ? took : (TimeSpan?)null
+        );
         return slowest is { } latency ? $"write latency up to {DurationText.Format(latency)}" : "";
     }
 
@@ -70,8 +120,10 @@ internal static class ClusterStatus
     {
         foreach (var seen in cluster.Seen)
         {
-            if (seen.Members is null) yield return $"{seen.By} is not responding";
-            foreach (var member in seen.Members?.Where(member => member.Value != "up") ?? []) yield return $"{seen.By} sees {member.Key} as {member.Value}";
+            if (seen.Members is null)
+                yield return $"{seen.By} is not responding";
+            foreach (var member in seen.Members?.Where(member => member.Value != "up") ?? [])
+                yield return $"{seen.By} sees {member.Key} as {member.Value}";
         }
     }
 

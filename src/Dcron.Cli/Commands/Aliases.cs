@@ -2,27 +2,44 @@ using System.CommandLine;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>The aliases that users know from other tools. They are added in one place so that every command has the same ones.</summary>
+/// <summary>
+/// The aliases that users know from other tools. They are added in one place so that every command has the same ones.
+/// </summary>
 internal static class Aliases
 {
-    private static readonly Dictionary<string, string> VerbAliases = new() { ["list"] = "ls", ["show"] = "get", ["delete"] = "rm", ["remove"] = "rm" };
+    private static readonly Dictionary<string, string> VerbAliases = new()
+    {
+        ["list"] = "ls",
+        ["show"] = "get",
+        ["delete"] = "rm",
+        ["remove"] = "rm",
+    };
 
     // The names in release 0.3.0.
-    private static readonly Dictionary<string, string> LegacyNames = new() { ["report"] = "night", ["bulk"] = "change" };
+    private static readonly Dictionary<string, string> LegacyNames = new()
+    {
+        ["report"] = "night",
+        ["bulk"] = "change",
+    };
 
     // Elsewhere --from is a URL, a future time, or the start of a range to run.
     private static readonly string[] CommandsWithSince = ["list", "why", "audit"];
 
     public static void AddTo(Command command)
     {
-        if (command is Verb && VerbAliases.TryGetValue(command.Name, out var alias)) command.Aliases.Add(alias);
-        if (LegacyNames.TryGetValue(command.Name, out var released)) command.Aliases.Add(released);
+        if (command is Verb && VerbAliases.TryGetValue(command.Name, out var alias))
+            command.Aliases.Add(alias);
+        if (LegacyNames.TryGetValue(command.Name, out var released))
+            command.Aliases.Add(released);
         foreach (var option in command.Options)
         {
-            if (option.Name == "--label") option.Aliases.Add("-l");
-            if (option.Name == "--from" && CommandsWithSince.Contains(command.Name)) option.Aliases.Add("--since");
+            if (option.Name == "--label")
+                option.Aliases.Add("-l");
+            if (option.Name == "--from" && CommandsWithSince.Contains(command.Name))
+                option.Aliases.Add("--since");
         }
 
-        foreach (var child in command.Subcommands) AddTo(child);
+        foreach (var child in command.Subcommands)
+            AddTo(child);
     }
 }

@@ -11,25 +11,41 @@ namespace Dcron.Cli.Commands;
 internal static class ContextCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create("context", "Manages contexts: named cluster endpoints and their tokens.", List(options), Add(options), Use(options), Remove(options));
+        Noun.Create(
+            "context",
+            "Manages contexts: named cluster endpoints and their tokens.",
+            List(options),
+            Add(options),
+            Use(options),
+            Remove(options)
+        );
 
-    private static Verb List(GlobalOptions options) => new(
-        "list",
-        "Lists contexts. An asterisk marks the current one.",
-        "dcron context list",
-        options,
-        (_, session, _) =>
-        {
-            var file = Open(session.Terminal);
-            session.Print(json => Write(json, file), file.All.Select(each => each.Name), () =>
+    private static Verb List(GlobalOptions options) =>
+        new(
+            "list",
+            "Lists contexts. An asterisk marks the current one.",
+            "dcron context list",
+            options,
+            (_, session, _) =>
             {
-                var grid = new Grid("Used", "Name", "Endpoint");
-                foreach (var (name, _) in file.All) grid.Add(name == file.CurrentName ? "*" : "", name, FormatEndpoints(file, name));
-                if (grid.Count > 0) grid.Print(session.Terminal);
-                else session.Terminal.PrintNote("No contexts. Add one with 'dcron context add NAME URL'.");
-            });
-            return Task.CompletedTask;
-        });
+                var file = Open(session.Terminal);
+                session.Print(
+                    json => Write(json, file),
+                    file.All.Select(each => each.Name),
+                    () =>
+                    {
+                        var grid = new Grid("Used", "Name", "Endpoint");
+                        foreach (var (name, _) in file.All)
+                            grid.Add(name == file.CurrentName ? "*" : "", name, FormatEndpoints(file, name));
+                        if (grid.Count > 0)
+                            grid.Print(session.Terminal);
+                        else
+                            session.Terminal.PrintNote("No contexts. Add one with 'dcron context add NAME URL'.");
+                    }
+                );
+                return Task.CompletedTask;
+            }
+        );
 
     private static Verb Add(GlobalOptions options)
     {
@@ -39,7 +55,11 @@ internal static class ContextCommands
             Description = "URLs of the cluster's API nodes. The first one that accepts a connection is used.",
             Arity = ArgumentArity.OneOrMore,
         };
-        var token = new Option<string?>("--token-file") { Description = "File containing the API token, or - for standard input.", HelpName = "FILE" };
+        var token = new Option<string?>("--token-file")
+        {
+            Description = "File containing the API token, or - for standard input.",
+            HelpName = "FILE",
+        };
         return new Verb(
             "add",
             "Adds a context or replaces its URLs. If there is no current context, it becomes the current one.",
@@ -48,20 +68,38 @@ internal static class ContextCommands
             (parsed, session, _) =>
             {
                 var wanted = parsed.GetRequiredValue(name);
-var urls = parsed.GetRequiredValue(endpoint);
+                var urls = parsed.GetRequiredValue(endpoint);
                 if (wanted.Length > 64 || !wanted.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-                    throw Failure.UsageError($"'{wanted}' is not a valid context name. Use up to 64 letters, digits, '-', '_' or '.'.");
-                foreach (var url in urls) GlobalOptions.ParseNodeUrl(url, "the address");
+                    throw Failure.UsageError(
+                        $"'{wanted}' is not a valid context name. Use up to 64 letters, digits, '-', '_' or '.'."
+                    );
+                foreach (var url in urls)
+                    GlobalOptions.ParseNodeUrl(url, "the address");
                 var file = Open(session.Terminal);
-                file.Set(wanted, urls, parsed.GetValue(token) is { } from ? ReadTokenFile(from, session.Terminal) : null);
-                if (file.CurrentName is null) file.Use(wanted);
+                file.Set(
+                    wanted,
+                    urls,
+                    parsed.GetValue(token) is { } from ? ReadTokenFile(from, session.Terminal) : null
+                );
+                if (file.CurrentName is null)
+                    file.Use(wanted);
                 file.Save();
                 Print(
-                    session, file, wanted,
-                    file.CurrentName == wanted ? $"added {wanted} (current context)" : $"added {wanted}; switch to it with 'dcron context use {wanted}'");
+                    session,
+                    file,
+                    wanted,
+                    file.CurrentName == wanted
+                        ? $"added {wanted} (current context)"
+                        : $"added {wanted}; switch to it with 'dcron context use {wanted}'"
+                );
                 return Task.CompletedTask;
-            })
-        { name, endpoint, token };
+            }
+        )
+        {
+            name,
+            endpoint,
+            token,
+        };
     }
 
     private static Verb Use(GlobalOptions options)
@@ -79,10 +117,15 @@ var urls = parsed.GetRequiredValue(endpoint);
                 file.Save();
                 Print(session, file, wanted, $"using {wanted} ({FormatEndpoints(file, wanted)})");
                 if (session.Terminal.Variable(GlobalOptions.EndpointVariable) is { Length: > 0 })
-                    session.Terminal.PrintNote($"{GlobalOptions.EndpointVariable} is set and overrides the current context. Unset it to use this context.");
+                    session.Terminal.PrintNote(
+                        $"{GlobalOptions.EndpointVariable} is set and overrides the current context. Unset it to use this context."
+                    );
                 return Task.CompletedTask;
-            })
-        { name };
+            }
+        )
+        {
+            name,
+        };
     }
 
     private static Verb Remove(GlobalOptions options)
@@ -100,24 +143,31 @@ var urls = parsed.GetRequiredValue(endpoint);
                 file.Remove(wanted);
                 file.Save();
                 return Task.CompletedTask;
-            })
-        { name };
+            }
+        )
+        {
+            name,
+        };
     }
 
     /// <summary>Opens the context file, which must contain the named context.</summary>
     /// <exception cref="Failure">There is no such context.</exception>
     public static ContextFile OpenWithContext(Terminal terminal, string name) => RequireContext(terminal, name).File;
 
-    private static string FormatEndpoints(ContextFile file, string name) => string.Join(' ', file.GetEndpoints(name).Select(RemoveUserInfo));
+    private static string FormatEndpoints(ContextFile file, string name) =>
+        string.Join(' ', file.GetEndpoints(name).Select(RemoveUserInfo));
 
     // The URL may contain a password.
     private static string RemoveUserInfo(string endpoint) =>
-        Uri.TryCreate(endpoint, UriKind.Absolute, out var url) && url.UserInfo.Length > 0 ? endpoint.Replace(url.UserInfo + "@", "", StringComparison.Ordinal) : endpoint;
+        Uri.TryCreate(endpoint, UriKind.Absolute, out var url) && url.UserInfo.Length > 0
+            ? endpoint.Replace(url.UserInfo + "@", "", StringComparison.Ordinal)
+            : endpoint;
 
     private static string ReadTokenFile(string file, Terminal terminal)
     {
         var token = InputFile.ReadCredential(file, "The token file", terminal).Trim();
-        if (ServerTrust.IsDcronToken(token)) ServerTrust.ReadFingerprint(token);
+        if (ServerTrust.IsDcronToken(token))
+            ServerTrust.ReadFingerprint(token);
         return token.Length > 0 && !token.Any(c => char.IsWhiteSpace(c) || char.IsControl(c))
             ? token
             : throw Failure.UsageError("The token file must contain only a token.");
@@ -136,20 +186,25 @@ var urls = parsed.GetRequiredValue(endpoint);
     private static (ContextFile File, string Name) RequireContext(Terminal terminal, string name)
     {
         var file = Open(terminal);
-        if (file.FindEndpoint(name) is not null) return (file, name);
+        if (file.FindEndpoint(name) is not null)
+            return (file, name);
         var others = string.Join(", ", file.All.Select(each => each.Name));
         throw Failure.UsageError(
-            $"Context '{name}' not found.{(others.Length > 0 ? $" Available contexts: {others}." : "")} Add it with 'dcron context add {name} URL'.");
+            $"Context '{name}' not found.{(others.Length > 0 ? $" Available contexts: {others}." : "")} Add it with 'dcron context add {name} URL'."
+        );
     }
 
     public static ContextFile Open(Terminal terminal) =>
         ContextFile.Find(terminal)
-        ?? throw Failure.UsageError("Cannot locate the context file: neither XDG_CONFIG_HOME nor HOME is set (on Windows: APPDATA).");
+        ?? throw Failure.UsageError(
+            "Cannot locate the context file: neither XDG_CONFIG_HOME nor HOME is set (on Windows: APPDATA)."
+        );
 
     private static void Write(Utf8JsonWriter json, ContextFile file)
     {
         json.WriteStartArray();
-        foreach (var (name, _) in file.All) Write(json, file, name);
+        foreach (var (name, _) in file.All)
+            Write(json, file, name);
         json.WriteEndArray();
     }
 
@@ -161,7 +216,8 @@ var urls = parsed.GetRequiredValue(endpoint);
         if (file.GetEndpoints(name) is { Count: > 1 } all)
         {
             json.WriteStartArray("endpoints");
-            foreach (var url in all) json.WriteStringValue(RemoveUserInfo(url));
+            foreach (var url in all)
+                json.WriteStringValue(RemoveUserInfo(url));
             json.WriteEndArray();
         }
 

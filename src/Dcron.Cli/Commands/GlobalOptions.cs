@@ -15,75 +15,123 @@ internal sealed class GlobalOptions(Terminal terminal)
 
     public Terminal Terminal { get; } = terminal;
 
-    public Option<string?> Endpoint { get; } = new("--endpoint")
-    {
-        Description = $"URL of any API node. Defaults to {EndpointVariable}, then the current context, then {DefaultEndpoint}.",
-        HelpName = "URL",
-        Recursive = true,
-    };
+    public Option<string?> Endpoint { get; } =
+        new("--endpoint")
+        {
+            Description =
+                $"URL of any API node. Defaults to {EndpointVariable}, then the current context, then {DefaultEndpoint}.",
+            HelpName = "URL",
+            Recursive = true,
+        };
 
-    public Option<string?> Context { get; } = new("--context")
-    {
-        Description = "Context (named cluster) to use. See 'dcron context add'.",
-        HelpName = "NAME",
-        Recursive = true,
-    };
+    public Option<string?> Context { get; } =
+        new("--context")
+        {
+            Description = "Context (named cluster) to use. See 'dcron context add'.",
+            HelpName = "NAME",
+            Recursive = true,
+        };
 
     public Option<string> Output { get; } = OutputOption();
 
-    public Option<string> Timeout { get; } = new("--timeout")
-    {
-        Description = "Timeout for each request to the server, such as 5s.",
-        HelpName = "DURATION",
-        Recursive = true,
-        DefaultValueFactory = _ => "30s",
-    };
+    public Option<string> Timeout { get; } =
+        new("--timeout")
+        {
+            Description = "Timeout for each request to the server, such as 5s.",
+            HelpName = "DURATION",
+            Recursive = true,
+            DefaultValueFactory = _ => "30s",
+        };
 
-    /// <param name="endpoints">The URLs to connect to. If null, they come from the options, environment or current context.</param>
+    /// <param name="endpoints">The URLs to connect to. If null, they come from the options, environment or current
+    /// context.</param>
     /// <param name="endpointToken">The token for those URLs. If null, it comes from the environment.</param>
     /// <exception cref="Failure">An option has an invalid value.</exception>
     public Session Open(ParseResult parsed, IReadOnlyList<string>? endpoints = null, string? endpointToken = null)
     {
-        if (!DurationText.TryParse(parsed.GetValue(Timeout), out var timeout) || timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
-            throw Failure.UsageError($"--timeout '{parsed.GetValue(Timeout)}' is not valid. Use a positive duration of at most one day, such as 30s.");
+        if (
+            !DurationText.TryParse(parsed.GetValue(Timeout), out var timeout)
+            || timeout <= TimeSpan.Zero
+            || timeout > TimeSpan.FromDays(1)
+        )
+            throw Failure.UsageError(
+                $"--timeout '{parsed.GetValue(Timeout)}' is not valid. Use a positive duration of at most one day, such as 30s."
+            );
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
-        return new Session(Terminal, form, () => new DcronApiClient(new ApiConnection(
-            endpoints is null ? FindEndpoints(parsed) : [.. endpoints.Select(url => CreateEndpoint(ParseNodeUrl(url, "the address"), endpointToken ?? EnvironmentToken))],
-            timeout, Failure.FromApiException)
-        {
-            // All requests of one command count as a single change.
-            ChangeKey = Guid.NewGuid().ToString("n"),
-        }));
+        return new Session(Terminal, form, () => new DcronApiClient(
+                new ApiConnection(
+                    endpoints is null
+                        ? FindEndpoints(parsed)
+                        :
+                        [
+                            .. endpoints.Select(url =>
+                                CreateEndpoint(ParseNodeUrl(url, "the address"), endpointToken ?? EnvironmentToken)
+                            ),
+                        ],
+                    timeout,
+                    Failure.FromApiException
+                )
+                {
+                    // All requests of one command count as a single change.
+                    ChangeKey = Guid.NewGuid().ToString("n"),
+                }
+            ));
     }
 
     /// <param name="from">The origin of the text, for the error message.</param>
     /// <exception cref="Failure">The text is not a valid node URL.</exception>
     public static Uri ParseNodeUrl(string text, string from)
     {
-        if (Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri.Host.Length > 0 && uri.Query.Length == 0)
+        if (
+            Uri.TryCreate(text, UriKind.Absolute, out var uri)
+            && uri.Scheme is "http" or "https"
+            && uri.Host.Length > 0
+            && uri.Query.Length == 0
+        )
             return uri.AbsolutePath.EndsWith('/') ? uri : new Uri(uri.AbsoluteUri + "/");
         throw Failure.UsageError($"{from} '{text}' is not a valid node URL. Example: {DefaultEndpoint}.");
     }
 
     private string? EnvironmentToken => Terminal.Variable(TokenVariable)?.Trim();
 
-    // A context has its own token, and DCRON_TOKEN belongs to an explicit address. However, a Dcron-issued token in DCRON_TOKEN overrides that of the current context, which may be the administrator token from 'dcrond init'.
+    // A context has its own token, and DCRON_TOKEN belongs to an explicit address. However, a Dcron-issued token in
+    // DCRON_TOKEN overrides that of the current context, which may be the administrator token from 'dcrond init'.
     private List<ApiEndpoint> FindEndpoints(ParseResult parsed)
     {
         var context = parsed.GetValue(Context);
-var token = EnvironmentToken;
+        var token = EnvironmentToken;
         if (parsed.GetValue(Endpoint) is { } given)
-            return context is null ? GetAddressEndpoints(ParseNodeUrl(given, "--endpoint")) : [CreateEndpoint(ParseNodeUrl(given, "--endpoint"), FindContextToken(context))];
-        if (context is not null) return GetContextEndpoints(context, FindContextToken(context));
-        if (Terminal.Variable(EndpointVariable)?.Trim() is { Length: > 0 } variable) return GetAddressEndpoints(ParseNodeUrl(variable, EndpointVariable));
-        if (ContextFile.Find(Terminal)?.CurrentName is { } used) return GetContextEndpoints(used, ServerTrust.IsDcronToken(token) ? token : FindContextToken(used));
-        return [CreateEndpoint(new UriBuilder(DefaultEndpoint) { Scheme = ServerTrust.ReadFingerprint(token) is null ? "http" : "https" }.Uri, token)];
+            return context is null
+                ? GetAddressEndpoints(ParseNodeUrl(given, "--endpoint"))
+                : [CreateEndpoint(ParseNodeUrl(given, "--endpoint"), FindContextToken(context))];
+        if (context is not null)
+            return GetContextEndpoints(context, FindContextToken(context));
+        if (Terminal.Variable(EndpointVariable)?.Trim() is { Length: > 0 } variable)
+            return GetAddressEndpoints(ParseNodeUrl(variable, EndpointVariable));
+        if (ContextFile.Find(Terminal)?.CurrentName is { } used)
+            return GetContextEndpoints(used, ServerTrust.IsDcronToken(token) ? token : FindContextToken(used));
+        return
+        [
+            CreateEndpoint(
+                new UriBuilder(DefaultEndpoint)
+                {
+                    Scheme = ServerTrust.ReadFingerprint(token) is null ? "http" : "https",
+                }.Uri,
+                token
+            ),
+        ];
     }
 
     // Without DCRON_TOKEN, the current context's token is sent, but only to a verified API node of that cluster.
     private List<ApiEndpoint> GetAddressEndpoints(Uri address) =>
-        EnvironmentToken is not { Length: > 0 } && address is { Scheme: "https", UserInfo: "" } && FindCurrentClusterToken() is { } token
-            ? [new ApiEndpoint(address, token, new ServerTrust(address, token, Terminal) { NodesOnly = true }), CreateEndpoint(address, token: null)]
+        EnvironmentToken is not { Length: > 0 }
+        && address is { Scheme: "https", UserInfo: "" }
+        && FindCurrentClusterToken() is { } token
+            ?
+            [
+                new ApiEndpoint(address, token, new ServerTrust(address, token, Terminal) { NodesOnly = true }),
+                CreateEndpoint(address, token: null),
+            ]
             : [CreateEndpoint(address, EnvironmentToken)];
 
     private string? FindCurrentClusterToken()
@@ -101,11 +149,19 @@ var token = EnvironmentToken;
     }
 
     private List<ApiEndpoint> GetContextEndpoints(string name, string? token) =>
-        [.. ContextCommands.OpenWithContext(Terminal, name).GetEndpoints(name).Select(url => CreateEndpoint(ParseNodeUrl(url, $"context {name}"), token))];
+        [
+            .. ContextCommands
+                .OpenWithContext(Terminal, name)
+                .GetEndpoints(name)
+                .Select(url => CreateEndpoint(ParseNodeUrl(url, $"context {name}"), token)),
+        ];
 
-    private string? FindContextToken(string context) => ContextCommands.OpenWithContext(Terminal, context).FindToken(context) ?? (ServerTrust.IsDcronToken(EnvironmentToken) ? EnvironmentToken : null);
+    private string? FindContextToken(string context) =>
+        ContextCommands.OpenWithContext(Terminal, context).FindToken(context)
+        ?? (ServerTrust.IsDcronToken(EnvironmentToken) ? EnvironmentToken : null);
 
-    private ApiEndpoint CreateEndpoint(Uri address, string? token) => new(address, token is { Length: > 0 } ? token : null, new ServerTrust(address, token, Terminal));
+    private ApiEndpoint CreateEndpoint(Uri address, string? token) =>
+        new(address, token is { Length: > 0 } ? token : null, new ServerTrust(address, token, Terminal));
 
     private static Option<string> OutputOption()
     {

@@ -4,7 +4,9 @@ using System.CommandLine.Invocation;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Prints the library's help for a command, followed by examples. The top-level summary fits 80 columns by 40 lines.</summary>
+/// <summary>
+/// Prints the library's help for a command, followed by examples. The top-level summary fits 80 columns by 40 lines.
+/// </summary>
 internal sealed class Help(HelpAction help) : SynchronousCommandLineAction
 {
     private const string Summary = """
@@ -51,7 +53,7 @@ internal sealed class Help(HelpAction help) : SynchronousCommandLineAction
     public override int Invoke(ParseResult parseResult)
     {
         var command = parseResult.CommandResult.Command;
-var output = parseResult.InvocationConfiguration.Output;
+        var output = parseResult.InvocationConfiguration.Output;
         if (command is RootCommand)
         {
             output.WriteLine(Summary);
@@ -61,9 +63,13 @@ var output = parseResult.InvocationConfiguration.Output;
         // The library prints nothing for a hidden command.
         command.Hidden = false;
         help.Invoke(parseResult);
-        List<Verb> verbs = command is Verb verb ? [verb] : [.. command.Subcommands.OfType<Verb>().Where(child => !child.Hidden)];
-        if (verbs.Count > 0) output.WriteLine(verbs.Count == 1 ? "Example:" : "Examples:");
-        foreach (var example in verbs) output.WriteLine("  " + example.Example);
+        List<Verb> verbs = command is Verb verb
+            ? [verb]
+            : [.. command.Subcommands.OfType<Verb>().Where(child => !child.Hidden)];
+        if (verbs.Count > 0)
+            output.WriteLine(verbs.Count == 1 ? "Example:" : "Examples:");
+        foreach (var example in verbs)
+            output.WriteLine("  " + example.Example);
         return 0;
     }
 
@@ -74,16 +80,20 @@ var output = parseResult.InvocationConfiguration.Output;
         Print(root, "dcron");
         output.WriteLine();
         output.WriteLine("Options of every command:");
-        foreach (var option in root.Options.Where(option => option.Recursive)) output.WriteLine($"  {option.Name,-32} {option.Description}");
+        foreach (var option in root.Options.Where(option => option.Recursive))
+            output.WriteLine($"  {option.Name, -32} {option.Description}");
 
         void Print(Command parent, string path)
         {
             foreach (var command in parent.Subcommands)
             {
                 var aliases = command.Aliases.Count > 0 ? $" Alias: {string.Join(", ", command.Aliases)}." : "";
-                var about = command.Hidden ? "An older spelling that keeps working." : command.Description!.Split(". ")[0].TrimEnd('.') + ".";
-                output.WriteLine($"  {$"{path} {command.Name}",-32} {about}{aliases}");
-                if (!command.Hidden) Print(command, $"{path} {command.Name}");
+                var about = command.Hidden
+                    ? "An older spelling that keeps working."
+                    : command.Description!.Split(". ")[0].TrimEnd('.') + ".";
+                output.WriteLine($"  {$"{path} {command.Name}", -32} {about}{aliases}");
+                if (!command.Hidden)
+                    Print(command, $"{path} {command.Name}");
             }
         }
     }

@@ -5,7 +5,9 @@ using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Parses a file of job or calendar documents. JSON and YAML files may hold one document, a sequence or arrays.</summary>
+/// <summary>
+/// Parses a file of job or calendar documents. JSON and YAML files may hold one document, a sequence or arrays.
+/// </summary>
 internal static class JobFile
 {
     private static readonly JsonReaderOptions SeveralValues = new() { AllowMultipleValues = true };
@@ -19,16 +21,24 @@ internal static class JobFile
         // The YAML parser accepts most JSON, but the JSON parser gives better error messages.
         var roots = IsJson(text, name) ? ParseJson(text, name) : ParseYaml(text, name);
         var documents = roots.SelectMany(Flatten).Select((json, i) => (Json: json, Number: i + 1)).ToList();
-        if (documents.Count == 0) throw Failure.UsageError($"{name} contains no {documentKind}.");
-        return [.. documents.Select(d => new Document(documents.Count == 1 ? name : $"{name}, document {d.Number}", d.Json))];
+        if (documents.Count == 0)
+            throw Failure.UsageError($"{name} contains no {documentKind}.");
+        return
+        [
+            .. documents.Select(d => new Document(
+                documents.Count == 1 ? name : $"{name}, document {d.Number}",
+                d.Json
+            )),
+        ];
     }
 
-    public static bool IsJson(string text, string name) => Path.GetExtension(name).ToLowerInvariant() switch
-    {
-        ".json" => true,
-        ".yaml" or ".yml" => false,
-        _ => text.AsSpan().TrimStart() is ['{' or '[', ..],
-    };
+    public static bool IsJson(string text, string name) =>
+        Path.GetExtension(name).ToLowerInvariant() switch
+        {
+            ".json" => true,
+            ".yaml" or ".yml" => false,
+            _ => text.AsSpan().TrimStart() is ['{' or '[', ..],
+        };
 
     private static List<JsonElement> ParseJson(string text, string name)
     {
@@ -36,14 +46,22 @@ internal static class JobFile
         try
         {
             var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(text), SeveralValues);
-            while (reader.Read()) values.Add(JsonElement.ParseValue(ref reader));
+            while (reader.Read())
+                values.Add(JsonElement.ParseValue(ref reader));
             return values;
         }
         catch (JsonException e)
         {
             var message = e.Message.Split(" LineNumber:")[0].TrimEnd('.');
             var line = (int?)e.LineNumber + 1;
-            throw new Failure(ExitCode.UsageError, $"{name} is not valid JSON: line {line}, column {e.BytePositionInLine + 1}: {message}.", []) { Line = line };
+            throw new Failure(
+                ExitCode.UsageError,
+                $"{name} is not valid JSON: line {line}, column {e.BytePositionInLine + 1}: {message}.",
+                []
+            )
+            {
+                Line = line,
+            };
         }
     }
 
@@ -59,10 +77,11 @@ internal static class JobFile
         }
     }
 
-    private static IEnumerable<JsonElement> Flatten(JsonElement root) => root.ValueKind switch
-    {
-        JsonValueKind.Array => root.EnumerateArray(),
-        JsonValueKind.Null => [],
-        _ => [root],
-    };
+    private static IEnumerable<JsonElement> Flatten(JsonElement root) =>
+        root.ValueKind switch
+        {
+            JsonValueKind.Array => root.EnumerateArray(),
+            JsonValueKind.Null => [],
+            _ => [root],
+        };
 }

@@ -18,15 +18,21 @@ internal static class JobName
         new JobArgument<string>(name) { Description = "Job name." }.Suggest(options, Suggestions.JobsAsync);
 
     public static Argument<string[]> ListArgument(GlobalOptions options, ArgumentArity arity) =>
-        new JobArgument<string[]>("NAME") { Description = "Job names.", Arity = arity }.Suggest(options, Suggestions.JobsAsync);
+        new JobArgument<string[]>("NAME") { Description = "Job names.", Arity = arity }.Suggest(
+            options,
+            Suggestions.JobsAsync
+        );
 
-    /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different URL.</exception>
+    /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different
+    /// URL.</exception>
     public static string Validate(string name) =>
         JobId.TryOf(name, out var job)
             ? job.Value
             : throw Failure.UsageError($"'{name}' is not a valid job name. A name must be {JobId.WhyInvalid(name)}.");
 
-    /// <summary>Expands the short name of a watched job, which lacks the hash, unless a job has exactly that name.</summary>
+    /// <summary>
+    /// Expands the short name of a watched job, which lacks the hash, unless a job has exactly that name.
+    /// </summary>
     /// <exception cref="Failure">The name is invalid or matches several watched jobs.</exception>
     public static async Task<string> ResolveAsync(string name, Session session, CancellationToken cancel)
     {
@@ -38,21 +44,39 @@ internal static class JobName
         catch (Failure failure) when (failure.Status is not null)
         {
             // The command's own request reports any other error.
-            if (failure.Status != 404) return name;
+            if (failure.Status != 404)
+                return name;
         }
 
-        var found = await session.Api.ListJobsAsync(new JobFilter(Search: name), cancel: cancel).Select(job => new JobOutline(job.Json))
-            .Where(job => job.Crontab is not null && WatchedNames.GetShortName(job.Name) == name).ToListAsync(cancel);
-        return found.Count <= 1 ? found.FirstOrDefault()?.Name ?? name : throw Failure.Refused(
-            $"Several crontab lines are named '{name}'. Use the full name:",
-            [.. found.Take(MaxListed).Select(job => $"{job.Name} ({job.Crontab!.Location} on {NameList.Summarize([.. job.Crontab.Nodes])})")]);
+        var found = await session
+            .Api.ListJobsAsync(new JobFilter(Search: name), cancel: cancel)
+            .Select(job => new JobOutline(job.Json))
+            .Where(job => job.Crontab is not null && WatchedNames.GetShortName(job.Name) == name)
+            .ToListAsync(cancel);
+        return found.Count <= 1
+            ? found.FirstOrDefault()?.Name ?? name
+            : throw Failure.Refused(
+                $"Several crontab lines are named '{name}'. Use the full name:",
+                [
+                    .. found
+                        .Take(MaxListed)
+                        .Select(job =>
+                            $"{job.Name} ({job.Crontab!.Location} on {NameList.Summarize([.. job.Crontab.Nodes])})"
+                        ),
+                ]
+            );
     }
 
     /// <summary>Resolves names and removes duplicates. No request is sent unless every name is valid.</summary>
-    public static async Task<List<string>> ResolveAllAsync(IEnumerable<string> names, Session session, CancellationToken cancel)
+    public static async Task<List<string>> ResolveAllAsync(
+        IEnumerable<string> names,
+        Session session,
+        CancellationToken cancel
+    )
     {
         var resolved = new List<string>();
-        foreach (var name in names.Select(Validate).ToList()) resolved.Add(await ResolveAsync(name, session, cancel));
+        foreach (var name in names.Select(Validate).ToList())
+            resolved.Add(await ResolveAsync(name, session, cancel));
         return [.. resolved.Distinct(StringComparer.Ordinal)];
     }
 
@@ -60,18 +84,34 @@ internal static class JobName
     public static async Task<string?> ResolveFilterAsync(string? name, Session session, CancellationToken cancel) =>
         JobId.TryOf(name, out _) ? await ResolveAsync(name, session, cancel) : name;
 
-    /// <summary>For a "job not found" failure, a hint that the job is in the trash or has a similar name. Otherwise null.</summary>
-    public static async Task<string?> FindHintAsync(Failure failure, ParseResult parsed, Session session, CancellationToken cancel)
+    /// <summary>
+    /// For a "job not found" failure, a hint that the job is in the trash or has a similar name. Otherwise null.
+    /// </summary>
+    public static async Task<string?> FindHintAsync(
+        Failure failure,
+        ParseResult parsed,
+        Session session,
+        CancellationToken cancel
+    )
     {
-        var missing = parsed.CommandResult.Children.OfType<ArgumentResult>().Where(result => result.Argument is IJobArgument)
-            .SelectMany(result => result.Tokens).Select(token => token.Value)
-            .FirstOrDefault(name => failure.Status == 404 && failure.Message.Contains($"'{name}'", StringComparison.Ordinal));
-        if (missing is null) return null;
-        if (await IsInTrashAsync(missing, session, cancel)) return "It is in the trash. Run 'dcron job list --deleted' to see its schedule and command.";
+        var missing = parsed
+            .CommandResult.Children.OfType<ArgumentResult>()
+            .Where(result => result.Argument is IJobArgument)
+            .SelectMany(result => result.Tokens)
+            .Select(token => token.Value)
+            .FirstOrDefault(name =>
+                failure.Status == 404 && failure.Message.Contains($"'{name}'", StringComparison.Ordinal)
+            );
+        if (missing is null)
+            return null;
+        if (await IsInTrashAsync(missing, session, cancel))
+            return "It is in the trash. Run 'dcron job list --deleted' to see its schedule and command.";
         return await FindSimilarAsync(missing, session, cancel) is { } similar ? $"Did you mean '{similar}'?" : null;
     }
 
-    /// <summary>Warns on standard error if the job does not exist. Used for filters, where that is not an error.</summary>
+    /// <summary>
+    /// Warns on standard error if the job does not exist. Used for filters, where that is not an error.
+    /// </summary>
     public static async Task WarnIfMissingAsync(string name, Session session, CancellationToken cancel)
     {
         try
@@ -81,22 +121,33 @@ internal static class JobName
         catch (Failure failure)
         {
             // The command itself has succeeded.
-            if (failure.Status != 404) return;
+            if (failure.Status != 404)
+                return;
             var similar = await FindSimilarAsync(name, session, cancel);
-            session.Terminal.PrintNote($"Job '{name}' does not exist.{(similar is null ? "" : $" Did you mean '{similar}'?")}");
+            session.Terminal.PrintNote(
+                $"Job '{name}' does not exist.{(similar is null ? "" : $" Did you mean '{similar}'?")}"
+            );
         }
     }
 
     /// <summary>An existing job with a similar name. Null if there is none, or if the name exists.</summary>
     /// <param name="except">A job that must not be suggested.</param>
-    public static async Task<string?> FindSimilarAsync(string missing, Session session, CancellationToken cancel, string? except = null)
+    public static async Task<string?> FindSimilarAsync(
+        string missing,
+        Session session,
+        CancellationToken cancel,
+        string? except = null
+    )
     {
         using var timeout = new CancellationTokenSource(SuggestionTimeout, session.Terminal.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
         try
         {
             // The server lists only the jobs that the caller may see.
-            var names = await session.Api.ListJobsAsync(cancel: either.Token).Select(job => new JobOutline(job.Json).Name).ToListAsync(either.Token);
+            var names = await session
+                .Api.ListJobsAsync(cancel: either.Token)
+                .Select(job => new JobOutline(job.Json).Name)
+                .ToListAsync(either.Token);
             return names.Contains(missing) ? null : Typos.Closest(missing, names.FindAll(name => name != except));
         }
         catch (Exception e) when (e is Failure or OperationCanceledException)
@@ -111,8 +162,13 @@ internal static class JobName
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
         try
         {
-            return await session.Api.ListDeletedJobsAsync(either.Token).Select(job => new JobOutline(job.Value.Definition))
-                .AnyAsync(job => job.Name == name || (job.Crontab is not null && WatchedNames.GetShortName(job.Name) == name), either.Token);
+            return await session
+                .Api.ListDeletedJobsAsync(either.Token)
+                .Select(job => new JobOutline(job.Value.Definition))
+                .AnyAsync(
+                    job => job.Name == name || (job.Crontab is not null && WatchedNames.GetShortName(job.Name) == name),
+                    either.Token
+                );
         }
         catch (Exception e) when (e is Failure or OperationCanceledException)
         {

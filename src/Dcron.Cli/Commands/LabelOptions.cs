@@ -12,9 +12,12 @@ internal static class LabelOptions
         var labels = new Dictionary<string, string>();
         foreach (var text in texts)
         {
-            if (!JobLabel.TryParse(text, out var label)) throw Failure.UsageError($"--label '{text}' must be NAME=VALUE, such as team=web.");
+            if (!JobLabel.TryParse(text, out var label))
+                throw Failure.UsageError($"--label '{text}' must be NAME=VALUE, such as team=web.");
             if (!labels.TryAdd(label.Name, label.Value))
-                throw Failure.UsageError($"--label specifies '{label.Name}' twice, but a job has only one value per label. {remedy}");
+                throw Failure.UsageError(
+                    $"--label specifies '{label.Name}' twice, but a job has only one value per label. {remedy}"
+                );
         }
 
         return labels;

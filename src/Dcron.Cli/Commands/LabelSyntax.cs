@@ -4,7 +4,10 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Warns about a Kubernetes selector in <c>--label</c>. It cannot be rejected, because a label may contain the same characters.</summary>
+/// <summary>
+/// Warns about a Kubernetes selector in <c>--label</c>. It cannot be rejected, because a label may contain the same
+/// characters.
+/// </summary>
 internal static class LabelSyntax
 {
     public const string OptionName = "--label";
@@ -13,20 +16,32 @@ internal static class LabelSyntax
 
     public static async Task WarnAsync(ParseResult parsed, Session session, CancellationToken cancel)
     {
-        if (parsed.CommandResult.Children.OfType<OptionResult>().FirstOrDefault(result => result.Option.Name == OptionName) is not { } given) return;
+        if (
+            parsed
+                .CommandResult.Children.OfType<OptionResult>()
+                .FirstOrDefault(result => result.Option.Name == OptionName)
+            is not { } given
+        )
+            return;
 
-        // A repeatable --label sets the labels of a new resource, so existing jobs cannot show whether the text is intended.
+        // A repeatable --label sets the labels of a new resource, so existing jobs cannot show whether the text is
+        // intended.
         var isRepeatable = given.Option is Option<string[]>;
         foreach (var text in given.Tokens.Select(token => token.Value))
         {
-            if (!JobLabel.TryParse(text, out var label) || !LooksLikeSelector(label)) continue;
-            if (!isRepeatable && !await MatchesNothingAsync(session, text, cancel)) continue;
+            if (!JobLabel.TryParse(text, out var label) || !LooksLikeSelector(label))
+                continue;
+            if (!isRepeatable && !await MatchesNothingAsync(session, text, cancel))
+                continue;
             var remedy = isRepeatable ? " Repeat --label for several labels." : "";
-            session.Terminal.PrintNote($"Warning: {Rule} '{text}' means the label '{label.Name}' with the value '{label.Value}'.{remedy}");
+            session.Terminal.PrintNote(
+                $"Warning: {Rule} '{text}' means the label '{label.Name}' with the value '{label.Value}'.{remedy}"
+            );
         }
     }
 
-    private static bool LooksLikeSelector(JobLabel label) => label.Name.EndsWith('!') || label.Value.StartsWith('=') || label.Value.Contains(',');
+    private static bool LooksLikeSelector(JobLabel label) =>
+        label.Name.EndsWith('!') || label.Value.StartsWith('=') || label.Value.Contains(',');
 
     private static async Task<bool> MatchesNothingAsync(Session session, string label, CancellationToken cancel)
     {

@@ -16,7 +16,8 @@ internal static class PairOptions
         foreach (var text in parsed.GetValue(option) ?? [])
         {
             var equals = text.IndexOf('=', StringComparison.Ordinal);
-            if (equals <= 0) throw Failure.UsageError($"{option.Name} must have the form {option.HelpName}.");
+            if (equals <= 0)
+                throw Failure.UsageError($"{option.Name} must have the form {option.HelpName}.");
             pairs.Add(new(text[..equals], text[(equals + 1)..]));
         }
 

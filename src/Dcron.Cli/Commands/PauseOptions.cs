@@ -8,8 +8,11 @@ internal sealed class PauseOptions
 {
     private readonly ReasonOptions reason = new();
 
-    private readonly Option<string?> until =
-        new("--until") { Description = "Resume automatically at this time, or after a duration such as 2h.", HelpName = "TIME" };
+    private readonly Option<string?> until = new("--until")
+    {
+        Description = "Resume automatically at this time, or after a duration such as 2h.",
+        HelpName = "TIME",
+    };
 
     public void AddTo(Verb verb)
     {

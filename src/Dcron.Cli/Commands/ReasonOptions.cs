@@ -3,12 +3,22 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>The <c>--reason</c> and <c>--by</c> options, which are stored with the changed resource or logged.</summary>
+/// <summary>
+/// The <c>--reason</c> and <c>--by</c> options, which are stored with the changed resource or logged.
+/// </summary>
 internal sealed class ReasonOptions
 {
-    private readonly Option<string?> reason = new("--reason") { Description = "Reason to record for this action.", HelpName = "TEXT" };
+    private readonly Option<string?> reason = new("--reason")
+    {
+        Description = "Reason to record for this action.",
+        HelpName = "TEXT",
+    };
 
-    private readonly Option<string?> by = new("--by") { Description = "Who is making the request. Defaults to your OS user name.", HelpName = "NAME" };
+    private readonly Option<string?> by = new("--by")
+    {
+        Description = "Who is making the request. Defaults to your OS user name.",
+        HelpName = "NAME",
+    };
 
     public void AddTo(Verb verb)
     {
@@ -16,5 +26,6 @@ internal sealed class ReasonOptions
         verb.Add(by);
     }
 
-    public OperationReason Read(ParseResult parsed, Terminal terminal) => new(parsed.GetValue(reason), parsed.GetValue(by) ?? terminal.UserName);
+    public OperationReason Read(ParseResult parsed, Terminal terminal) =>
+        new(parsed.GetValue(reason), parsed.GetValue(by) ?? terminal.UserName);
 }

@@ -35,11 +35,13 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
                 break;
             case OutputForm.Yaml:
                 // Multiple responses become documents of one YAML stream.
-                if (hasPrinted) Terminal.Out.WriteLine("---");
+                if (hasPrinted)
+                    Terminal.Out.WriteLine("---");
                 YamlWriter.Write(Terminal.Out, answer);
                 break;
             case OutputForm.Name:
-                foreach (var name in names) Terminal.Out.WriteLine(name);
+                foreach (var name in names)
+                    Terminal.Out.WriteLine(name);
                 break;
             default:
                 table();
@@ -50,33 +52,44 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
     }
 
     /// <summary>JSON and YAML print the full response. The other formats use the deserialized record.</summary>
-    public void Print<T>(Response<T> answer, Func<T, IEnumerable<string>> names, Action<T> table) where T : class =>
+    public void Print<T>(Response<T> answer, Func<T, IEnumerable<string>> names, Action<T> table)
+        where T : class =>
         Print(answer.Json, form == OutputForm.Name ? names(answer.Value) : [], () => table(answer.Value));
 
     /// <summary>Prints a response whose human-readable form is a single line.</summary>
-    public void PrintMessage<T>(Response<T> answer, string name, string line) where T : class => Print(answer.Json, [name], () => Terminal.Out.WriteLine(line));
+    public void PrintMessage<T>(Response<T> answer, string name, string line)
+        where T : class => Print(answer.Json, [name], () => Terminal.Out.WriteLine(line));
 
     /// <summary>Prints several responses, or the items of one response, as an array.</summary>
-    public void PrintAll<T>(IReadOnlyList<Response<T>> items, IEnumerable<string> names, Action<List<T>> table) where T : class => Print(
-        json =>
-        {
-            json.WriteStartArray();
-            foreach (var item in items) item.Json.WriteTo(json);
-            json.WriteEndArray();
-        },
-        names,
-        () => table([.. items.Select(item => item.Value)]));
+    public void PrintAll<T>(IReadOnlyList<Response<T>> items, IEnumerable<string> names, Action<List<T>> table)
+        where T : class =>
+        Print(
+            json =>
+            {
+                json.WriteStartArray();
+                foreach (var item in items)
+                    item.Json.WriteTo(json);
+                json.WriteEndArray();
+            },
+            names,
+            () => table([.. items.Select(item => item.Value)])
+        );
 
     /// <summary>Prints locally built JSON like a server response.</summary>
     public void Print(Action<Utf8JsonWriter> answer, IEnumerable<string> names, Action table) =>
         Print(IsHumanReadable ? default : JsonOutput.BuildElement(answer), names, table);
 
     /// <summary>Prints a list as it arrives.</summary>
-    public Task PrintListAsync<T>(IAsyncEnumerable<Response<T>> items, Func<T, string> name, Func<Task> table) where T : class =>
-        PrintListAsync(items, item => item.Json, item => name(item.Value), table);
+    public Task PrintListAsync<T>(IAsyncEnumerable<Response<T>> items, Func<T, string> name, Func<Task> table)
+        where T : class => PrintListAsync(items, item => item.Json, item => name(item.Value), table);
 
     /// <param name="table">Prints the human-readable form. It must enumerate the items itself.</param>
-    public async Task PrintListAsync<T>(IAsyncEnumerable<T> items, Func<T, JsonElement> json, Func<T, string> name, Func<Task> table)
+    public async Task PrintListAsync<T>(
+        IAsyncEnumerable<T> items,
+        Func<T, JsonElement> json,
+        Func<T, string> name,
+        Func<Task> table
+    )
     {
         switch (form)
         {
@@ -87,7 +100,8 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
                 await YamlWriter.WriteListAsync(Terminal.Out, Elements());
                 break;
             case OutputForm.Name:
-                await foreach (var item in items) Terminal.Out.WriteLine(name(item));
+                await foreach (var item in items)
+                    Terminal.Out.WriteLine(name(item));
                 break;
             default:
                 await table();
@@ -96,7 +110,8 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
 
         async IAsyncEnumerable<JsonElement> Elements()
         {
-            await foreach (var item in items) yield return json(item);
+            await foreach (var item in items)
+                yield return json(item);
         }
     }
 
@@ -110,7 +125,8 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
             yield return item;
         }
 
-        if (isEmpty) Terminal.PrintNote(note);
+        if (isEmpty)
+            Terminal.PrintNote(note);
     }
 
     public void Dispose() => api?.Dispose();

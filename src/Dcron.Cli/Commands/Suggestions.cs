@@ -23,11 +23,20 @@ internal static class Suggestions
     }
 
     /// <summary>Filters on the server, because there may be many jobs.</summary>
-    public static async Task<IEnumerable<string>> JobsAsync(DcronApiClient api, string typed, CancellationToken cancel) =>
-        await api.ListJobsAsync(new JobFilter(typed.Length > 0 ? typed : null), 1000, cancel).Select(job => new JobOutline(job.Json).Name).ToListAsync(cancel);
+    public static async Task<IEnumerable<string>> JobsAsync(
+        DcronApiClient api,
+        string typed,
+        CancellationToken cancel
+    ) =>
+        await api.ListJobsAsync(new JobFilter(typed.Length > 0 ? typed : null), 1000, cancel)
+            .Select(job => new JobOutline(job.Json).Name)
+            .ToListAsync(cancel);
 
-    public static async Task<IEnumerable<string>> NodesAsync(DcronApiClient api, string typed, CancellationToken cancel) =>
-        (await api.ListNodesAsync(cancel: cancel)).Select(node => node.Value.Name);
+    public static async Task<IEnumerable<string>> NodesAsync(
+        DcronApiClient api,
+        string typed,
+        CancellationToken cancel
+    ) => (await api.ListNodesAsync(cancel: cancel)).Select(node => node.Value.Name);
 
     // The library's completion API is synchronous. Blocking is harmless, because the process does nothing else.
     private static IEnumerable<string> FetchSuggestions(CompletionContext context, GlobalOptions options, Source source)

@@ -12,12 +12,17 @@ internal static class Typos
         for (var i = 1; i < typed.Length; i++)
         {
             var swapped = $"{typed[..(i - 1)]}{typed[i]}{typed[i - 1]}{typed[(i + 1)..]}";
-            if (candidates.Contains(swapped)) return swapped;
+            if (candidates.Contains(swapped))
+                return swapped;
         }
 
-        if (typed.EndsWith('y') && typed[..^1] + "ies" is var plural && candidates.Contains(plural)) return plural;
-        if (NearestWord.Find(typed, candidates) is { } nearest) return nearest;
-        return typed.Length >= ShortestPrefix && candidates.Where(word => word.StartsWith(typed, StringComparison.Ordinal)).ToList() is [var only]
+        if (typed.EndsWith('y') && typed[..^1] + "ies" is var plural && candidates.Contains(plural))
+            return plural;
+        if (NearestWord.Find(typed, candidates) is { } nearest)
+            return nearest;
+        return
+            typed.Length >= ShortestPrefix
+            && candidates.Where(word => word.StartsWith(typed, StringComparison.Ordinal)).ToList() is [var only]
             ? only
             : null;
     }

@@ -11,62 +11,96 @@ internal static class UsageErrors
     /// <exception cref="Failure">The command line has a parse error or an unknown option.</exception>
     public static void Check(ParseResult parsed)
     {
-        if (parsed.Action is ParseErrorAction || (parsed.Action is Help && FindUnknownCommand(parsed) is not null)) throw CreateFailure(parsed, Describe(parsed));
-        if (FindUnknownOption(parsed) is { } unknown) throw CreateFailure(parsed, DescribeUnknownOption(parsed, unknown));
+        if (parsed.Action is ParseErrorAction || (parsed.Action is Help && FindUnknownCommand(parsed) is not null))
+            throw CreateFailure(parsed, Describe(parsed));
+        if (FindUnknownOption(parsed) is { } unknown)
+            throw CreateFailure(parsed, DescribeUnknownOption(parsed, unknown));
     }
 
     public static Failure CreateFailure(ParseResult parsed, string message) =>
-        Failure.UsageError($"{(message.EndsWith('?') ? message : message.TrimEnd('.') + ".")} Run '{GetCommandPath(parsed)} --help' for usage.");
+        Failure.UsageError(
+            $"{(message.EndsWith('?') ? message : message.TrimEnd('.') + ".")} Run '{GetCommandPath(parsed)} --help' for usage."
+        );
 
-    /// <summary>The values of an argument that were given before <c>--</c>. The argument must be the command's last.</summary>
+    /// <summary>
+    /// The values of an argument that were given before <c>--</c>. The argument must be the command's last.
+    /// </summary>
     public static IEnumerable<string> GetValuesBeforeDashes(ParseResult parsed, Argument<string[]> argument) =>
-        (parsed.GetValue(argument) ?? []).SkipLast(parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count());
+        (parsed.GetValue(argument) ?? []).SkipLast(
+            parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count()
+        );
 
-    /// <summary>For commands that pass the words after <c>--</c> on to a job, where a misread word would run something unintended.</summary>
-    /// <exception cref="Failure">There is a stray word before <c>--</c>, or an option has consumed the next option as its value.</exception>
+    /// <summary>
+    /// For commands that pass the words after <c>--</c> on to a job, where a misread word would run something
+    /// unintended.
+    /// </summary>
+    /// <exception cref="Failure">There is a stray word before <c>--</c>, or an option has consumed the next option as
+    /// its value.</exception>
     public static void RequireDashes(ParseResult parsed, Argument<string[]> argument, string hint)
     {
         // With an empty shell variable, '--key $KEY --dry-run' would otherwise start a real run.
         foreach (var (option, value) in parsed.Tokens.Zip(parsed.Tokens.Skip(1)))
         {
-            if (option.Type == TokenType.Option && value.Type == TokenType.Argument && value.Value.StartsWith("--", StringComparison.Ordinal))
-                throw CreateFailure(parsed, $"Option '{option.Value}' requires a value, but is followed by '{RedactValue(value.Value)}'");
+            if (
+                option.Type == TokenType.Option
+                && value.Type == TokenType.Argument
+                && value.Value.StartsWith("--", StringComparison.Ordinal)
+            )
+                throw CreateFailure(
+                    parsed,
+                    $"Option '{option.Value}' requires a value, but is followed by '{RedactValue(value.Value)}'"
+                );
         }
 
-        if (GetValuesBeforeDashes(parsed, argument).FirstOrDefault() is { } stray) throw CreateFailure(parsed, $"Unexpected argument '{RedactValue(stray)}'. {hint}");
+        if (GetValuesBeforeDashes(parsed, argument).FirstOrDefault() is { } stray)
+            throw CreateFailure(parsed, $"Unexpected argument '{RedactValue(stray)}'. {hint}");
     }
 
     private static string Describe(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        var available = command is RootCommand
-            ? "status, job, run, logs, why, report, alert, and more in 'dcron help all'"
-            : string.Join(", ", command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name));
+        var available =
+            command is RootCommand
+                ? "status, job, run, logs, why, report, alert, and more in 'dcron help all'"
+                : string.Join(", ", command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name));
         if (FindUnknownCommand(parsed) is { } unknown)
         {
-            var hint = FindSimilarCommand(parsed, unknown) is { } similar ? $"Did you mean '{similar}'?" : $"Available commands: {available}";
+            var hint = FindSimilarCommand(parsed, unknown) is { } similar
+                ? $"Did you mean '{similar}'?"
+                : $"Available commands: {available}";
             return $"Unknown command '{RedactValue(unknown)}' for '{GetCommandPath(parsed)}'. {hint}";
         }
 
-        if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0) return $"'{GetCommandPath(parsed)}' requires a command: {available}";
+        if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0)
+            return $"'{GetCommandPath(parsed)}' requires a command: {available}";
         return parsed.UnmatchedTokens is [var first, ..] && LooksLikeOption(first)
             ? DescribeUnknownOption(parsed, first)
             : parsed.UnmatchedTokens.Aggregate(
-                string.Join(' ', parsed.Errors.Select(RewordError).Distinct()), (text, token) => text.Replace($"'{token}'", $"'{RedactValue(token)}'"));
+                string.Join(' ', parsed.Errors.Select(RewordError).Distinct()),
+                (text, token) => text.Replace($"'{token}'", $"'{RedactValue(token)}'")
+            );
     }
 
     private static string? FindUnknownCommand(ParseResult parsed) =>
-        parsed.CommandResult.Command.Subcommands.Count > 0 ? parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-')) : null;
+        parsed.CommandResult.Command.Subcommands.Count > 0
+            ? parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-'))
+            : null;
 
     private static string RewordError(ParseError error)
     {
-        if ((error.SymbolResult as OptionResult ?? error.SymbolResult?.Parent as OptionResult) is { IdentifierToken.Value: var typed } given)
+        if (
+            (error.SymbolResult as OptionResult ?? error.SymbolResult?.Parent as OptionResult) is
+            { IdentifierToken.Value: var typed } given
+        )
         {
             if (given.Tokens.Count > 1 && given.Option.Arity.MaximumNumberOfValues == 1)
                 return $"Option '{typed}' can be given only once.{(given.Option.Name == LabelSyntax.OptionName ? " " + LabelSyntax.Rule : "")}";
 
             // The parser lists the accepted values on indented lines.
-            if (given.Tokens is [var value] && error.Message.Split('\t', StringSplitOptions.TrimEntries) is [_, _, ..] lines)
+            if (
+                given.Tokens is [var value]
+                && error.Message.Split('\t', StringSplitOptions.TrimEntries) is [_, _, ..] lines
+            )
                 return $"Invalid value '{value.Value}' for option '{typed}'. Valid values: {string.Join(", ", lines[1..].Select(line => line.Trim('\'')))}.";
         }
 
@@ -77,18 +111,30 @@ internal static class UsageErrors
     private static string? FindSimilarCommand(ParseResult parsed, string typed)
     {
         var root = parsed.RootCommandResult.Command;
-var command = parsed.CommandResult.Command;
-        if (command == root && typed is ("service" or "init" or "join")) return $"dcrond {typed}";
+        var command = parsed.CommandResult.Command;
+        if (command == root && typed is ("service" or "init" or "join"))
+            return $"dcrond {typed}";
         // The word order of kubectl, as in 'dcron get jobs'.
-        if (command == root && parsed.UnmatchedTokens is ["get" or "show" or "list" or "ls", var plural, ..]
-            && root.Subcommands.FirstOrDefault(child => child.Name + "s" == plural && child.Subcommands.Any(verb => verb.Name == "list")) is { } noun)
+        if (
+            command == root
+            && parsed.UnmatchedTokens is ["get" or "show" or "list" or "ls", var plural, ..]
+            && root.Subcommands.FirstOrDefault(child =>
+                child.Name + "s" == plural && child.Subcommands.Any(verb => verb.Name == "list")
+            )
+                is { } noun
+        )
         {
             return $"dcron {noun.Name} list";
         }
 
         var owner = command == root ? root.Subcommands.First(child => child.Name == "job") : root;
-        if (owner.Subcommands.FirstOrDefault(child => child is Verb && (child.Name == typed || child.Aliases.Contains(typed))) is { } misplaced
-            && (command == root || command.Name is "job" or "execution"))
+        if (
+            owner.Subcommands.FirstOrDefault(child =>
+                child is Verb && (child.Name == typed || child.Aliases.Contains(typed))
+            )
+                is { } misplaced
+            && (command == root || command.Name is "job" or "execution")
+        )
         {
             return command == root ? $"dcron job {misplaced.Name}" : $"dcron {misplaced.Name}";
         }
@@ -100,20 +146,33 @@ var command = parsed.CommandResult.Command;
 
     private static string DescribeUnknownOption(ParseResult parsed, string typed)
     {
-        var known = parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options.Where(option => option.Recursive));
-        var similar = Typos.Closest(typed.Split('=')[0].TrimStart('-'), [.. known.Select(option => option.Name.TrimStart('-'))]);
+        var known = parsed.CommandResult.Command.Options.Concat(
+            parsed.RootCommandResult.Command.Options.Where(option => option.Recursive)
+        );
+        var similar = Typos.Closest(
+            typed.Split('=')[0].TrimStart('-'),
+            [.. known.Select(option => option.Name.TrimStart('-'))]
+        );
         return $"Unknown option '{RedactValue(typed)}'.{(similar is null ? "" : $" Did you mean '--{similar}'?")}";
     }
 
-    // The parser treats an unknown option as an argument, so 'job delete a --dry-run' would delete a. However, '-backup' is a valid job name.
+    // The parser treats an unknown option as an argument, so 'job delete a --dry-run' would delete a. However,
+    // '-backup' is a valid job name.
     private static string? FindUnknownOption(ParseResult parsed)
     {
-        if (parsed.Action is { ClearsParseErrors: true } || !parsed.CommandResult.Command.TreatUnmatchedTokensAsErrors) return null;
+        if (parsed.Action is { ClearsParseErrors: true } || !parsed.CommandResult.Command.TreatUnmatchedTokensAsErrors)
+            return null;
         foreach (var token in parsed.Tokens)
         {
-            if (token.Type == TokenType.DoubleDash) break;
-            if (token.Type == TokenType.Argument && LooksLikeOption(token.Value)
-                && parsed.CommandResult.Children.Any(child => child is ArgumentResult && child.Tokens.Any(own => ReferenceEquals(own, token))))
+            if (token.Type == TokenType.DoubleDash)
+                break;
+            if (
+                token.Type == TokenType.Argument
+                && LooksLikeOption(token.Value)
+                && parsed.CommandResult.Children.Any(child =>
+                    child is ArgumentResult && child.Tokens.Any(own => ReferenceEquals(own, token))
+                )
+            )
             {
                 return token.Value;
             }
@@ -123,11 +182,13 @@ var command = parsed.CommandResult.Command;
     }
 
     // A misplaced word may be a credential, as in --url=URL or a bare URL. Errors end up in the logs of CI systems.
-    private static string RedactValue(string word) => word.IndexOfAny(['=', ':']) is >= 0 and var at && at < word.Length - 1 ? word[..(at + 1)] + "..." : word;
+    private static string RedactValue(string word) =>
+        word.IndexOfAny(['=', ':']) is >= 0 and var at && at < word.Length - 1 ? word[..(at + 1)] + "..." : word;
 
     private static bool LooksLikeOption(string word) => word is ['-', '-', _, ..] or ['-', >= 'A'];
 
-    private static string GetCommandPath(ParseResult parsed) => string.Join(' ', GetNamesUpToRoot(parsed.CommandResult).Reverse());
+    private static string GetCommandPath(ParseResult parsed) =>
+        string.Join(' ', GetNamesUpToRoot(parsed.CommandResult).Reverse());
 
     private static IEnumerable<string> GetNamesUpToRoot(CommandResult result)
     {

@@ -6,27 +6,40 @@ namespace Dcron.Cli.Commands;
 /// <summary>An executable command, with a usage example for <c>--help</c>.</summary>
 internal sealed class Verb : Command
 {
-    public Verb(string name, string description, string example, GlobalOptions options, Func<ParseResult, Session, CancellationToken, Task> action)
+    public Verb(
+        string name,
+        string description,
+        string example,
+        GlobalOptions options,
+        Func<ParseResult, Session, CancellationToken, Task> action
+    )
         : base(name, description)
     {
         Example = example;
-        SetAction(async (parsed, cancel) =>
-        {
-            var session = options.Open(parsed);
-            // Skip disposal in the real process: it runs code that is not precompiled, and exiting closes the connections anyway.
-            using var owned = options.Terminal.IsRealProcess ? null : session;
-            try
+        SetAction(
+            async (parsed, cancel) =>
             {
-                await LabelSyntax.WarnAsync(parsed, session, cancel);
-                await action(parsed, session, cancel);
-                return 0;
+                var session = options.Open(parsed);
+                // Skip disposal in the real process: it runs code that is not precompiled, and exiting closes the
+                // connections anyway.
+                using var owned = options.Terminal.IsRealProcess ? null : session;
+                try
+                {
+                    await LabelSyntax.WarnAsync(parsed, session, cancel);
+                    await action(parsed, session, cancel);
+                    return 0;
+                }
+                catch (Failure failure) when (failure.Status == 404)
+                {
+                    if (await JobName.FindHintAsync(failure, parsed, session, cancel) is not { } hint)
+                        throw;
+                    throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, hint])
+                    {
+                        Status = failure.Status,
+                    };
+                }
             }
-            catch (Failure failure) when (failure.Status == 404)
-            {
-                if (await JobName.FindHintAsync(failure, parsed, session, cancel) is not { } hint) throw;
-                throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, hint]) { Status = failure.Status };
-            }
-        });
+        );
     }
 
     public string Example { get; }
@@ -38,11 +51,14 @@ internal static class Noun
     public static Command Create(string name, string description, params ReadOnlySpan<Command> verbs)
     {
         var noun = new Command(name, description);
-        foreach (var verb in verbs) noun.Add(verb);
+        foreach (var verb in verbs)
+            noun.Add(verb);
         return noun;
     }
 
-    /// <summary>Marks a command as a legacy spelling. It keeps working, but only <c>dcron help all</c> lists it.</summary>
+    /// <summary>
+    /// Marks a command as a legacy spelling. It keeps working, but only <c>dcron help all</c> lists it.
+    /// </summary>
     public static Command AsLegacyAlias(this Command command)
     {
         command.Hidden = true;

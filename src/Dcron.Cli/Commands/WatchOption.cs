@@ -3,7 +3,9 @@ using Dcron.Cli.Api;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Implements <c>--watch</c>. A terminal is redrawn in place. Redirected output is printed again only when it changes.</summary>
+/// <summary>
+/// Implements <c>--watch</c>. A terminal is redrawn in place. Redirected output is printed again only when it changes.
+/// </summary>
 internal sealed class WatchOption
 {
     private const string Home = "\u001b[H";
@@ -12,10 +14,16 @@ internal sealed class WatchOption
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    public Option<bool> Option { get; } = new("--watch", "-w") { Description = $"Refresh every {Interval.TotalSeconds:0} s until interrupted." };
+    public Option<bool> Option { get; } =
+        new("--watch", "-w") { Description = $"Refresh every {Interval.TotalSeconds:0} s until interrupted." };
 
     /// <param name="refresh">Queries the server and prints the result. Returns true if the state is final.</param>
-    public async Task RunAsync(ParseResult parsed, Session session, Func<Session, Task<bool>> refresh, CancellationToken cancel)
+    public async Task RunAsync(
+        ParseResult parsed,
+        Session session,
+        Func<Session, Task<bool>> refresh,
+        CancellationToken cancel
+    )
     {
         if (!parsed.GetValue(Option))
         {
@@ -25,7 +33,8 @@ internal sealed class WatchOption
 
         var terminal = session.Terminal;
         var shown = "";
-        if (terminal.OutIsTerminal) terminal.Out.Write(Home + ClearBelow);
+        if (terminal.OutIsTerminal)
+            terminal.Out.Write(Home + ClearBelow);
         for (var first = true; ; first = false)
         {
             using var frame = new StringWriter { NewLine = terminal.Out.NewLine };
@@ -35,12 +44,17 @@ internal sealed class WatchOption
                 return refresh(session.WithTerminal(terminal with { Out = frame }));
             }
 
-            var ended = first ? await RenderFrame() : await RetryWhileUnavailable.RunAsync(terminal, RenderFrame, cancel);
+            var ended = first
+                ? await RenderFrame()
+                : await RetryWhileUnavailable.RunAsync(terminal, RenderFrame, cancel);
             var text = frame.ToString();
-            if (terminal.OutIsTerminal) terminal.Out.Write(FitToScreen(text, terminal.Size().Height));
-            else if (text != shown) terminal.Out.Write(session.IsHumanReadable && shown.Length > 0 ? "\n" + text : text);
+            if (terminal.OutIsTerminal)
+                terminal.Out.Write(FitToScreen(text, terminal.Size().Height));
+            else if (text != shown)
+                terminal.Out.Write(session.IsHumanReadable && shown.Length > 0 ? "\n" + text : text);
             terminal.Out.Flush();
-            if (ended) return;
+            if (ended)
+                return;
             shown = text;
             await Task.Delay(Interval, terminal.Clock, cancel);
         }
@@ -51,7 +65,8 @@ internal sealed class WatchOption
     {
         var lines = text.TrimEnd('\n').Split('\n');
         var room = Math.Max(height - 2, 1);
-        if (lines.Length > room) lines = [.. lines[..room], $"... and {lines.Length - room} more lines"];
+        if (lines.Length > room)
+            lines = [.. lines[..room], $"... and {lines.Length - room} more lines"];
         return Home + string.Concat(lines.Select(line => line.TrimEnd('\r') + ClearToEndOfLine + "\n")) + ClearBelow;
     }
 }

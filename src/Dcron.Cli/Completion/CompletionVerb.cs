@@ -3,12 +3,14 @@ using Dcron.Cli.Commands;
 
 namespace Dcron.Cli.Completion;
 
-/// <summary>Prints a shell completion script. The script calls <c>dcron</c> with the <c>[suggest]</c> directive of System.CommandLine.</summary>
+/// <summary>
+/// Prints a shell completion script. The script calls <c>dcron</c> with the <c>[suggest]</c> directive of
+/// System.CommandLine.
+/// </summary>
 internal static class CompletionVerb
 {
     // The library matches substrings, so the scripts filter its suggestions by prefix.
-    private const string Bash =
-        """
+    private const string Bash = """
         _dcron() {
           local IFS=$'\n'
           COMPREPLY=($(compgen -W "$(dcron "[suggest:$COMP_POINT]" "$COMP_LINE" 2>/dev/null)" -- "${COMP_WORDS[COMP_CWORD]}"))
@@ -16,8 +18,7 @@ internal static class CompletionVerb
         complete -o default -F _dcron dcron
         """;
 
-    private const string Zsh =
-        """
+    private const string Zsh = """
         #compdef dcron
         _dcron() {
           local line="${(j: :)words[1,CURRENT]}"
@@ -28,8 +29,7 @@ internal static class CompletionVerb
         [[ ${funcstack[1]} != _dcron ]] || _dcron
         """;
 
-    private const string Fish =
-        """
+    private const string Fish = """
         function __dcron_suggest
           set -l line (commandline -cp)
           dcron "[suggest:"(string length -- "$line")"]" "$line" 2>/dev/null
@@ -37,8 +37,7 @@ internal static class CompletionVerb
         complete -c dcron -f -a '(__dcron_suggest)'
         """;
 
-    private const string PowerShell =
-        """
+    private const string PowerShell = """
         Register-ArgumentCompleter -Native -CommandName dcron -ScriptBlock {
           param($word, $call, $position)
           $line = $call.ToString().PadRight($position)
@@ -47,7 +46,13 @@ internal static class CompletionVerb
         }
         """;
 
-    private static readonly Dictionary<string, string> Scripts = new() { ["bash"] = Bash, ["zsh"] = Zsh, ["fish"] = Fish, ["powershell"] = PowerShell };
+    private static readonly Dictionary<string, string> Scripts = new()
+    {
+        ["bash"] = Bash,
+        ["zsh"] = Zsh,
+        ["fish"] = Fish,
+        ["powershell"] = PowerShell,
+    };
 
     public static Verb Build(GlobalOptions options)
     {
@@ -62,7 +67,10 @@ internal static class CompletionVerb
             {
                 session.Terminal.Out.WriteLine(Scripts[parsed.GetRequiredValue(shell)]);
                 return Task.CompletedTask;
-            })
-        { shell };
+            }
+        )
+        {
+            shell,
+        };
     }
 }

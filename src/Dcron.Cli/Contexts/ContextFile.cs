@@ -22,14 +22,19 @@ internal sealed class ContextFile
     private ContextFile(string path, JsonObject root)
     {
         Path = path;
-this.root = root;
-        if (root[ContextsKey] is not JsonObject) root[ContextsKey] = new JsonObject();
+        this.root = root;
+        if (root[ContextsKey] is not JsonObject)
+            root[ContextsKey] = new JsonObject();
     }
 
     public string Path { get; }
 
     public IReadOnlyList<(string Name, string Endpoint)> All =>
-        [.. ContextsByName.OrderBy(each => each.Key, StringComparer.Ordinal).Select(each => (each.Key, each.Value?[EndpointKey]?.ToString() ?? ""))];
+        [
+            .. ContextsByName
+                .OrderBy(each => each.Key, StringComparer.Ordinal)
+                .Select(each => (each.Key, each.Value?[EndpointKey]?.ToString() ?? "")),
+        ];
 
     /// <summary>Null if no context is selected.</summary>
     public string? CurrentName => root[CurrentKey]?.ToString();
@@ -40,12 +45,17 @@ this.root = root;
     /// <exception cref="Failure">The file cannot be read or is corrupt.</exception>
     public static ContextFile? Find(Terminal terminal)
     {
-        if (FindConfigDirectory(terminal) is not { } folder) return null;
+        if (FindConfigDirectory(terminal) is not { } folder)
+            return null;
         var path = System.IO.Path.Combine(folder, "dcron", "contexts.json");
-        if (!File.Exists(path)) return new ContextFile(path, []);
+        if (!File.Exists(path))
+            return new ContextFile(path, []);
         try
         {
-            return new ContextFile(path, JsonNode.Parse(InputFile.ReadText(path, terminal)) as JsonObject ?? throw new JsonException());
+            return new ContextFile(
+                path,
+                JsonNode.Parse(InputFile.ReadText(path, terminal)) as JsonObject ?? throw new JsonException()
+            );
         }
         catch (JsonException)
         {
@@ -59,8 +69,11 @@ this.root = root;
     /// <summary>The context's URLs in the order in which they are tried. Empty if the context does not exist.</summary>
     public IReadOnlyList<string> GetEndpoints(string name)
     {
-        if (FindEndpoint(name) is not { } first) return [];
-        List<string> all = ContextsByName[name]![EndpointsKey] is JsonArray list ? [.. list.Select(url => url?.ToString() ?? "")] : [];
+        if (FindEndpoint(name) is not { } first)
+            return [];
+        List<string> all = ContextsByName[name]![EndpointsKey] is JsonArray list
+            ? [.. list.Select(url => url?.ToString() ?? "")]
+            : [];
         // An older dcron updates only the first URL, possibly to another cluster's. The list is then stale.
         return all.FirstOrDefault() == first ? all : [first];
     }
@@ -71,11 +84,15 @@ this.root = root;
     /// <param name="token">If null, the existing token is kept.</param>
     public void Set(string name, IReadOnlyList<string> endpoints, string? token)
     {
-        if (ContextsByName[name] is not JsonObject context) ContextsByName[name] = context = [];
+        if (ContextsByName[name] is not JsonObject context)
+            ContextsByName[name] = context = [];
         context[EndpointKey] = endpoints[0];
-        if (endpoints.Count > 1) context[EndpointsKey] = new JsonArray([.. endpoints.Select(url => JsonValue.Create(url))]);
-        else context.Remove(EndpointsKey);
-        if (token is not null) context[TokenKey] = token;
+        if (endpoints.Count > 1)
+            context[EndpointsKey] = new JsonArray([.. endpoints.Select(url => JsonValue.Create(url))]);
+        else
+            context.Remove(EndpointsKey);
+        if (token is not null)
+            context[TokenKey] = token;
     }
 
     public void Use(string name) => root[CurrentKey] = name;
@@ -83,7 +100,8 @@ this.root = root;
     public void Remove(string name)
     {
         ContextsByName.Remove(name);
-        if (CurrentName == name) root.Remove(CurrentKey);
+        if (CurrentName == name)
+            root.Remove(CurrentKey);
     }
 
     /// <summary>Replaces the file atomically.</summary>
@@ -96,8 +114,10 @@ this.root = root;
             var tempPath = Path + ".new";
             File.Delete(tempPath);
             var how = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-            if (!OperatingSystem.IsWindows()) how.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            using (var file = new StreamWriter(tempPath, how)) file.WriteLine(root.ToJsonString(Indented));
+            if (!OperatingSystem.IsWindows())
+                how.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+            using (var file = new StreamWriter(tempPath, how))
+                file.WriteLine(root.ToJsonString(Indented));
             File.Move(tempPath, Path, overwrite: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -108,8 +128,10 @@ this.root = root;
 
     private static string? FindConfigDirectory(Terminal terminal)
     {
-        if (OperatingSystem.IsWindows()) return terminal.Variable("APPDATA");
-        if (terminal.Variable("XDG_CONFIG_HOME") is { Length: > 0 } folder) return folder;
+        if (OperatingSystem.IsWindows())
+            return terminal.Variable("APPDATA");
+        if (terminal.Variable("XDG_CONFIG_HOME") is { Length: > 0 } folder)
+            return folder;
         return terminal.Variable("HOME") is { Length: > 0 } home ? System.IO.Path.Combine(home, ".config") : null;
     }
 }

@@ -5,9 +5,11 @@ namespace Dcron.Cli.Crontabs;
 
 internal static class CrontabCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Create(
-        "crontab",
-        "Imports and exports crontab files.",
-        CrontabImportVerb.Build(options),
-        CrontabExportVerb.Build(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create(
+            "crontab",
+            "Imports and exports crontab files.",
+            CrontabImportVerb.Build(options),
+            CrontabExportVerb.Build(options)
+        );
 }

@@ -33,43 +33,71 @@ internal sealed class CrontabFile(string name, string? source)
 
     public int BadLineCount => Errors.Select(error => error.Line).Distinct().Count();
 
-    public IEnumerable<string> WarningMessages => Notes.Where(note => note.Severity == CrontabSeverity.Warning).Select(FormatNote);
+    public IEnumerable<string> WarningMessages =>
+        Notes.Where(note => note.Severity == CrontabSeverity.Warning).Select(FormatNote);
 
     private IEnumerable<CrontabNote> Errors => Notes.Where(note => note.Severity == CrontabSeverity.Error);
 
-    /// <param name="linesByName">The lines of the files read so far, by job name. This file's lines are added to it.</param>
+    /// <param name="linesByName">The lines of the files read so far, by job name. This file's lines are added to
+    /// it.</param>
     /// <param name="place">Formats a line's location for messages.</param>
     /// <exception cref="Failure">An option is invalid.</exception>
     public void Read(
-        string text, CrontabOptions options, ImmutableSortedDictionary<string, string> tags, Dictionary<JobId, ImportLine> linesByName, Func<int, string> place)
+        string text,
+        CrontabOptions options,
+        ImmutableSortedDictionary<string, string> tags,
+        Dictionary<JobId, ImportLine> linesByName,
+        Func<int, string> place
+    )
     {
         var crontab = Parse(text, options);
         Format = crontab.Format;
         notes.AddRange(crontab.Notes);
         foreach (var job in crontab.Jobs)
         {
-            var parsed = job with { Definition = job.Definition with { Target = job.Definition.Target with { Tags = tags } } };
+            var parsed = job with
+            {
+                Definition = job.Definition with { Target = job.Definition.Target with { Tags = tags } },
+            };
             var created = CrontabMerge.Apply(parsed, existing: null, source);
-            var line = new ImportLine(this, parsed, created, new JobPut(created.Name, JobDocument.ToJson(created), place(job.Line)));
+            var line = new ImportLine(
+                this,
+                parsed,
+                created,
+                new JobPut(created.Name, JobDocument.ToJson(created), place(job.Line))
+            );
             // Validate as strictly as the server, so that bad lines are reported before anything is sent.
             if (!JobDocument.TryRead(JsonElement.Parse(line.Put.Json), null, out _, out var problems))
-                notes.AddRange(problems.Select(problem => new CrontabNote(job.Line, CrontabSeverity.Error, problem.ToString(), "")));
+                notes.AddRange(
+                    problems.Select(problem => new CrontabNote(job.Line, CrontabSeverity.Error, problem.ToString(), ""))
+                );
             else if (linesByName.TryAdd(created.Name, line))
                 lines.Add(line);
             else
-                notes.Add(new CrontabNote(job.Line, CrontabSeverity.Error, DuplicateNameMessage(linesByName[created.Name].Put), ""));
+                notes.Add(
+                    new CrontabNote(
+                        job.Line,
+                        CrontabSeverity.Error,
+                        DuplicateNameMessage(linesByName[created.Name].Put),
+                        ""
+                    )
+                );
         }
     }
 
     public IEnumerable<string> GetErrorMessages()
     {
         var errors = Errors.ToList();
-        foreach (var error in errors.Take(MaxErrors)) yield return FormatNote(error);
-        if (errors.Count > MaxErrors) yield return $"and {errors.Count - MaxErrors} more; is this a crontab?";
-        if (Format == CrontabFormat.Unclear) yield return "Use --system if each line has a user name before its command, or --system=false if none does.";
+        foreach (var error in errors.Take(MaxErrors))
+            yield return FormatNote(error);
+        if (errors.Count > MaxErrors)
+            yield return $"and {errors.Count - MaxErrors} more; is this a crontab?";
+        if (Format == CrontabFormat.Unclear)
+            yield return "Use --system if each line has a user name before its command, or --system=false if none does.";
     }
 
-    // Adding a number, as for a repeated line in one file, would make the name depend on which files are imported together.
+    // Adding a number, as for a repeated line in one file, would make the name depend on which files are imported
+    // together.
     private static string DuplicateNameMessage(JobPut first) =>
         $"the job name {first.Name} is already used by {first.Place}; remove one of the lines, or put '# dcron: name=NAME' with another name above it";
 
@@ -86,7 +114,8 @@ internal sealed class CrontabFile(string name, string? source)
         }
     }
 
-    private static string FormatNote(CrontabNote note) => $"line {note.Line}: {note.Message}{(note.Text.Length > 0 ? ": " : "")}{ToExcerpt(note.Text)}";
+    private static string FormatNote(CrontabNote note) =>
+        $"line {note.Line}: {note.Message}{(note.Text.Length > 0 ? ": " : "")}{ToExcerpt(note.Text)}";
 
     private static string ToExcerpt(string text)
     {

@@ -12,23 +12,57 @@ internal sealed class CrontabImportVerb
 {
     private readonly Argument<string[]> files = new("FILE")
     {
-        Description = "Crontab files, directories such as /etc/cron.d, or '-' for standard input.", Arity = ArgumentArity.OneOrMore,
+        Description = "Crontab files, directories such as /etc/cron.d, or '-' for standard input.",
+        Arity = ArgumentArity.OneOrMore,
     };
 
     private readonly Option<bool?> system = new("--system")
     {
-        Description = "Each line has a user field, as in /etc/crontab and /etc/cron.d. Use --system=false for a user crontab. Default: auto-detect.",
+        Description =
+            "Each line has a user field, as in /etc/crontab and /etc/cron.d. Use --system=false for a user crontab. Default: auto-detect.",
     };
 
-    private readonly Option<string> prefix = new("--prefix") { Description = "Prefix for the job names.", HelpName = "TEXT", DefaultValueFactory = _ => "" };
-    private readonly Option<string?> zone = StringOption("--timezone", "ZONE", "IANA time zone for lines without CRON_TZ. Default for new jobs: the local zone.");
-    private readonly Option<string?> user = StringOption("--user", "NAME", "User to run as. Default: the node's user. Not valid with --system.");
-    private readonly Option<string[]> tags = PairOptions.Create("--tag", "Run only on nodes with this tag. Replaces the target tags of existing jobs.");
-    private readonly Option<string?> source = StringOption("--source", "NAME", "Name that identifies this crontab for --prune. Default: host name and absolute path.");
-    private readonly Option<bool> prune = new("--prune") { Description = "Move jobs to the trash if this crontab created them and their lines are gone." };
-    private readonly Option<bool> adopt = new("--adopt") { Description = "Make this crontab the source of its lines' existing jobs, so it can prune them." };
-    private readonly Option<bool> dryRun = new("--dry-run") { Description = "Show what would be imported. Contacts the server only with --prune." };
-    private readonly Option<bool> keepGoing = new("--keep-going") { Description = "Import the valid lines even if other lines or files have errors." };
+    private readonly Option<string> prefix = new("--prefix")
+    {
+        Description = "Prefix for the job names.",
+        HelpName = "TEXT",
+        DefaultValueFactory = _ => "",
+    };
+    private readonly Option<string?> zone = StringOption(
+        "--timezone",
+        "ZONE",
+        "IANA time zone for lines without CRON_TZ. Default for new jobs: the local zone."
+    );
+    private readonly Option<string?> user = StringOption(
+        "--user",
+        "NAME",
+        "User to run as. Default: the node's user. Not valid with --system."
+    );
+    private readonly Option<string[]> tags = PairOptions.Create(
+        "--tag",
+        "Run only on nodes with this tag. Replaces the target tags of existing jobs."
+    );
+    private readonly Option<string?> source = StringOption(
+        "--source",
+        "NAME",
+        "Name that identifies this crontab for --prune. Default: host name and absolute path."
+    );
+    private readonly Option<bool> prune = new("--prune")
+    {
+        Description = "Move jobs to the trash if this crontab created them and their lines are gone.",
+    };
+    private readonly Option<bool> adopt = new("--adopt")
+    {
+        Description = "Make this crontab the source of its lines' existing jobs, so it can prune them.",
+    };
+    private readonly Option<bool> dryRun = new("--dry-run")
+    {
+        Description = "Show what would be imported. Contacts the server only with --prune.",
+    };
+    private readonly Option<bool> keepGoing = new("--keep-going")
+    {
+        Description = "Import the valid lines even if other lines or files have errors.",
+    };
     private readonly Confirmation consent = new();
 
     public static Verb Build(GlobalOptions options)
@@ -39,9 +73,20 @@ internal sealed class CrontabImportVerb
             "Creates or updates a job for each line of a crontab. Existing jobs keep the fields that the file does not set.",
             "dcron crontab import --system /etc/crontab /etc/cron.d --dry-run",
             options,
-            verb.RunAsync)
+            verb.RunAsync
+        )
         {
-            verb.files, verb.system, verb.prefix, verb.zone, verb.user, verb.tags, verb.source, verb.prune, verb.adopt, verb.dryRun, verb.keepGoing,
+            verb.files,
+            verb.system,
+            verb.prefix,
+            verb.zone,
+            verb.user,
+            verb.tags,
+            verb.source,
+            verb.prune,
+            verb.adopt,
+            verb.dryRun,
+            verb.keepGoing,
             verb.consent.Option,
         };
     }
@@ -49,63 +94,92 @@ internal sealed class CrontabImportVerb
     private async Task RunAsync(ParseResult parsed, Session session, CancellationToken cancel)
     {
         var terminal = session.Terminal;
-var isDry = parsed.GetValue(dryRun);
-var prunes = parsed.GetValue(prune);
+        var isDry = parsed.GetValue(dryRun);
+        var prunes = parsed.GetValue(prune);
         var crontabs = Read(parsed, terminal);
-        var importer = new Lazy<CrontabImporter>(() => new CrontabImporter(session.Api, crontabs, parsed.GetValue(adopt)));
-        if ((!isDry || prunes) && crontabs.Lines.Any(line => line.Parsed.FormerName is not null)) await importer.Value.KeepFormerNamesAsync(cancel);
-        if (isDry) ImportReport.PrintPlan(session, crontabs, prunes ? await importer.Value.FindOrphansAsync(cancel) : null);
+        var importer = new Lazy<CrontabImporter>(() =>
+            new CrontabImporter(session.Api, crontabs, parsed.GetValue(adopt))
+        );
+        if ((!isDry || prunes) && crontabs.Lines.Any(line => line.Parsed.FormerName is not null))
+            await importer.Value.KeepFormerNamesAsync(cancel);
+        if (isDry)
+            ImportReport.PrintPlan(session, crontabs, prunes ? await importer.Value.FindOrphansAsync(cancel) : null);
         crontabs.PrintWarnings();
-        if (!parsed.GetValue(keepGoing)) crontabs.ThrowIfErrors();
+        if (!parsed.GetValue(keepGoing))
+            crontabs.ThrowIfErrors();
         crontabs.PrintErrors();
-        if (!prunes || crontabs.HasErrors) crontabs.ThrowIfEmpty();
-        if (prunes && crontabs.HasErrors) terminal.PrintNote("Nothing is pruned, because a line or file with an error may belong to an existing job.");
-        if (isDry || await ImportAsync(parsed, session, crontabs, importer.Value, cancel)) PrintRunAsNotice(parsed, terminal, crontabs);
+        if (!prunes || crontabs.HasErrors)
+            crontabs.ThrowIfEmpty();
+        if (prunes && crontabs.HasErrors)
+            terminal.PrintNote(
+                "Nothing is pruned, because a line or file with an error may belong to an existing job."
+            );
+        if (isDry || await ImportAsync(parsed, session, crontabs, importer.Value, cancel))
+            PrintRunAsNotice(parsed, terminal, crontabs);
     }
 
     private CrontabSet Read(ParseResult parsed, Terminal terminal)
     {
         var paths = parsed.GetRequiredValue(files);
-var name = parsed.GetValue(source);
+        var name = parsed.GetValue(source);
         if (parsed.GetValue(system) == true && parsed.GetValue(user) is not null)
             throw Failure.UsageError("--user cannot be used with --system, because each line specifies its own user.");
-        if (name is not null && paths.Length > 1) throw Failure.UsageError("--source names one file or directory. Import the others separately.");
+        if (name is not null && paths.Length > 1)
+            throw Failure.UsageError("--source names one file or directory. Import the others separately.");
         if (name is not null && (string.IsNullOrWhiteSpace(name) || name.StartsWith('-')))
             throw Failure.UsageError($"--source requires a name, such as billing-app, but got '{name}'.");
 
         var target = ImmutableSortedDictionary.CreateBuilder<string, string>();
         foreach (var (tag, value) in PairOptions.Read(parsed, tags))
-            if (!target.TryAdd(tag, value)) throw Failure.UsageError($"{tags.Name} sets '{tag}' more than once.");
+            if (!target.TryAdd(tag, value))
+                throw Failure.UsageError($"{tags.Name} sets '{tag}' more than once.");
         var how = new CrontabOptions(
-            parsed.GetValue(system), parsed.GetValue(prefix)!, parsed.GetValue(zone), parsed.GetValue(user),
-            MachineZone: parsed.GetValue(zone) is null ? LocalZone.Find(terminal) : null);
+            parsed.GetValue(system),
+            parsed.GetValue(prefix)!,
+            parsed.GetValue(zone),
+            parsed.GetValue(user),
+            MachineZone: parsed.GetValue(zone) is null ? LocalZone.Find(terminal) : null
+        );
         var crontabs = new CrontabSet(how, target.ToImmutable(), terminal);
         crontabs.Read(paths, name, sourceNeededBy: Array.Find([prune, adopt], option => parsed.GetValue(option))?.Name);
         return crontabs;
     }
 
     /// <returns>True if any job was created.</returns>
-    private async Task<bool> ImportAsync(ParseResult parsed, Session session, CrontabSet crontabs, CrontabImporter importer, CancellationToken cancel)
+    private async Task<bool> ImportAsync(
+        ParseResult parsed,
+        Session session,
+        CrontabSet crontabs,
+        CrontabImporter importer,
+        CancellationToken cancel
+    )
     {
         var terminal = session.Terminal;
-var prunes = parsed.GetValue(prune);
+        var prunes = parsed.GetValue(prune);
         var orphans = await importer.FindOrphansAsync(cancel);
         // Scripts always need --yes, so that they do not first fail on the day a line is removed.
         if (prunes && (orphans.Count > 0 || !terminal.CanPrompt))
-            consent.Confirm(parsed, terminal, $"Delete the jobs whose lines are gone ({(orphans.Count > 0 ? ImportReport.FormatNames(orphans) : "none")})?", named: false);
+            consent.Confirm(
+                parsed,
+                terminal,
+                $"Delete the jobs whose lines are gone ({(orphans.Count > 0 ? ImportReport.FormatNames(orphans) : "none")})?",
+                named: false
+            );
 
         var results = await PutAllAsync(terminal, crontabs, importer, cancel);
         var isComplete = results.All(result => result.Refusal is null);
         var deleted = new List<JobId>();
-var unreached = results.SelectMany(result => result.Unreached).ToList();
+        var unreached = results.SelectMany(result => result.Unreached).ToList();
         try
         {
             foreach (var orphan in orphans.Where(_ => prunes && isComplete))
             {
-                if (await importer.PruneAsync(orphan, cancel) is not { } answer) continue;
+                if (await importer.PruneAsync(orphan, cancel) is not { } answer)
+                    continue;
                 deleted.Add(orphan);
                 unreached.AddRange(answer.Unreached);
-                foreach (var warning in answer.Warnings) terminal.PrintNote(warning);
+                foreach (var warning in answer.Warnings)
+                    terminal.PrintNote(warning);
             }
         }
         finally
@@ -114,12 +188,18 @@ var unreached = results.SelectMany(result => result.Unreached).ToList();
         }
 
         var created = results.Any(result => result.Change == "created");
-        if (created) terminal.PrintNote("If this crontab is still installed, remove the imported lines from it, or cron will run them too.");
+        if (created)
+            terminal.PrintNote(
+                "If this crontab is still installed, remove the imported lines from it, or cron will run them too."
+            );
         if (orphans.Count > 0 && !(prunes && isComplete))
         {
-            var remedy = prunes ? "Nothing was pruned, because a job was rejected."
+            var remedy = prunes
+                ? "Nothing was pruned, because a job was rejected."
                 : "Use --prune to move them to the trash, unless you removed the lines only to stop cron from running them.";
-            terminal.PrintNote($"These jobs still exist, but their lines were removed or changed: {ImportReport.FormatNames(orphans)}. {remedy}");
+            terminal.PrintNote(
+                $"These jobs still exist, but their lines were removed or changed: {ImportReport.FormatNames(orphans)}. {remedy}"
+            );
         }
 
         ImportReport.WarnOfUnownedJobs(terminal, importer.NotOwned);
@@ -131,27 +211,46 @@ var unreached = results.SelectMany(result => result.Unreached).ToList();
     // The run-as user matters, because it determines what a command can read and destroy.
     private void PrintRunAsNotice(ParseResult parsed, Terminal terminal, CrontabSet crontabs)
     {
-        foreach (var group in crontabs.Files.Where(file => file.Lines.Count > 0).GroupBy(file => file.Format == CrontabFormat.System))
+        foreach (
+            var group in crontabs
+                .Files.Where(file => file.Lines.Count > 0)
+                .GroupBy(file => file.Format == CrontabFormat.System)
+        )
         {
-            var subject = crontabs.IsMultiFile ? $"{ImportReport.FormatNames([.. group.Select(file => file.Name)])}: " : "";
+            var subject = crontabs.IsMultiFile
+                ? $"{ImportReport.FormatNames([.. group.Select(file => file.Name)])}: "
+                : "";
             if (group.Key && parsed.GetValue(system) is null)
-                terminal.PrintNote($"{subject}Read as a system crontab: each command runs as the user specified on its line.");
+                terminal.PrintNote(
+                    $"{subject}Read as a system crontab: each command runs as the user specified on its line."
+                );
             else if (!group.Key && parsed.GetValue(user) is null)
                 terminal.PrintNote(
-                    $"{subject}The commands run as the executor node's user, in that user's home directory. Use --user NAME to run them as another user.");
+                    $"{subject}The commands run as the executor node's user, in that user's home directory. Use --user NAME to run them as another user."
+                );
         }
     }
 
-    private static Task<IReadOnlyList<JobPuts.Result>> PutAllAsync(Terminal terminal, CrontabSet crontabs, CrontabImporter importer, CancellationToken cancel)
+    private static Task<IReadOnlyList<JobPuts.Result>> PutAllAsync(
+        Terminal terminal,
+        CrontabSet crontabs,
+        CrontabImporter importer,
+        CancellationToken cancel
+    )
     {
-        if (!terminal.ErrorIsTerminal || crontabs.ByName.Count == 0) return importer.PutAllAsync(onEach: null, cancel);
+        if (!terminal.ErrorIsTerminal || crontabs.ByName.Count == 0)
+            return importer.PutAllAsync(onEach: null, cancel);
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(terminal.Error) });
-        return console.Progress().AutoClear(true).StartAsync(progress =>
-        {
-            var task = progress.AddTask("Importing", maxValue: crontabs.ByName.Count);
-            return importer.PutAllAsync(() => task.Increment(1), cancel);
-        });
+        return console
+            .Progress()
+            .AutoClear(true)
+            .StartAsync(progress =>
+            {
+                var task = progress.AddTask("Importing", maxValue: crontabs.ByName.Count);
+                return importer.PutAllAsync(() => task.Increment(1), cancel);
+            });
     }
 
-    private static Option<string?> StringOption(string name, string help, string text) => new(name) { Description = text, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string text) =>
+        new(name) { Description = text, HelpName = help };
 }

@@ -5,7 +5,10 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Crontabs;
 
-/// <summary>Sends the requests of one import. Each job is read, merged and written with optimistic concurrency. The bulk API is unsuitable: it replaces whole definitions, and its pruning takes over the label <c>owner</c>.</summary>
+/// <summary>
+/// Sends the requests of one import. Each job is read, merged and written with optimistic concurrency. The bulk API is
+/// unsuitable: it replaces whole definitions, and its pruning takes over the label <c>owner</c>.
+/// </summary>
 /// <param name="adopt">Overwrite the source of existing jobs with that of their file.</param>
 internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, bool adopt)
 {
@@ -21,14 +24,23 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     /// <summary>Imported jobs that this import cannot prune, with their own source if they have one.</summary>
     public IReadOnlyDictionary<JobId, string?> NotOwned => notOwned;
 
-    /// <summary>Keeps the job names that release 0.2.0 generated, so that those jobs are updated rather than duplicated.</summary>
+    /// <summary>
+    /// Keeps the job names that release 0.2.0 generated, so that those jobs are updated rather than duplicated.
+    /// </summary>
     public async Task KeepFormerNamesAsync(CancellationToken cancel)
     {
         var existing = new HashSet<JobId>();
-        foreach (var some in crontabs.Lines.Select(line => line.Parsed.FormerName).OfType<JobId>().Chunk(ApiConnection.Parallelism))
-            foreach (var (name, job) in some.Zip(await Task.WhenAll(some.Select(name => FindAsync(name, cancel)))))
-                if (job is not null) existing.Add(name);
-        if (existing.Count > 0) crontabs.KeepNames(existing);
+        foreach (
+            var some in crontabs
+                .Lines.Select(line => line.Parsed.FormerName)
+                .OfType<JobId>()
+                .Chunk(ApiConnection.Parallelism)
+        )
+        foreach (var (name, job) in some.Zip(await Task.WhenAll(some.Select(name => FindAsync(name, cancel)))))
+            if (job is not null)
+                existing.Add(name);
+        if (existing.Count > 0)
+            crontabs.KeepNames(existing);
     }
 
     /// <summary>Finds the jobs that these crontabs created and no longer have a line for.</summary>
@@ -37,11 +49,18 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     {
         var orphans = new SortedSet<JobId>();
         // An invalid line or an unreadable file could belong to any job.
-        if (crontabs.HasErrors) return [];
+        if (crontabs.HasErrors)
+            return [];
         foreach (var location in crontabs.Sources.Select(source => source.Location).Distinct())
         {
-            await foreach (var job in api.ListJobsAsync(new JobFilter(Search: $"{ImportRecord.SourceLabel}={location}"), cancel: cancel))
-                if (TryReadDefinition(job, out _) is { } definition && IsOrphan(definition)) orphans.Add(definition.Name);
+            await foreach (
+                var job in api.ListJobsAsync(
+                    new JobFilter(Search: $"{ImportRecord.SourceLabel}={location}"),
+                    cancel: cancel
+                )
+            )
+                if (TryReadDefinition(job, out _) is { } definition && IsOrphan(definition))
+                    orphans.Add(definition.Name);
         }
 
         return [.. orphans];
@@ -53,10 +72,16 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         if (crontabs.ByName.Count >= ListAllThreshold)
         {
             existingNames = [];
-            await foreach (var job in api.ListJobsAsync(cancel: cancel)) existingNames.Add(job.Value.Name);
+            await foreach (var job in api.ListJobsAsync(cancel: cancel))
+                existingNames.Add(job.Value.Name);
         }
 
-        return await JobPuts.SendAsync([.. crontabs.Lines.Select(line => line.Put)], (put, stop) => PutAsync(crontabs.ByName[put.Name], stop), cancel, onEach);
+        return await JobPuts.SendAsync(
+            [.. crontabs.Lines.Select(line => line.Put)],
+            (put, stop) => PutAsync(crontabs.ByName[put.Name], stop),
+            cancel,
+            onEach
+        );
     }
 
     /// <returns>Null if the job is already deleted or no longer belongs to these crontabs.</returns>
@@ -64,7 +89,12 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     {
         for (var attempt = 1; ; attempt++)
         {
-            if (await FindAsync(name, cancel) is not { } job || TryReadDefinition(job, out _) is not { } definition || !IsOrphan(definition)) return null;
+            if (
+                await FindAsync(name, cancel) is not { } job
+                || TryReadDefinition(job, out _) is not { } definition
+                || !IsOrphan(definition)
+            )
+                return null;
             try
             {
                 return (await api.DeleteJobIfMatchAsync(name.Value, job.ETag ?? "", cancel)).Value;
@@ -79,15 +109,23 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     private async Task<Response<JobResponse>> PutAsync(ImportLine line, CancellationToken cancel)
     {
         var name = line.Put.Name;
-var source = line.File.Source;
-        var parsed = line.Parsed with { Definition = line.Parsed.Definition with { Labels = line.Parsed.Definition.Labels.SetItems(callerLabels) } };
+        var source = line.File.Source;
+        var parsed = line.Parsed with
+        {
+            Definition = line.Parsed.Definition with { Labels = line.Parsed.Definition.Labels.SetItems(callerLabels) },
+        };
         for (var attempt = 1; ; attempt++)
         {
-            var present = attempt == 1 && existingNames?.Contains(name.Value) == false ? null : await FindAsync(name, cancel);
+            var present =
+                attempt == 1 && existingNames?.Contains(name.Value) == false ? null : await FindAsync(name, cancel);
             try
             {
-                if (present is not null) return await UpdateAsync(parsed, source, present, cancel);
-                var document = callerLabels.Count == 0 ? line.Put.Json : JobDocument.ToJson(CrontabMerge.Apply(parsed, existing: null, source));
+                if (present is not null)
+                    return await UpdateAsync(parsed, source, present, cancel);
+                var document =
+                    callerLabels.Count == 0
+                        ? line.Put.Json
+                        : JobDocument.ToJson(CrontabMerge.Apply(parsed, existing: null, source));
                 return await api.CreateJobAsync(name.Value, document, cancel);
             }
             catch (Failure failure) when (IsConflict(failure) && attempt < MaxAttempts)
@@ -97,10 +135,18 @@ var source = line.File.Source;
         }
     }
 
-    private async Task<Response<JobResponse>> UpdateAsync(CrontabJob line, string? source, Response<JobResponse> present, CancellationToken cancel)
+    private async Task<Response<JobResponse>> UpdateAsync(
+        CrontabJob line,
+        string? source,
+        Response<JobResponse> present,
+        CancellationToken cancel
+    )
     {
         var existing = TryReadDefinition(present, out var problems)
-            ?? throw Failure.Refused($"the existing job has fields that this dcron cannot read and would lose: {string.Join("; ", problems)}", []);
+            ?? throw Failure.Refused(
+                $"the existing job has fields that this dcron cannot read and would lose: {string.Join("; ", problems)}",
+                []
+            );
         var owner = ImportRecord.FindSource(existing);
         var isOwn = adopt || crontabs.Covers(owner);
         var merged = CrontabMerge.Apply(line, existing, isOwn ? source : null);
@@ -108,22 +154,30 @@ var source = line.File.Source;
         if (!isOwn && (owner is not null || !existing.Target.Tags.IsEmpty) && !merged.Target.Equals(existing.Target))
         {
             throw Failure.Refused(
-                $"--tag would change the target of a job from {owner ?? "an unknown source"}. Use --prefix for a separate job, or --adopt to take it over", []);
+                $"--tag would change the target of a job from {owner ?? "an unknown source"}. Use --prefix for a separate job, or --adopt to take it over",
+                []
+            );
         }
 
         var answer = await api.PutJobAsync(existing.Name.Value, JobDocument.ToJson(merged), present.ETag ?? "", cancel);
-        if (!isOwn && source is not null) notOwned[existing.Name] = owner;
+        if (!isOwn && source is not null)
+            notOwned[existing.Name] = owner;
         return answer;
     }
 
-    private bool IsOrphan(JobDefinition job) => job.Crontab is null && crontabs.Covers(ImportRecord.FindSource(job)) && !crontabs.ByName.ContainsKey(job.Name);
+    private bool IsOrphan(JobDefinition job) =>
+        job.Crontab is null && crontabs.Covers(ImportRecord.FindSource(job)) && !crontabs.ByName.ContainsKey(job.Name);
 
     /// <summary>Null if this client cannot parse the document, for example because the server is newer.</summary>
     private static JobDefinition? TryReadDefinition(Response<JobResponse> job, out IReadOnlyList<Problem> problems)
     {
-        if (!JobDocument.TryRead(JobShow.ExtractDocument(job.Json), null, out var definition, out problems)) return null;
+        if (!JobDocument.TryRead(JobShow.ExtractDocument(job.Json), null, out var definition, out problems))
+            return null;
         return ImportRecord.IsMasked(definition)
-            ? throw Failure.Refused($"Job '{definition.Name}' has values that are masked for this token. An import requires the editor role.", [])
+            ? throw Failure.Refused(
+                $"Job '{definition.Name}' has values that are masked for this token. An import requires the editor role.",
+                []
+            )
             : definition;
     }
 

@@ -5,10 +5,21 @@ using Dcron.Cli.Primitives;
 namespace Dcron.Cli.Crontabs;
 
 /// <summary>All crontabs of one import, including the files in its directories.</summary>
-internal sealed class CrontabSet(CrontabOptions baseOptions, ImmutableSortedDictionary<string, string> tags, Terminal terminal)
+internal sealed class CrontabSet(
+    CrontabOptions baseOptions,
+    ImmutableSortedDictionary<string, string> tags,
+    Terminal terminal
+)
 {
     // Directories of per-user crontabs, where only the file name identifies the user.
-    private static readonly string[] SpoolDirectories = ["/spool/cron", "/spool/cron/crontabs", "/spool/cron/tabs", "/var/cron/tabs", "/etc/crontabs"];
+    private static readonly string[] SpoolDirectories =
+    [
+        "/spool/cron",
+        "/spool/cron/crontabs",
+        "/spool/cron/tabs",
+        "/var/cron/tabs",
+        "/etc/crontabs",
+    ];
 
     private readonly List<CrontabFile> files = [];
     private readonly List<CrontabSource> sources = [];
@@ -51,14 +62,20 @@ internal sealed class CrontabSet(CrontabOptions baseOptions, ImmutableSortedDict
         title = paths.Count == 1 ? InputFile.DisplayName(paths[0]) : "The input";
         foreach (var path in paths)
         {
-            if (path.Length == 0) throw Failure.UsageError("The file name is empty.");
+            if (path.Length == 0)
+                throw Failure.UsageError("The file name is empty.");
             var isDirectory = Directory.Exists(path);
             var source = CrontabSource.FromPath(path, isDirectory, sourceName, baseOptions, terminal);
-            if (source is not null) sources.Add(source);
+            if (source is not null)
+                sources.Add(source);
             else if (sourceNeededBy is not null)
-                throw Failure.UsageError($"{sourceNeededBy} requires --source NAME for {InputFile.DisplayName(path)}, to identify the jobs of this crontab.");
-            if (isDirectory) ReadDirectory(path, source);
-            else ReadFile(path, source, baseOptions, () => InputFile.ReadText(path, terminal));
+                throw Failure.UsageError(
+                    $"{sourceNeededBy} requires --source NAME for {InputFile.DisplayName(path)}, to identify the jobs of this crontab."
+                );
+            if (isDirectory)
+                ReadDirectory(path, source);
+            else
+                ReadFile(path, source, baseOptions, () => InputFile.ReadText(path, terminal));
         }
     }
 
@@ -67,43 +84,61 @@ internal sealed class CrontabSet(CrontabOptions baseOptions, ImmutableSortedDict
     {
         files.Clear();
         byName.Clear();
-        foreach (var (name, source, text, options) in inputs) Parse(name, source, text, options with { JobExists = existing.Contains });
+        foreach (var (name, source, text, options) in inputs)
+            Parse(name, source, text, options with { JobExists = existing.Contains });
     }
 
     /// <exception cref="Failure">There are bad lines or unreadable files; each is listed.</exception>
     public void ThrowIfErrors()
     {
-        if (!HasErrors) return;
+        if (!HasErrors)
+            return;
         var bad = files.Sum(file => file.BadLineCount);
-        var counts = new[] { FormatCount(bad, "line", "cannot be imported"), FormatCount(unreadable.Count, "file", "cannot be read") }.OfType<string>();
+        var counts = new[]
+        {
+            FormatCount(bad, "line", "cannot be imported"),
+            FormatCount(unreadable.Count, "file", "cannot be read"),
+        }.OfType<string>();
         var hint = byName.Count > 0 ? " Use --keep-going to import the valid lines." : "";
-        var errors = files.SelectMany(file => file.GetErrorMessages().Select(error => IsMultiFile ? $"{file.Name}: {error}" : error));
+        var errors = files.SelectMany(file =>
+            file.GetErrorMessages().Select(error => IsMultiFile ? $"{file.Name}: {error}" : error)
+        );
         var subject = IsMultiFile ? "" : $"{title}: ";
-        throw Failure.UsageError($"{subject}{string.Join(" and ", counts)}. No jobs were imported.{hint}", [.. unreadable, .. errors]);
+        throw Failure.UsageError(
+            $"{subject}{string.Join(" and ", counts)}. No jobs were imported.{hint}",
+            [.. unreadable, .. errors]
+        );
 
-        static string? FormatCount(int count, string noun, string text) => count == 0 ? null : $"{count} {noun}{(count == 1 ? "" : "s")} {text}";
+        static string? FormatCount(int count, string noun, string text) =>
+            count == 0 ? null : $"{count} {noun}{(count == 1 ? "" : "s")} {text}";
     }
 
     /// <exception cref="Failure">The crontabs contain no jobs.</exception>
     public void ThrowIfEmpty()
     {
-        if (byName.Count > 0) return;
-        var hint = sources.Count > 0 && !HasErrors ? " --prune would delete the jobs that were imported from it before." : "";
+        if (byName.Count > 0)
+            return;
+        var hint =
+            sources.Count > 0 && !HasErrors ? " --prune would delete the jobs that were imported from it before." : "";
         throw Failure.UsageError($"{title} contains no jobs to import.{hint}");
     }
 
     public void PrintWarnings()
     {
-        foreach (var (file, reason) in skipped) terminal.PrintNote($"{file}: skipped: {reason}");
+        foreach (var (file, reason) in skipped)
+            terminal.PrintNote($"{file}: skipped: {reason}");
         foreach (var file in files)
-            foreach (var warning in file.WarningMessages) terminal.PrintNote($"{file.Name}: {warning}");
+        foreach (var warning in file.WarningMessages)
+            terminal.PrintNote($"{file.Name}: {warning}");
     }
 
     public void PrintErrors()
     {
-        foreach (var message in unreadable) terminal.PrintNote($"Not imported: {message}");
+        foreach (var message in unreadable)
+            terminal.PrintNote($"Not imported: {message}");
         foreach (var file in files)
-            foreach (var error in file.GetErrorMessages()) terminal.PrintNote($"{file.Name}: not imported: {error}");
+        foreach (var error in file.GetErrorMessages())
+            terminal.PrintNote($"{file.Name}: not imported: {error}");
     }
 
     private void ReadDirectory(string path, CrontabSource? source)
@@ -119,24 +154,39 @@ internal sealed class CrontabSet(CrontabOptions baseOptions, ImmutableSortedDict
             return;
         }
 
-        // Assume the system format in cron.d. Auto-detection could mistake a user such as mysql for the command, and run it as the node's user.
+        // Assume the system format in cron.d. Auto-detection could mistake a user such as mysql for the command, and
+        // run it as the node's user.
         var isCronD = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) == "cron.d";
-        var options = isCronD && baseOptions is { System: null, User: null } ? baseOptions with { System = true } : baseOptions;
+        var options =
+            isCronD && baseOptions is { System: null, User: null } ? baseOptions with { System = true } : baseOptions;
         foreach (var entry in entries.Order(StringComparer.Ordinal))
         {
             var name = Path.GetFileName(entry);
-            if (Directory.Exists(entry)) skipped.Add((entry, "cron does not read subdirectories"));
-            else if (!CrontabReader.IsCronFileName(name)) skipped.Add((entry, CrontabReader.IgnoredFileNameReason));
-            else ReadFile(entry, source?.ForFile(name), options, () => HasNoContent(entry) ? "" : InputFile.ReadText(entry, terminal));
+            if (Directory.Exists(entry))
+                skipped.Add((entry, "cron does not read subdirectories"));
+            else if (!CrontabReader.IsCronFileName(name))
+                skipped.Add((entry, CrontabReader.IgnoredFileNameReason));
+            else
+                ReadFile(entry, source?.ForFile(name), options, () =>
+                    HasNoContent(entry) ? "" : InputFile.ReadText(entry, terminal)
+                );
         }
     }
 
     private void ReadFile(string path, CrontabSource? source, CrontabOptions options, Func<string> read)
     {
         var full = path == InputFile.StandardInput ? path : Path.GetFullPath(path);
-        if (!seen.Add(full)) return;
-        if (IsMultiFile && Array.Exists(SpoolDirectories, spool => Path.GetDirectoryName(full)?.EndsWith(spool, StringComparison.Ordinal) == true))
-            throw Failure.UsageError($"{path} is the crontab of one user. Import each file of that directory separately, with --user NAME.");
+        if (!seen.Add(full))
+            return;
+        if (
+            IsMultiFile
+            && Array.Exists(SpoolDirectories, spool =>
+                Path.GetDirectoryName(full)?.EndsWith(spool, StringComparison.Ordinal) == true
+            )
+        )
+            throw Failure.UsageError(
+                $"{path} is the crontab of one user. Import each file of that directory separately, with --user NAME."
+            );
         string text;
         try
         {
@@ -164,7 +214,8 @@ internal sealed class CrontabSet(CrontabOptions baseOptions, ImmutableSortedDict
     {
         try
         {
-            return (File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path)) is FileInfo { Exists: true, Length: 0 };
+            return (File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path))
+                is FileInfo { Exists: true, Length: 0 };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

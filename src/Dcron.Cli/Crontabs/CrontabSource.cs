@@ -3,8 +3,9 @@ using Dcron.Cli.Output;
 namespace Dcron.Cli.Crontabs;
 
 /// <summary>
-/// Identifies a file or directory that is imported, such as <c>web1:/etc/cron.d</c>. A job records the source of its file, and only that
-/// source can prune it. One path gives different sources on different machines, for different users and with different prefixes.
+/// Identifies a file or directory that is imported, such as <c>web1:/etc/cron.d</c>. A job records the source of its
+/// file, and only that source can prune it. One path gives different sources on different machines, for different users
+/// and with different prefixes.
 /// </summary>
 /// <param name="Location">Host and absolute path, or the value of <c>--source</c>.</param>
 /// <param name="Qualifiers">The user and prefix, as a suffix of the label. Empty if neither is set.</param>
@@ -15,22 +16,38 @@ internal sealed record CrontabSource(string Location, string Qualifiers, bool Is
 
     /// <param name="name">The value of <c>--source</c>.</param>
     /// <returns>Null for standard input and pipes, whose paths do not identify their content.</returns>
-    public static CrontabSource? FromPath(string path, bool isDirectory, string? name, CrontabOptions options, Terminal terminal)
+    public static CrontabSource? FromPath(
+        string path,
+        bool isDirectory,
+        string? name,
+        CrontabOptions options,
+        Terminal terminal
+    )
     {
-        var qualifiers = (options.User is null ? "" : $" user={options.User}") + (options.Prefix.Length == 0 ? "" : $" prefix={options.Prefix}");
-        if (name is not null) return new CrontabSource(name, qualifiers, isDirectory);
-        if (path == InputFile.StandardInput) return null;
+        var qualifiers =
+            (options.User is null ? "" : $" user={options.User}")
+            + (options.Prefix.Length == 0 ? "" : $" prefix={options.Prefix}");
+        if (name is not null)
+            return new CrontabSource(name, qualifiers, isDirectory);
+        if (path == InputFile.StandardInput)
+            return null;
         var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)).Replace(Path.DirectorySeparatorChar, '/');
-        var isStream = full.StartsWith("/dev/", StringComparison.Ordinal) || full.StartsWith("/proc/", StringComparison.Ordinal);
+        var isStream =
+            full.StartsWith("/dev/", StringComparison.Ordinal) || full.StartsWith("/proc/", StringComparison.Ordinal);
         return isStream ? null : new CrontabSource($"{terminal.HostName()}:{full}", qualifiers, isDirectory);
     }
 
     /// <summary>The source of a file in this directory. It is the same as when that file is imported alone.</summary>
     public CrontabSource ForFile(string name) => new($"{Location}/{name}", Qualifiers, IsDirectory: false);
 
-    /// <summary>Whether a job with this label came from here. A directory also covers files that it no longer has.</summary>
-    public bool Covers(string label) => IsDirectory
-        ? label.Length > Label.Length && label[(Location.Length + 1)..^Qualifiers.Length] is var name
-            && CrontabReader.IsCronFileName(name) && ForFile(name).Label == label
-        : label == Label;
+    /// <summary>
+    /// Whether a job with this label came from here. A directory also covers files that it no longer has.
+    /// </summary>
+    public bool Covers(string label) =>
+        IsDirectory
+            ? label.Length > Label.Length
+                && label[(Location.Length + 1)..^Qualifiers.Length] is var name
+                && CrontabReader.IsCronFileName(name)
+                && ForFile(name).Label == label
+            : label == Label;
 }

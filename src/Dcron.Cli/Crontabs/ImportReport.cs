@@ -21,22 +21,33 @@ internal static class ImportReport
             () =>
             {
                 PrintPlan(session.Terminal, crontabs, now);
-                foreach (var orphan in orphans ?? []) session.Terminal.Out.WriteLine($"would delete {orphan}");
-            });
+                foreach (var orphan in orphans ?? [])
+                    session.Terminal.Out.WriteLine($"would delete {orphan}");
+            }
+        );
     }
 
     /// <param name="deleted">Null without <c>--prune</c>.</param>
     public static void PrintResults(
-        Session session, CrontabSet crontabs, IReadOnlyList<JobPuts.Result> results, IReadOnlyList<JobId> orphans, IReadOnlyList<JobId>? deleted)
+        Session session,
+        CrontabSet crontabs,
+        IReadOnlyList<JobPuts.Result> results,
+        IReadOnlyList<JobId> orphans,
+        IReadOnlyList<JobId>? deleted
+    )
     {
         string[] changes = ["created", "updated", "unchanged"];
-        var counts = changes.Select(change => (Change: change, Count: results.Count(result => result.Change == change))).ToList();
-        if (deleted is not null) counts.Add(("deleted", deleted.Count));
+        var counts = changes
+            .Select(change => (Change: change, Count: results.Count(result => result.Change == change)))
+            .ToList();
+        if (deleted is not null)
+            counts.Add(("deleted", deleted.Count));
         session.Print(
             json =>
             {
                 json.WriteStartObject();
-                foreach (var (change, count) in counts) json.WriteNumber(change, count);
+                foreach (var (change, count) in counts)
+                    json.WriteNumber(change, count);
                 WriteChanges(json, results, deleted ?? []);
                 WriteFindings(json, crontabs, orphans);
                 json.WriteEndObject();
@@ -44,9 +55,11 @@ internal static class ImportReport
             results.Where(result => result.Refusal is null).Select(result => result.Put.Name.Value),
             () =>
             {
-                foreach (var name in deleted ?? []) session.Terminal.Out.WriteLine($"deleted {name}");
+                foreach (var name in deleted ?? [])
+                    session.Terminal.Out.WriteLine($"deleted {name}");
                 session.Terminal.Out.WriteLine(string.Join(", ", counts.Select(each => $"{each.Count} {each.Change}")));
-            });
+            }
+        );
     }
 
     /// <summary>Lists the imported jobs that a later <c>--prune</c> of this crontab would not delete.</summary>
@@ -54,17 +67,21 @@ internal static class ImportReport
     {
         foreach (var group in sources.OrderBy(job => job.Key).GroupBy(job => job.Value, job => job.Key))
         {
-            terminal.PrintNote(group.Key is null
-                ? $"These jobs have no recorded source, so --prune never deletes them: {FormatNames([.. group])}. Use --adopt to record this crontab."
-                : $"These jobs are shared with {group.Key}, which created them and can prune them: {FormatNames([.. group])}. "
-                    + "Use --prefix for separate jobs, or --adopt to take them over.");
+            terminal.PrintNote(
+                group.Key is null
+                    ? $"These jobs have no recorded source, so --prune never deletes them: {FormatNames([.. group])}. Use --adopt to record this crontab."
+                    : $"These jobs are shared with {group.Key}, which created them and can prune them: {FormatNames([.. group])}. "
+                        + "Use --prefix for separate jobs, or --adopt to take them over."
+            );
         }
     }
 
-    public static string FormatNames<T>(IReadOnlyList<T> names) => NameList.Summarize([.. names.Select(name => $"{name}")], MaxListed);
+    public static string FormatNames<T>(IReadOnlyList<T> names) =>
+        NameList.Summarize([.. names.Select(name => $"{name}")], MaxListed);
 
     /// <summary>Writes the member <c>notes</c>.</summary>
-    public static void WriteNotes(Utf8JsonWriter json, IEnumerable<CrontabNote> notes) => WriteNotes(json, notes.Select(note => ((string?)null, note)));
+    public static void WriteNotes(Utf8JsonWriter json, IEnumerable<CrontabNote> notes) =>
+        WriteNotes(json, notes.Select(note => ((string?)null, note)));
 
     private static void PrintPlan(Terminal terminal, CrontabSet crontabs, DateTimeOffset now)
     {
@@ -75,7 +92,16 @@ internal static class ImportReport
         {
             var work = job.Work as ShellWork;
             object?[] cells =
-                [file.Name, parsed.Line, job.Name.Value, job.Schedule.Text, job.Schedule.TimeZone ?? "UTC", FormatNextDue(job, now), work?.User, work?.Command];
+            [
+                file.Name,
+                parsed.Line,
+                job.Name.Value,
+                job.Schedule.Text,
+                job.Schedule.TimeZone ?? "UTC",
+                FormatNextDue(job, now),
+                work?.User,
+                work?.Command,
+            ];
             grid.Add(cells[first..]);
         }
 
@@ -85,7 +111,12 @@ internal static class ImportReport
     private static string? FormatNextDue(JobDefinition job, DateTimeOffset now) =>
         job.NextDue(now) is { } next ? Instants.Text(next) : null;
 
-    private static void WritePlan(Utf8JsonWriter json, CrontabSet crontabs, IReadOnlyList<JobId>? orphans, DateTimeOffset now)
+    private static void WritePlan(
+        Utf8JsonWriter json,
+        CrontabSet crontabs,
+        IReadOnlyList<JobId>? orphans,
+        DateTimeOffset now
+    )
     {
         json.WriteStartObject();
         json.WriteStartArray("jobs");
@@ -106,9 +137,15 @@ internal static class ImportReport
         json.WriteEndObject();
     }
 
-    private static void WriteChanges(Utf8JsonWriter json, IReadOnlyList<JobPuts.Result> results, IReadOnlyList<JobId> deleted)
+    private static void WriteChanges(
+        Utf8JsonWriter json,
+        IReadOnlyList<JobPuts.Result> results,
+        IReadOnlyList<JobId> deleted
+    )
     {
-        var changes = results.Select(result => (result.Put.Name, Change: result.Refusal is null ? result.Change : "refused"));
+        var changes = results.Select(result =>
+            (result.Put.Name, Change: result.Refusal is null ? result.Change : "refused")
+        );
         json.WriteStartArray("jobs");
         foreach (var (name, change) in changes.Concat(deleted.Select(job => (Name: job, Change: "deleted"))))
         {
@@ -135,13 +172,15 @@ internal static class ImportReport
 
         json.WriteEndArray();
         WriteTexts(json, "unreadable", crontabs.Unreadable);
-        if (orphans is not null) WriteTexts(json, "orphans", orphans.Select(name => name.Value));
+        if (orphans is not null)
+            WriteTexts(json, "orphans", orphans.Select(name => name.Value));
     }
 
     private static void WriteTexts(Utf8JsonWriter json, string member, IEnumerable<string> texts)
     {
         json.WriteStartArray(member);
-        foreach (var text in texts) json.WriteStringValue(text);
+        foreach (var text in texts)
+            json.WriteStringValue(text);
         json.WriteEndArray();
     }
 
@@ -151,7 +190,8 @@ internal static class ImportReport
         foreach (var (file, note) in notes)
         {
             json.WriteStartObject();
-            if (file is not null) json.WriteString("file", file);
+            if (file is not null)
+                json.WriteString("file", file);
             json.WriteNumber("line", note.Line);
             json.WriteString("severity", note.Severity == CrontabSeverity.Error ? "error" : "warning");
             json.WriteString("message", note.Message);

@@ -12,9 +12,13 @@ internal static class LocalZone
     public static string? Find(Terminal terminal)
     {
         var zone = terminal.Clock.LocalTimeZone;
-        if (zone.HasSameRules(TimeZoneInfo.Utc)) return null;
-        if (zone.HasIanaId && TimeZones.Find(zone.Id) is not null) return zone.Id;
+        if (zone.HasSameRules(TimeZoneInfo.Utc))
+            return null;
+        if (zone.HasIanaId && TimeZones.Find(zone.Id) is not null)
+            return zone.Id;
         return TimeZones.WindowsToIana(zone.Id)
-            ?? throw Failure.UsageError($"The local time zone '{zone.Id}' has no IANA name. Specify one, for example --timezone Europe/Berlin");
+            ?? throw Failure.UsageError(
+                $"The local time zone '{zone.Id}' has no IANA name. Specify one, for example --timezone Europe/Berlin"
+            );
     }
 }

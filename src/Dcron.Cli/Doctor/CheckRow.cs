@@ -6,19 +6,27 @@ namespace Dcron.Cli.Doctor;
 /// <summary>A server finding, formatted for the CLI.</summary>
 internal sealed record CheckRow(FindingResponse Source)
 {
-    public const string Ok = "ok", Fail = "fail";
+    public const string Ok = "ok",
+        Fail = "fail";
 
     public string Check => Source.Check;
 
     /// <summary><c>ok</c>, <c>warning</c> or <c>fail</c>.</summary>
-    public string Status => Source.Severity switch { "ok" => Ok, "critical" => Fail, _ => "warning" };
+    public string Status =>
+        Source.Severity switch
+        {
+            "ok" => Ok,
+            "critical" => Fail,
+            _ => "warning",
+        };
 
     public bool IsProblem => Source.Severity is not ("ok" or "advice");
 
     public string Cause => Finding.GetJobName(Source.Subject) is { } job ? $"{job}: {Source.Cause}" : Source.Cause;
 
     /// <summary>The cause followed by the remedy, unless the cause already ends with it, as an alert's may.</summary>
-    public string Text => Cause.EndsWith(Source.Remedy, StringComparison.Ordinal) ? Cause : $"{Cause.TrimEnd('.')}. {Source.Remedy}";
+    public string Text =>
+        Cause.EndsWith(Source.Remedy, StringComparison.Ordinal) ? Cause : $"{Cause.TrimEnd('.')}. {Source.Remedy}";
 
     /// <summary>Creates a row for a client-side finding.</summary>
     public static CheckRow Create(string check, string code, string severity, string cause, string remedy = "") =>

@@ -17,12 +17,17 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
     public static async Task<ServerFindings> ReadAsync(Session session, CancellationToken cancel)
     {
         var api = session.Api;
-var clock = session.Terminal.Clock;
+        var clock = session.Terminal.Clock;
         var began = clock.GetTimestamp();
         try
         {
             var (rows, root) = await FetchAsync(api, cancel);
-            var endpoint = CheckRow.Create("endpoint", "ok", "ok", $"{api.Connection.Endpoint} responded in {clock.GetElapsedTime(began).TotalMilliseconds:0} ms");
+            var endpoint = CheckRow.Create(
+                "endpoint",
+                "ok",
+                "ok",
+                $"{api.Connection.Endpoint} responded in {clock.GetElapsedTime(began).TotalMilliseconds:0} ms"
+            );
             return new([endpoint, .. rows], root);
         }
         catch (Failure failure) when (failure.Status is not (401 or 403))
@@ -32,10 +37,16 @@ var clock = session.Terminal.Clock;
         }
     }
 
-    /// <summary>Prints notification channel problems. The alert commands use it, because undelivered alerts are useless.</summary>
+    /// <summary>
+    /// Prints notification channel problems. The alert commands use it, because undelivered alerts are useless.
+    /// </summary>
     public static async Task WarnOfChannelProblemsAsync(Session session, CancellationToken cancel)
     {
-        foreach (var row in (await ReadAsync(session, cancel)).Rows.Where(row => row is { Check: "channels", IsProblem: true }))
+        foreach (
+            var row in (await ReadAsync(session, cancel)).Rows.Where(row =>
+                row is { Check: "channels", IsProblem: true }
+            )
+        )
             session.Terminal.PrintNote(row.Text);
     }
 
@@ -44,41 +55,79 @@ var clock = session.Terminal.Clock;
         try
         {
             var report = (await api.GetFindingsAsync(cancel)).Value;
-            return new([.. report.Findings.Select(finding => ToRow(finding, report.Version))], report.RootCause is { } root ? new CheckRow(root) : null);
+            return new(
+                [.. report.Findings.Select(finding => ToRow(finding, report.Version))],
+                report.RootCause is { } root ? new CheckRow(root) : null
+            );
         }
         catch (Failure failure) when (failure.Status is 404 or 503)
         {
             // The server predates the findings API (404), or cannot verify the token without a scheduler (503).
-            var rows = (await api.GetHealthAsync(cancel)).Value.Checks.Select(check => ToRow(check.Key, check.Value)).ToList();
-            if (failure.Status == 404) rows.AddRange(await CheckEarlierReleaseAsync(api, rows, cancel));
-            else rows.Add(CheckRow.Create("nodes", "no-response", "critical", failure.Message));
+            var rows = (await api.GetHealthAsync(cancel))
+                .Value.Checks.Select(check => ToRow(check.Key, check.Value))
+                .ToList();
+            if (failure.Status == 404)
+                rows.AddRange(await CheckEarlierReleaseAsync(api, rows, cancel));
+            else
+                rows.Add(CheckRow.Create("nodes", "no-response", "critical", failure.Message));
             return new(rows, rows.Find(row => row.Status == CheckRow.Fail));
         }
     }
 
     // These checks and readiness are all that can fail in an earlier release, so scripts keep their exit codes.
-    private static async Task<List<CheckRow>> CheckEarlierReleaseAsync(DcronApiClient api, List<CheckRow> readiness, CancellationToken cancel)
+    private static async Task<List<CheckRow>> CheckEarlierReleaseAsync(
+        DcronApiClient api,
+        List<CheckRow> readiness,
+        CancellationToken cancel
+    )
     {
         var found = new List<Finding>();
         var nodes = await api.ListNodesAsync(cancel: cancel);
-        if (!nodes.Any(node => node.Value.Roles.Contains(NodeRoles.Executor))) found.Add(ClusterFindings.NoExecutor);
+        if (!nodes.Any(node => node.Value.Roles.Contains(NodeRoles.Executor)))
+            found.Add(ClusterFindings.NoExecutor);
         if (readiness.Exists(row => row is { Check: "scheduler", Status: CheckRow.Ok }))
         {
-            var pauses = (await api.GetClusterAsync(cancel)).Value.Pauses.Where(pause => pause.By == ClusterFindings.RestorePauseAuthor);
-            found.AddRange(pauses.Where(pause => string.IsNullOrEmpty(pause.Label)).Select(pause => ClusterFindings.UnfinishedRestore(pause.Reason)));
+            var pauses = (await api.GetClusterAsync(cancel)).Value.Pauses.Where(pause =>
+                pause.By == ClusterFindings.RestorePauseAuthor
+            );
+            found.AddRange(
+                pauses
+                    .Where(pause => string.IsNullOrEmpty(pause.Label))
+                    .Select(pause => ClusterFindings.UnfinishedRestore(pause.Reason))
+            );
         }
 
         return
         [
-            .. found.Select(finding => CheckRow.Create(finding.Check, finding.Code, "critical", finding.Cause, finding.Remedy)),
-            CheckRow.Create("versions", "client-differs", "warning", "this node runs an earlier release, so some warnings are missing", InstallMatching),
+            .. found.Select(finding =>
+                CheckRow.Create(finding.Check, finding.Code, "critical", finding.Cause, finding.Remedy)
+            ),
+            CheckRow.Create(
+                "versions",
+                "client-differs",
+                "warning",
+                "this node runs an earlier release, so some warnings are missing",
+                InstallMatching
+            ),
         ];
     }
 
-    private static CheckRow ToRow(FindingResponse finding, string version) => finding is { Check: "versions", Severity: "ok" } && version != Version
-        ? CheckRow.Create("versions", "client-differs", "warning", $"the nodes run {version}, but this dcron is {Version}", InstallMatching)
-        : new CheckRow(finding);
+    private static CheckRow ToRow(FindingResponse finding, string version) =>
+        finding is { Check: "versions", Severity: "ok" } && version != Version
+            ? CheckRow.Create(
+                "versions",
+                "client-differs",
+                "warning",
+                $"the nodes run {version}, but this dcron is {Version}",
+                InstallMatching
+            )
+            : new CheckRow(finding);
 
     private static CheckRow ToRow(string check, HealthCheckItem item) =>
-        CheckRow.Create(check, item.Status, item.Status == "failed" || item.Critical ? "critical" : item.Status, item.Detail);
+        CheckRow.Create(
+            check,
+            item.Status,
+            item.Status == "failed" || item.Critical ? "critical" : item.Status,
+            item.Detail
+        );
 }

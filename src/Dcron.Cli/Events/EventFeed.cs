@@ -5,7 +5,10 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Events;
 
-/// <summary>Reads a node's event stream, reconnecting and resuming if the connection breaks. Only the first connection must succeed.</summary>
+/// <summary>
+/// Reads a node's event stream, reconnecting and resuming if the connection breaks. Only the first connection must
+/// succeed.
+/// </summary>
 /// <param name="open">Opens the stream after the given event ID, or at the beginning if it is null.</param>
 internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, Terminal terminal)
 {
@@ -24,7 +27,8 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
             if (response is not null)
             {
                 using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
-                while (await ReadEventAsync(lines, cancel) is { } next) yield return next;
+                while (await ReadEventAsync(lines, cancel) is { } next)
+                    yield return next;
                 terminal.PrintNote("Connection lost. Reconnecting.");
             }
 
@@ -51,9 +55,12 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
         var data = "";
         while (await ReadLineAsync(lines, cancel) is { } line)
         {
-            if (line.StartsWith("id: ", StringComparison.Ordinal)) this.lastEventId = line[4..];
-            else if (line.StartsWith("data: ", StringComparison.Ordinal)) data = line[6..];
-            else if (line.Length == 0 && data.Length > 0) return JsonElement.Parse(data);
+            if (line.StartsWith("id: ", StringComparison.Ordinal))
+                this.lastEventId = line[4..];
+            else if (line.StartsWith("data: ", StringComparison.Ordinal))
+                data = line[6..];
+            else if (line.Length == 0 && data.Length > 0)
+                return JsonElement.Parse(data);
         }
 
         return null;
@@ -67,7 +74,10 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
         {
             return await lines.ReadLineAsync(either.Token);
         }
-        catch (Exception e) when (e is IOException or HttpRequestException or OperationCanceledException && !cancel.IsCancellationRequested)
+        catch (Exception e)
+            when (e is IOException or HttpRequestException or OperationCanceledException
+                && !cancel.IsCancellationRequested
+            )
         {
             return null;
         }

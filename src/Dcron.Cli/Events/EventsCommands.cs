@@ -8,11 +8,16 @@ namespace Dcron.Cli.Events;
 
 internal static class EventsCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Create("events", "Streams cluster events.", Tail(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create("events", "Streams cluster events.", Tail(options));
 
     private static Verb Tail(GlobalOptions options)
     {
-        var type = new Option<string?>("--type", "-t") { Description = "Filter by event type, such as attempt-finished,node-gone.", HelpName = "TYPES" };
+        var type = new Option<string?>("--type", "-t")
+        {
+            Description = "Filter by event type, such as attempt-finished,node-gone.",
+            HelpName = "TYPES",
+        };
         var job = new Option<string?>("--job", "-j") { Description = "Filter by job.", HelpName = "NAME" };
         var count = new Option<int?>("--count", "-n") { Description = "Exit after this many events.", HelpName = "N" };
         return new Verb(
@@ -23,36 +28,66 @@ internal static class EventsCommands
             async (parsed, session, cancel) =>
             {
                 var most = parsed.GetValue(count) ?? int.MaxValue;
-                if (most < 1) throw Failure.UsageError($"--count must be at least 1, not {most}.");
-                await FollowAsync(session, parsed.GetValue(type), await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel), most, cancel);
-            })
-        { type, job, count };
+                if (most < 1)
+                    throw Failure.UsageError($"--count must be at least 1, not {most}.");
+                await FollowAsync(
+                    session,
+                    parsed.GetValue(type),
+                    await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel),
+                    most,
+                    cancel
+                );
+            }
+        )
+        {
+            type,
+            job,
+            count,
+        };
     }
 
     /// <summary>Prints events as they arrive.</summary>
     /// <param name="maxEvents">The number of events after which to stop.</param>
-    public static async Task FollowAsync(Session session, string? types, string? job, int maxEvents, CancellationToken cancel)
+    public static async Task FollowAsync(
+        Session session,
+        string? types,
+        string? job,
+        int maxEvents,
+        CancellationToken cancel
+    )
     {
-        await foreach (var json in new EventFeed(last => session.Api.OpenEventsAsync(types, job, last, cancel), session.Terminal).ReadAsync(cancel))
+        await foreach (
+            var json in new EventFeed(
+                last => session.Api.OpenEventsAsync(types, job, last, cancel),
+                session.Terminal
+            ).ReadAsync(cancel)
+        )
         {
             var clusterEvent = ResponseReader.Read<ClusterEvent>(json);
-            session.Print(json, [clusterEvent.ExecutionId ?? clusterEvent.Job ?? clusterEvent.Node ?? clusterEvent.Type], () => session.Terminal.Out.WriteLine(FormatEvent(json)));
+            session.Print(
+                json,
+                [clusterEvent.ExecutionId ?? clusterEvent.Job ?? clusterEvent.Node ?? clusterEvent.Type],
+                () => session.Terminal.Out.WriteLine(FormatEvent(json))
+            );
             session.Terminal.Out.Flush();
-            if (--maxEvents == 0) return;
+            if (--maxEvents == 0)
+                return;
         }
     }
 
     internal static string FormatEvent(JsonElement json)
     {
         var clusterEvent = ResponseReader.Read<ClusterEvent>(json);
-        var attempt = $"{clusterEvent.ExecutionId} on {clusterEvent.Node}{(clusterEvent.Attempt is 1 or null ? "" : $", attempt {clusterEvent.Attempt}")}";
+        var attempt =
+            $"{clusterEvent.ExecutionId} on {clusterEvent.Node}{(clusterEvent.Attempt is 1 or null ? "" : $", attempt {clusterEvent.Attempt}")}";
         var node = $"node {clusterEvent.Node} ({clusterEvent.Address})";
         var what = clusterEvent.Type switch
         {
             "job-changed" => $"job {clusterEvent.Job} was {clusterEvent.Change}, revision {clusterEvent.Revision}",
             "attempt-started" => $"{attempt} started",
             "attempt-finished" => $"{attempt}: {clusterEvent.Outcome}",
-            "due-times-skipped" => $"job {clusterEvent.Job}: due times up to {clusterEvent.Through?.Text()} were skipped: {StoredReason.Display(clusterEvent.Reason)}",
+            "due-times-skipped" =>
+                $"job {clusterEvent.Job}: due times up to {clusterEvent.Through?.Text()} were skipped: {StoredReason.Display(clusterEvent.Reason)}",
             "node-up" => $"{node} is up",
             "node-gone" => $"{node} left the cluster",
             "term-began" => $"term {clusterEvent.Term} began on node {clusterEvent.Node}",

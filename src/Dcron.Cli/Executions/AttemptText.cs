@@ -4,7 +4,8 @@ namespace Dcron.Cli.Executions;
 internal static class AttemptText
 {
     /// <summary>The attempt's outcome, or its state while it is unfinished.</summary>
-    public static string Outcome(AttemptResponse attempt) => attempt.Outcome is { Length: > 0 } outcome ? outcome : attempt.State;
+    public static string Outcome(AttemptResponse attempt) =>
+        attempt.Outcome is { Length: > 0 } outcome ? outcome : attempt.State;
 
     /// <summary>The start time, truncated to seconds to fit in a table.</summary>
     public static string Started(AttemptResponse attempt) => attempt.StartedAt is { } time ? Instants.Text(time) : "";
@@ -13,9 +14,12 @@ internal static class AttemptText
 
     public static string Cpu(AttemptResponse attempt) => attempt.CpuMs is { } millis ? $"{millis / 1000.0:0.###}s" : "";
 
-    public static string Memory(AttemptResponse attempt) => attempt.PeakMemoryBytes is { } bytes ? $"{(double)bytes / (1 << 20):0.#}MiB" : "";
+    public static string Memory(AttemptResponse attempt) =>
+        attempt.PeakMemoryBytes is { } bytes ? $"{(double)bytes / (1 << 20):0.#}MiB" : "";
 
     /// <summary>The duration, such as <c>1.25s</c>. Empty until the attempt has finished.</summary>
     public static string Duration(AttemptResponse attempt) =>
-        attempt.StartedAt is { } started && attempt.FinishedAt is { } finished ? $"{Math.Max(0, (finished - started).TotalSeconds):0.###}s" : "";
+        attempt.StartedAt is { } started && attempt.FinishedAt is { } finished
+            ? $"{Math.Max(0, (finished - started).TotalSeconds):0.###}s"
+            : "";
 }

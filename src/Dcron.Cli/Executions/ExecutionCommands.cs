@@ -8,15 +8,22 @@ namespace Dcron.Cli.Executions;
 
 internal static class ExecutionCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Create(
-        "execution", "Lists, inspects, kills or marks executions, and deletes their output.",
-        ExecutionList.Build(options), Show(options), Output(options).AsLegacyAlias(), ExecutionKill.Build(options), ExecutionMark.Build(options),
-        OutputDeletion.Build(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create(
+            "execution",
+            "Lists, inspects, kills or marks executions, and deletes their output.",
+            ExecutionList.Build(options),
+            Show(options),
+            Output(options).AsLegacyAlias(),
+            ExecutionKill.Build(options),
+            ExecutionMark.Build(options),
+            OutputDeletion.Build(options)
+        );
 
     private static Verb Show(GlobalOptions options)
     {
         var id = IdArgument();
-var watching = new WatchOption();
+        var watching = new WatchOption();
         return new Verb(
             "show",
             "Shows an execution and its attempts. With --watch, refreshes until it finishes.",
@@ -26,8 +33,12 @@ var watching = new WatchOption();
             {
                 var wanted = ValidateId(parsed.GetRequiredValue(id));
                 return watching.RunAsync(parsed, session, on => PrintAsync(on, wanted, cancel), cancel);
-            })
-        { id, watching.Option };
+            }
+        )
+        {
+            id,
+            watching.Option,
+        };
     }
 
     private static async Task<bool> PrintAsync(Session session, string id, CancellationToken cancel)
@@ -40,23 +51,39 @@ var watching = new WatchOption();
     private static Verb Output(GlobalOptions options)
     {
         var id = IdArgument();
-        var follow = new Option<bool>("--follow", "-f") { Description = "Stream the output until the execution finishes." };
+        var follow = new Option<bool>("--follow", "-f")
+        {
+            Description = "Stream the output until the execution finishes.",
+        };
         return new Verb(
             "output",
             "Prints the output of each attempt of an execution.",
             "dcron execution output nightly-backup.20261124T030000Z --follow",
             options,
             (parsed, session, cancel) =>
-                ExecutionOutput.PrintAsync(session, ValidateId(parsed.GetRequiredValue(id)), parsed.GetValue(follow), null, cancel))
-        { id, follow };
+                ExecutionOutput.PrintAsync(
+                    session,
+                    ValidateId(parsed.GetRequiredValue(id)),
+                    parsed.GetValue(follow),
+                    null,
+                    cancel
+                )
+        )
+        {
+            id,
+            follow,
+        };
     }
 
-    public static Argument<string> IdArgument() => new("ID") { Description = "Execution ID, as listed by 'dcron job history'." };
+    public static Argument<string> IdArgument() =>
+        new("ID") { Description = "Execution ID, as listed by 'dcron job history'." };
 
     public static string ValidateId(string id) =>
         ExecutionId.TryParse(id, out var execution)
             ? execution.ToString()
-            : throw Failure.UsageError($"'{id}' is not a valid execution ID. Example: nightly-backup.20261124T030000Z.");
+            : throw Failure.UsageError(
+                $"'{id}' is not a valid execution ID. Example: nightly-backup.20261124T030000Z."
+            );
 
     private static void Print(Terminal terminal, ExecutionResponse execution, JsonElement json)
     {
@@ -69,28 +96,47 @@ var watching = new WatchOption();
         facts.Add("outcome", execution.Outcome is { Length: > 0 } outcome ? outcome : "open");
         facts.Add("reason", StoredReason.Display(execution.Reason));
         string[] requested =
-            [nameof(execution.InPlaceOf), nameof(execution.By), nameof(execution.Forced), nameof(execution.Environment), nameof(execution.Arguments)];
-        foreach (var property in requested) facts.Add(JsonMembers.ToJsonName(property), json.FindMember(property));
+        [
+            nameof(execution.InPlaceOf),
+            nameof(execution.By),
+            nameof(execution.Forced),
+            nameof(execution.Environment),
+            nameof(execution.Arguments),
+        ];
+        foreach (var property in requested)
+            facts.Add(JsonMembers.ToJsonName(property), json.FindMember(property));
         facts.Print(terminal);
 
-        var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason") { EndsWithReason = true };
+        var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason")
+        {
+            EndsWithReason = true,
+        };
         foreach (var attempt in execution.Attempts)
         {
             grid.Add(
-                attempt.Node, attempt.Number, AttemptText.Outcome(attempt),
-                attempt.StartedAt, AttemptText.Duration(attempt), attempt.ExitCode,
-                AttemptText.Cpu(attempt), AttemptText.Memory(attempt), FormatReason(attempt));
+                attempt.Node,
+                attempt.Number,
+                AttemptText.Outcome(attempt),
+                attempt.StartedAt,
+                AttemptText.Duration(attempt),
+                attempt.ExitCode,
+                AttemptText.Cpu(attempt),
+                AttemptText.Memory(attempt),
+                FormatReason(attempt)
+            );
         }
 
-        if (grid.Count == 0) return;
+        if (grid.Count == 0)
+            return;
         terminal.Out.WriteLine();
         grid.Print(terminal);
     }
 
-    private static string FormatReason(AttemptResponse attempt) => attempt switch
-    {
-        { Reason: { Length: > 0 } reason } => reason,
-        { StartedAt: null, StartAt: { } start } => $"starts at {start.Text()}",
-        _ => "",
-    };
+    private static string FormatReason(AttemptResponse attempt) =>
+        attempt switch
+        {
+            { Reason: { Length: > 0 } reason } => reason,
+            { StartedAt: null, StartAt: { } start } => $"starts at {start.Text()}",
+            _ => "",
+        };
 }

@@ -10,7 +10,8 @@ internal sealed class ExecutionFollow(Session session, string id)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    // How long an execution that is known to exist may be missing from the history, as it can be right after a failover.
+    // How long an execution that is known to exist may be missing from the history, as it can be right after a
+    // failover.
     private static readonly TimeSpan HistoryLag = TimeSpan.FromSeconds(30);
 
     private readonly HashSet<string> printedAttempts = [];
@@ -33,16 +34,26 @@ internal sealed class ExecutionFollow(Session session, string id)
             var execution = first ? await GetAsync(cancel) : await GetWithRetriesAsync(cancel);
             var attempts = execution.Value.Attempts.ToList();
             foreach (var attempt in attempts)
-                if (DescribeState(attempt) is var state && printedStates.Add(state)) session.Terminal.PrintNote(state);
+                if (DescribeState(attempt) is var state && printedStates.Add(state))
+                    session.Terminal.PrintNote(state);
 
-            var next = PrintsOutput && session.IsHumanReadable ? attempts.Find(attempt => HasBegun(attempt) && printedAttempts.Add(AttemptText.NodeAndNumber(attempt))) : null;
-            if (next is not null) await PrintAsync(next, cancel);
-            else if (execution.Value.Outcome is { Length: > 0 }) return execution;
-            else await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
+            var next =
+                PrintsOutput && session.IsHumanReadable
+                    ? attempts.Find(attempt =>
+                        HasBegun(attempt) && printedAttempts.Add(AttemptText.NodeAndNumber(attempt))
+                    )
+                    : null;
+            if (next is not null)
+                await PrintAsync(next, cancel);
+            else if (execution.Value.Outcome is { Length: > 0 })
+                return execution;
+            else
+                await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
         }
     }
 
-    private Task<Response<ExecutionResponse>> GetAsync(CancellationToken cancel) => session.Api.GetExecutionAsync(ExecutionCommands.ValidateId(id), cancel);
+    private Task<Response<ExecutionResponse>> GetAsync(CancellationToken cancel) =>
+        session.Api.GetExecutionAsync(ExecutionCommands.ValidateId(id), cancel);
 
     private async Task<Response<ExecutionResponse>> GetWithRetriesAsync(CancellationToken cancel)
     {
@@ -60,7 +71,8 @@ internal sealed class ExecutionFollow(Session session, string id)
     }
 
     // An attempt that was never placed on a node has no output.
-    private static bool HasBegun(AttemptResponse attempt) => attempt.Node.Length > 0 && (attempt.Outcome is { Length: > 0 } || attempt.State == "running");
+    private static bool HasBegun(AttemptResponse attempt) =>
+        attempt.Node.Length > 0 && (attempt.Outcome is { Length: > 0 } || attempt.State == "running");
 
     private static string DescribeState(AttemptResponse attempt) =>
         $"{AttemptText.NodeAndNumber(attempt)}: {AttemptText.Outcome(attempt)}{(attempt.Reason is { Length: > 0 } reason ? $" ({StoredReason.Display(reason)})" : "")}";
@@ -74,23 +86,33 @@ internal sealed class ExecutionFollow(Session session, string id)
         }
         catch (Failure failure) when (failure.Status == 404)
         {
-            session.Terminal.PrintNote($"{AttemptText.NodeAndNumber(attempt)}: cannot read the output: {failure.Message}");
+            session.Terminal.PrintNote(
+                $"{AttemptText.NodeAndNumber(attempt)}: cannot read the output: {failure.Message}"
+            );
         }
     }
 
     private async Task StreamAsync(AttemptResponse attempt, CancellationToken cancel)
     {
         Task<HttpResponseMessage> Open(string? last) =>
-            RetryWhileUnavailable.RunAsync(session.Terminal, () => session.Api.OpenOutputAsync(id, attempt.Node, attempt.Number, last, cancel), cancel);
-        var written = Tail is null ? "" : attempt.Output ?? await session.Api.GetOutputAsync(id, attempt.Node, attempt.Number, cancel);
+            RetryWhileUnavailable.RunAsync(
+                session.Terminal,
+                () => session.Api.OpenOutputAsync(id, attempt.Node, attempt.Number, last, cancel),
+                cancel
+            );
+        var written = Tail is null
+            ? ""
+            : attempt.Output ?? await session.Api.GetOutputAsync(id, attempt.Node, attempt.Number, cancel);
         using var printer = new OutputPrinter(session.Terminal, OutputPrinter.LinesBefore(written, Tail));
         var feed = new EventFeed(Open, session.Terminal);
         await foreach (var json in feed.ReadAsync(cancel))
         {
             // The final event has no text.
-            if (json.FindMember(nameof(OutputEvent.Text)) is null) return;
+            if (json.FindMember(nameof(OutputEvent.Text)) is null)
+                return;
             var part = ResponseReader.Read<OutputEvent>(json);
-            if (part.Skipped > 0) session.Terminal.PrintNote($"{part.Skipped} bytes of output omitted here");
+            if (part.Skipped > 0)
+                session.Terminal.PrintNote($"{part.Skipped} bytes of output omitted here");
             printer.Write(part.Text);
             session.Terminal.Out.Flush();
         }

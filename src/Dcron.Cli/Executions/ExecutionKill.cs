@@ -13,9 +13,13 @@ internal static class ExecutionKill
     {
         var id = ExecutionCommands.IdArgument();
         id.Arity = ArgumentArity.ZeroOrOne;
-        var job = new Option<string?>("--job") { Description = "Kill all unfinished executions of this job instead of one ID.", HelpName = "NAME" };
+        var job = new Option<string?>("--job")
+        {
+            Description = "Kill all unfinished executions of this job instead of one ID.",
+            HelpName = "NAME",
+        };
         var reason = new ReasonOptions();
-var consent = new Confirmation();
+        var consent = new Confirmation();
         var verb = new Verb(
             "kill",
             "Kills an execution and its processes on every node, and cancels its pending attempts and retries.",
@@ -35,24 +39,38 @@ var consent = new Confirmation();
                     case (null, { Length: > 0 } typed):
                         var name = await JobName.ResolveAsync(typed, session, cancel);
                         var open = await ListUnfinishedIdsAsync(session, name, _ => true, cancel);
-                        if (open.Count > 0) consent.Confirm(parsed, session.Terminal, $"Kill {FormatCount(open.Count)} of {name}?", named: false);
+                        if (open.Count > 0)
+                            consent.Confirm(
+                                parsed,
+                                session.Terminal,
+                                $"Kill {FormatCount(open.Count)} of {name}?",
+                                named: false
+                            );
                         await KillAllAsync(session, name, open, why, "unfinished", cancel);
                         break;
                     default:
                         throw Failure.UsageError("Specify either an execution ID or --job NAME.");
                 }
-            })
-        { id, job, consent.Option };
+            }
+        )
+        {
+            id,
+            job,
+            consent.Option,
+        };
         reason.AddTo(verb);
         return verb;
     }
 
-    /// <summary><c>dcron job kill</c>. Unlike <c>execution kill --job</c>, it spares executions that are armed for a future due time.</summary>
+    /// <summary>
+    /// <c>dcron job kill</c>. Unlike <c>execution kill --job</c>, it spares executions that are armed for a future due
+    /// time.
+    /// </summary>
     public static Verb BuildForJob(GlobalOptions options)
     {
         var name = JobName.Argument(options, "JOB");
-var reason = new ReasonOptions();
-var consent = new Confirmation();
+        var reason = new ReasonOptions();
+        var consent = new Confirmation();
         var verb = new Verb(
             "kill",
             "Kills a job's running and queued executions and cancels their retries. Future scheduled runs are not affected.",
@@ -61,46 +79,87 @@ var consent = new Confirmation();
             async (parsed, session, cancel) =>
             {
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
-var now = session.Terminal.Clock.GetUtcNow();
+                var now = session.Terminal.Clock.GetUtcNow();
                 var active = await ListUnfinishedIdsAsync(session, job, execution => IsActive(execution, now), cancel);
                 // A mistyped name must not look like a job with nothing to kill.
-                if (active.Count == 0) await session.Api.GetJobAsync(job, cancel);
-                else consent.Confirm(parsed, session.Terminal, $"Kill {FormatCount(active.Count)} of {job}?");
-                await KillAllAsync(session, job, active, reason.Read(parsed, session.Terminal), "running or queued", cancel);
-            })
-        { name, consent.Option };
+                if (active.Count == 0)
+                    await session.Api.GetJobAsync(job, cancel);
+                else
+                    consent.Confirm(parsed, session.Terminal, $"Kill {FormatCount(active.Count)} of {job}?");
+                await KillAllAsync(
+                    session,
+                    job,
+                    active,
+                    reason.Read(parsed, session.Terminal),
+                    "running or queued",
+                    cancel
+                );
+            }
+        )
+        {
+            name,
+            consent.Option,
+        };
         reason.AddTo(verb);
         return verb;
     }
 
     // Attempt states are checked too, in case the client's clock is behind the server's.
     private static bool IsActive(ExecutionResponse execution, DateTimeOffset now) =>
-        execution.Due <= now || execution.Trigger == "manual"
+        execution.Due <= now
+        || execution.Trigger == "manual"
         || execution.Attempts.Any(attempt => attempt.State is "running" or "queued" || attempt.StartedAt is not null);
 
-    private static ValueTask<List<string>> ListUnfinishedIdsAsync(Session session, string job, Func<ExecutionResponse, bool> wanted, CancellationToken cancel) =>
-        session.Api.ListExecutionsAsync(new ExecutionFilter(job, State: "open"), cancel: cancel)
-            .Where(item => wanted(item.Value)).Select(item => item.Value.Id).ToListAsync(cancel);
+    private static ValueTask<List<string>> ListUnfinishedIdsAsync(
+        Session session,
+        string job,
+        Func<ExecutionResponse, bool> wanted,
+        CancellationToken cancel
+    ) =>
+        session
+            .Api.ListExecutionsAsync(new ExecutionFilter(job, State: "open"), cancel: cancel)
+            .Where(item => wanted(item.Value))
+            .Select(item => item.Value.Id)
+            .ToListAsync(cancel);
 
-    private static async Task KillAllAsync(Session session, string job, List<string> ids, OperationReason why, string kind, CancellationToken cancel)
+    private static async Task KillAllAsync(
+        Session session,
+        string job,
+        List<string> ids,
+        OperationReason why,
+        string kind,
+        CancellationToken cancel
+    )
     {
         var killed = new ConcurrentQueue<Response<KilledResponse>>();
-        await Parallel.ForEachAsync(ids, new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel },
+        await Parallel.ForEachAsync(
+            ids,
+            new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel },
             async (id, stop) =>
-        {
-            try
             {
-                killed.Enqueue(await session.Api.KillExecutionAsync(id, why, stop));
+                try
+                {
+                    killed.Enqueue(await session.Api.KillExecutionAsync(id, why, stop));
+                }
+                catch (Failure failure)
+                    when (failure.Status == 404
+                        || failure.Message.Contains("has ended already", StringComparison.Ordinal)
+                    )
+                {
+                    // The execution finished or was revoked after the list was read.
+                }
             }
-            catch (Failure failure) when (failure.Status == 404 || failure.Message.Contains("has ended already", StringComparison.Ordinal))
-            {
-                // The execution finished or was revoked after the list was read.
-            }
-        });
+        );
         await session.PrintListAsync(
-            killed.ToAsyncEnumerable(), one => one.ExecutionId,
-            () => session.Terminal.Out.WriteLineAsync(
-                killed.IsEmpty ? $"{job} has no {kind} executions" : $"killing {FormatCount(killed.Count)} of {job}{DescribeAwaitedNodes(killed.Select(one => one.Value))}"));
+            killed.ToAsyncEnumerable(),
+            one => one.ExecutionId,
+            () =>
+                session.Terminal.Out.WriteLineAsync(
+                    killed.IsEmpty
+                        ? $"{job} has no {kind} executions"
+                        : $"killing {FormatCount(killed.Count)} of {job}{DescribeAwaitedNodes(killed.Select(one => one.Value))}"
+                )
+        );
     }
 
     private static string FormatCount(int executions) => executions == 1 ? "1 execution" : $"{executions} executions";

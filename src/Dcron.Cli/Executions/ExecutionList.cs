@@ -12,12 +12,33 @@ internal static class ExecutionList
     {
         var job = StringOption("--job", "NAME", "Filter by job.");
         var node = StringOption("--node", "NAME", "Only executions with an attempt on this node.");
-        var state = StringOption("--state", "open|ended", "Filter by state: open (armed, running or waiting) or ended.");
-        var outcome = new Option<string[]>("--outcome") { Description = "Filter by outcome, such as Failed. Repeatable.", HelpName = "OUTCOME" };
-        var trigger = StringOption("--trigger", "TRIGGER", "Filter by trigger: schedule, catch-up, manual, after or backfill.");
-        var from = StringOption("--from", "TIME", "Only executions due at or after this time, or in the last 2h, 1d and so on.");
+        var state = StringOption(
+            "--state",
+            "open|ended",
+            "Filter by state: open (armed, running or waiting) or ended."
+        );
+        var outcome = new Option<string[]>("--outcome")
+        {
+            Description = "Filter by outcome, such as Failed. Repeatable.",
+            HelpName = "OUTCOME",
+        };
+        var trigger = StringOption(
+            "--trigger",
+            "TRIGGER",
+            "Filter by trigger: schedule, catch-up, manual, after or backfill."
+        );
+        var from = StringOption(
+            "--from",
+            "TIME",
+            "Only executions due at or after this time, or in the last 2h, 1d and so on."
+        );
         var to = StringOption("--to", "TIME", "Only executions due up to this time.");
-        var limit = new Option<int>("--limit", "-n") { Description = "Maximum number of executions.", HelpName = "N", DefaultValueFactory = _ => 50 };
+        var limit = new Option<int>("--limit", "-n")
+        {
+            Description = "Maximum number of executions.",
+            HelpName = "N",
+            DefaultValueFactory = _ => 50,
+        };
         return new Verb(
             "list",
             "Lists executions of all jobs: unfinished ones first, then finished ones, each by newest due time.",
@@ -26,31 +47,59 @@ internal static class ExecutionList
             async (parsed, session, cancel) =>
             {
                 var most = parsed.GetValue(limit);
-                if (most < 1) throw Failure.UsageError($"--limit must be at least 1, not {most}.");
+                if (most < 1)
+                    throw Failure.UsageError($"--limit must be at least 1, not {most}.");
                 var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
                 var filter = new ExecutionFilter(
-                    name, parsed.GetValue(node), parsed.GetValue(state), parsed.GetValue(trigger),
-                    TimeText.ReadOption(parsed, from, session.Terminal), TimeText.ReadOption(parsed, to, session.Terminal), parsed.GetValue(outcome));
+                    name,
+                    parsed.GetValue(node),
+                    parsed.GetValue(state),
+                    parsed.GetValue(trigger),
+                    TimeText.ReadOption(parsed, from, session.Terminal),
+                    TimeText.ReadOption(parsed, to, session.Terminal),
+                    parsed.GetValue(outcome)
+                );
                 var isEmpty = true;
-                var executions = session.Api.ListExecutionsAsync(filter, most, cancel).Select(execution =>
-                {
-                    isEmpty = false;
-                    return execution;
-                });
+                var executions = session
+                    .Api.ListExecutionsAsync(filter, most, cancel)
+                    .Select(execution =>
+                    {
+                        isEmpty = false;
+                        return execution;
+                    });
                 if (filter with { Outcomes = null } != new ExecutionFilter() || filter.Outcomes is { Count: > 0 })
                     executions = session.NoteIfEmpty(executions, "No executions match the filters.");
-                await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
+                await session.PrintListAsync(
+                    executions,
+                    execution => execution.Id,
+                    () => PrintAsync(session.Terminal, executions)
+                );
                 // Checked last, because a deleted job keeps its history.
-                if (isEmpty && JobId.TryOf(name, out var named)) await JobName.WarnIfMissingAsync(named.Value, session, cancel);
-            })
-        { job, node, state, outcome, trigger, from, to, limit };
+                if (isEmpty && JobId.TryOf(name, out var named))
+                    await JobName.WarnIfMissingAsync(named.Value, session, cancel);
+            }
+        )
+        {
+            job,
+            node,
+            state,
+            outcome,
+            trigger,
+            from,
+            to,
+            limit,
+        };
     }
 
-    private static Option<string?> StringOption(string name, string help, string description) => new(name) { Description = description, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string description) =>
+        new(name) { Description = description, HelpName = help };
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)
     {
-        var grid = new Grid("Execution", "Outcome", "Nodes", "Attempts", "Started", "Took", "Reason") { EndsWithReason = true };
+        var grid = new Grid("Execution", "Outcome", "Nodes", "Attempts", "Started", "Took", "Reason")
+        {
+            EndsWithReason = true,
+        };
         await foreach (var item in executions)
         {
             var execution = item.Value;
@@ -61,8 +110,14 @@ internal static class ExecutionList
             }
 
             grid.Add(
-                execution.Id, execution.Outcome ?? AttemptText.Outcome(last), string.Join(',', attempts.Select(attempt => attempt.Node).Distinct()),
-                attempts.Count, AttemptText.Started(last), AttemptText.Duration(last), FormatReason(execution, last));
+                execution.Id,
+                execution.Outcome ?? AttemptText.Outcome(last),
+                string.Join(',', attempts.Select(attempt => attempt.Node).Distinct()),
+                attempts.Count,
+                AttemptText.Started(last),
+                AttemptText.Duration(last),
+                FormatReason(execution, last)
+            );
         }
 
         grid.Print(terminal);
@@ -72,7 +127,8 @@ internal static class ExecutionList
     private static string? FormatReason(ExecutionResponse execution, AttemptResponse last)
     {
         var awaited = execution.Attempts.FirstOrDefault(attempt => attempt.AwaitedUntil is not null);
-        if (execution.Reason.Length == 0) return (awaited ?? last).Reason;
+        if (execution.Reason.Length == 0)
+            return (awaited ?? last).Reason;
         return awaited is null ? execution.Reason : $"{execution.Reason} (pending: {awaited.Reason})";
     }
 }

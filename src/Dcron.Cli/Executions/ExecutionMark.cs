@@ -10,8 +10,8 @@ internal static class ExecutionMark
     public static Verb Build(GlobalOptions options)
     {
         var id = ExecutionCommands.IdArgument();
-var reason = new ReasonOptions();
-var consent = new Confirmation();
+        var reason = new ReasonOptions();
+        var consent = new Confirmation();
         var verb = new Verb(
             "mark-succeeded",
             "Marks a failed or skipped run as succeeded without running it, and lets its dependent jobs continue. Requires --reason.",
@@ -20,15 +20,22 @@ var consent = new Confirmation();
             async (parsed, session, cancel) =>
             {
                 var wanted = ExecutionCommands.ValidateId(parsed.GetRequiredValue(id));
-var why = reason.Read(parsed, session.Terminal);
-                if (string.IsNullOrWhiteSpace(why.Reason)) throw Failure.UsageError("Option '--reason' is required. Say how the run was repaired.");
+                var why = reason.Read(parsed, session.Terminal);
+                if (string.IsNullOrWhiteSpace(why.Reason))
+                    throw Failure.UsageError("Option '--reason' is required. Say how the run was repaired.");
 
                 consent.Confirm(parsed, session.Terminal, $"Mark {wanted} as succeeded, and start its dependent jobs?");
                 var answer = await session.Api.MarkSucceededAsync(wanted, why, cancel);
-                var message = answer.Value.Changed ? $"marked {wanted} as succeeded" : $"{wanted} was already marked as succeeded";
+                var message = answer.Value.Changed
+                    ? $"marked {wanted} as succeeded"
+                    : $"{wanted} was already marked as succeeded";
                 session.PrintMessage(answer, answer.Value.ExecutionId, message);
-            })
-        { id, consent.Option };
+            }
+        )
+        {
+            id,
+            consent.Option,
+        };
         reason.AddTo(verb);
         return verb;
     }

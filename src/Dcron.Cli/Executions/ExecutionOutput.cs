@@ -10,25 +10,41 @@ internal static class ExecutionOutput
 {
     public static async Task PrintAsync(Session session, string id, bool follow, int? tail, CancellationToken cancel)
     {
-        var execution = follow ? await new ExecutionFollow(session, id) { Tail = tail }.RunAsync(cancel) : await session.Api.GetExecutionAsync(id, cancel);
+        var execution = follow
+            ? await new ExecutionFollow(session, id) { Tail = tail }.RunAsync(cancel)
+            : await session.Api.GetExecutionAsync(id, cancel);
         // The output was already streamed.
-        if (follow && session.IsHumanReadable) return;
+        if (follow && session.IsHumanReadable)
+            return;
         var attempts = new List<AttemptResponse>();
-        foreach (var attempt in session.IsHumanReadable ? execution.Value.Attempts : []) attempts.Add(await WithLiveOutputAsync(session, id, attempt, cancel));
-        session.Print(json => WriteOutputs(json, execution.Json), [execution.Value.Id], () => PrintOutputs(session.Terminal, attempts, tail));
+        foreach (var attempt in session.IsHumanReadable ? execution.Value.Attempts : [])
+            attempts.Add(await WithLiveOutputAsync(session, id, attempt, cancel));
+        session.Print(
+            json => WriteOutputs(json, execution.Json),
+            [execution.Value.Id],
+            () => PrintOutputs(session.Terminal, attempts, tail)
+        );
     }
 
     // The execution includes an attempt's output only after the attempt has finished.
-    private static async Task<AttemptResponse> WithLiveOutputAsync(Session session, string id, AttemptResponse attempt, CancellationToken cancel)
+    private static async Task<AttemptResponse> WithLiveOutputAsync(
+        Session session,
+        string id,
+        AttemptResponse attempt,
+        CancellationToken cancel
+    )
     {
-        if (attempt is not { State: "running", Output: null }) return attempt;
+        if (attempt is not { State: "running", Output: null })
+            return attempt;
         try
         {
             return attempt with { Output = await session.Api.GetOutputAsync(id, attempt.Node, attempt.Number, cancel) };
         }
         catch (Failure failure)
         {
-            session.Terminal.PrintNote($"{AttemptText.NodeAndNumber(attempt)}: cannot read the live output: {failure.Message}");
+            session.Terminal.PrintNote(
+                $"{AttemptText.NodeAndNumber(attempt)}: cannot read the live output: {failure.Message}"
+            );
             return attempt;
         }
     }
@@ -36,18 +52,23 @@ internal static class ExecutionOutput
     // A single attempt is printed without a header, so that its output can be piped.
     private static void PrintOutputs(Terminal terminal, List<AttemptResponse> attempts, int? tail)
     {
-        if (attempts.Count == 0) terminal.PrintNote("The execution has no attempts.");
+        if (attempts.Count == 0)
+            terminal.PrintNote("The execution has no attempts.");
         foreach (var attempt in attempts)
         {
             var who = AttemptText.NodeAndNumber(attempt);
-            if (attempts.Count > 1) terminal.Out.WriteLine($"==> {who} <==");
+            if (attempts.Count > 1)
+                terminal.Out.WriteLine($"==> {who} <==");
             var output = attempt.Output ?? "";
-            using (var printer = new OutputPrinter(terminal, OutputPrinter.LinesBefore(output, tail))) printer.Write(output);
-            if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n')) terminal.Out.WriteLine();
+            using (var printer = new OutputPrinter(terminal, OutputPrinter.LinesBefore(output, tail)))
+                printer.Write(output);
+            if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n'))
+                terminal.Out.WriteLine();
             var reason = attempt.Reason is { Length: > 0 } stored ? $": {StoredReason.Display(stored)}" : null;
             if (attempt.Output is null || (output.Length == 0 && reason is not null))
                 terminal.PrintNote($"{who}: no output recorded ({AttemptText.Outcome(attempt)}){reason ?? "."}");
-            if (attempt.OutputCut > 0) terminal.PrintNote($"{who}: {attempt.OutputCut} bytes of the output are not stored.");
+            if (attempt.OutputCut > 0)
+                terminal.PrintNote($"{who}: {attempt.OutputCut} bytes of the output are not stored.");
         }
     }
 
@@ -55,15 +76,21 @@ internal static class ExecutionOutput
     {
         string[] kept =
         [
-            nameof(AttemptResponse.Node), nameof(AttemptResponse.Number), nameof(AttemptResponse.Outcome), nameof(AttemptResponse.Output),
+            nameof(AttemptResponse.Node),
+            nameof(AttemptResponse.Number),
+            nameof(AttemptResponse.Outcome),
+            nameof(AttemptResponse.Output),
             nameof(AttemptResponse.OutputCut),
         ];
         json.WriteStartArray();
-        foreach (var attempt in execution.FindMember(nameof(ExecutionResponse.Attempts))?.EnumerateArray().ToList() ?? [])
+        foreach (
+            var attempt in execution.FindMember(nameof(ExecutionResponse.Attempts))?.EnumerateArray().ToList() ?? []
+        )
         {
             json.WriteStartObject();
             foreach (var member in attempt.EnumerateObject())
-                if (kept.Contains(member.Name, StringComparer.OrdinalIgnoreCase)) member.WriteTo(json);
+                if (kept.Contains(member.Name, StringComparer.OrdinalIgnoreCase))
+                    member.WriteTo(json);
             json.WriteEndObject();
         }
 

@@ -20,13 +20,19 @@ internal static class LogsVerb
         target.Description = "Job name, or an execution ID.";
         var follow = new Option<bool>("--follow", "-f")
         {
-            Description = "Stream the output until the execution finishes. If the job has not run yet, wait for its first run.",
+            Description =
+                "Stream the output until the execution finishes. If the job has not run yet, wait for its first run.",
         };
         var since = new Option<string?>("--since")
         {
-            Description = "Print every execution due since this time, or in the last 2h, 1d and so on, oldest first.", HelpName = "TIME",
+            Description = "Print every execution due since this time, or in the last 2h, 1d and so on, oldest first.",
+            HelpName = "TIME",
         };
-        var tail = new Option<int?>("--tail", "-n") { Description = "Print only the last N lines of each attempt.", HelpName = "N" };
+        var tail = new Option<int?>("--tail", "-n")
+        {
+            Description = "Print only the last N lines of each attempt.",
+            HelpName = "N",
+        };
         return new Verb(
             "logs",
             "Prints the output of a job's running or most recent execution.",
@@ -35,61 +41,101 @@ internal static class LogsVerb
             async (parsed, session, cancel) =>
             {
                 var wanted = parsed.GetRequiredValue(target);
-var follows = parsed.GetValue(follow);
+                var follows = parsed.GetValue(follow);
                 var from = TimeText.ReadInstant(parsed, since, session.Terminal);
                 var lines = parsed.GetValue(tail);
-                if (lines < 0) throw Failure.UsageError("--tail requires a number of lines, 0 or more.");
+                if (lines < 0)
+                    throw Failure.UsageError("--tail requires a number of lines, 0 or more.");
                 if (wanted.Contains('.', StringComparison.Ordinal))
                 {
-                    if (from is not null) throw Failure.UsageError("--since requires a job name, not an execution ID.");
-                    await ExecutionOutput.PrintAsync(session, ExecutionCommands.ValidateId(wanted), follows, lines, cancel);
+                    if (from is not null)
+                        throw Failure.UsageError("--since requires a job name, not an execution ID.");
+                    await ExecutionOutput.PrintAsync(
+                        session,
+                        ExecutionCommands.ValidateId(wanted),
+                        follows,
+                        lines,
+                        cancel
+                    );
                     return;
                 }
 
                 var job = await JobName.ResolveAsync(wanted, session, cancel);
                 var (found, waiting) = await FindAsync(session, job, from, cancel);
                 if (found.Count == 0 && waiting is not null)
-                    session.Terminal.PrintNote($"{waiting.Id} has not started yet. "
-                        + (follows ? "Waiting for it." : $"Run 'dcron why {job}' to see what it is waiting for."));
+                    session.Terminal.PrintNote(
+                        $"{waiting.Id} has not started yet. "
+                            + (follows ? "Waiting for it." : $"Run 'dcron why {job}' to see what it is waiting for.")
+                    );
                 else if (found.Count == 0)
-                    session.Terminal.PrintNote($"Job '{job}' has no recorded runs{(from is null ? "" : " since that time")}. "
-                        + (follows ? "Waiting for the next one." : $"Run 'dcron why {job}' to see why."));
+                    session.Terminal.PrintNote(
+                        $"Job '{job}' has no recorded runs{(from is null ? "" : " since that time")}. "
+                            + (follows ? "Waiting for the next one." : $"Run 'dcron why {job}' to see why.")
+                    );
                 while (follows && found.Count == 0)
                 {
                     await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
-                    (found, _) = await RetryWhileUnavailable.RunAsync(session.Terminal, () => FindAsync(session, job, from, cancel), cancel);
+                    (found, _) = await RetryWhileUnavailable.RunAsync(
+                        session.Terminal,
+                        () => FindAsync(session, job, from, cancel),
+                        cancel
+                    );
                 }
 
                 foreach (var execution in found)
                 {
                     session.Terminal.Out.Flush();
                     session.Terminal.PrintNote($"==> {execution.Id} ({execution.Outcome ?? "running"}) <==");
-                    await ExecutionOutput.PrintAsync(session, execution.Id, follows && execution.Outcome is null, lines, cancel);
+                    await ExecutionOutput.PrintAsync(
+                        session,
+                        execution.Id,
+                        follows && execution.Outcome is null,
+                        lines,
+                        cancel
+                    );
                 }
-            })
-        { target, follow, since, tail };
+            }
+        )
+        {
+            target,
+            follow,
+            since,
+            tail,
+        };
     }
 
-    /// <returns>The executions that ran, oldest first (at most one without <paramref name="since"/>), and the oldest one that is waiting to start.</returns>
+    /// <returns>The executions that ran, oldest first (at most one without <paramref name="since"/>), and the oldest
+    /// one that is waiting to start.</returns>
     private static async Task<(List<ExecutionResponse> Runs, ExecutionResponse? Waiting)> FindAsync(
-        Session session, string job, DateTimeOffset? since, CancellationToken cancel)
+        Session session,
+        string job,
+        DateTimeOffset? since,
+        CancellationToken cancel
+    )
     {
         var history = session.Api.ListJobExecutionsAsync(job, cancel: cancel).Select(item => item.Value);
         var runs = new List<ExecutionResponse>();
-var waiting = (ExecutionResponse?)null;
+        var waiting = (ExecutionResponse?)null;
         await foreach (var execution in history.TakeWhile(one => since is null || one.Due >= since))
         {
-            if (HasRun(execution)) runs.Add(execution);
-            else if (execution.Attempts.Any(attempt => attempt.State is "queued" or "unplaced" or "waiting")) waiting = execution;
-            if (since is null && runs.Count == RecentExecutions) break;
+            if (HasRun(execution))
+                runs.Add(execution);
+            else if (execution.Attempts.Any(attempt => attempt.State is "queued" or "unplaced" or "waiting"))
+                waiting = execution;
+            if (since is null && runs.Count == RecentExecutions)
+                break;
         }
 
-        var shown = since is null ? runs.OrderByDescending(one => one.Outcome is null).ThenByDescending(LastStart).Take(1) : Enumerable.Reverse(runs);
+        var shown = since is null
+            ? runs.OrderByDescending(one => one.Outcome is null).ThenByDescending(LastStart).Take(1)
+            : Enumerable.Reverse(runs);
         return ([.. shown], waiting);
     }
 
     private static bool HasRun(ExecutionResponse execution) =>
-        execution.Attempts.Any(attempt => attempt.StartedAt is not null || attempt.State == "running" || attempt.Outcome is "Failed" or "Lost");
+        execution.Attempts.Any(attempt =>
+            attempt.StartedAt is not null || attempt.State == "running" || attempt.Outcome is "Failed" or "Lost"
+        );
 
     private static DateTimeOffset LastStart(ExecutionResponse execution) =>
         execution.Attempts.Max(attempt => attempt.StartedAt ?? attempt.FinishedAt) ?? execution.Due;

@@ -10,9 +10,13 @@ internal static class OutputDeletion
     public static Verb Build(GlobalOptions options)
     {
         var id = ExecutionCommands.IdArgument();
-var consent = new Confirmation();
+        var consent = new Confirmation();
         id.Arity = ArgumentArity.ZeroOrOne;
-        var job = new Option<string?>("--job") { Description = "Delete the output of all executions of this job instead of one ID.", HelpName = "NAME" };
+        var job = new Option<string?>("--job")
+        {
+            Description = "Delete the output of all executions of this job instead of one ID.",
+            HelpName = "NAME",
+        };
         return new Verb(
             "delete-output",
             "Deletes recorded output for good, with its excerpts in alerts. Exits with 1 if an execution is still running.",
@@ -21,15 +25,39 @@ var consent = new Confirmation();
             async (parsed, session, cancel) =>
             {
                 var one = parsed.GetValue(id);
-var name = parsed.GetValue(job);
-                if (one is null == name is null) throw Failure.UsageError("Specify either an execution ID or --job NAME.");
-                var target = one is null ? await JobName.ResolveAsync(name!, session, cancel) : ExecutionCommands.ValidateId(one);
-                consent.Confirm(parsed, session.Terminal, $"Delete the output of {(one is null ? "all executions of " : "")}{target}?", named: false);
-                var answer = await (one is null ? session.Api.DeleteJobOutputAsync(target, cancel) : session.Api.DeleteExecutionOutputAsync(target, cancel));
-                session.PrintMessage(answer, target, $"deleted the output of {answer.Value.Executions} execution{(answer.Value.Executions == 1 ? "" : "s")}");
+                var name = parsed.GetValue(job);
+                if (one is null == name is null)
+                    throw Failure.UsageError("Specify either an execution ID or --job NAME.");
+                var target = one is null
+                    ? await JobName.ResolveAsync(name!, session, cancel)
+                    : ExecutionCommands.ValidateId(one);
+                consent.Confirm(
+                    parsed,
+                    session.Terminal,
+                    $"Delete the output of {(one is null ? "all executions of " : "")}{target}?",
+                    named: false
+                );
+                var answer = await (
+                    one is null
+                        ? session.Api.DeleteJobOutputAsync(target, cancel)
+                        : session.Api.DeleteExecutionOutputAsync(target, cancel)
+                );
+                session.PrintMessage(
+                    answer,
+                    target,
+                    $"deleted the output of {answer.Value.Executions} execution{(answer.Value.Executions == 1 ? "" : "s")}"
+                );
                 if (answer.Value.Running.Count > 0)
-                    throw Failure.Refused("These executions are still running. Wait for them or kill them, then repeat the command:", answer.Value.Running);
-            })
-        { id, job, consent.Option };
+                    throw Failure.Refused(
+                        "These executions are still running. Wait for them or kill them, then repeat the command:",
+                        answer.Value.Running
+                    );
+            }
+        )
+        {
+            id,
+            job,
+            consent.Option,
+        };
     }
 }

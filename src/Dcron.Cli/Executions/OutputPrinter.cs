@@ -3,7 +3,10 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Executions;
 
-/// <summary>Prints one attempt's output. Stored output has a placeholder for each escape character, so that a job cannot control the user's terminal. Only colour and style sequences are restored, and only on a terminal.</summary>
+/// <summary>
+/// Prints one attempt's output. Stored output has a placeholder for each escape character, so that a job cannot control
+/// the user's terminal. Only colour and style sequences are restored, and only on a terminal.
+/// </summary>
 /// <param name="linesToSkip">The number of leading lines to omit.</param>
 internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) : IDisposable
 {
@@ -21,7 +24,8 @@ internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) 
         while (skipped < linesToSkip)
         {
             start = text.IndexOf('\n', start) + 1;
-            if (start == 0) return;
+            if (start == 0)
+                return;
             skipped++;
         }
 

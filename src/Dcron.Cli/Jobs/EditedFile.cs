@@ -21,15 +21,20 @@ internal sealed class EditedFile
     /// <exception cref="Failure">The editor cannot be started, or it failed.</exception>
     public async Task OpenAsync(Terminal terminal, CancellationToken cancel)
     {
-        var editor = new[] { "VISUAL", "EDITOR" }.Select(terminal.Variable).FirstOrDefault(command => !string.IsNullOrWhiteSpace(command));
+        var editor = new[] { "VISUAL", "EDITOR" }
+            .Select(terminal.Variable)
+            .FirstOrDefault(command => !string.IsNullOrWhiteSpace(command));
         using var process = Start(editor ?? (OperatingSystem.IsWindows() ? "notepad" : "vi"));
         await process.WaitForExitAsync(cancel);
         if (process.ExitCode != 0)
-            throw Failure.UsageError($"The editor exited with code {process.ExitCode}. Nothing was applied. Your edits are in {Path}.");
+            throw Failure.UsageError(
+                $"The editor exited with code {process.ExitCode}. Nothing was applied. Your edits are in {Path}."
+            );
     }
 
     /// <summary>An emptied file counts as unchanged, because emptying it cancels the edit.</summary>
-    public bool IsChanged() => File.ReadAllText(Path) is var now && now != originalText && !string.IsNullOrWhiteSpace(now);
+    public bool IsChanged() =>
+        File.ReadAllText(Path) is var now && now != originalText && !string.IsNullOrWhiteSpace(now);
 
     public void Delete() => Directory.Delete(directory, recursive: true);
 
@@ -40,6 +45,7 @@ internal sealed class EditedFile
         var start = OperatingSystem.IsWindows()
             ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{editor} \"{Path}\"\"") { UseShellExecute = false }
             : new ProcessStartInfo("/bin/sh", ["-c", editor + " \"$1\"", "sh", Path]) { UseShellExecute = false };
-        return Process.Start(start) ?? throw Failure.UsageError($"Cannot start the editor '{editor}'. Set EDITOR to another one.");
+        return Process.Start(start)
+            ?? throw Failure.UsageError($"Cannot start the editor '{editor}'. Set EDITOR to another one.");
     }
 }

@@ -13,9 +13,14 @@ internal static class JobApply
     {
         var file = new Option<string>("--file", "-f")
         {
-            Description = "JSON or YAML file with one or more job documents, or - for standard input.", HelpName = "FILE", Required = true,
+            Description = "JSON or YAML file with one or more job documents, or - for standard input.",
+            HelpName = "FILE",
+            Required = true,
         };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Validate the file on the server and show what would change, without changing anything." };
+        var dryRun = new Option<bool>("--dry-run")
+        {
+            Description = "Validate the file on the server and show what would change, without changing anything.",
+        };
         return new Verb(
             "apply",
             "Creates or replaces the jobs defined in a file. Applying the same file again changes nothing.",
@@ -24,10 +29,16 @@ internal static class JobApply
             (parsed, session, cancel) =>
             {
                 var path = parsed.GetRequiredValue(file);
-                var puts = ValidateNames(JobFile.Parse(InputFile.ReadText(path, session.Terminal), InputFile.DisplayName(path)));
+                var puts = ValidateNames(
+                    JobFile.Parse(InputFile.ReadText(path, session.Terminal), InputFile.DisplayName(path))
+                );
                 return parsed.GetValue(dryRun) ? DryRunAsync(puts, session, cancel) : ApplyAsync(puts, session, cancel);
-            })
-        { file, dryRun };
+            }
+        )
+        {
+            file,
+            dryRun,
+        };
     }
 
     private static async Task ApplyAsync(List<JobPut> puts, Session session, CancellationToken cancel)
@@ -37,36 +48,63 @@ internal static class JobApply
         session.PrintAll([.. applied.Select(r => r.Answer!)], applied.Select(r => r.Put.Name.Value), _ =>
         {
             foreach (var result in applied)
-                session.Terminal.Out.WriteLine($"{result.Change} {result.Put.Name}{ScheduleSummary.Suffix(session.Terminal, result.Answer!)}");
+                session.Terminal.Out.WriteLine(
+                    $"{result.Change} {result.Put.Name}{ScheduleSummary.Suffix(session.Terminal, result.Answer!)}"
+                );
         });
         PrintWarnings(session.Terminal, applied);
         Unreached.Warn(session.Terminal, results.SelectMany(result => result.Unreached));
         JobPuts.ThrowIfRefused(results);
     }
 
-    // Uses the bulk route, because PUT has no dry run. Every release supports dryRun there and rejects unknown parameters.
+    // Uses the bulk route, because PUT has no dry run. Every release supports dryRun there and rejects unknown
+    // parameters.
     private static async Task DryRunAsync(List<JobPut> puts, Session session, CancellationToken cancel)
     {
         // The bulk route accepts this field of an export, but the real apply would not.
-        if (puts.Find(put => JsonElement.Parse(put.Json).FindMember(nameof(JobResponse.Paused)) is not null) is { } exported)
-            throw Failure.Refused($"{exported.Place}: 'paused' is not a field of a job document. Use 'dcron import' for a full export.", []);
+        if (
+            puts.Find(put => JsonElement.Parse(put.Json).FindMember(nameof(JobResponse.Paused)) is not null) is
+            { } exported
+        )
+            throw Failure.Refused(
+                $"{exported.Place}: 'paused' is not a field of a job document. Use 'dcron import' for a full export.",
+                []
+            );
 
-        using var documents = new StringContent($"[{string.Join(',', puts.Select(put => put.Json))}]", Encoding.UTF8, "application/json");
+        using var documents = new StringContent(
+            $"[{string.Join(',', puts.Select(put => put.Json))}]",
+            Encoding.UTF8,
+            "application/json"
+        );
         var answer = await session.Api.ApplyJobsAsync(documents, dryRun: true, cancel: cancel);
-        if (!answer.Value.DryRun) throw Failure.Refused("The server did not confirm the dry run. Check the jobs with 'dcron job list'.", []);
+        if (!answer.Value.DryRun)
+            throw Failure.Refused("The server did not confirm the dry run. Check the jobs with 'dcron job list'.", []);
 
-        var results = puts.Zip(answer.Value.Items, (put, item) => (Put: put, Item: item)).ToLookup(result => result.Item.Result != "refused");
+        var results = puts.Zip(answer.Value.Items, (put, item) => (Put: put, Item: item))
+            .ToLookup(result => result.Item.Result != "refused");
         session.Print(answer.Json, results[true].Select(result => result.Put.Name.Value), () =>
         {
             foreach (var (put, item) in results[true])
-                session.Terminal.Out.WriteLine($"{(item.Result == "changed" ? "updated" : item.Result)} {put.Name} (dry run)");
+                session.Terminal.Out.WriteLine(
+                    $"{(item.Result == "changed" ? "updated" : item.Result)} {put.Name} (dry run)"
+                );
         });
         foreach (var (put, item) in results[true])
-            foreach (var warning in item.Warnings) session.Terminal.PrintNote($"Warning: {put.Place}: job '{put.Name}': {warning}");
-        if (!results[false].Any()) return;
+        foreach (var warning in item.Warnings)
+            session.Terminal.PrintNote($"Warning: {put.Place}: job '{put.Name}': {warning}");
+        if (!results[false].Any())
+            return;
         throw Failure.Refused(
             $"{results[false].Count()} of {puts.Count} jobs would be rejected",
-            [.. results[false].SelectMany(result => result.Item.Problems.Select(problem => $"{result.Put.Place}: job '{result.Put.Name}': {problem}"))]);
+            [
+                .. results[false]
+                    .SelectMany(result =>
+                        result.Item.Problems.Select(problem =>
+                            $"{result.Put.Place}: job '{result.Put.Name}': {problem}"
+                        )
+                    ),
+            ]
+        );
     }
 
     // Omit warnings that name a job from this file: an upstream job may have been missing only until it was applied.
@@ -74,25 +112,35 @@ internal static class JobApply
     {
         var names = applied.Select(r => $"'{r.Put.Name}'").ToList();
         foreach (var result in applied)
-            foreach (var warning in result.Answer!.Value.Warnings.Where(w => !names.Any(w.Contains)))
-                terminal.PrintNote($"Warning: {result.Put.Place}: job '{result.Put.Name}': {warning}");
+        foreach (var warning in result.Answer!.Value.Warnings.Where(w => !names.Any(w.Contains)))
+            terminal.PrintNote($"Warning: {result.Put.Place}: job '{result.Put.Name}': {warning}");
     }
 
-    /// <summary>Pairs each document with its job name. Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
+    /// <summary>
+    /// Pairs each document with its job name. Throws before anything is sent if a name is missing, invalid or
+    /// duplicated.
+    /// </summary>
     private static List<JobPut> ValidateNames(IReadOnlyList<JobFile.Document> documents)
     {
         var puts = new List<JobPut>();
-var problems = new List<string>();
+        var problems = new List<string>();
         var places = new Dictionary<JobId, string>();
         foreach (var (place, json) in documents)
         {
             if (json.ValueKind != JsonValueKind.Object)
-                problems.Add($"{place}: not a job document; expected an object with 'name', 'schedule' (or 'after') and 'work'");
-            else if (json.FindMember(nameof(JobOutline.Name)) is not { } member) problems.Add($"{place}: 'name' is missing");
+                problems.Add(
+                    $"{place}: not a job document; expected an object with 'name', 'schedule' (or 'after') and 'work'"
+                );
+            else if (json.FindMember(nameof(JobOutline.Name)) is not { } member)
+                problems.Add($"{place}: 'name' is missing");
             else if (!JobId.TryOf(member.AsText(), out var name))
-                problems.Add($"{place}: {member.GetRawText()} is not a valid job name; a name must be {JobId.WhyInvalid(member.AsText() ?? "")}");
-            else if (!places.TryAdd(name, place)) problems.Add($"{place}: job '{name}' is already defined in {places[name]}");
-            else puts.Add(new JobPut(name, json.GetRawText(), place));
+                problems.Add(
+                    $"{place}: {member.GetRawText()} is not a valid job name; a name must be {JobId.WhyInvalid(member.AsText() ?? "")}"
+                );
+            else if (!places.TryAdd(name, place))
+                problems.Add($"{place}: job '{name}' is already defined in {places[name]}");
+            else
+                puts.Add(new JobPut(name, json.GetRawText(), place));
         }
 
         return problems.Count == 0 ? puts : throw Failure.UsageError("nothing was applied", problems);

@@ -18,9 +18,20 @@ internal static class JobBackfill
         var name = JobName.Argument(options);
         var from = TimeOption("--from", "Start of the range of due times, such as 2026-11-01T00:00:00Z.");
         var to = TimeOption("--to", "End of the range. Due times that already have an execution are skipped.");
-        var parallel = new Option<int>("--parallel") { Description = "Maximum number of concurrent executions.", HelpName = "N", DefaultValueFactory = _ => 1 };
-        var dryRun = new Option<bool>("--dry-run") { Description = "List the due times that would run, without running them." };
-        var cancelling = new Option<bool>("--cancel") { Description = "Cancel the current backfill. Running executions continue." };
+        var parallel = new Option<int>("--parallel")
+        {
+            Description = "Maximum number of concurrent executions.",
+            HelpName = "N",
+            DefaultValueFactory = _ => 1,
+        };
+        var dryRun = new Option<bool>("--dry-run")
+        {
+            Description = "List the due times that would run, without running them.",
+        };
+        var cancelling = new Option<bool>("--cancel")
+        {
+            Description = "Cancel the current backfill. Running executions continue.",
+        };
         var watch = new Option<bool>("--watch") { Description = "Show progress until the backfill finishes." };
         return new Verb(
             "backfill",
@@ -30,37 +41,69 @@ internal static class JobBackfill
             async (parsed, session, cancel) =>
             {
                 var begin = TimeText.ReadOption(parsed, from, session.Terminal);
-var end = TimeText.ReadOption(parsed, to, session.Terminal);
+                var end = TimeText.ReadOption(parsed, to, session.Terminal);
                 var dry = parsed.GetValue(dryRun);
                 ValidateOptions(begin, end, dry, parsed.GetValue(cancelling), parsed.GetValue(watch));
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 if (dry)
                 {
-                    var plan = await session.Api.PlanBackfillAsync(job, begin!, end!, parsed.GetValue(parallel), cancel);
-                    session.Print(plan, value => value.Due.Select(due => due.Text()), value => PrintPlan(session.Terminal, value));
+                    var plan = await session.Api.PlanBackfillAsync(
+                        job,
+                        begin!,
+                        end!,
+                        parsed.GetValue(parallel),
+                        cancel
+                    );
+                    session.Print(
+                        plan,
+                        value => value.Due.Select(due => due.Text()),
+                        value => PrintPlan(session.Terminal, value)
+                    );
                     return;
                 }
 
-                var answer = parsed.GetValue(cancelling) ? await session.Api.CancelBackfillAsync(job, cancel)
+                var answer =
+                    parsed.GetValue(cancelling) ? await session.Api.CancelBackfillAsync(job, cancel)
                     : begin is null ? await session.Api.GetBackfillAsync(job, cancel)
                     : await session.Api.StartBackfillAsync(job, begin, end!, parsed.GetValue(parallel), cancel);
-                if (parsed.GetValue(watch)) await WatchAsync(session, job, answer, cancel);
-                else session.Print(answer, backfill => [backfill.Id], backfill => Print(session.Terminal, backfill));
-            })
-        { name, from, to, parallel, dryRun, cancelling, watch };
+                if (parsed.GetValue(watch))
+                    await WatchAsync(session, job, answer, cancel);
+                else
+                    session.Print(answer, backfill => [backfill.Id], backfill => Print(session.Terminal, backfill));
+            }
+        )
+        {
+            name,
+            from,
+            to,
+            parallel,
+            dryRun,
+            cancelling,
+            watch,
+        };
     }
 
-    private static Option<string?> TimeOption(string name, string description) => new(name) { Description = description, HelpName = "TIME" };
+    private static Option<string?> TimeOption(string name, string description) =>
+        new(name) { Description = description, HelpName = "TIME" };
 
     private static void ValidateOptions(string? from, string? to, bool dryRun, bool cancel, bool watch)
     {
-        if (from is null != to is null) throw Failure.UsageError("--from and --to must be used together. Omit both to show the current backfill.");
-        if (cancel && from is not null) throw Failure.UsageError("--cancel stops the current backfill and cannot be combined with --from or --to.");
-        if (dryRun && from is null) throw Failure.UsageError("--dry-run requires --from and --to.");
-        if (dryRun && watch) throw Failure.UsageError("--dry-run cannot be combined with --watch.");
+        if (from is null != to is null)
+            throw Failure.UsageError("--from and --to must be used together. Omit both to show the current backfill.");
+        if (cancel && from is not null)
+            throw Failure.UsageError("--cancel stops the current backfill and cannot be combined with --from or --to.");
+        if (dryRun && from is null)
+            throw Failure.UsageError("--dry-run requires --from and --to.");
+        if (dryRun && watch)
+            throw Failure.UsageError("--dry-run cannot be combined with --watch.");
     }
 
-    private static async Task WatchAsync(Session session, string job, Response<BackfillResponse> answer, CancellationToken cancel)
+    private static async Task WatchAsync(
+        Session session,
+        string job,
+        Response<BackfillResponse> answer,
+        CancellationToken cancel
+    )
     {
         var lastProgress = "";
         while (true)
@@ -68,46 +111,73 @@ var end = TimeText.ReadOption(parsed, to, session.Terminal);
             var ended = answer.Value.EndedAt is not null;
             if (session.IsHumanReadable && DescribeProgress(answer.Value) is var progress && progress != lastProgress)
                 PrintProgress(session.Terminal, FormatProgressBar(answer.Value), lastProgress = progress, ended);
-            if (ended) break;
+            if (ended)
+                break;
             await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
-            answer = await RetryWhileUnavailable.RunAsync(session.Terminal, () => session.Api.GetBackfillAsync(job, cancel), cancel);
+            answer = await RetryWhileUnavailable.RunAsync(
+                session.Terminal,
+                () => session.Api.GetBackfillAsync(job, cancel),
+                cancel
+            );
         }
 
         session.Print(answer, backfill => [backfill.Id], _ => { });
         if (answer.Value is { Failed: > 0 } last)
-            throw Failure.Refused($"{last.Failed} of {last.Total} due times did not succeed. Run 'dcron job history {job}' for details.", []);
+            throw Failure.Refused(
+                $"{last.Failed} of {last.Total} due times did not succeed. Run 'dcron job history {job}' for details.",
+                []
+            );
     }
 
     // A terminal updates one line in place. Redirected output gets one line per change.
     private static void PrintProgress(Terminal terminal, string bar, string progress, bool ended)
     {
-        if (!terminal.OutIsTerminal) terminal.Out.WriteLine(progress);
-        else terminal.Out.Write($"\r{bar} {progress}\u001b[K{(ended ? "\n" : "")}");
+        if (!terminal.OutIsTerminal)
+            terminal.Out.WriteLine(progress);
+        else
+            terminal.Out.Write($"\r{bar} {progress}\u001b[K{(ended ? "\n" : "")}");
         terminal.Out.Flush();
     }
 
     private static string FormatProgressBar(BackfillResponse backfill)
     {
-        if (backfill.Total == 0) return "";
-        var done = Math.Clamp((backfill.Total - backfill.Left - backfill.Running) * BarWidth / backfill.Total, 0, BarWidth);
+        if (backfill.Total == 0)
+            return "";
+        var done = Math.Clamp(
+            (backfill.Total - backfill.Left - backfill.Running) * BarWidth / backfill.Total,
+            0,
+            BarWidth
+        );
         return new string('━', done) + new string('─', BarWidth - done);
     }
 
     private static void PrintPlan(Terminal terminal, BackfillPlanResponse plan)
     {
-        foreach (var due in plan.Due) terminal.Out.WriteLine(due.Text());
-        terminal.PrintNote($"{plan.Due.Count} due times would run; {DescribeSkipped(plan.Executed, plan.Pending, plan.Unknown)}.");
+        foreach (var due in plan.Due)
+            terminal.Out.WriteLine(due.Text());
+        terminal.PrintNote(
+            $"{plan.Due.Count} due times would run; {DescribeSkipped(plan.Executed, plan.Pending, plan.Unknown)}."
+        );
     }
 
     private static void Print(Terminal terminal, BackfillResponse backfill)
     {
         var facts = new Facts();
         facts.Add("id", backfill.Id);
-        facts.Add("range", piped: "of", $"{backfill.From.Text()} to {backfill.To.Text()}, up to {backfill.MaxParallel} in parallel");
+        facts.Add(
+            "range",
+            piped: "of",
+            $"{backfill.From.Text()} to {backfill.To.Text()}, up to {backfill.MaxParallel} in parallel"
+        );
         facts.Add("state", DescribeProgress(backfill));
         facts.Add("started", backfill.StartedAt);
         facts.Add("ended", backfill.EndedAt);
-        if (backfill.Executed is not null) facts.Add("skipped", piped: "left out", DescribeSkipped(backfill.Executed, backfill.Pending, backfill.Unknown));
+        if (backfill.Executed is not null)
+            facts.Add(
+                "skipped",
+                piped: "left out",
+                DescribeSkipped(backfill.Executed, backfill.Pending, backfill.Unknown)
+            );
         facts.Print(terminal);
     }
 

@@ -6,23 +6,25 @@ namespace Dcron.Cli.Jobs;
 
 internal static class JobCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Create(
-        "job",
-        "Creates, inspects, runs, pauses and deletes jobs.",
-        JobList.Build(options),
-        JobShow.Build(options),
-        JobCreate.Build(options),
-        JobApply.Build(options),
-        JobEdit.Build(options),
-        JobDelete.Build(options),
-        JobRestore.Build(options),
-        JobRun.BuildLenient(options).AsLegacyAlias(),
-        ExecutionKill.BuildForJob(options),
-        JobPauses.Pause(options),
-        JobPauses.Resume(options),
-        JobBackfill.Build(options),
-        JobNext.Build(options),
-        JobHistory.Build(options),
-        JobRevisions.Build(options),
-        JobWhy.Build(options).AsLegacyAlias());
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create(
+            "job",
+            "Creates, inspects, runs, pauses and deletes jobs.",
+            JobList.Build(options),
+            JobShow.Build(options),
+            JobCreate.Build(options),
+            JobApply.Build(options),
+            JobEdit.Build(options),
+            JobDelete.Build(options),
+            JobRestore.Build(options),
+            JobRun.BuildLenient(options).AsLegacyAlias(),
+            ExecutionKill.BuildForJob(options),
+            JobPauses.Pause(options),
+            JobPauses.Resume(options),
+            JobBackfill.Build(options),
+            JobNext.Build(options),
+            JobHistory.Build(options),
+            JobRevisions.Build(options),
+            JobWhy.Build(options).AsLegacyAlias()
+        );
 }

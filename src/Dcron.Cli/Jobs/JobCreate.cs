@@ -13,33 +13,63 @@ internal sealed class JobCreate
 {
     private const int MaxRetries = 99;
 
-    private readonly Option<string?> schedule = StringOption("--schedule", "SCHEDULE", "Cron expression, or a form such as @daily, '@every 5m' or @manually.");
-    private readonly Option<string?> timezone = StringOption("--timezone", "ZONE", "IANA time zone of the schedule. Defaults to UTC.");
+    private readonly Option<string?> schedule = StringOption(
+        "--schedule",
+        "SCHEDULE",
+        "Cron expression, or a form such as @daily, '@every 5m' or @manually."
+    );
+    private readonly Option<string?> timezone = StringOption(
+        "--timezone",
+        "ZONE",
+        "IANA time zone of the schedule. Defaults to UTC."
+    );
 
     private readonly Option<string[]> after = new("--after")
     {
-        Description = "Run after this upstream job succeeds, instead of on a schedule. Repeat to wait for several jobs.", HelpName = "JOB",
+        Description =
+            "Run after this upstream job succeeds, instead of on a schedule. Repeat to wait for several jobs.",
+        HelpName = "JOB",
     };
 
-    private readonly Option<int?> retries = new("--retries") { Description = "Number of retries after a failed attempt. Defaults to 0.", HelpName = "N" };
-    private readonly Option<string?> retryDelay = StringOption("--retry-delay", "DURATION", "Delay before the first retry, such as 30s.");
-    private readonly Option<string?> timeout = StringOption("--timeout-after", "DURATION", "Job timeout: kill an attempt that runs longer than this, such as 10m.");
-    private readonly Option<string?> overlap = StringOption("--overlap", "allow|skip|queue|replace", "Concurrency policy when the previous run has not finished.");
+    private readonly Option<int?> retries = new("--retries")
+    {
+        Description = "Number of retries after a failed attempt. Defaults to 0.",
+        HelpName = "N",
+    };
+    private readonly Option<string?> retryDelay = StringOption(
+        "--retry-delay",
+        "DURATION",
+        "Delay before the first retry, such as 30s."
+    );
+    private readonly Option<string?> timeout = StringOption(
+        "--timeout-after",
+        "DURATION",
+        "Job timeout: kill an attempt that runs longer than this, such as 10m."
+    );
+    private readonly Option<string?> overlap = StringOption(
+        "--overlap",
+        "allow|skip|queue|replace",
+        "Concurrency policy when the previous run has not finished."
+    );
     private readonly Option<string?> description = StringOption("--description", "TEXT", "Description of the job.");
     private readonly Option<string[]> labels = PairOptions.Create("--label", "Label to set on the job.");
     private readonly Option<string[]> tags = PairOptions.Create("--tag", "Run only on nodes with this tag.");
-    private readonly Option<string[]> environment = PairOptions.Create("--env", "Environment variable for the command.");
+    private readonly Option<string[]> environment = PairOptions.Create(
+        "--env",
+        "Environment variable for the command."
+    );
 
     private readonly Argument<string[]> command = new("COMMAND")
     {
-        Description = "The command, after --. A single quoted string is run by the shell. Several words are run directly, as a program and its arguments.",
+        Description =
+            "The command, after --. A single quoted string is run by the shell. Several words are run directly, as a program and its arguments.",
         Arity = ArgumentArity.OneOrMore,
     };
 
     public static Verb Build(GlobalOptions options)
     {
         var name = new Argument<string>("NAME") { Description = "Name of the new job." };
-var create = new JobCreate();
+        var create = new JobCreate();
         create.overlap.AcceptOnlyFromAmong("allow", "skip", "queue", "replace");
         return new Verb(
             "create",
@@ -49,28 +79,58 @@ var create = new JobCreate();
             (parsed, session, cancel) =>
             {
                 create.Validate(parsed, options);
-                return SendAsync(session, JobName.Validate(parsed.GetRequiredValue(name)), create.BuildDocument(parsed), parsed.GetValue(create.after) ?? [], cancel);
-            })
+                return SendAsync(
+                    session,
+                    JobName.Validate(parsed.GetRequiredValue(name)),
+                    create.BuildDocument(parsed),
+                    parsed.GetValue(create.after) ?? [],
+                    cancel
+                );
+            }
+        )
         {
-            name, create.command, create.schedule, create.timezone, create.after, create.retries, create.retryDelay, create.timeout, create.overlap,
-            create.description, create.labels, create.tags, create.environment,
+            name,
+            create.command,
+            create.schedule,
+            create.timezone,
+            create.after,
+            create.retries,
+            create.retryDelay,
+            create.timeout,
+            create.overlap,
+            create.description,
+            create.labels,
+            create.tags,
+            create.environment,
         };
     }
 
-    private static async Task SendAsync(Session session, string name, JsonObject document, string[] upstream, CancellationToken cancel)
+    private static async Task SendAsync(
+        Session session,
+        string name,
+        JsonObject document,
+        string[] upstream,
+        CancellationToken cancel
+    )
     {
         try
         {
             var created = await session.Api.CreateJobAsync(name, document.ToJsonString(), cancel);
             session.PrintMessage(created, name, $"created {name}{ScheduleSummary.Suffix(session.Terminal, created)}");
-            if (session.IsHumanReadable && created.Value.Next is [var next, ..]) session.Terminal.PrintNote($"Next run: {next.Text()}");
+            if (session.IsHumanReadable && created.Value.Next is [var next, ..])
+                session.Terminal.PrintNote($"Next run: {next.Text()}");
             foreach (var warning in created.Value.Warnings)
             {
                 session.Terminal.PrintNote($"Warning: {warning}");
-                if (upstream.FirstOrDefault(job => warning.StartsWith($"after: job '{job}'", StringComparison.Ordinal)) is { } missing
-                    && await JobName.FindSimilarAsync(missing, session, cancel, except: name) is { } similar)
+                if (
+                    upstream.FirstOrDefault(job => warning.StartsWith($"after: job '{job}'", StringComparison.Ordinal))
+                        is { } missing
+                    && await JobName.FindSimilarAsync(missing, session, cancel, except: name) is { } similar
+                )
                 {
-                    session.Terminal.PrintNote($"  Did you mean '{similar}'? Use 'dcron job edit {name}' to correct it.");
+                    session.Terminal.PrintNote(
+                        $"  Did you mean '{similar}'? Use 'dcron job edit {name}' to correct it."
+                    );
                 }
             }
 
@@ -78,7 +138,10 @@ var create = new JobCreate();
         }
         catch (Failure failure) when (failure.Status == (int)HttpStatusCode.PreconditionFailed)
         {
-            throw Failure.Refused($"Job '{name}' already exists and was not changed. Use 'dcron job edit {name}' or 'dcron job apply' to change it.", []);
+            throw Failure.Refused(
+                $"Job '{name}' already exists and was not changed. Use 'dcron job edit {name}' or 'dcron job apply' to change it.",
+                []
+            );
         }
     }
 
@@ -86,39 +149,58 @@ var create = new JobCreate();
     {
         UsageErrors.RequireDashes(parsed, command, "The command goes after '--'. A schedule with spaces needs quotes.");
         var isDependent = parsed.GetValue(after) is { Length: > 0 };
-        if (isDependent == (parsed.GetValue(schedule) is not null)) throw UsageErrors.CreateFailure(parsed, "Specify either --schedule or --after");
-        if (isDependent && parsed.GetValue(timezone) is not null) throw UsageErrors.CreateFailure(parsed, "--timezone requires --schedule");
-        if (parsed.GetValue(retries) is < 0 or > MaxRetries) throw UsageErrors.CreateFailure(parsed, $"--retries must be from 0 to {MaxRetries}");
-        if (parsed.GetValue(retryDelay) is not null && parsed.GetValue(retries) is null) throw UsageErrors.CreateFailure(parsed, "--retry-delay requires --retries");
+        if (isDependent == (parsed.GetValue(schedule) is not null))
+            throw UsageErrors.CreateFailure(parsed, "Specify either --schedule or --after");
+        if (isDependent && parsed.GetValue(timezone) is not null)
+            throw UsageErrors.CreateFailure(parsed, "--timezone requires --schedule");
+        if (parsed.GetValue(retries) is < 0 or > MaxRetries)
+            throw UsageErrors.CreateFailure(parsed, $"--retries must be from 0 to {MaxRetries}");
+        if (parsed.GetValue(retryDelay) is not null && parsed.GetValue(retries) is null)
+            throw UsageErrors.CreateFailure(parsed, "--retry-delay requires --retries");
 
         // After 'job create', --timeout looks like the job's timeout, but the job would silently get none.
         var own = parsed.Tokens.SkipWhile(token => !ReferenceEquals(token, parsed.CommandResult.IdentifierToken));
-        if (parsed.GetValue(timeout) is null && own.Any(token => token.Type == TokenType.Option && token.Value == options.Timeout.Name))
-            throw Failure.UsageError("Use --timeout-after to set the job's timeout. --timeout is the request timeout; to set that, put it before 'job create'.");
+        if (
+            parsed.GetValue(timeout) is null
+            && own.Any(token => token.Type == TokenType.Option && token.Value == options.Timeout.Name)
+        )
+            throw Failure.UsageError(
+                "Use --timeout-after to set the job's timeout. --timeout is the request timeout; to set that, put it before 'job create'."
+            );
     }
 
     private JsonObject BuildDocument(ParseResult parsed)
     {
         var words = parsed.GetRequiredValue(command);
         var work = ToJsonObject(
-            ("kind", "shell"), words is [var line] ? ("command", line) : ("arguments", ToJsonArray(words)), ("environment", ReadMap(parsed, environment)));
+            ("kind", "shell"),
+            words is [var line] ? ("command", line) : ("arguments", ToJsonArray(words)),
+            ("environment", ReadMap(parsed, environment))
+        );
         return ToJsonObject(
             ("description", parsed.GetValue(description)),
             ("labels", ReadMap(parsed, labels)),
             ("schedule", parsed.GetValue(schedule)),
-            ("after", ToJsonObject(("jobs", ToJsonArray([.. (parsed.GetValue(after) ?? []).Select(JobName.Validate)])))),
+            (
+                "after",
+                ToJsonObject(("jobs", ToJsonArray([.. (parsed.GetValue(after) ?? []).Select(JobName.Validate)])))
+            ),
             ("timezone", parsed.GetValue(timezone)),
             ("work", work),
             ("target", ToJsonObject(("tags", ReadMap(parsed, tags)))),
             ("overlap", parsed.GetValue(overlap)),
             ("retry", ToJsonObject(("attempts", parsed.GetValue(retries) + 1), ("delay", parsed.GetValue(retryDelay)))),
-            ("timeout", parsed.GetValue(timeout)));
+            ("timeout", parsed.GetValue(timeout))
+        );
     }
 
     /// <summary>Builds an object, omitting members that are null or empty collections.</summary>
     private static JsonObject ToJsonObject(params (string Name, JsonNode? Value)[] members) =>
-        new(members.Where(member => member.Value is not (null or JsonObject { Count: 0 } or JsonArray { Count: 0 }))
-            .Select(member => KeyValuePair.Create(member.Name, member.Value)));
+        new(
+            members
+                .Where(member => member.Value is not (null or JsonObject { Count: 0 } or JsonArray { Count: 0 }))
+                .Select(member => KeyValuePair.Create(member.Name, member.Value))
+        );
 
     private static JsonArray ToJsonArray(string[] values) => new([.. values.Select(value => (JsonNode)value)]);
 
@@ -126,9 +208,11 @@ var create = new JobCreate();
     {
         var map = new JsonObject();
         foreach (var (name, value) in PairOptions.Read(parsed, option))
-            if (!map.TryAdd(name, value)) throw Failure.UsageError($"{option.Name} sets '{name}' more than once.");
+            if (!map.TryAdd(name, value))
+                throw Failure.UsageError($"{option.Name} sets '{name}' more than once.");
         return map;
     }
 
-    private static Option<string?> StringOption(string name, string help, string text) => new(name) { Description = text, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string text) =>
+        new(name) { Description = text, HelpName = help };
 }

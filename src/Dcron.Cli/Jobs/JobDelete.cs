@@ -19,15 +19,24 @@ internal static class JobDelete
             {
                 // Validate all names first, so that an invalid one cannot cause a partial deletion.
                 var all = await JobName.ResolveAllAsync(parsed.GetRequiredValue(names), session, cancel);
-                consent.Confirm(parsed, session.Terminal, $"Delete {(all.Count == 1 ? "job " : $"{all.Count} jobs: ")}{string.Join(", ", all)}?");
+                consent.Confirm(
+                    parsed,
+                    session.Terminal,
+                    $"Delete {(all.Count == 1 ? "job " : $"{all.Count} jobs: ")}{string.Join(", ", all)}?"
+                );
                 foreach (var name in all)
                 {
                     var answer = await session.Api.DeleteJobAsync(name, cancel);
                     session.PrintMessage(answer, name, $"deleted {name}");
-                    foreach (var warning in answer.Value.Warnings) session.Terminal.PrintNote(warning);
+                    foreach (var warning in answer.Value.Warnings)
+                        session.Terminal.PrintNote(warning);
                     Unreached.Warn(session.Terminal, answer.Value.Unreached);
                 }
-            })
-        { names, consent.Option };
+            }
+        )
+        {
+            names,
+            consent.Option,
+        };
     }
 }

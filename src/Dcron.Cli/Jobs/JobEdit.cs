@@ -7,7 +7,9 @@ using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>Opens a job's document in an editor and saves the result, unless the job was changed concurrently.</summary>
+/// <summary>
+/// Opens a job's document in an editor and saves the result, unless the job was changed concurrently.
+/// </summary>
 internal static class JobEdit
 {
     public static Verb Build(GlobalOptions options)
@@ -18,8 +20,11 @@ internal static class JobEdit
             "Opens a job in your editor (VISUAL or EDITOR) and applies the changes when the editor exits.",
             "EDITOR=nano dcron job edit nightly-backup",
             options,
-            (parsed, session, cancel) => EditAsync(session, parsed.GetRequiredValue(name), cancel))
-        { name };
+            (parsed, session, cancel) => EditAsync(session, parsed.GetRequiredValue(name), cancel)
+        )
+        {
+            name,
+        };
     }
 
     private static async Task EditAsync(Session session, string name, CancellationToken cancel)
@@ -44,7 +49,12 @@ internal static class JobEdit
 
             try
             {
-                var answer = await session.Api.PutJobAsync(name, ReadEditedDocument(file, name, session.Terminal), job.ETag ?? "", cancel);
+                var answer = await session.Api.PutJobAsync(
+                    name,
+                    ReadEditedDocument(file, name, session.Terminal),
+                    job.ETag ?? "",
+                    cancel
+                );
                 file.Delete();
                 session.PrintMessage(answer, name, $"{ValueText.FormatChange(answer.Value.Change)} {name}");
                 Unreached.Warn(session.Terminal, answer.Value.Unreached);
@@ -57,7 +67,10 @@ internal static class JobEdit
             catch (Failure failure)
             {
                 throw new Failure(
-                    failure.ExitCode, failure.Message, [.. failure.Details, $"Your edits are saved. Retry with: dcron job apply -f {file.Path}"]);
+                    failure.ExitCode,
+                    failure.Message,
+                    [.. failure.Details, $"Your edits are saved. Retry with: dcron job apply -f {file.Path}"]
+                );
             }
         }
     }
@@ -65,19 +78,31 @@ internal static class JobEdit
     private static string ReadEditedDocument(EditedFile file, string name, Terminal terminal)
     {
         var documents = JobFile.Parse(InputFile.ReadText(file.Path, terminal), file.Path);
-        var document = documents.Count == 1 ? documents[0].Json : throw Failure.UsageError($"{file.Path} must contain 1 job, not {documents.Count}.");
-        if (document.ValueKind != JsonValueKind.Object) throw Failure.UsageError($"{file.Path} no longer contains a job document.");
+        var document =
+            documents.Count == 1
+                ? documents[0].Json
+                : throw Failure.UsageError($"{file.Path} must contain 1 job, not {documents.Count}.");
+        if (document.ValueKind != JsonValueKind.Object)
+            throw Failure.UsageError($"{file.Path} no longer contains a job document.");
         return new JobOutline(document).Name == name
             ? document.GetRawText()
-            : throw Failure.UsageError($"Job '{name}' cannot be renamed. Use 'dcron job apply' to create a job with another name.");
+            : throw Failure.UsageError(
+                $"Job '{name}' cannot be renamed. Use 'dcron job apply' to create a job with another name."
+            );
     }
 
     private static bool AskToEditAgain(Terminal terminal, Failure failure)
     {
         // After a concurrent change to the job, any retry would be rejected too.
-        if (!terminal.CanPrompt || failure.ExitCode == ExitCode.Unreachable || failure.Status == (int)HttpStatusCode.PreconditionFailed) return false;
+        if (
+            !terminal.CanPrompt
+            || failure.ExitCode == ExitCode.Unreachable
+            || failure.Status == (int)HttpStatusCode.PreconditionFailed
+        )
+            return false;
         terminal.PrintNote(failure.Message);
-        foreach (var detail in failure.Details) terminal.PrintNote("  " + detail);
+        foreach (var detail in failure.Details)
+            terminal.PrintNote("  " + detail);
         return terminal.Prompt("Edit again? [Y/n]")?.Trim().ToLowerInvariant() is "" or "y" or "yes";
     }
 }

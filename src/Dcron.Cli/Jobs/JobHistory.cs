@@ -11,8 +11,17 @@ internal static class JobHistory
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-        var limit = new Option<int>("--limit", "-n") { Description = "Maximum number of executions.", HelpName = "N", DefaultValueFactory = _ => 20 };
-        var since = new Option<string?>("--since") { Description = "Only executions due since this time, or in the last 2h, 1d and so on.", HelpName = "TIME" };
+        var limit = new Option<int>("--limit", "-n")
+        {
+            Description = "Maximum number of executions.",
+            HelpName = "N",
+            DefaultValueFactory = _ => 20,
+        };
+        var since = new Option<string?>("--since")
+        {
+            Description = "Only executions due since this time, or in the last 2h, 1d and so on.",
+            HelpName = "TIME",
+        };
         return new Verb(
             "history",
             "Lists a job's running and past executions, newest due time first, with one line per attempt.",
@@ -21,34 +30,59 @@ internal static class JobHistory
             async (parsed, session, cancel) =>
             {
                 var wanted = parsed.GetValue(limit);
-                if (wanted < 1) throw Failure.UsageError($"--limit must be at least 1, not {wanted}.");
+                if (wanted < 1)
+                    throw Failure.UsageError($"--limit must be at least 1, not {wanted}.");
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 var executions = session.Api.ListJobExecutionsAsync(job, wanted, HasBegun, cancel);
                 if (TimeText.ReadInstant(parsed, since, session.Terminal) is { } from)
-                    executions = session.NoteIfEmpty(executions.TakeWhile(item => item.Value.Due >= from), "No executions were due since that time.");
-                await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
-            })
-        { name, limit, since };
+                    executions = session.NoteIfEmpty(
+                        executions.TakeWhile(item => item.Value.Due >= from),
+                        "No executions were due since that time."
+                    );
+                await session.PrintListAsync(
+                    executions,
+                    execution => execution.Id,
+                    () => PrintAsync(session.Terminal, executions)
+                );
+            }
+        )
+        {
+            name,
+            limit,
+            since,
+        };
     }
 
     // Executions that are only armed would push past ones off the list. 'job show' lists them.
-    private static bool HasBegun(ExecutionResponse execution) => execution.Attempts.Count == 0 || execution.Attempts.Any(attempt => attempt.State != "armed");
+    private static bool HasBegun(ExecutionResponse execution) =>
+        execution.Attempts.Count == 0 || execution.Attempts.Any(attempt => attempt.State != "armed");
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)
     {
-        var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason") { EndsWithReason = true };
+        var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason")
+        {
+            EndsWithReason = true,
+        };
         await foreach (var item in executions)
         {
             var execution = item.Value;
-var attempts = item.Value.Attempts;
-            if (attempts.Count == 0) grid.Add(execution.Id, execution.Outcome, "", "", "", "", "", execution.Reason);
+            var attempts = item.Value.Attempts;
+            if (attempts.Count == 0)
+                grid.Add(execution.Id, execution.Outcome, "", "", "", "", "", execution.Reason);
             foreach (var attempt in attempts)
             {
                 var ended = AttemptText.Outcome(attempt);
                 var reason = attempt.Reason is { Length: > 0 } own ? own : execution.Reason;
                 grid.Add(
-                    execution.Id, ended, attempt.Node, attempt.Number,
-                    AttemptText.Started(attempt), AttemptText.Duration(attempt), attempt.ExitCode, reason);
+                    execution.Id,
+                    ended,
+                    attempt.Node,
+                    attempt.Number,
+                    AttemptText.Started(attempt),
+                    AttemptText.Duration(attempt),
+                    attempt.ExitCode,
+                    reason
+                );
             }
         }
 

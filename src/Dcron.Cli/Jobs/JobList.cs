@@ -11,11 +11,25 @@ internal static class JobList
         var search = StringOption("--search", "TEXT", "Filter by text in the name, description, labels or command.");
         var label = StringOption("--label", "NAME=VALUE", "Filter by label.");
         var state = StringOption("--state", "STATE", "Filter by state, such as paused or running.");
-        var outcome = StringOption("--outcome", "OUTCOME", "Filter by the outcome of the last execution, such as Failed.");
+        var outcome = StringOption(
+            "--outcome",
+            "OUTCOME",
+            "Filter by the outcome of the last execution, such as Failed."
+        );
         var node = StringOption("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
-        var blocked = new Option<bool>("--blocked") { Description = "Only enabled jobs that cannot run, or whose node does not report their runs." };
-        var sort = StringOption("--sort", "ORDER", "Sort by name, next, last or state. Prefix with - to reverse: --sort=-next.");
-        var deleted = new Option<bool>("--deleted") { Description = "List all deleted jobs that can be restored. Filters do not apply." };
+        var blocked = new Option<bool>("--blocked")
+        {
+            Description = "Only enabled jobs that cannot run, or whose node does not report their runs.",
+        };
+        var sort = StringOption(
+            "--sort",
+            "ORDER",
+            "Sort by name, next, last or state. Prefix with - to reverse: --sort=-next."
+        );
+        var deleted = new Option<bool>("--deleted")
+        {
+            Description = "List all deleted jobs that can be restored. Filters do not apply.",
+        };
         var watching = new WatchOption();
         return new Verb(
             "list",
@@ -25,36 +39,67 @@ internal static class JobList
             (parsed, session, cancel) =>
             {
                 var filter = new JobFilter(
-                    parsed.GetValue(search), parsed.GetValue(label), parsed.GetValue(state), parsed.GetValue(outcome), parsed.GetValue(node),
-                    parsed.GetValue(sort))
-                { Blocked = parsed.GetValue(blocked) };
+                    parsed.GetValue(search),
+                    parsed.GetValue(label),
+                    parsed.GetValue(state),
+                    parsed.GetValue(outcome),
+                    parsed.GetValue(node),
+                    parsed.GetValue(sort)
+                )
+                {
+                    Blocked = parsed.GetValue(blocked),
+                };
                 if (parsed.GetValue(deleted))
                 {
-                    if (filter != new JobFilter()) session.Terminal.PrintNote("--deleted lists all deleted jobs. Filters and --sort are ignored.");
+                    if (filter != new JobFilter())
+                        session.Terminal.PrintNote("--deleted lists all deleted jobs. Filters and --sort are ignored.");
                     return JobRestore.PrintDeletedAsync(session, cancel);
                 }
 
                 // A note would be repeated on every refresh.
                 var notesNoMatch = !parsed.GetValue(watching.Option) && filter with { Sort = null } != new JobFilter();
                 return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, notesNoMatch, cancel), cancel);
-            })
-        { search, label, state, outcome, node, blocked, sort, deleted, watching.Option };
+            }
+        )
+        {
+            search,
+            label,
+            state,
+            outcome,
+            node,
+            blocked,
+            sort,
+            deleted,
+            watching.Option,
+        };
     }
 
-    private static Option<string?> StringOption(string name, string help, string description) => new(name) { Description = description, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string description) =>
+        new(name) { Description = description, HelpName = help };
 
-    private static async Task<bool> PrintAsync(Session session, JobFilter filter, bool notesNoMatch, CancellationToken cancel)
+    private static async Task<bool> PrintAsync(
+        Session session,
+        JobFilter filter,
+        bool notesNoMatch,
+        CancellationToken cancel
+    )
     {
         var jobs = session.Api.ListJobsAsync(filter, cancel: cancel);
-        if (notesNoMatch) jobs = session.NoteIfEmpty(jobs, "No jobs match the filters.");
-        await session.PrintListAsync(jobs, job => job.Json, job => new JobOutline(job.Json).Name, () => PrintAsync(session.Terminal, jobs));
+        if (notesNoMatch)
+            jobs = session.NoteIfEmpty(jobs, "No jobs match the filters.");
+        await session.PrintListAsync(
+            jobs,
+            job => job.Json,
+            job => new JobOutline(job.Json).Name,
+            () => PrintAsync(session.Terminal, jobs)
+        );
         return false;
     }
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<JobResponse>> jobs)
     {
         var rows = new List<string[]>();
-var isStale = false;
+        var isStale = false;
         await foreach (var job in jobs)
         {
             rows.Add(ToRow(job.Value, new JobOutline(job.Json), terminal.OutIsTerminal));
@@ -63,11 +108,21 @@ var isStale = false;
 
         string[] headings = ["Name", "Schedule", "Zone", "State", "Next due", "Last outcome", "Warning", "Source"];
         // Optional columns are dropped only from the end, so that each keeps its position.
-        var columns = headings.Length - (rows.Exists(row => row[^1].Length > 0) ? 0 : rows.Exists(row => row[^2].Length > 0) ? 1 : 2);
+        var columns =
+            headings.Length
+            - (
+                rows.Exists(row => row[^1].Length > 0) ? 0
+                : rows.Exists(row => row[^2].Length > 0) ? 1
+                : 2
+            );
         var grid = new Grid(headings[..columns]);
-        foreach (var row in rows) grid.Add(row[..columns]);
+        foreach (var row in rows)
+            grid.Add(row[..columns]);
         grid.Print(terminal);
-        if (isStale) terminal.PrintNote("This list is outdated, and jobs may not be running: the scheduler or its journal is unavailable. Run 'dcron doctor'.");
+        if (isStale)
+            terminal.PrintNote(
+                "This list is outdated, and jobs may not be running: the scheduler or its journal is unavailable. Run 'dcron doctor'."
+            );
     }
 
     // Warnings are truncated on a terminal, or every row would wrap. 'dcron job show' has the full text.
@@ -81,24 +136,39 @@ var isStale = false;
             _ => "",
         };
         var warnings = Excerpt.Head(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue);
-        return [outline.Name, FormatSchedule(outline), outline.Timezone, FormatState(job), nextDue, lastOutcome, warnings, FormatSource(outline)];
+        return
+        [
+            outline.Name,
+            FormatSchedule(outline),
+            outline.Timezone,
+            FormatState(job),
+            nextDue,
+            lastOutcome,
+            warnings,
+            FormatSource(outline),
+        ];
     }
 
     /// <summary>The watched crontab that defines the job, or empty if there is none.</summary>
-    public static string FormatSource(JobOutline job) => job.Crontab is { } crontab ? $"{crontab.Location} on {NameList.Summarize(crontab.Nodes)}" : "";
+    public static string FormatSource(JobOutline job) =>
+        job.Crontab is { } crontab ? $"{crontab.Location} on {NameList.Summarize(crontab.Nodes)}" : "";
 
     public static string FormatState(JobResponse job)
     {
-        if (job.Fault is { Length: > 0 }) return "quarantined";
-        if (job.Paused is not null) return "paused";
-        if (job.State.Length > 0) return job.State;
+        if (job.Fault is { Length: > 0 })
+            return "quarantined";
+        if (job.Paused is not null)
+            return "paused";
+        if (job.State.Length > 0)
+            return job.State;
         return job.Open.Count > 0 ? "running" : "";
     }
 
     // Dependencies use the server's format, such as "after a, b (failure, any)".
     public static string FormatSchedule(JobOutline job)
     {
-        if (job.After is not { } after) return job.Schedule;
+        if (job.After is not { } after)
+            return job.Schedule;
         var words = string.Join(", ", new[] { after.On, after.Join }.Where(word => word.Length > 0));
         return $"after {string.Join(", ", after.Jobs)}" + (words.Length > 0 ? $" ({words})" : "");
     }

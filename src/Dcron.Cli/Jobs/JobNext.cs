@@ -12,7 +12,12 @@ internal static class JobNext
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-        var count = new Option<int>("--count", "-n") { Description = $"Number of due times, up to {MaxCount}.", HelpName = "N", DefaultValueFactory = _ => 10 };
+        var count = new Option<int>("--count", "-n")
+        {
+            Description = $"Number of due times, up to {MaxCount}.",
+            HelpName = "N",
+            DefaultValueFactory = _ => 10,
+        };
         return new Verb(
             "next",
             "Lists the next due times of a job.",
@@ -21,25 +26,41 @@ internal static class JobNext
             async (parsed, session, cancel) =>
             {
                 var wanted = parsed.GetValue(count);
-                if (wanted is < 1 or > MaxCount) throw Failure.UsageError($"--count must be from 1 to {MaxCount}, not {wanted}.");
+                if (wanted is < 1 or > MaxCount)
+                    throw Failure.UsageError($"--count must be from 1 to {MaxCount}, not {wanted}.");
                 var named = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 var job = await session.Api.GetJobAsync(named, cancel);
                 var outline = new JobOutline(job.Json);
                 if (outline.After is not null)
-                    throw Failure.Refused($"'{outline.Name}' runs {JobList.FormatSchedule(outline)} and has no schedule of its own.", []);
+                    throw Failure.Refused(
+                        $"'{outline.Name}' runs {JobList.FormatSchedule(outline)} and has no schedule of its own.",
+                        []
+                    );
                 var times = await session.Api.ListDueTimesAsync(named, wanted, cancel);
-                session.PrintAll(times, times.Select(time => time.Value.Due.Text()), all => all.ForEach(time => session.Terminal.Out.WriteLine(FormatDueTime(time))));
-                if (times.Count == 0) session.Terminal.PrintNote("The job has no future due times.");
-                else if (job.Value.Paused is not null) session.Terminal.PrintNote("The job is paused: due times that pass before it is resumed are skipped.");
-                if (outline.Jitter.Length > 0) session.Terminal.PrintNote($"Jitter delays each start by up to {outline.Jitter}.");
-            })
-        { name, count };
+                session.PrintAll(times, times.Select(time => time.Value.Due.Text()), all =>
+                    all.ForEach(time => session.Terminal.Out.WriteLine(FormatDueTime(time)))
+                );
+                if (times.Count == 0)
+                    session.Terminal.PrintNote("The job has no future due times.");
+                else if (job.Value.Paused is not null)
+                    session.Terminal.PrintNote(
+                        "The job is paused: due times that pass before it is resumed are skipped."
+                    );
+                if (outline.Jitter.Length > 0)
+                    session.Terminal.PrintNote($"Jitter delays each start by up to {outline.Jitter}.");
+            }
+        )
+        {
+            name,
+            count,
+        };
     }
 
     private static string FormatDueTime(DueTimeResponse time)
     {
         var due = time.Due.Text();
-        if (time.Excluded is { Length: > 0 } reason) return $"{due}  skipped: {reason}";
+        if (time.Excluded is { Length: > 0 } reason)
+            return $"{due}  skipped: {reason}";
         return time.StartAt == time.Due ? due : $"{due}  starts {time.StartAt.Text()}";
     }
 }

@@ -12,8 +12,8 @@ internal static class JobPauses
     public static Verb Pause(GlobalOptions options)
     {
         var names = JobName.ListArgument(options, ArgumentArity.ZeroOrMore);
-var label = LabelOption();
-var pause = new PauseOptions();
+        var label = LabelOption();
+        var pause = new PauseOptions();
         var verb = new Verb(
             "pause",
             "Pauses jobs. After this command returns, no new attempts start until the jobs are resumed.",
@@ -26,17 +26,26 @@ var pause = new PauseOptions();
                 {
                     var answer = await session.Api.PauseLabelAsync(pair, request, cancel);
                     PrintResult(session, answer, pair, $"paused all jobs with label {pair}");
-                    var hint = $" The pause applies to jobs that get it later. If it is mistyped, run 'dcron job resume --label {pair}'.";
+                    var hint =
+                        $" The pause applies to jobs that get it later. If it is mistyped, run 'dcron job resume --label {pair}'.";
                     await PrintMatchCountAsync(session, pair, hint, cancel);
                     return;
                 }
 
                 await ChangeEachJobAsync(
-                    parsed, names, session,
+                    parsed,
+                    names,
+                    session,
                     name => session.Api.PauseJobAsync(name, request, cancel),
-                    (_, name) => $"paused {name}", cancel);
-            })
-        { names, label };
+                    (_, name) => $"paused {name}",
+                    cancel
+                );
+            }
+        )
+        {
+            names,
+            label,
+        };
         pause.AddTo(verb);
         return verb;
     }
@@ -44,7 +53,7 @@ var pause = new PauseOptions();
     public static Verb Resume(GlobalOptions options)
     {
         var names = JobName.ListArgument(options, ArgumentArity.ZeroOrMore);
-var label = LabelOption();
+        var label = LabelOption();
         return new Verb(
             "resume",
             "Resumes paused jobs. Each job's misfire policy determines whether due times missed during the pause are run.",
@@ -54,21 +63,38 @@ var label = LabelOption();
             {
                 if (ReadLabel(parsed, names, label) is { } pair)
                 {
-                    PrintResult(session, await DeleteLabelPauseAsync(session.Api, pair, cancel), pair.ToString(), $"resumed all jobs with label {pair}");
+                    PrintResult(
+                        session,
+                        await DeleteLabelPauseAsync(session.Api, pair, cancel),
+                        pair.ToString(),
+                        $"resumed all jobs with label {pair}"
+                    );
                     await PrintMatchCountAsync(session, pair.ToString(), "", cancel);
                     return;
                 }
 
                 await ChangeEachJobAsync(
-                    parsed, names, session,
+                    parsed,
+                    names,
+                    session,
                     name => session.Api.ResumeJobAsync(name, cancel),
-                    (answer, name) => answer.Change == "none" ? $"{name} was not paused" : $"resumed {name}", cancel);
-            })
-        { names, label };
+                    (answer, name) => answer.Change == "none" ? $"{name} was not paused" : $"resumed {name}",
+                    cancel
+                );
+            }
+        )
+        {
+            names,
+            label,
+        };
     }
 
     private static Option<string?> LabelOption() =>
-        new("--label") { Description = "Select all jobs with this label, including jobs that get the label later.", HelpName = "NAME=VALUE" };
+        new("--label")
+        {
+            Description = "Select all jobs with this label, including jobs that get the label later.",
+            HelpName = "NAME=VALUE",
+        };
 
     /// <summary>The selected label, or null if jobs are selected by name.</summary>
     /// <exception cref="Failure">Neither or both of job names and a label were given.</exception>
@@ -77,21 +103,32 @@ var label = LabelOption();
         var named = parsed.GetValue(names) is { Length: > 0 };
         if (parsed.GetValue(label) is not { } text)
             return named ? null : throw Failure.UsageError("Specify one or more job names, or --label NAME=VALUE.");
-        if (named) throw Failure.UsageError("Specify either job names or --label, not both.");
-        return JobLabel.TryParse(text, out var pair) ? pair : throw Failure.UsageError($"--label '{text}' must have the form NAME=VALUE, such as pool=db.");
+        if (named)
+            throw Failure.UsageError("Specify either job names or --label, not both.");
+        return JobLabel.TryParse(text, out var pair)
+            ? pair
+            : throw Failure.UsageError($"--label '{text}' must have the form NAME=VALUE, such as pool=db.");
     }
 
-    // A mistyped label would otherwise look like a successful pause. The count goes to standard error because scripts read the line above.
-    private static async Task PrintMatchCountAsync(Session session, string label, string hintIfNone, CancellationToken cancel)
+    // A mistyped label would otherwise look like a successful pause. The count goes to standard error because scripts
+    // read the line above.
+    private static async Task PrintMatchCountAsync(
+        Session session,
+        string label,
+        string hintIfNone,
+        CancellationToken cancel
+    )
     {
         try
         {
-            session.Terminal.PrintNote(await session.Api.CountJobsAsync(new JobFilter(Label: label), cancel) switch
-            {
-                0 => $"No job has the label {label}.{hintIfNone}",
-                1 => $"1 job has the label {label}.",
-                var count => $"{count} jobs have the label {label}.",
-            });
+            session.Terminal.PrintNote(
+                await session.Api.CountJobsAsync(new JobFilter(Label: label), cancel) switch
+                {
+                    0 => $"No job has the label {label}.{hintIfNone}",
+                    1 => $"1 job has the label {label}.",
+                    var count => $"{count} jobs have the label {label}.",
+                }
+            );
         }
         catch (Failure)
         {
@@ -100,7 +137,11 @@ var label = LabelOption();
     }
 
     // The server's error refers to the pause by an ID that the user never typed, so it is reworded.
-    private static async Task<Response<PauseResponse>> DeleteLabelPauseAsync(DcronApiClient api, JobLabel label, CancellationToken cancel)
+    private static async Task<Response<PauseResponse>> DeleteLabelPauseAsync(
+        DcronApiClient api,
+        JobLabel label,
+        CancellationToken cancel
+    )
     {
         var id = PauseRule.GetId(label);
         try
@@ -111,15 +152,23 @@ var label = LabelOption();
         {
             throw Failure.Refused(
                 $"No label pause exists for {label}. Run 'dcron cluster show' to list the active pauses.",
-                [$"To resume jobs that were paused individually or by 'dcron bulk pause', run 'dcron bulk resume --label {label}'."]);
+                [
+                    $"To resume jobs that were paused individually or by 'dcron bulk pause', run 'dcron bulk resume --label {label}'.",
+                ]
+            );
         }
     }
 
     /// <param name="send">Sends the change for the named job.</param>
     /// <param name="done">Formats the result message from the response and the job name.</param>
     private static async Task ChangeEachJobAsync(
-        ParseResult parsed, Argument<string[]> names, Session session, Func<string, Task<Response<JobResponse>>> send,
-        Func<JobResponse, string, string> done, CancellationToken cancel)
+        ParseResult parsed,
+        Argument<string[]> names,
+        Session session,
+        Func<string, Task<Response<JobResponse>>> send,
+        Func<JobResponse, string, string> done,
+        CancellationToken cancel
+    )
     {
         // Validate all names first, so that an invalid one cannot cause a partial change.
         foreach (var name in await JobName.ResolveAllAsync(parsed.GetValue(names)!, session, cancel))

@@ -21,16 +21,28 @@ internal static class JobPuts
     }
 
     /// <summary>Sends all documents, even if some are rejected. Results are in document order.</summary>
-    /// <exception cref="Failure">The server or the scheduler is unavailable. Documents already sent stay applied.</exception>
-    public static Task<IReadOnlyList<Result>> SendAsync(Session session, IReadOnlyList<JobPut> puts, CancellationToken cancel) =>
-        SendAsync(puts, (put, stop) => session.Api.PutJobAsync(put.Name.Value, put.Json, cancel: stop), cancel);
+    /// <exception cref="Failure">The server or the scheduler is unavailable. Documents already sent stay
+    /// applied.</exception>
+    public static Task<IReadOnlyList<Result>> SendAsync(
+        Session session,
+        IReadOnlyList<JobPut> puts,
+        CancellationToken cancel
+    ) => SendAsync(puts, (put, stop) => session.Api.PutJobAsync(put.Name.Value, put.Json, cancel: stop), cancel);
 
     /// <summary>Sends all documents with a custom operation, for jobs that need more than a plain PUT.</summary>
     public static async Task<IReadOnlyList<Result>> SendAsync(
-        IReadOnlyList<JobPut> puts, Func<JobPut, CancellationToken, Task<Response<JobResponse>>> send, CancellationToken cancel, Action? onEach = null)
+        IReadOnlyList<JobPut> puts,
+        Func<JobPut, CancellationToken, Task<Response<JobResponse>>> send,
+        CancellationToken cancel,
+        Action? onEach = null
+    )
     {
         var results = new Result[puts.Count];
-        var many = new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel };
+        var many = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = ApiConnection.Parallelism,
+            CancellationToken = cancel,
+        };
         await Parallel.ForAsync(0, puts.Count, many, async (i, stop) =>
         {
             results[i] = await CaptureResultAsync(puts[i], send(puts[i], stop));
@@ -43,9 +55,13 @@ internal static class JobPuts
     public static void ThrowIfRefused(IReadOnlyList<Result> results)
     {
         var refused = results.Where(result => result.Refusal is not null).ToList();
-        if (refused.Count == 0) return;
+        if (refused.Count == 0)
+            return;
         var lines = refused.SelectMany(FormatRejection).ToList();
-        throw Failure.Refused($"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} rejected", lines);
+        throw Failure.Refused(
+            $"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} rejected",
+            lines
+        );
     }
 
     private static async Task<Result> CaptureResultAsync(JobPut put, Task<Response<JobResponse>> sent)
@@ -63,6 +79,8 @@ internal static class JobPuts
     private static IEnumerable<string> FormatRejection(Result result)
     {
         var job = $"{result.Put.Place}: job '{result.Put.Name}'";
-        return result.Refusal!.Details.Count == 0 ? [$"{job}: {result.Refusal.Message}"] : result.Refusal.Details.Select(detail => $"{job}: {detail}");
+        return result.Refusal!.Details.Count == 0
+            ? [$"{job}: {result.Refusal.Message}"]
+            : result.Refusal.Details.Select(detail => $"{job}: {detail}");
     }
 }

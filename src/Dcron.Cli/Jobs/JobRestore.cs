@@ -10,9 +10,16 @@ internal static class JobRestore
 {
     public static Verb Build(GlobalOptions options)
     {
-        var names = new Argument<string[]>("NAME") { Description = "Names of deleted jobs.", Arity = ArgumentArity.ZeroOrMore };
-        var since =
-            new Option<string?>("--since") { Description = "Restore all jobs deleted since this time, or in the last 2h, 1d and so on.", HelpName = "TIME" };
+        var names = new Argument<string[]>("NAME")
+        {
+            Description = "Names of deleted jobs.",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var since = new Option<string?>("--since")
+        {
+            Description = "Restore all jobs deleted since this time, or in the last 2h, 1d and so on.",
+            HelpName = "TIME",
+        };
         return new Verb(
             "restore",
             "Restores deleted jobs from the trash, with their pause state, last outcomes and revisions.",
@@ -22,59 +29,92 @@ internal static class JobRestore
             {
                 var all = parsed.GetValue(names)!.Distinct(StringComparer.Ordinal).ToList();
                 if ((all.Count == 0) == (parsed.GetValue(since) is null))
-                    throw Failure.UsageError("Specify either job names or --since TIME. Run 'dcron job list --deleted' to list deleted jobs.");
+                    throw Failure.UsageError(
+                        "Specify either job names or --since TIME. Run 'dcron job list --deleted' to list deleted jobs."
+                    );
                 if (TimeText.ReadInstant(parsed, since, session.Terminal) is { } from)
                 {
                     await foreach (var job in session.Api.ListDeletedJobsAsync(cancel))
-                        if (job.Value.DeletedAt >= from) all.Add(job.Value.Name);
-                    if (all.Count == 0) session.Terminal.PrintNote("No jobs were deleted since that time.");
+                        if (job.Value.DeletedAt >= from)
+                            all.Add(job.Value.Name);
+                    if (all.Count == 0)
+                        session.Terminal.PrintNote("No jobs were deleted since that time.");
                 }
 
-                foreach (var name in all) JobName.Validate(name);
+                foreach (var name in all)
+                    JobName.Validate(name);
                 foreach (var name in all)
                 {
                     var answer = await RestoreAsync(session, name, cancel);
-                    var message = answer.Value.Change == "none" ? $"{name} is not deleted; nothing to restore"
-                        : $"restored {name}{(answer.Value.Paused is null ? "" : ", paused")}";
+                    var message =
+                        answer.Value.Change == "none"
+                            ? $"{name} is not deleted; nothing to restore"
+                            : $"restored {name}{(answer.Value.Paused is null ? "" : ", paused")}";
                     session.PrintMessage(answer, name, message);
-                    foreach (var warning in answer.Value.Warnings) session.Terminal.PrintNote($"job '{name}': {warning}");
+                    foreach (var warning in answer.Value.Warnings)
+                        session.Terminal.PrintNote($"job '{name}': {warning}");
                 }
-            })
-        { names, since };
+            }
+        )
+        {
+            names,
+            since,
+        };
     }
 
     // Rewords the server's errors, which refer to an API route.
-    private static async Task<Response<JobResponse>> RestoreAsync(Session session, string name, CancellationToken cancel)
+    private static async Task<Response<JobResponse>> RestoreAsync(
+        Session session,
+        string name,
+        CancellationToken cancel
+    )
     {
         try
         {
             return await session.Api.RestoreJobAsync(name, cancel);
         }
-        catch (Failure failure) when (failure.Status is 404 or 409 && failure.Message.Contains("jobs:deleted", StringComparison.Ordinal))
+        catch (Failure failure)
+            when (failure.Status is 404 or 409 && failure.Message.Contains("jobs:deleted", StringComparison.Ordinal))
         {
             throw Failure.Refused(
                 failure.Status == 404
                     ? $"Job '{name}' is not in the trash. Run 'dcron job list --deleted' to list the jobs that can be restored."
                     : $"Cannot restore '{name}': another job now has that name. 'dcron job list --deleted -o yaml' prints the deleted job's definition.",
-                []);
+                []
+            );
         }
     }
 
     public static Task PrintDeletedAsync(Session session, CancellationToken cancel)
     {
         var jobs = session.Api.ListDeletedJobsAsync(cancel);
-        return session.PrintListAsync(jobs, job => job.Name, async () =>
-        {
-            // Scripts treat the rest of the line as the schedule, so the command is shown only on a terminal.
-            var columns = session.Terminal.OutIsTerminal ? 5 : 4;
-            var grid = new Grid(((string[])["Name", "Deleted", "Kept until", "Schedule", "Command"])[..columns]);
-            await foreach (var job in jobs.Select(item => item.Value))
+        return session.PrintListAsync(
+            jobs,
+            job => job.Name,
+            async () =>
             {
-                var command = job.Definition.FindMember("Work")?.FindMember("Command")?.AsText();
-                grid.Add(((object?[])[job.Name, job.DeletedAt, job.KeptUntil, JobList.FormatSchedule(new(job.Definition)), command])[..columns]);
-            }
+                // Scripts treat the rest of the line as the schedule, so the command is shown only on a terminal.
+                var columns = session.Terminal.OutIsTerminal ? 5 : 4;
+                var grid = new Grid(((string[])["Name", "Deleted", "Kept until", "Schedule", "Command"])[..columns]);
+                await foreach (var job in jobs.Select(item => item.Value))
+                {
+                    var command = job.Definition.FindMember("Work")?.FindMember("Command")?.AsText();
+                    grid.Add(
+                        (
+                            (object?[])
+                                [
+                                    job.Name,
+                                    job.DeletedAt,
+                                    job.KeptUntil,
+                                    JobList.FormatSchedule(new(job.Definition)),
+                                    command,
+                                ]
+                        )[..columns]
+                    );
+                }
 
-            grid.Print(session.Terminal);
-        });
+                grid.Print(session.Terminal);
+            }
+        );
     }
 }

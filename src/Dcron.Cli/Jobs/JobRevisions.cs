@@ -13,7 +13,8 @@ internal static class JobRevisions
         var name = JobName.Argument(options);
         var number = new Argument<long?>("revision")
         {
-            Description = "Print this revision's job document, which 'dcron job apply' accepts.", Arity = ArgumentArity.ZeroOrOne,
+            Description = "Print this revision's job document, which 'dcron job apply' accepts.",
+            Arity = ArgumentArity.ZeroOrOne,
         };
         return new Verb(
             "revisions",
@@ -23,21 +24,38 @@ internal static class JobRevisions
             async (parsed, session, cancel) =>
             {
                 var job = parsed.GetRequiredValue(name);
-                var earlier = await session.Api.ListRevisionsAsync(await JobName.ResolveAsync(job, session, cancel), cancel);
-                if (parsed.GetValue(number) is { } wanted) Print(session, Find(job, [.. earlier.Select(one => one.Value)], wanted));
-                else session.PrintAll(earlier, earlier.Select(one => $"{one.Value.Revision}"), all => Print(session.Terminal, all));
-            })
-        { name, number };
+                var earlier = await session.Api.ListRevisionsAsync(
+                    await JobName.ResolveAsync(job, session, cancel),
+                    cancel
+                );
+                if (parsed.GetValue(number) is { } wanted)
+                    Print(session, Find(job, [.. earlier.Select(one => one.Value)], wanted));
+                else
+                    session.PrintAll(earlier, earlier.Select(one => $"{one.Value.Revision}"), all =>
+                        Print(session.Terminal, all)
+                    );
+            }
+        )
+        {
+            name,
+            number,
+        };
     }
 
     private static JsonElement Find(string job, List<EarlierDefinitionResponse> earlier, long wanted)
     {
-        var kept = earlier.Count == 0 ? "The job has no earlier revisions." : $"Available revisions: {string.Join(", ", earlier.Select(one => one.Revision))}.";
-        return earlier.Find(one => one.Revision == wanted)?.Definition ?? throw Failure.Refused($"Revision {wanted} of '{job}' not found. {kept}", []);
+        var kept =
+            earlier.Count == 0
+                ? "The job has no earlier revisions."
+                : $"Available revisions: {string.Join(", ", earlier.Select(one => one.Revision))}.";
+        return earlier.Find(one => one.Revision == wanted)?.Definition
+            ?? throw Failure.Refused($"Revision {wanted} of '{job}' not found. {kept}", []);
     }
 
     private static void Print(Session session, JsonElement definition) =>
-        session.Print(definition, [new JobOutline(definition).Name], () => JsonOutput.Print(session.Terminal, definition));
+        session.Print(definition, [new JobOutline(definition).Name], () =>
+            JsonOutput.Print(session.Terminal, definition)
+        );
 
     private static void Print(Terminal terminal, List<EarlierDefinitionResponse> earlier)
     {
@@ -49,6 +67,7 @@ internal static class JobRevisions
         }
 
         grid.Print(terminal);
-        if (earlier.Count == 0) terminal.PrintNote("No earlier revisions are recorded.");
+        if (earlier.Count == 0)
+            terminal.PrintNote("No earlier revisions are recorded.");
     }
 }

@@ -14,33 +14,51 @@ internal static class JobRun
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options, "JOB");
-var shared = new RunOptions();
-        var wait = new Option<bool>("--wait") { Description = "Wait until the execution finishes, including retries. Exits with 1 unless it succeeds." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Check the inputs and overlap policy and show what would run, without running it." };
-        return shared.AddTo(new Verb(
-            "run",
-            "Runs a job now and prints the execution ID.",
-            "dcron run nightly-backup --wait --env LEVEL=debug -- --full",
-            options,
-            async (parsed, session, cancel) =>
+        var shared = new RunOptions();
+        var wait = new Option<bool>("--wait")
+        {
+            Description = "Wait until the execution finishes, including retries. Exits with 1 unless it succeeds.",
+        };
+        var dryRun = new Option<bool>("--dry-run")
+        {
+            Description = "Check the inputs and overlap policy and show what would run, without running it.",
+        };
+        return shared.AddTo(
+            new Verb(
+                "run",
+                "Runs a job now and prints the execution ID.",
+                "dcron run nightly-backup --wait --env LEVEL=debug -- --full",
+                options,
+                async (parsed, session, cancel) =>
+                {
+                    UsageErrors.RequireDashes(parsed, shared.Arguments, "Arguments for the job go after '--'.");
+                    var typed = JobName.Validate(parsed.GetRequiredValue(name));
+                    var run = shared.Read(parsed, session.Terminal);
+                    var job = await JobName.ResolveAsync(typed, session, cancel);
+                    var follow = parsed.GetValue(shared.Follow);
+                    if (parsed.GetValue(dryRun))
+                        await RunPreview.PrintAsync(session, job, run, cancel);
+                    else if (follow || parsed.GetValue(wait))
+                        await WaitAsync(session, await StartReliablyAsync(session, job, run, cancel), follow, cancel);
+                    else
+                        PrintId(session, await session.Api.RunJobAsync(job, run, cancel));
+                }
+            )
             {
-                UsageErrors.RequireDashes(parsed, shared.Arguments, "Arguments for the job go after '--'.");
-                var typed = JobName.Validate(parsed.GetRequiredValue(name));
-var run = shared.Read(parsed, session.Terminal);
-                var job = await JobName.ResolveAsync(typed, session, cancel);
-                var follow = parsed.GetValue(shared.Follow);
-                if (parsed.GetValue(dryRun)) await RunPreview.PrintAsync(session, job, run, cancel);
-                else if (follow || parsed.GetValue(wait)) await WaitAsync(session, await StartReliablyAsync(session, job, run, cancel), follow, cancel);
-                else PrintId(session, await session.Api.RunJobAsync(job, run, cancel));
-            })
-        { name, wait, dryRun });
+                name,
+                wait,
+                dryRun,
+            }
+        );
     }
 
-    /// <summary><c>dcron job run</c>. It passes unknown options to the job, and released scripts may rely on that.</summary>
+    /// <summary>
+    /// <c>dcron job run</c>. It passes unknown options to the job, and released scripts may rely on that.
+    /// </summary>
     public static Verb BuildLenient(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-var shared = new RunOptions();
+        var shared = new RunOptions();
         var verb = new Verb(
             "run",
             "Runs a job now and passes unknown options to it. Prefer 'dcron run', which rejects them and has --wait and --dry-run.",
@@ -48,18 +66,34 @@ var shared = new RunOptions();
             options,
             async (parsed, session, cancel) =>
             {
-                if (UsageErrors.GetValuesBeforeDashes(parsed, shared.Arguments).FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) is { } unknown)
+                if (
+                    UsageErrors
+                        .GetValuesBeforeDashes(parsed, shared.Arguments)
+                        .FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) is
+                    { } unknown
+                )
                 {
-                    session.Terminal.PrintNote($"Warning: 'dcron job run' has no option '{unknown}' and passes it to the job. "
-                        + "Use 'dcron run', which has --wait and --dry-run and rejects unknown options. Arguments for the job go after '--'.");
+                    session.Terminal.PrintNote(
+                        $"Warning: 'dcron job run' has no option '{unknown}' and passes it to the job. "
+                            + "Use 'dcron run', which has --wait and --dry-run and rejects unknown options. Arguments for the job go after '--'."
+                    );
                 }
 
                 var run = shared.Read(parsed, session.Terminal);
-                var started = await session.Api.RunJobAsync(await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel), run, cancel);
-                if (parsed.GetValue(shared.Follow)) await WaitAsync(session, started.Value.ExecutionId, follow: true, cancel);
-                else PrintId(session, started);
-            })
-        { name };
+                var started = await session.Api.RunJobAsync(
+                    await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel),
+                    run,
+                    cancel
+                );
+                if (parsed.GetValue(shared.Follow))
+                    await WaitAsync(session, started.Value.ExecutionId, follow: true, cancel);
+                else
+                    PrintId(session, started);
+            }
+        )
+        {
+            name,
+        };
         verb.TreatUnmatchedTokensAsErrors = false;
         return shared.AddTo(verb);
     }
@@ -67,8 +101,14 @@ var shared = new RunOptions();
     private static void PrintId(Session session, Response<RunStartedResponse> started) =>
         session.PrintMessage(started, started.Value.ExecutionId, started.Value.ExecutionId);
 
-    // The idempotency key makes it safe to repeat the request during a failover. A server that has never answered is not retried.
-    private static async Task<string> StartReliablyAsync(Session session, string job, RunRequest run, CancellationToken cancel)
+    // The idempotency key makes it safe to repeat the request during a failover. A server that has never answered is
+    // not retried.
+    private static async Task<string> StartReliablyAsync(
+        Session session,
+        string job,
+        RunRequest run,
+        CancellationToken cancel
+    )
     {
         run = run with { IdempotencyKey = run.IdempotencyKey ?? Guid.NewGuid().ToString() };
         var clock = session.Terminal.Clock;
@@ -79,15 +119,20 @@ var shared = new RunOptions();
             {
                 return (await session.Api.RunJobAsync(job, run, cancel)).Value.ExecutionId;
             }
-            catch (Failure failure) when (failure.ExitCode == ExitCode.Unreachable && (!first || failure.Status is not null))
+            catch (Failure failure)
+                when (failure.ExitCode == ExitCode.Unreachable && (!first || failure.Status is not null))
             {
                 if (clock.GetElapsedTime(began) >= FailoverTimeout)
                 {
-                    var hint = $"The job may have started. To retry without running it twice, repeat the command with --key {run.IdempotencyKey}.";
+                    var hint =
+                        $"The job may have started. To retry without running it twice, repeat the command with --key {run.IdempotencyKey}.";
                     throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, hint]);
                 }
 
-                if (first) session.Terminal.PrintNote($"{failure.Message.TrimEnd('.')}. Retrying for up to {FailoverTimeout.TotalSeconds:0} s.");
+                if (first)
+                    session.Terminal.PrintNote(
+                        $"{failure.Message.TrimEnd('.')}. Retrying for up to {FailoverTimeout.TotalSeconds:0} s."
+                    );
             }
 
             await Task.Delay(RetryDelay, clock, cancel);
@@ -99,16 +144,24 @@ var shared = new RunOptions();
     {
         (follow || !session.IsHumanReadable ? session.Terminal.Error : session.Terminal.Out).WriteLine(id);
         session.Terminal.Out.Flush();
-        var execution = await new ExecutionFollow(session, id) { PrintsOutput = follow, IsKnownToExist = true }.RunAsync(cancel);
+        var execution = await new ExecutionFollow(session, id)
+        {
+            PrintsOutput = follow,
+            IsKnownToExist = true,
+        }.RunAsync(cancel);
         session.Print(execution, _ => [id], _ => { });
         if (execution.Value is { Outcome: not "Succeeded" } failed)
         {
             // The reasons of the attempts have just been printed.
-            var isNewReason = failed.Reason.Length > 0 && failed.Attempts.All(attempt => attempt.Reason != failed.Reason);
-            var hasRun = failed.Attempts.Any(attempt => attempt.StartedAt is not null && !StoredReason.IsNotStarted(attempt.Reason));
+            var isNewReason =
+                failed.Reason.Length > 0 && failed.Attempts.All(attempt => attempt.Reason != failed.Reason);
+            var hasRun = failed.Attempts.Any(attempt =>
+                attempt.StartedAt is not null && !StoredReason.IsNotStarted(attempt.Reason)
+            );
             throw Failure.Refused(
                 $"{id}: {failed.Outcome}{(isNewReason ? $" ({StoredReason.Display(failed.Reason)})" : "")}",
-                follow || !hasRun ? [] : [$"Run 'dcron logs {id}' to see its output."]);
+                follow || !hasRun ? [] : [$"Run 'dcron logs {id}' to see its output."]
+            );
         }
     }
 }

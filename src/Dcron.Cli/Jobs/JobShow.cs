@@ -8,14 +8,24 @@ namespace Dcron.Cli.Jobs;
 
 internal static class JobShow
 {
-    /// <summary>The fields that the server adds. All others belong to the job document, including those unknown to this client.</summary>
+    /// <summary>
+    /// The fields that the server adds. All others belong to the job document, including those unknown to this client.
+    /// </summary>
     private static readonly string[] ServerOwnedFields =
-        [.. typeof(JobResponse).GetConstructors()[0].GetParameters().Select(member => JsonMembers.ToJsonName(member.Name!))];
+    [
+        .. typeof(JobResponse)
+            .GetConstructors()[0]
+            .GetParameters()
+            .Select(member => JsonMembers.ToJsonName(member.Name!)),
+    ];
 
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-        var document = new Option<bool>("--document") { Description = "Print only the job document, ready to edit and apply. Add -o yaml for YAML." };
+        var document = new Option<bool>("--document")
+        {
+            Description = "Print only the job document, ready to edit and apply. Add -o yaml for YAML.",
+        };
         return new Verb(
             "show",
             "Shows a job's definition, state, next due times and last outcomes. Use --document for an editable copy.",
@@ -23,26 +33,46 @@ internal static class JobShow
             options,
             async (parsed, session, cancel) =>
             {
-                var job = await session.Api.GetJobAsync(await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel), cancel);
+                var job = await session.Api.GetJobAsync(
+                    await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel),
+                    cancel
+                );
                 string[] names = [new JobOutline(job.Json).Name];
-                var firing = session.IsHumanReadable && !parsed.GetValue(document) ? await GetFiringAlertsAsync(session, names[0], cancel) : [];
-                if (parsed.GetValue(document)) session.Print(ExtractDocument(job.Json), names, () => JsonOutput.Print(session.Terminal, ExtractDocument(job.Json)));
-                else session.Print(job.Json, names, () => Print(session.Terminal, job.Value, job.Json, firing));
-            })
-        { name, document };
+                var firing =
+                    session.IsHumanReadable && !parsed.GetValue(document)
+                        ? await GetFiringAlertsAsync(session, names[0], cancel)
+                        : [];
+                if (parsed.GetValue(document))
+                    session.Print(ExtractDocument(job.Json), names, () =>
+                        JsonOutput.Print(session.Terminal, ExtractDocument(job.Json))
+                    );
+                else
+                    session.Print(job.Json, names, () => Print(session.Terminal, job.Value, job.Json, firing));
+            }
+        )
+        {
+            name,
+            document,
+        };
     }
 
     /// <summary>Extracts the job document from a job response.</summary>
-    public static JsonElement ExtractDocument(JsonElement job) => JsonOutput.BuildElement(json =>
-    {
-        json.WriteStartObject();
-        foreach (var member in job.EnumerateObject())
-            if (!ServerOwnedFields.Contains(member.Name)) member.WriteTo(json);
+    public static JsonElement ExtractDocument(JsonElement job) =>
+        JsonOutput.BuildElement(json =>
+        {
+            json.WriteStartObject();
+            foreach (var member in job.EnumerateObject())
+                if (!ServerOwnedFields.Contains(member.Name))
+                    member.WriteTo(json);
 
-        json.WriteEndObject();
-    });
+            json.WriteEndObject();
+        });
 
-    private static async Task<IReadOnlyList<AlertResponse>> GetFiringAlertsAsync(Session session, string job, CancellationToken cancel)
+    private static async Task<IReadOnlyList<AlertResponse>> GetFiringAlertsAsync(
+        Session session,
+        string job,
+        CancellationToken cancel
+    )
     {
         try
         {
@@ -51,7 +81,8 @@ internal static class JobShow
         catch (Failure failure)
         {
             // Earlier releases have no such filter, or no alerts.
-            if (failure.Status is not (400 or 404)) session.Terminal.PrintNote($"The job's alerts are not shown: {failure.Message}");
+            if (failure.Status is not (400 or 404))
+                session.Terminal.PrintNote($"The job's alerts are not shown: {failure.Message}");
             return [];
         }
     }
@@ -61,25 +92,46 @@ internal static class JobShow
         var facts = new Facts();
         // Filter inline instead of extracting the document: starting a JSON writer would slow down the command.
         foreach (var member in json.EnumerateObject())
-            if (!ServerOwnedFields.Contains(member.Name)) AddFlattened(facts, member.Name, member.Value);
+            if (!ServerOwnedFields.Contains(member.Name))
+                AddFlattened(facts, member.Name, member.Value);
 
         facts.Add("state", JobList.FormatState(job));
         facts.Add("fault", job.Fault);
-        facts.Add("firing", string.Join('\n', firing.Select(alert => $"{alert.Kind} since {alert.At.Text()}: {StoredReason.Display(alert.Cause)}")));
+        facts.Add(
+            "firing",
+            string.Join(
+                '\n',
+                firing.Select(alert => $"{alert.Kind} since {alert.At.Text()}: {StoredReason.Display(alert.Cause)}")
+            )
+        );
         if (job.Paused is { } pause)
         {
-            var withOthers = pause.Rule is { Length: > 0 } rule ? $" (by pause rule {rule}; see 'dcron cluster show')" : "";
+            var withOthers = pause.Rule is { Length: > 0 } rule
+                ? $" (by pause rule {rule}; see 'dcron cluster show')"
+                : "";
             facts.Add("paused", PauseOptions.Describe(pause.At, pause.Until, pause.By, pause.Reason) + withOthers);
         }
 
         var within = new JobOutline(json).Jitter is { Length: > 0 } jitter ? $" (jitter up to {jitter})" : "";
         // LINQ over a value type is not precompiled.
         var next = new string[job.Next.Count];
-        for (var index = 0; index < next.Length; index++) next[index] = job.Next[index].Text() + within;
+        for (var index = 0; index < next.Length; index++)
+            next[index] = job.Next[index].Text() + within;
         facts.Add("next due", string.Join('\n', next));
-        facts.Add("excluded", string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.Text()} {excluded.Reason}")));
+        facts.Add(
+            "excluded",
+            string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.Text()} {excluded.Reason}"))
+        );
         facts.Add("unfinished", piped: "open", string.Join('\n', job.Open.Select(execution => execution.Id)));
-        facts.Add("last", string.Join('\n', job.Last.Select(last => $"{last.ExecutionId} {last.Outcome} {StoredReason.Display(last.Reason)}".TrimEnd())));
+        facts.Add(
+            "last",
+            string.Join(
+                '\n',
+                job.Last.Select(last =>
+                    $"{last.ExecutionId} {last.Outcome} {StoredReason.Display(last.Reason)}".TrimEnd()
+                )
+            )
+        );
         AddDependencyAndBackfillFacts(facts, job);
         facts.Add("revision", $"{job.Revision}, updated {job.UpdatedAt.Text()}; created {job.CreatedAt.Text()}");
         facts.Print(terminal);
@@ -90,21 +142,27 @@ internal static class JobShow
         facts.Add("warning", string.Join('\n', job.Warnings));
         facts.Add("waiting", piped: "waits", string.Join('\n', job.Waiting.Select(DescribeWaitingJoin)));
         facts.Add("dependent jobs", piped: "followed by", string.Join(", ", job.Followers));
-        if (job.Backfill is { } backfill) facts.Add("backfill", JobBackfill.DescribeProgress(backfill));
+        if (job.Backfill is { } backfill)
+            facts.Add("backfill", JobBackfill.DescribeProgress(backfill));
     }
 
     private static string DescribeWaitingJoin(JoinResponse join)
     {
         var missing = string.Join(", ", join.Missing);
-        return $"{join.Due.Text()} {join.Suffix}".TrimEnd() + (missing.Length > 0 ? $" for {missing}" : " for a node or the end of the pause");
+        return $"{join.Due.Text()} {join.Suffix}".TrimEnd()
+            + (missing.Length > 0 ? $" for {missing}" : " for a node or the end of the pause");
     }
 
     // Flattens nested objects to dotted names, such as "work.kind", which validation errors also use.
     public static void AddFlattened(Facts facts, string name, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Object)
-            foreach (var member in value.EnumerateObject()) AddFlattened(facts, $"{name}.{member.Name}", member.Value);
+            foreach (var member in value.EnumerateObject())
+                AddFlattened(facts, $"{name}.{member.Name}", member.Value);
         else
-            facts.Add(name, value.ToString() is "" && value.ValueKind == JsonValueKind.String ? "\"\"" : value.ToString());
+            facts.Add(
+                name,
+                value.ToString() is "" && value.ValueKind == JsonValueKind.String ? "\"\"" : value.ToString()
+            );
     }
 }

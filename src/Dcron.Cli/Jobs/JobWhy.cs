@@ -13,11 +13,16 @@ internal static class JobWhy
         var name = JobName.Argument(options);
         var time = new Argument<string?>("TIME")
         {
-            Description = "A time, such as 2026-11-24T03:00:00Z. Shows the nearest due times in detail, and why the job was not due then.",
+            Description =
+                "A time, such as 2026-11-24T03:00:00Z. Shows the nearest due times in detail, and why the job was not due then.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var from = new Option<string?>("--from") { Description = "Start of the time range.", HelpName = "TIME" };
-        var to = new Option<string?>("--to") { Description = "End of the time range. Defaults to now.", HelpName = "TIME" };
+        var to = new Option<string?>("--to")
+        {
+            Description = "End of the time range. Defaults to now.",
+            HelpName = "TIME",
+        };
         return new Verb(
             "why",
             "Explains why a job did or did not run. Covers the last 20 due times unless you specify a time or range.",
@@ -27,16 +32,29 @@ internal static class JobWhy
             {
                 var at = TimeText.Read("TIME", parsed.GetValue(time), session.Terminal);
                 var begin = TimeText.ReadOption(parsed, from, session.Terminal);
-var end = TimeText.ReadOption(parsed, to, session.Terminal);
-                if (at is not null && (begin ?? end) is not null) throw Failure.UsageError("TIME cannot be combined with --from or --to.");
+                var end = TimeText.ReadOption(parsed, to, session.Terminal);
+                if (at is not null && (begin ?? end) is not null)
+                    throw Failure.UsageError("TIME cannot be combined with --from or --to.");
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
-                session.Print(await session.Api.ExplainJobAsync(job, at, begin, end, cancel), why => why.Items.Select(entry => entry.Due.Text()), why =>
-                {
-                    if (why.At is null) PrintList(session.Terminal, why, hasRange: (begin ?? end) is not null);
-                    else PrintDetail(session.Terminal, why);
-                });
-            })
-        { name, time, from, to };
+                session.Print(
+                    await session.Api.ExplainJobAsync(job, at, begin, end, cancel),
+                    why => why.Items.Select(entry => entry.Due.Text()),
+                    why =>
+                    {
+                        if (why.At is null)
+                            PrintList(session.Terminal, why, hasRange: (begin ?? end) is not null);
+                        else
+                            PrintDetail(session.Terminal, why);
+                    }
+                );
+            }
+        )
+        {
+            name,
+            time,
+            from,
+            to,
+        };
     }
 
     private static void PrintList(Terminal terminal, WhyResponse answer, bool hasRange)
@@ -44,12 +62,21 @@ var end = TimeText.ReadOption(parsed, to, session.Terminal);
         PrintCurrentState(terminal, answer);
         var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why") { EndsWithReason = true };
         foreach (var due in answer.Items)
-            grid.Add(FormatDue(due), due.Outcome, due.Node, FormatLateness(due), FormatCandidates(due, maxNames: 3), due.Reason);
+            grid.Add(
+                FormatDue(due),
+                due.Outcome,
+                due.Node,
+                FormatLateness(due),
+                FormatCandidates(due, maxNames: 3),
+                due.Reason
+            );
         if (grid.Count == 0)
         {
-            terminal.PrintNote(hasRange
-                ? "The job was not due in this range. Run 'dcron why NAME TIME' to see why it was not due at a specific time."
-                : $"The job has no recent due times. Run 'dcron job history {answer.Job}' to list its executions, including manual runs.");
+            terminal.PrintNote(
+                hasRange
+                    ? "The job was not due in this range. Run 'dcron why NAME TIME' to see why it was not due at a specific time."
+                    : $"The job has no recent due times. Run 'dcron job history {answer.Job}' to list its executions, including manual runs."
+            );
             return;
         }
 
@@ -62,22 +89,32 @@ var end = TimeText.ReadOption(parsed, to, session.Terminal);
         var next = answer.Next is { } due ? $"next due {due.Text()}" : "no upcoming due time";
         terminal.Out.WriteLine($"{answer.Job}: {answer.Schedule} ({answer.Timezone}), {next}");
         var reasons = answer.NotNow;
-        if (reasons.Count > 0) terminal.Out.WriteLine("Currently blocked by:");
-        else if (answer.Finding is { } found) terminal.Out.WriteLine(ReplaceControlCharacters($"The job is failing: {found.Cause.TrimEnd('.')}. {found.Remedy}"));
-        else terminal.Out.WriteLine("Nothing is blocking this job.");
-        foreach (var reason in reasons) terminal.Out.WriteLine("  " + ReplaceControlCharacters(reason));
+        if (reasons.Count > 0)
+            terminal.Out.WriteLine("Currently blocked by:");
+        else if (answer.Finding is { } found)
+            terminal.Out.WriteLine(
+                ReplaceControlCharacters($"The job is failing: {found.Cause.TrimEnd('.')}. {found.Remedy}")
+            );
+        else
+            terminal.Out.WriteLine("Nothing is blocking this job.");
+        foreach (var reason in reasons)
+            terminal.Out.WriteLine("  " + ReplaceControlCharacters(reason));
     }
 
     private static void PrintDetail(Terminal terminal, WhyResponse answer)
     {
         var reasons = answer.NothingDue;
-        if (reasons.Count > 0) terminal.Out.WriteLine($"{answer.Job} was not due at {answer.At?.Text()}:");
-        foreach (var reason in reasons) terminal.Out.WriteLine("  " + ReplaceControlCharacters(reason));
+        if (reasons.Count > 0)
+            terminal.Out.WriteLine($"{answer.Job} was not due at {answer.At?.Text()}:");
+        foreach (var reason in reasons)
+            terminal.Out.WriteLine("  " + ReplaceControlCharacters(reason));
         var entries = answer.Items;
-        if (reasons.Count > 0 && entries.Count > 0) terminal.Out.WriteLine("Nearest due times:");
+        if (reasons.Count > 0 && entries.Count > 0)
+            terminal.Out.WriteLine("Nearest due times:");
         foreach (var entry in entries)
         {
-            if (reasons.Count > 0 || entry.Due != entries[0].Due) terminal.Out.WriteLine();
+            if (reasons.Count > 0 || entry.Due != entries[0].Due)
+                terminal.Out.WriteLine();
             PrintEntry(terminal, entry);
         }
 
@@ -100,9 +137,11 @@ var end = TimeText.ReadOption(parsed, to, session.Terminal);
         facts.Add("started", entry.StartedAt is { } started ? $"{started.Text()}, {FormatLateness(entry)} late" : "");
         facts.Add("decided", entry.DecidedAt);
         facts.Add("candidates", FormatCandidates(entry, maxNames: 10));
-        if (entry.Candidates is { } candidates) facts.Add("ineligible nodes", piped: "no candidates", string.Join('\n', FormatIneligibleNodes(candidates)));
+        if (entry.Candidates is { } candidates)
+            facts.Add("ineligible nodes", piped: "no candidates", string.Join('\n', FormatIneligibleNodes(candidates)));
         facts.Print(terminal);
-        if (entry.ExecutionId is { Length: > 0 } id) terminal.PrintNote($"Run 'dcron execution output {id}' to see its output.");
+        if (entry.ExecutionId is { Length: > 0 } id)
+            terminal.PrintNote($"Run 'dcron execution output {id}' to see its output.");
     }
 
     // The suffix distinguishes a run triggered by a manual upstream run from one that is due in the same second.
@@ -111,23 +150,30 @@ var end = TimeText.ReadOption(parsed, to, session.Terminal);
     // Delays of 10 s or more are truncated to whole seconds.
     private static string FormatLateness(AccountingEntryResponse entry)
     {
-        if (!DurationText.TryParse(entry.Late, out var late) || late < TimeSpan.FromSeconds(10)) return entry.Late ?? "";
+        if (!DurationText.TryParse(entry.Late, out var late) || late < TimeSpan.FromSeconds(10))
+            return entry.Late ?? "";
         return DurationText.Format(TimeSpan.FromSeconds(Math.Floor(late.TotalSeconds)));
     }
 
     private static IEnumerable<string> FormatIneligibleNodes(CandidatesResponse candidates)
     {
         var others = candidates.Others.Select(other => $"{other.Node}: {other.Reason}").ToList();
-        return candidates.OtherCount > others.Count ? others.Append($"and {candidates.OtherCount - others.Count} more") : others;
+        return candidates.OtherCount > others.Count
+            ? others.Append($"and {candidates.OtherCount - others.Count} more")
+            : others;
     }
 
     private static string FormatCandidates(AccountingEntryResponse entry, int maxNames)
     {
-        if (entry.Candidates is not { } candidates) return "";
+        if (entry.Candidates is not { } candidates)
+            return "";
         var nodes = candidates.Nodes.Take(maxNames).ToList();
-        if (nodes.Count == 0) return "none";
-        return string.Join(",", nodes) + (candidates.Count > nodes.Count ? $" and {candidates.Count - nodes.Count} more" : "");
+        if (nodes.Count == 0)
+            return "none";
+        return string.Join(",", nodes)
+            + (candidates.Count > nodes.Count ? $" and {candidates.Count - nodes.Count} more" : "");
     }
 
-    private static string ReplaceControlCharacters(string text) => new([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
+    private static string ReplaceControlCharacters(string text) =>
+        new([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
 }

@@ -5,13 +5,19 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>The options that <c>dcron run</c> and <c>dcron job run</c> share. Add none here: <c>job run</c> passes unknown ones to the job.</summary>
+/// <summary>
+/// The options that <c>dcron run</c> and <c>dcron job run</c> share. Add none here: <c>job run</c> passes unknown ones
+/// to the job.
+/// </summary>
 internal sealed class RunOptions
 {
     private readonly Option<string[]> inputs = PairOptions.Create("--input", "Value for one of the job's inputs.");
 
     private readonly Option<string[]> inputFiles = PairOptions.Create(
-        "--input-file", "Read an input from a file (- for standard input), which keeps a secret out of the process list.", "NAME=FILE");
+        "--input-file",
+        "Read an input from a file (- for standard input), which keeps a secret out of the process list.",
+        "NAME=FILE"
+    );
 
     private readonly Option<string[]> environment = PairOptions.Create("--env", "Environment variable for this run.");
 
@@ -19,29 +25,39 @@ internal sealed class RunOptions
 
     private readonly Option<string?> inPlaceOf = new("--in-place-of")
     {
-        Description = "Rerun this execution: use its due time, then continue with the dependent jobs.", HelpName = "ID",
+        Description = "Rerun this execution: use its due time, then continue with the dependent jobs.",
+        HelpName = "ID",
     };
 
     private readonly Option<string?> key = new("--key")
     {
-        Description = "Idempotency key. Repeating the command with the same key does not run the job twice.", HelpName = "KEY",
+        Description = "Idempotency key. Repeating the command with the same key does not run the job twice.",
+        HelpName = "KEY",
     };
 
-    private readonly Option<string?> by = new("--by") { Description = "Who is making the request. Defaults to your OS user name.", HelpName = "NAME" };
-
-    public Option<bool> Follow { get; } = new("--follow", "-f")
+    private readonly Option<string?> by = new("--by")
     {
-        Description = "Stream the output until the execution finishes. Exits with 1 unless it succeeds.",
+        Description = "Who is making the request. Defaults to your OS user name.",
+        HelpName = "NAME",
     };
 
-    public Argument<string[]> Arguments { get; } = new("ARGS")
-    {
-        Description = "Arguments for this run, after --. They are appended to the job's own.", Arity = ArgumentArity.ZeroOrMore,
-    };
+    public Option<bool> Follow { get; } =
+        new("--follow", "-f")
+        {
+            Description = "Stream the output until the execution finishes. Exits with 1 unless it succeeds.",
+        };
+
+    public Argument<string[]> Arguments { get; } =
+        new("ARGS")
+        {
+            Description = "Arguments for this run, after --. They are appended to the job's own.",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
 
     public Verb AddTo(Verb verb)
     {
-        foreach (var option in new Option[] { inputs, inputFiles, environment, force, inPlaceOf, key, by, Follow }) verb.Add(option);
+        foreach (var option in new Option[] { inputs, inputFiles, environment, force, inPlaceOf, key, by, Follow })
+            verb.Add(option);
         verb.Add(Arguments);
         return verb;
     }
@@ -50,13 +66,20 @@ internal sealed class RunOptions
     public RunRequest Read(ParseResult parsed, Terminal terminal)
     {
         var variables = PairOptions.Read(parsed, environment);
-var given = PairOptions.Read(parsed, inputs);
+        var given = PairOptions.Read(parsed, inputs);
         foreach (var (input, file) in PairOptions.Read(parsed, inputFiles))
-            given.Add(new(input, InputFile.ReadText(file, terminal, $"The file for input {input}").TrimEnd('\r', '\n')));
+            given.Add(
+                new(input, InputFile.ReadText(file, terminal, $"The file for input {input}").TrimEnd('\r', '\n'))
+            );
         return new RunRequest
         {
-            Environment = variables, Inputs = given, Arguments = parsed.GetValue(Arguments), Force = parsed.GetValue(force),
-            InPlaceOf = parsed.GetValue(inPlaceOf), By = parsed.GetValue(by) ?? terminal.UserName, IdempotencyKey = parsed.GetValue(key),
+            Environment = variables,
+            Inputs = given,
+            Arguments = parsed.GetValue(Arguments),
+            Force = parsed.GetValue(force),
+            InPlaceOf = parsed.GetValue(inPlaceOf),
+            By = parsed.GetValue(by) ?? terminal.UserName,
+            IdempotencyKey = parsed.GetValue(key),
         };
     }
 }

@@ -6,7 +6,9 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary><c>dcron run --dry-run</c>. It only reads the job, so no server of any release can mistake it for a real run.</summary>
+/// <summary>
+/// <c>dcron run --dry-run</c>. It only reads the job, so no server of any release can mistake it for a real run.
+/// </summary>
 internal static class RunPreview
 {
     /// <exception cref="Failure">The job does not exist, or the run would be rejected.</exception>
@@ -16,10 +18,15 @@ internal static class RunPreview
         var request = RunDocument.Read(JsonOutput.BuildElement(json => WriteRequest(json, run)), out var invalid);
         List<string> problems = [.. invalid.Select(problem => problem.ToString())];
         if (!JobDocument.TryRead(JobShow.ExtractDocument(job.Json), JobId.Of(name), out var definition, out _))
-            session.Terminal.PrintNote("This version of dcron cannot parse the job's definition, so inputs and the overlap policy were not checked.");
+            session.Terminal.PrintNote(
+                "This version of dcron cannot parse the job's definition, so inputs and the overlap policy were not checked."
+            );
         else if (problems.Count == 0)
-            problems.AddRange(Check(definition, job.Value, request, session.Terminal.Clock.GetUtcNow()).OfType<string>());
-        if (problems.Count > 0) throw Failure.Refused($"Dry run: a run of '{name}' would be rejected.", problems);
+            problems.AddRange(
+                Check(definition, job.Value, request, session.Terminal.Clock.GetUtcNow()).OfType<string>()
+            );
+        if (problems.Count > 0)
+            throw Failure.Refused($"Dry run: a run of '{name}' would be rejected.", problems);
 
         // Values are left out because they may be secrets.
         var preview = JsonOutput.BuildElement(json =>
@@ -36,31 +43,50 @@ internal static class RunPreview
             WriteList(json, "arguments", run.Arguments);
             WriteList(json, "environment", run.Environment?.Select(pair => pair.Key));
             WriteList(json, "inputs", run.Inputs?.Select(pair => pair.Key));
-            if (run.InPlaceOf is not null) json.WriteString("inPlaceOf", run.InPlaceOf);
-            if (run.Force) json.WriteBoolean("force", true);
+            if (run.InPlaceOf is not null)
+                json.WriteString("inPlaceOf", run.InPlaceOf);
+            if (run.Force)
+                json.WriteBoolean("force", true);
             json.WriteEndObject();
         });
         session.Print(preview, [name], () => Print(session.Terminal, preview));
-        foreach (var warning in job.Value.Warnings) session.Terminal.PrintNote($"Warning: {warning}");
-        session.Terminal.PrintNote("Dry run: nothing was started. Permissions and node availability are checked when the job is run.");
+        foreach (var warning in job.Value.Warnings)
+            session.Terminal.PrintNote($"Warning: {warning}");
+        session.Terminal.PrintNote(
+            "Dry run: nothing was started. Permissions and node availability are checked when the job is run."
+        );
     }
 
-    private static IEnumerable<string?> Check(JobDefinition definition, JobResponse job, RunDocument request, DateTimeOffset now)
+    private static IEnumerable<string?> Check(
+        JobDefinition definition,
+        JobResponse job,
+        RunDocument request,
+        DateTimeOffset now
+    )
     {
         // A rerun inherits inputs from the execution that it replaces, which only the server can read.
-        if (request.InPlaceOf is not { } replaced) yield return InputRules.WhyInvalid(definition.Inputs, request.Overrides.Environment);
-        else if (replaced.Job != definition.Name) yield return $"{replaced} is not an execution of this job";
-        if (request.InPlaceOf is not null) yield return WatchedJobs.WhyNoRerun(definition);
-        if (!request.Overrides.IsEmpty) yield return WatchedJobs.WhyNoOverrides(definition);
+        if (request.InPlaceOf is not { } replaced)
+            yield return InputRules.WhyInvalid(definition.Inputs, request.Overrides.Environment);
+        else if (replaced.Job != definition.Name)
+            yield return $"{replaced} is not an execution of this job";
+        if (request.InPlaceOf is not null)
+            yield return WatchedJobs.WhyNoRerun(definition);
+        if (!request.Overrides.IsEmpty)
+            yield return WatchedJobs.WhyNoOverrides(definition);
         yield return request.Overrides.WhyNotApplicable(definition.Work);
-        if (!request.Force && definition.Overlap == OverlapPolicy.Skip && job.Open.FirstOrDefault(open => open.Due <= now) is { } unfinished)
+        if (
+            !request.Force
+            && definition.Overlap == OverlapPolicy.Skip
+            && job.Open.FirstOrDefault(open => open.Due <= now) is { } unfinished
+        )
             yield return $"{unfinished.Id} has not finished and the job's overlap policy is skip; wait for it, or use --force";
     }
 
     private static void Print(Terminal terminal, JsonElement preview)
     {
         var facts = new Facts();
-        foreach (var member in preview.EnumerateObject().Where(member => member.Name != "dryRun")) JobShow.AddFlattened(facts, member.Name, member.Value);
+        foreach (var member in preview.EnumerateObject().Where(member => member.Name != "dryRun"))
+            JobShow.AddFlattened(facts, member.Name, member.Value);
         facts.Print(terminal);
     }
 
@@ -69,23 +95,28 @@ internal static class RunPreview
         json.WriteStartObject();
         foreach (var (name, pairs) in new[] { ("environment", run.Environment), ("inputs", run.Inputs) })
         {
-            if (pairs?.Any() != true) continue;
+            if (pairs?.Any() != true)
+                continue;
             json.WriteStartObject(name);
-            foreach (var (key, value) in pairs) json.WriteString(key, value);
+            foreach (var (key, value) in pairs)
+                json.WriteString(key, value);
             json.WriteEndObject();
         }
 
         WriteList(json, "arguments", run.Arguments);
         json.WriteBoolean("force", run.Force);
-        if (run.InPlaceOf is not null) json.WriteString("inPlaceOf", run.InPlaceOf);
+        if (run.InPlaceOf is not null)
+            json.WriteString("inPlaceOf", run.InPlaceOf);
         json.WriteEndObject();
     }
 
     private static void WriteList(Utf8JsonWriter json, string name, IEnumerable<string>? values)
     {
-        if (values?.Any() != true) return;
+        if (values?.Any() != true)
+            return;
         json.WriteStartArray(name);
-        foreach (var value in values) json.WriteStringValue(value);
+        foreach (var value in values)
+            json.WriteStringValue(value);
         json.WriteEndArray();
     }
 }

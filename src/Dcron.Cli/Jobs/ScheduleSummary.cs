@@ -3,14 +3,22 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>Describes a schedule in English, so that a mistaken expression stands out. Shown only on a terminal, because scripts parse the plain output.</summary>
+/// <summary>
+/// Describes a schedule in English, so that a mistaken expression stands out. Shown only on a terminal, because scripts
+/// parse the plain output.
+/// </summary>
 internal static class ScheduleSummary
 {
-    /// <summary>For example, <c>on weekdays at 04:30, UTC</c>. Null without a terminal, or if this version cannot parse the schedule.</summary>
+    /// <summary>
+    /// For example, <c>on weekdays at 04:30, UTC</c>. Null without a terminal, or if this version cannot parse the
+    /// schedule.
+    /// </summary>
     public static string? Describe(Terminal terminal, string text, string zone, string name)
     {
-        if (!terminal.OutIsTerminal || !JobId.TryOf(name, out var job)) return null;
-        if (!ScheduleParser.TryParse(text, zone.Length > 0 ? zone : null, job, out var schedule, out _)) return null;
+        if (!terminal.OutIsTerminal || !JobId.TryOf(name, out var job))
+            return null;
+        if (!ScheduleParser.TryParse(text, zone.Length > 0 ? zone : null, job, out var schedule, out _))
+            return null;
         var words = ScheduleWords.Describe(schedule).TrimEnd(',');
         return ScheduleWords.ZoneOf(schedule) is { } zoneName ? $"{words}, {zoneName}" : words;
     }

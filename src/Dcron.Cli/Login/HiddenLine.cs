@@ -16,8 +16,10 @@ internal static class HiddenLine
         char key;
         while ((key = keys.Read().KeyChar) is not ('\r' or '\n' or '\x03' or '\x04'))
         {
-            if (!char.IsControl(key)) line.Append(key);
-            else if (key is '\b' or '\x7f' && line.Length > 0) line.Length--;
+            if (!char.IsControl(key))
+                line.Append(key);
+            else if (key is '\b' or '\x7f' && line.Length > 0)
+                line.Length--;
         }
 
         terminal.Error.WriteLine();

@@ -7,54 +7,82 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Login;
 
-/// <summary><c>dcron login</c> and <c>dcron logout</c>. The user copies a token from the browser to the terminal, instead of a device code the other way. The token carries the CA fingerprint that verifies the node, and a user cannot be tricked into approving another person's terminal.</summary>
+/// <summary>
+/// <c>dcron login</c> and <c>dcron logout</c>. The user copies a token from the browser to the terminal, instead of a
+/// device code the other way. The token carries the CA fingerprint that verifies the node, and a user cannot be tricked
+/// into approving another person's terminal.
+/// </summary>
 internal static class LoginCommands
 {
     public static Verb Login(GlobalOptions options)
     {
-        var url = new Argument<string?>("URL") { Description = "URL of the web UI. Default: the current endpoint.", Arity = ArgumentArity.ZeroOrOne };
+        var url = new Argument<string?>("URL")
+        {
+            Description = "URL of the web UI. Default: the current endpoint.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         return new Verb(
             "login",
             "Signs you in for up to 12 hours with a token from the web UI. The token is saved in a context, which becomes the current one.",
             "dcron login https://dcron.example.org",
             options,
-            (parsed, session, cancel) => LoginAsync(options, parsed, parsed.GetValue(url) ?? parsed.GetValue(options.Endpoint), session, cancel))
-        { url };
+            (parsed, session, cancel) =>
+                LoginAsync(options, parsed, parsed.GetValue(url) ?? parsed.GetValue(options.Endpoint), session, cancel)
+        )
+        {
+            url,
+        };
     }
 
-    public static Verb Logout(GlobalOptions options) => new(
-        "logout",
-        "Ends the session started by 'dcron login'.",
-        "dcron logout",
-        options,
-        async (parsed, session, cancel) =>
-        {
-            if (parsed.GetValue(options.Endpoint) is not null) throw Failure.UsageError("Logins are stored in contexts. Use --context instead of --endpoint.");
-            var file = ContextCommands.Open(session.Terminal);
-            if ((parsed.GetValue(options.Context) ?? file.CurrentName) is not { } name || ParseLoginToken(file.FindToken(name)) is not { } token)
-                throw Failure.UsageError("Not signed in with this context. See 'dcron context list'. To revoke an API token, use 'dcron token revoke'.");
-            using var tokenSession = options.Open(parsed, file.GetEndpoints(name), token.Text);
-            try
+    public static Verb Logout(GlobalOptions options) =>
+        new(
+            "logout",
+            "Ends the session started by 'dcron login'.",
+            "dcron logout",
+            options,
+            async (parsed, session, cancel) =>
             {
-                await tokenSession.Api.RevokeTokenAsync(token.Id, cancel);
-            }
-            catch (Failure refused) when (refused.Status == 401)
-            {
-                // The session has already ended.
-            }
+                if (parsed.GetValue(options.Endpoint) is not null)
+                    throw Failure.UsageError("Logins are stored in contexts. Use --context instead of --endpoint.");
+                var file = ContextCommands.Open(session.Terminal);
+                if (
+                    (parsed.GetValue(options.Context) ?? file.CurrentName) is not { } name
+                    || ParseLoginToken(file.FindToken(name)) is not { } token
+                )
+                    throw Failure.UsageError(
+                        "Not signed in with this context. See 'dcron context list'. To revoke an API token, use 'dcron token revoke'."
+                    );
+                using var tokenSession = options.Open(parsed, file.GetEndpoints(name), token.Text);
+                try
+                {
+                    await tokenSession.Api.RevokeTokenAsync(token.Id, cancel);
+                }
+                catch (Failure refused) when (refused.Status == 401)
+                {
+                    // The session has already ended.
+                }
 
-            session.Terminal.PrintNote($"signed out of {name}");
-        });
+                session.Terminal.PrintNote($"signed out of {name}");
+            }
+        );
 
-    private static async Task LoginAsync(GlobalOptions options, ParseResult parsed, string? url, Session session, CancellationToken cancel)
+    private static async Task LoginAsync(
+        GlobalOptions options,
+        ParseResult parsed,
+        string? url,
+        Session session,
+        CancellationToken cancel
+    )
     {
         var terminal = session.Terminal;
-var file = ContextCommands.Open(session.Terminal);
+        var file = ContextCommands.Open(session.Terminal);
         var address = GlobalOptions.ParseNodeUrl(url ?? session.Api.Connection.Endpoint, "the address");
         var endpoint = address.AbsoluteUri.TrimEnd('/');
         var name = parsed.GetValue(options.Context) ?? ChooseContextName(file, address);
         if (!CanReplaceToken(file, name))
-            throw Failure.UsageError($"Signing in would replace the API token in context '{name}'. Omit --context, or specify another context.");
+            throw Failure.UsageError(
+                $"Signing in would replace the API token in context '{name}'. Omit --context, or specify another context."
+            );
 
         terminal.PrintNote($"Open {endpoint}/me in a browser on any machine and choose 'Show a login token'.");
         var token = ReadLoginToken(terminal);
@@ -64,36 +92,61 @@ var file = ContextCommands.Open(session.Terminal);
         // Reload the file, which may have changed while the user was in the browser.
         file = ContextCommands.Open(terminal);
         var known = file.GetEndpoints(name);
-        file.Set(name, known.Any(one => IsSameUrl(one, address)) ? [endpoint, .. known.Where(one => !IsSameUrl(one, address))] : [endpoint], token.Text);
+        file.Set(
+            name,
+            known.Any(one => IsSameUrl(one, address))
+                ? [endpoint, .. known.Where(one => !IsSameUrl(one, address))]
+                : [endpoint],
+            token.Text
+        );
         file.Use(name);
         file.Save();
 
         var role = me.Role + (me.Labels.Text() is { Length: > 0 } labels ? $" of jobs with {labels}" : "");
         var message = $"signed in as {me.Name}, {role}, until {me.ExpiresAt:u}; context {name} is in use";
         session.PrintMessage(answer, name, message);
-        foreach (var variable in new[] { GlobalOptions.EndpointVariable, GlobalOptions.TokenVariable }.Where(v => terminal.Variable(v) is { Length: > 0 }))
+        foreach (
+            var variable in new[] { GlobalOptions.EndpointVariable, GlobalOptions.TokenVariable }.Where(v =>
+                terminal.Variable(v) is { Length: > 0 }
+            )
+        )
             terminal.PrintNote($"{variable} is set and overrides the context. Unset it, or use --context {name}.");
     }
 
     private static Token ReadLoginToken(Terminal terminal)
     {
-        var text = terminal.CanPrompt ? HiddenLine.Ask(terminal, "Paste the token (input is hidden):") : InputFile.ReadText("-", terminal);
-        if (!Token.TryParse(text, out _, out var problem)) throw Failure.UsageError(problem);
-        return ParseLoginToken(text) ?? throw Failure.UsageError("Not a login token. To save an API token, run 'dcron context add NAME URL --token-file FILE'.");
+        var text = terminal.CanPrompt
+            ? HiddenLine.Ask(terminal, "Paste the token (input is hidden):")
+            : InputFile.ReadText("-", terminal);
+        if (!Token.TryParse(text, out _, out var problem))
+            throw Failure.UsageError(problem);
+        return ParseLoginToken(text)
+            ?? throw Failure.UsageError(
+                "Not a login token. To save an API token, run 'dcron context add NAME URL --token-file FILE'."
+            );
     }
 
     private static string ChooseContextName(ContextFile file, Uri address)
     {
         var host = address.Host.Trim('[', ']').Replace(':', '-');
-        var known = file.All.Where(one => file.GetEndpoints(one.Name).Any(url => IsSameUrl(url, address)) && CanReplaceToken(file, one.Name)).Select(one => one.Name);
-        var fresh = Enumerable.Range(1, file.All.Count + 1).Select(n => n == 1 ? host : $"{host}-{n}").Where(name => file.FindEndpoint(name) is null);
+        var known = file
+            .All.Where(one =>
+                file.GetEndpoints(one.Name).Any(url => IsSameUrl(url, address)) && CanReplaceToken(file, one.Name)
+            )
+            .Select(one => one.Name);
+        var fresh = Enumerable
+            .Range(1, file.All.Count + 1)
+            .Select(n => n == 1 ? host : $"{host}-{n}")
+            .Where(name => file.FindEndpoint(name) is null);
         return known.OrderBy(name => name != file.CurrentName).Concat(fresh).First();
     }
 
     private static bool IsSameUrl(string url, Uri address) => url.TrimEnd('/') + "/" == address.AbsoluteUri;
 
     // Never overwrite an API token: the context from 'dcrond init' may hold the only copy of the administrator token.
-    private static bool CanReplaceToken(ContextFile file, string name) => file.FindToken(name) is not { } text || ParseLoginToken(text) is not null;
+    private static bool CanReplaceToken(ContextFile file, string name) =>
+        file.FindToken(name) is not { } text || ParseLoginToken(text) is not null;
 
-    private static Token? ParseLoginToken(string? text) => Token.TryParse(text, out var token, out _) && token.Kind == "cli" ? token : null;
+    private static Token? ParseLoginToken(string? text) =>
+        Token.TryParse(text, out var token, out _) && token.Kind == "cli" ? token : null;
 }

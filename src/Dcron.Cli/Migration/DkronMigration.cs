@@ -27,7 +27,8 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
             var names = left.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
             var ready = left.Where(job => !names.Contains(job.Parent)).ToList();
             // In a dependency cycle no job is ready. Send them all, and let the server report the missing parents.
-            if (ready.Count == 0) ready = left;
+            if (ready.Count == 0)
+                ready = left;
             await SendAsync(ready, "v1/jobs", cancel);
             CopiedCount += ready.Count(IsAcceptable);
             left = left.Except(ready).ToList();
@@ -38,23 +39,37 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
     public void ThrowIfRefused(string consequence)
     {
         var refused = jobs.Where(job => !IsAcceptable(job)).ToList();
-        if (refused.Count == 0) return;
+        if (refused.Count == 0)
+            return;
         throw Failure.Refused(
             $"{refused.Count} of {jobs.Count} jobs cannot be copied. {consequence}",
-            [.. refused.Select(job => $"{job.Name}: {FormatRejection(FindResponse(job))}")]);
+            [.. refused.Select(job => $"{job.Name}: {FormatRejection(FindResponse(job))}")]
+        );
     }
 
     public bool IsAcceptable(DkronRecord job) => FindResponse(job) is { IsSuccess: true };
 
-    private static string FormatRejection(PlainAnswer? answer) => answer is { Text.Length: > 0 } ? answer.Text.ReplaceLineEndings(" ") : $"refused without a reason (status {answer?.Status})";
+    private static string FormatRejection(PlainAnswer? answer) =>
+        answer is { Text.Length: > 0 }
+            ? answer.Text.ReplaceLineEndings(" ")
+            : $"refused without a reason (status {answer?.Status})";
 
     private async Task SendAsync(IReadOnlyList<DkronRecord> batch, string path, CancellationToken cancel)
     {
-        var many = new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel };
+        var many = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = ApiConnection.Parallelism,
+            CancellationToken = cancel,
+        };
         await Parallel.ForEachAsync(batch, many, async (job, stop) =>
         {
             var answer = await session.Api.Connection.PostPlainAsync(path, job.Json, stop);
-            answers.AddOrUpdate(job.Name, answer, (_, before) => answer with { Notes = [.. before.Notes.Union(answer.Notes)] });
+            answers.AddOrUpdate(job.Name, answer, (_, before) =>
+                answer with
+                {
+                    Notes = [.. before.Notes.Union(answer.Notes)],
+                }
+            );
         });
     }
 }

@@ -10,18 +10,27 @@ namespace Dcron.Cli.Migration;
 internal sealed record DkronRecord(string Name, string Parent, string Schedule, string Json)
 {
     /// <exception cref="Failure">The address is invalid, or no Dkron server responds there.</exception>
-    public static async Task<IReadOnlyList<DkronRecord>> ReadAllAsync(string address, bool disabled, TimeSpan timeout, CancellationToken cancel)
+    public static async Task<IReadOnlyList<DkronRecord>> ReadAllAsync(
+        string address,
+        bool disabled,
+        TimeSpan timeout,
+        CancellationToken cancel
+    )
     {
         // Omit the part before an @ from the error, because it may contain a password.
         var server = DkronServer.At(address)
-            ?? throw Failure.UsageError($"--from '{address.Split('@')[^1]}' is not a valid Dkron server URL. Example: http://old:8080.");
+            ?? throw Failure.UsageError(
+                $"--from '{address.Split('@')[^1]}' is not a valid Dkron server URL. Example: http://old:8080."
+            );
         try
         {
             return [.. (await server.ReadJobsAsync(timeout, cancel)).Select(job => FromJson(job, disabled))];
         }
         catch (HttpRequestException e)
         {
-            throw (int?)e.StatusCode is >= 400 and not (502 or 503 or 504) ? Failure.Refused(e.Message, []) : Failure.Unreachable(e.Message);
+            throw (int?)e.StatusCode is >= 400 and not (502 or 503 or 504)
+                ? Failure.Refused(e.Message, [])
+                : Failure.Unreachable(e.Message);
         }
     }
 
@@ -36,6 +45,7 @@ internal sealed record DkronRecord(string Name, string Parent, string Schedule, 
 
         return new DkronRecord(Text("name"), Text("parent_job"), Text("schedule"), text);
 
-        string Text(string name) => job.ValueKind == JsonValueKind.Object && job.TryGetProperty(name, out var value) ? value.ToString() : "";
+        string Text(string name) =>
+            job.ValueKind == JsonValueKind.Object && job.TryGetProperty(name, out var value) ? value.ToString() : "";
     }
 }

@@ -5,14 +5,29 @@ namespace Dcron.Cli.Migration;
 
 internal static class MigrateCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Create("migrate", "Copies jobs from other schedulers.", BuildDkron(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create("migrate", "Copies jobs from other schedulers.", BuildDkron(options));
 
     private static Verb BuildDkron(GlobalOptions options)
     {
-        var from = new Option<string>("--from") { Description = "Address of a Dkron server, version 2 or later.", HelpName = "URL", Required = true };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Report what would be copied and any differences, without making changes." };
-        var disabled = new Option<bool>("--disabled") { Description = "Copy all jobs as disabled, so that they do not run in both systems." };
-        var keepGoing = new Option<bool>("--keep-going") { Description = "Copy the valid jobs even if others cannot be copied." };
+        var from = new Option<string>("--from")
+        {
+            Description = "Address of a Dkron server, version 2 or later.",
+            HelpName = "URL",
+            Required = true,
+        };
+        var dryRun = new Option<bool>("--dry-run")
+        {
+            Description = "Report what would be copied and any differences, without making changes.",
+        };
+        var disabled = new Option<bool>("--disabled")
+        {
+            Description = "Copy all jobs as disabled, so that they do not run in both systems.",
+        };
+        var keepGoing = new Option<bool>("--keep-going")
+        {
+            Description = "Copy the valid jobs even if others cannot be copied.",
+        };
         return new Verb(
             "dkron",
             "Copies all jobs from a running Dkron server. Validates each job first and reports differences in behaviour.",
@@ -21,11 +36,17 @@ internal static class MigrateCommands
             async (parsed, session, cancel) =>
             {
                 var timeout = DurationText.Parse(parsed.GetRequiredValue(options.Timeout));
-                var jobs = await DkronRecord.ReadAllAsync(parsed.GetRequiredValue(from), parsed.GetValue(disabled), timeout, cancel);
+                var jobs = await DkronRecord.ReadAllAsync(
+                    parsed.GetRequiredValue(from),
+                    parsed.GetValue(disabled),
+                    timeout,
+                    cancel
+                );
                 var migration = new DkronMigration(session, jobs);
                 await migration.CheckAsync(cancel);
                 MigrationReport.PrintPlan(session, migration, parsed.GetValue(dryRun));
-                if (!parsed.GetValue(keepGoing)) migration.ThrowIfRefused("Nothing was copied. Use --keep-going to copy the other jobs.");
+                if (!parsed.GetValue(keepGoing))
+                    migration.ThrowIfRefused("Nothing was copied. Use --keep-going to copy the other jobs.");
                 if (!parsed.GetValue(dryRun))
                 {
                     await migration.CopyAsync(cancel);
@@ -33,7 +54,13 @@ internal static class MigrateCommands
                 }
 
                 migration.ThrowIfRefused("The other jobs are not affected.");
-            })
-        { from, dryRun, disabled, keepGoing };
+            }
+        )
+        {
+            from,
+            dryRun,
+            disabled,
+            keepGoing,
+        };
     }
 }

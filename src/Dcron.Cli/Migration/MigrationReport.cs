@@ -7,12 +7,24 @@ namespace Dcron.Cli.Migration;
 /// <summary>Prints the plan or the result of a migration.</summary>
 internal static class MigrationReport
 {
-    /// <summary>Prints the jobs of a dry run, then each difference in behaviour with the jobs that it affects.</summary>
+    /// <summary>
+    /// Prints the jobs of a dry run, then each difference in behaviour with the jobs that it affects.
+    /// </summary>
     public static void PrintPlan(Session session, DkronMigration migration, bool dryRun)
     {
-        if (dryRun) session.Print(json => WriteJobs(json, migration), GetAcceptableNames(migration), () => PrintJobs(session.Terminal, migration));
-        if (!session.IsHumanReadable) return;
-        foreach (var difference in migration.Jobs.SelectMany(job => (migration.FindResponse(job)?.Notes ?? []).Select(note => (note, job.Name))).GroupBy(each => each.note, each => each.Name))
+        if (dryRun)
+            session.Print(
+                json => WriteJobs(json, migration),
+                GetAcceptableNames(migration),
+                () => PrintJobs(session.Terminal, migration)
+            );
+        if (!session.IsHumanReadable)
+            return;
+        foreach (
+            var difference in migration
+                .Jobs.SelectMany(job => (migration.FindResponse(job)?.Notes ?? []).Select(note => (note, job.Name)))
+                .GroupBy(each => each.note, each => each.Name)
+        )
             session.Terminal.PrintNote($"{DkronNote.Display(difference.Key)} ({NameList.Summarize([.. difference])})");
     }
 
@@ -21,15 +33,18 @@ internal static class MigrationReport
         session.Print(
             json => WriteJobs(json, migration),
             GetAcceptableNames(migration),
-            () => session.Terminal.Out.WriteLine($"{migration.CopiedCount} of {migration.Jobs.Count} jobs copied"));
+            () => session.Terminal.Out.WriteLine($"{migration.CopiedCount} of {migration.Jobs.Count} jobs copied")
+        );
     }
 
-    private static IEnumerable<string> GetAcceptableNames(DkronMigration migration) => migration.Jobs.Where(migration.IsAcceptable).Select(job => job.Name);
+    private static IEnumerable<string> GetAcceptableNames(DkronMigration migration) =>
+        migration.Jobs.Where(migration.IsAcceptable).Select(job => job.Name);
 
     private static void PrintJobs(Terminal terminal, DkronMigration migration)
     {
         var grid = new Grid("Name", "Schedule", "Parent", "Copied");
-        foreach (var job in migration.Jobs) grid.Add(job.Name, job.Schedule, job.Parent, migration.IsAcceptable(job) ? "yes" : "no");
+        foreach (var job in migration.Jobs)
+            grid.Add(job.Name, job.Schedule, job.Parent, migration.IsAcceptable(job) ? "yes" : "no");
         grid.Print(terminal);
     }
 
@@ -43,9 +58,11 @@ internal static class MigrationReport
             json.WriteStartObject();
             json.WriteString("name", job.Name);
             json.WriteBoolean("acceptable", migration.IsAcceptable(job));
-            if (!migration.IsAcceptable(job)) json.WriteString("reason", migration.FindResponse(job)?.Text);
+            if (!migration.IsAcceptable(job))
+                json.WriteString("reason", migration.FindResponse(job)?.Text);
             json.WriteStartArray("notes");
-            foreach (var note in migration.FindResponse(job)?.Notes ?? []) json.WriteStringValue(note);
+            foreach (var note in migration.FindResponse(job)?.Notes ?? [])
+                json.WriteStringValue(note);
             json.WriteEndArray();
             json.WriteEndObject();
         }

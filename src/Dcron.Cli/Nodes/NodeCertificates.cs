@@ -9,8 +9,17 @@ internal static class NodeCertificates
 {
     public static Verb Invite(GlobalOptions options)
     {
-        var roles = new Option<string?>("--roles") { Description = "Any of scheduler,executor,api. Default: all that the store supports.", HelpName = "ROLES" };
-        var validFor = new Option<string>("--for") { Description = "How long the invitation is valid.", HelpName = "DURATION", DefaultValueFactory = _ => "1h" };
+        var roles = new Option<string?>("--roles")
+        {
+            Description = "Any of scheduler,executor,api. Default: all that the store supports.",
+            HelpName = "ROLES",
+        };
+        var validFor = new Option<string>("--for")
+        {
+            Description = "How long the invitation is valid.",
+            HelpName = "DURATION",
+            DefaultValueFactory = _ => "1h",
+        };
         return new Verb(
             "invite",
             "Creates a single-use invitation and prints the command that joins a new node to the cluster.",
@@ -18,28 +27,45 @@ internal static class NodeCertificates
             options,
             async (parsed, session, cancel) =>
             {
-                session.Print(await session.Api.InviteNodeAsync(parsed.GetValue(roles), parsed.GetValue(validFor), cancel), made => [made.Token], made =>
-                {
-                    session.Terminal.PrintNote(
-                        $"Run this on the new machine within {parsed.GetValue(validFor)}. It joins one node with the roles {string.Join(',', made.Roles)}.");
-                    foreach (var note in made.Notes) session.Terminal.PrintNote(note);
-                    session.Terminal.Out.WriteLine(made.Command);
-                });
-            })
-        { roles, validFor };
+                session.Print(
+                    await session.Api.InviteNodeAsync(parsed.GetValue(roles), parsed.GetValue(validFor), cancel),
+                    made => [made.Token],
+                    made =>
+                    {
+                        session.Terminal.PrintNote(
+                            $"Run this on the new machine within {parsed.GetValue(validFor)}. It joins one node with the roles {string.Join(',', made.Roles)}."
+                        );
+                        foreach (var note in made.Notes)
+                            session.Terminal.PrintNote(note);
+                        session.Terminal.Out.WriteLine(made.Command);
+                    }
+                );
+            }
+        )
+        {
+            roles,
+            validFor,
+        };
     }
 
-    public static Verb List(GlobalOptions options) => new(
-        "certificates",
-        "Lists node certificates, including those of offline and revoked nodes.",
-        "dcron node certificates",
-        options,
-        async (_, session, cancel) => session.Print(await session.Api.GetCertificatesAsync(cancel), GetNodeNames, list => Print(session.Terminal, list)));
+    public static Verb List(GlobalOptions options) =>
+        new(
+            "certificates",
+            "Lists node certificates, including those of offline and revoked nodes.",
+            "dcron node certificates",
+            options,
+            async (_, session, cancel) =>
+                session.Print(await session.Api.GetCertificatesAsync(cancel), GetNodeNames, list =>
+                    Print(session.Terminal, list)
+                )
+        );
 
     public static Verb Revoke(GlobalOptions options)
     {
-        var name = new Argument<string>("NAME") { Description = "Node name, as shown by 'dcron node certificates'." }
-            .Suggest(options, async (api, _, cancel) => GetNodeNames((await api.GetCertificatesAsync(cancel)).Value));
+        var name = new Argument<string>("NAME")
+        {
+            Description = "Node name, as shown by 'dcron node certificates'.",
+        }.Suggest(options, async (api, _, cancel) => GetNodeNames((await api.GetCertificatesAsync(cancel)).Value));
         var consent = new Confirmation();
         return new Verb(
             "revoke",
@@ -49,12 +75,21 @@ internal static class NodeCertificates
             async (parsed, session, cancel) =>
             {
                 var node = NodeName.Validate(parsed.GetRequiredValue(name));
-                consent.Confirm(parsed, session.Terminal, $"Revoke node {node}? Its running attempts will be lost, and it will need a new invitation to rejoin.");
+                consent.Confirm(
+                    parsed,
+                    session.Terminal,
+                    $"Revoke node {node}? Its running attempts will be lost, and it will need a new invitation to rejoin."
+                );
                 var done = await session.Api.RevokeNodeAsync(node, cancel);
                 session.PrintMessage(done, node, $"revoked {node}");
-                foreach (var note in done.Value.Notes) session.Terminal.PrintNote(note);
-            })
-        { name, consent.Option };
+                foreach (var note in done.Value.Notes)
+                    session.Terminal.PrintNote(note);
+            }
+        )
+        {
+            name,
+            consent.Option,
+        };
     }
 
     public static Verb Rotate(GlobalOptions options)
@@ -67,11 +102,22 @@ internal static class NodeCertificates
             options,
             async (parsed, session, cancel) =>
             {
-                consent.Confirm(parsed, session.Terminal, "Rotate the CA? Browsers and clients that trust the current CA certificate will need the new one.");
+                consent.Confirm(
+                    parsed,
+                    session.Terminal,
+                    "Rotate the CA? Browsers and clients that trust the current CA certificate will need the new one."
+                );
                 var answer = await session.Api.RotateAuthorityAsync(cancel);
-                session.Print(answer, GetNodeNames, list => session.Terminal.Out.WriteLine($"{list.Rotation} Run 'dcron node certificates' to see the progress."));
-            })
-        { consent.Option };
+                session.Print(answer, GetNodeNames, list =>
+                    session.Terminal.Out.WriteLine(
+                        $"{list.Rotation} Run 'dcron node certificates' to see the progress."
+                    )
+                );
+            }
+        )
+        {
+            consent.Option,
+        };
     }
 
     private static void Print(Terminal terminal, CertificatesResponse list)
@@ -79,9 +125,14 @@ internal static class NodeCertificates
         var grid = new Grid("Name", "Address", "Roles", "State", "Expires", "Issuer");
         foreach (var node in list.Items)
             grid.Add(node.Name, node.Address, string.Join(',', node.Roles), node.State, node.ExpiresAt, node.Issuer);
-        if (grid.Count > 0) grid.Print(terminal);
-        else terminal.PrintNote("No node has a certificate, so authentication is disabled. Use 'dcrond init' to create a secured cluster.");
-        if (list.Rotation is { Length: > 0 } rotation) terminal.PrintNote(rotation);
+        if (grid.Count > 0)
+            grid.Print(terminal);
+        else
+            terminal.PrintNote(
+                "No node has a certificate, so authentication is disabled. Use 'dcrond init' to create a secured cluster."
+            );
+        if (list.Rotation is { Length: > 0 } rotation)
+            terminal.PrintNote(rotation);
     }
 
     private static IEnumerable<string> GetNodeNames(CertificatesResponse list) => list.Items.Select(node => node.Name);

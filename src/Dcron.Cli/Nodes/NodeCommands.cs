@@ -6,10 +6,19 @@ namespace Dcron.Cli.Nodes;
 
 internal static class NodeCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Create(
-        "node", "Lists, inspects, drains, invites and revokes nodes.",
-        NodeListVerb.Build(options), NodeShow.Build(options), NodeDrains.Drain(options), NodeDrains.Undrain(options),
-        NodeCertificates.Invite(options), NodeCertificates.List(options), NodeCertificates.Revoke(options), NodeCertificates.Rotate(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create(
+            "node",
+            "Lists, inspects, drains, invites and revokes nodes.",
+            NodeListVerb.Build(options),
+            NodeShow.Build(options),
+            NodeDrains.Drain(options),
+            NodeDrains.Undrain(options),
+            NodeCertificates.Invite(options),
+            NodeCertificates.List(options),
+            NodeCertificates.Revoke(options),
+            NodeCertificates.Rotate(options)
+        );
 
     public static Grid CreateGrid(IEnumerable<NodeResponse> nodes)
     {
@@ -17,12 +26,21 @@ internal static class NodeCommands
         foreach (var node in nodes)
         {
             grid.Add(
-                node.Name, node.Address, FormatStatus(node), string.Join(',', node.Roles), node.Tags.Text(),
-                node.Armed, node.Running, node.Queued, node.ClockOffset);
+                node.Name,
+                node.Address,
+                FormatStatus(node),
+                string.Join(',', node.Roles),
+                node.Tags.Text(),
+                node.Armed,
+                node.Running,
+                node.Queued,
+                node.ClockOffset
+            );
         }
 
         return grid;
     }
 
-    private static string FormatStatus(NodeResponse node) => node.Status == "up" && node.Drained is not null ? "drained" : node.Status;
+    private static string FormatStatus(NodeResponse node) =>
+        node.Status == "up" && node.Drained is not null ? "drained" : node.Status;
 }

@@ -11,10 +11,12 @@ internal static class NodeDrains
     public static Verb Drain(GlobalOptions options)
     {
         var name = NodeName.Argument(options);
-var reason = new ReasonOptions();
+        var reason = new ReasonOptions();
         var wait = new Option<string?>("--wait")
         {
-            Description = "Wait up to this long, such as 10m, for the node to become idle. Exits with 1 if attempts remain.", HelpName = "DURATION",
+            Description =
+                "Wait up to this long, such as 10m, for the node to become idle. Exits with 1 if attempts remain.",
+            HelpName = "DURATION",
         };
         var verb = new Verb(
             "drain",
@@ -24,15 +26,26 @@ var reason = new ReasonOptions();
             async (parsed, session, cancel) =>
             {
                 var node = NodeName.Validate(parsed.GetRequiredValue(name));
-var waitTimeout = parsed.GetValue(wait);
+                var waitTimeout = parsed.GetValue(wait);
                 if (waitTimeout is not null && !DurationText.TryParse(waitTimeout, out _))
                     throw Failure.UsageError($"--wait '{waitTimeout}' is not a valid duration. Example: 10m.");
-                var answer = await session.Api.DrainNodeAsync(node, reason.Read(parsed, session.Terminal), waitTimeout, cancel);
+                var answer = await session.Api.DrainNodeAsync(
+                    node,
+                    reason.Read(parsed, session.Terminal),
+                    waitTimeout,
+                    cancel
+                );
                 session.PrintMessage(answer, node, $"drained {node}{DescribeRemaining(answer.Value)}");
-                if (PinnedJobs.GetDrainWarning(node, [.. answer.Value.TiedJobs ?? []]) is { } warning) session.Terminal.PrintNote(warning);
-                if (waitTimeout is not null && !answer.Value.Empty) throw Failure.Refused($"{node} is drained, but still has attempts after {waitTimeout}", []);
-            })
-        { name, wait };
+                if (PinnedJobs.GetDrainWarning(node, [.. answer.Value.TiedJobs ?? []]) is { } warning)
+                    session.Terminal.PrintNote(warning);
+                if (waitTimeout is not null && !answer.Value.Empty)
+                    throw Failure.Refused($"{node} is drained, but still has attempts after {waitTimeout}", []);
+            }
+        )
+        {
+            name,
+            wait,
+        };
         reason.AddTo(verb);
         return verb;
     }
@@ -49,15 +62,23 @@ var waitTimeout = parsed.GetValue(wait);
             {
                 var node = parsed.GetRequiredValue(name);
                 var answer = await session.Api.UndrainNodeAsync(NodeName.Validate(node), cancel);
-                session.PrintMessage(answer, node, answer.Value.Change == "none" ? $"{node} was not drained" : $"undrained {node}");
-            })
-        { name };
+                session.PrintMessage(
+                    answer,
+                    node,
+                    answer.Value.Change == "none" ? $"{node} was not drained" : $"undrained {node}"
+                );
+            }
+        )
+        {
+            name,
+        };
     }
 
-    private static string DescribeRemaining(NodeDrainedResponse answer) => answer switch
-    {
-        { Empty: true } => "; no attempts remain",
-        { Running: null } => "; the node is not responding",
-        _ => $"; {answer.Running} running, {answer.Queued} queued and {answer.Armed} armed attempts remain",
-    };
+    private static string DescribeRemaining(NodeDrainedResponse answer) =>
+        answer switch
+        {
+            { Empty: true } => "; no attempts remain",
+            { Running: null } => "; the node is not responding",
+            _ => $"; {answer.Running} running, {answer.Queued} queued and {answer.Armed} armed attempts remain",
+        };
 }

@@ -15,7 +15,11 @@ internal static class NodeListVerb
     public static Verb Build(GlobalOptions options)
     {
         var search = StringOption("--search", "TEXT", "Filter by words in the name, address, version or tags.");
-        var tags = new Option<string[]>("--tag") { Description = "Filter by tag. Can be repeated.", HelpName = "NAME=VALUE" };
+        var tags = new Option<string[]>("--tag")
+        {
+            Description = "Filter by tag. Can be repeated.",
+            HelpName = "NAME=VALUE",
+        };
         var role = StringOption("--role", "ROLE", "Filter by role: scheduler, executor or api.");
         var status = StringOption("--status", "STATUS", $"Filter by status: {string.Join(", ", NodeQuery.Statuses)}.");
         var groupBy = StringOption("--group-by", "TAG", "Show totals for each value of this tag.");
@@ -27,13 +31,32 @@ internal static class NodeListVerb
             options,
             (parsed, session, cancel) =>
             {
-                var filter = new NodeFilter(parsed.GetValue(search), parsed.GetValue(role), parsed.GetValue(status), parsed.GetValue(tags));
-                return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, parsed.GetValue(groupBy), cancel), cancel);
-            })
-        { search, tags, role, status, groupBy, watching.Option };
+                var filter = new NodeFilter(
+                    parsed.GetValue(search),
+                    parsed.GetValue(role),
+                    parsed.GetValue(status),
+                    parsed.GetValue(tags)
+                );
+                return watching.RunAsync(
+                    parsed,
+                    session,
+                    on => PrintAsync(on, filter, parsed.GetValue(groupBy), cancel),
+                    cancel
+                );
+            }
+        )
+        {
+            search,
+            tags,
+            role,
+            status,
+            groupBy,
+            watching.Option,
+        };
     }
 
-    private static Option<string?> StringOption(string name, string help, string description) => new(name) { Description = description, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string description) =>
+        new(name) { Description = description, HelpName = help };
 
     private static async Task<bool> PrintAsync(Session session, NodeFilter filter, string? by, CancellationToken cancel)
     {
@@ -45,7 +68,9 @@ internal static class NodeListVerb
         }
 
         var groups = await session.Api.GroupNodesAsync(by, filter, cancel);
-        session.PrintAll(groups, groups.Select(group => group.Value.Value ?? "").Where(value => value != ""), all => PrintGroups(session.Terminal, by, all));
+        session.PrintAll(groups, groups.Select(group => group.Value.Value ?? "").Where(value => value != ""), all =>
+            PrintGroups(session.Terminal, by, all)
+        );
         return false;
     }
 
@@ -53,16 +78,24 @@ internal static class NodeListVerb
     {
         NodeCommands.CreateGrid(nodes).Print(terminal);
         var warned = nodes.FindAll(node => node.Warning is { Length: > 0 });
-        foreach (var node in warned.Take(MaxWarnings)) terminal.PrintNote($"Warning: node {node.Name}: {node.Warning}.");
-        if (warned.Count > MaxWarnings) terminal.PrintNote($"{warned.Count} nodes have warnings. Use --status warned --output json to see them all.");
-        if (nodes.Count <= LongListThreshold) return;
-        terminal.PrintNote($"{nodes.Count} nodes, {nodes.Count(node => node.Status == "up")} up. Narrow the list with --search, --tag, --status or --group-by.");
+        foreach (var node in warned.Take(MaxWarnings))
+            terminal.PrintNote($"Warning: node {node.Name}: {node.Warning}.");
+        if (warned.Count > MaxWarnings)
+            terminal.PrintNote(
+                $"{warned.Count} nodes have warnings. Use --status warned --output json to see them all."
+            );
+        if (nodes.Count <= LongListThreshold)
+            return;
+        terminal.PrintNote(
+            $"{nodes.Count} nodes, {nodes.Count(node => node.Status == "up")} up. Narrow the list with --search, --tag, --status or --group-by."
+        );
     }
 
     private static void PrintGroups(Terminal terminal, string by, List<NodeGroupResponse> groups)
     {
         var grid = new Grid(by, "Nodes", "Up", "Drained", "Armed", "Running", "Queued");
-        foreach (var group in groups) grid.Add(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
+        foreach (var group in groups)
+            grid.Add(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
         grid.Print(terminal);
     }
 }

@@ -8,9 +8,13 @@ namespace Dcron.Cli.Nodes;
 internal static class NodeName
 {
     public static Argument<string> Argument(GlobalOptions options) =>
-        new Argument<string>("NAME") { Description = "Node name, as shown by 'dcron node list'." }.Suggest(options, Suggestions.NodesAsync);
+        new Argument<string>("NAME") { Description = "Node name, as shown by 'dcron node list'." }.Suggest(
+            options,
+            Suggestions.NodesAsync
+        );
 
-    /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different URL.</exception>
+    /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different
+    /// URL.</exception>
     public static string Validate(string name) =>
         name.Trim('.').Length > 0 ? name : throw Failure.UsageError($"'{name}' is not a valid node name.");
 }

@@ -9,7 +9,7 @@ internal static class NodeShow
     public static Verb Build(GlobalOptions options)
     {
         var name = NodeName.Argument(options);
-var watching = new WatchOption();
+        var watching = new WatchOption();
         return new Verb(
             "show",
             "Shows a node and its running, queued and armed attempts.",
@@ -19,13 +19,21 @@ var watching = new WatchOption();
             {
                 var node = NodeName.Validate(parsed.GetRequiredValue(name));
                 return watching.RunAsync(parsed, session, on => PrintAsync(on, node, cancel), cancel);
-            })
-        { name, watching.Option };
+            }
+        )
+        {
+            name,
+            watching.Option,
+        };
     }
 
     private static async Task<bool> PrintAsync(Session session, string name, CancellationToken cancel)
     {
-        session.Print(await session.Api.GetNodeAsync(name, cancel), node => [node.Name], node => Print(session.Terminal, node));
+        session.Print(
+            await session.Api.GetNodeAsync(name, cancel),
+            node => [node.Name],
+            node => Print(session.Terminal, node)
+        );
         return false;
     }
 
@@ -38,10 +46,16 @@ var watching = new WatchOption();
         facts.Add("version", node.Version);
         facts.Add("roles", string.Join(", ", node.Roles));
         facts.Add("tags", node.Tags.Text());
-        if (node.Drained is { } drained) facts.Add("drained", PauseOptions.Describe(drained.At, until: null, drained.By, drained.Reason));
-        var load = node.Running is { } running ? $"{running} running ({DescribeSlots(node, running)}), {node.Queued} queued, {node.Armed} armed" : "";
+        if (node.Drained is { } drained)
+            facts.Add("drained", PauseOptions.Describe(drained.At, until: null, drained.By, drained.Reason));
+        var load = node.Running is { } running
+            ? $"{running} running ({DescribeSlots(node, running)}), {node.Queued} queued, {node.Armed} armed"
+            : "";
         facts.Add("load", piped: "holds", load);
-        facts.Add("clock", node.ClockOffset is { Length: > 0 } offset ? $"{offset} offset from the active scheduler" : "");
+        facts.Add(
+            "clock",
+            node.ClockOffset is { Length: > 0 } offset ? $"{offset} offset from the active scheduler" : ""
+        );
         facts.Add("warning", node.Warning);
         facts.Add("crontabs", string.Join('\n', NodeProblems.Split(node.Problems?.GetValueOrDefault("crontabs"))));
         facts.Print(terminal);
@@ -49,16 +63,24 @@ var watching = new WatchOption();
         var grid = new Grid("Execution", "Attempt", "State", "Starts", "Started");
         foreach (var attempt in node.Attempts ?? [])
             grid.Add(attempt.ExecutionId, attempt.Attempt, attempt.State, attempt.StartAt, attempt.StartedAt);
-        if (grid.Count == 0) return;
+        if (grid.Count == 0)
+            return;
         terminal.Out.WriteLine();
         grid.Print(terminal);
-        if (node.Running + node.Queued + node.Armed is { } total && total > grid.Count) terminal.PrintNote($"Showing the first {grid.Count} of {total} attempts.");
+        if (node.Running + node.Queued + node.Armed is { } total && total > grid.Count)
+            terminal.PrintNote($"Showing the first {grid.Count} of {total} attempts.");
     }
 
-    private static string DescribeSlots(NodeResponse node, int running) => node switch
-    {
-        { MaxRequests: { } most, RunningRequests: > 0 and int requests } => NodeView.SlotUsage(running, node.MaxRunning, requests, most),
-        { MaxRequests: { } most } => $"limit {node.MaxRunning} commands and {most} requests",
-        _ => $"limit {node.MaxRunning}",
-    };
+    private static string DescribeSlots(NodeResponse node, int running) =>
+        node switch
+        {
+            { MaxRequests: { } most, RunningRequests: > 0 and int requests } => NodeView.SlotUsage(
+                running,
+                node.MaxRunning,
+                requests,
+                most
+            ),
+            { MaxRequests: { } most } => $"limit {node.MaxRunning} commands and {most} requests",
+            _ => $"limit {node.MaxRunning}",
+        };
 }

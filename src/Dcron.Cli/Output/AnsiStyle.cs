@@ -1,6 +1,8 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>ANSI styles for headings and status words. The colours come from the terminal's theme and can be disabled.</summary>
+/// <summary>
+/// ANSI styles for headings and status words. The colours come from the terminal's theme and can be disabled.
+/// </summary>
 internal static class AnsiStyle
 {
     public const string Heading = "1";
@@ -11,14 +13,17 @@ internal static class AnsiStyle
     private const string Warning = "33";
     private const string Active = "34";
 
-    public static string Paint(Terminal terminal, string style, string text) => style.Length > 0 && text.Length > 0 && terminal.HasColours ? $"\u001b[{style}m{text}\u001b[0m" : text;
+    public static string Paint(Terminal terminal, string style, string text) =>
+        style.Length > 0 && text.Length > 0 && terminal.HasColours ? $"\u001b[{style}m{text}\u001b[0m" : text;
 
-    public static string ForStatus(string word) => word switch
-    {
-        "Succeeded" or "up" or "created" or "ok" => Success,
-        "Failed" or "TimedOut" or "Lost" or "down" or "unreachable" or "fail" or "quarantined" => Error,
-        "Skipped" or "Cancelled" or "paused" or "leaving" or "joining" or "exiting" or "drained" or "warning" => Warning,
-        "running" or "armed" => Active,
-        _ => None,
-    };
+    public static string ForStatus(string word) =>
+        word switch
+        {
+            "Succeeded" or "up" or "created" or "ok" => Success,
+            "Failed" or "TimedOut" or "Lost" or "down" or "unreachable" or "fail" or "quarantined" => Error,
+            "Skipped" or "Cancelled" or "paused" or "leaving" or "joining" or "exiting" or "drained" or "warning" =>
+                Warning,
+            "running" or "armed" => Active,
+            _ => None,
+        };
 }

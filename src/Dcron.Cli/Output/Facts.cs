@@ -7,10 +7,12 @@ internal sealed class Facts
 
     public void Add(string name, object? value) => Add(name, name, value);
 
-    /// <param name="piped">The name to print when output is redirected. It keeps its released spelling, because scripts read it.</param>
+    /// <param name="piped">The name to print when output is redirected. It keeps its released spelling, because scripts
+    /// read it.</param>
     public void Add(string name, string piped, object? value)
     {
-        if (ValueText.Format(value) is { Length: > 0 } text) facts.Add((name, piped, text));
+        if (ValueText.Format(value) is { Length: > 0 } text)
+            facts.Add((name, piped, text));
     }
 
     public void Print(Terminal terminal)
@@ -21,7 +23,9 @@ internal sealed class Facts
         {
             // Align the continuation lines of a multi-line value, such as a script, with its first line.
             var heading = AnsiStyle.Paint(terminal, AnsiStyle.Heading, name) + new string(' ', width - name.Length);
-            foreach (var line in value.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n').Select(ReplaceControlCharacters))
+            foreach (
+                var line in value.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n').Select(ReplaceControlCharacters)
+            )
             {
                 terminal.Out.WriteLine(heading + AnsiStyle.Paint(terminal, AnsiStyle.ForStatus(line), line));
                 heading = new string(' ', width);
@@ -31,7 +35,8 @@ internal sealed class Facts
 
     private static string ReplaceControlCharacters(string line)
     {
-        if (!line.Any(char.IsControl)) return line;
+        if (!line.Any(char.IsControl))
+            return line;
         return new string([.. line.Select(c => char.IsControl(c) ? ' ' : c)]);
     }
 }

@@ -1,6 +1,9 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>A text table. On a terminal it has colours and wraps the last column. When redirected, each row is one line for grep, awk and cut, with a dash for an empty cell.</summary>
+/// <summary>
+/// A text table. On a terminal it has colours and wraps the last column. When redirected, each row is one line for
+/// grep, awk and cut, with a dash for an empty cell.
+/// </summary>
 internal sealed class Grid(params string[] headings)
 {
     private const string Gap = "  ";
@@ -27,26 +30,38 @@ internal sealed class Grid(params string[] headings)
 
     public int Count => rows.Count;
 
-    /// <summary>The last column holds stored reasons. A terminal shows them reworded, and scripts get the stored text.</summary>
+    /// <summary>
+    /// The last column holds stored reasons. A terminal shows them reworded, and scripts get the stored text.
+    /// </summary>
     public bool EndsWithReason { get; init; }
 
-    public void Add(params object?[] cells) => rows.Add([.. cells.Select(cell => ReplaceControlCharacters(ValueText.Format(cell)))]);
+    public void Add(params object?[] cells) =>
+        rows.Add([.. cells.Select(cell => ReplaceControlCharacters(ValueText.Format(cell)))]);
 
     public void Print(Terminal terminal)
     {
-        var shown = terminal.OutIsTerminal ? Array.ConvertAll(headings, heading => TerminalHeadings.GetValueOrDefault(heading, heading)) : headings;
-        var cells = terminal.OutIsTerminal && EndsWithReason ? rows.ConvertAll<string[]>(row => [.. row[..^1], StoredReason.Display(row[^1])]) : rows;
+        var shown = terminal.OutIsTerminal
+            ? Array.ConvertAll(headings, heading => TerminalHeadings.GetValueOrDefault(heading, heading))
+            : headings;
+        var cells =
+            terminal.OutIsTerminal && EndsWithReason
+                ? rows.ConvertAll<string[]>(row => [.. row[..^1], StoredReason.Display(row[^1])])
+                : rows;
         var widths = Array.ConvertAll(shown, heading => heading.Length);
         foreach (var row in cells)
-            for (var column = 0; column < widths.Length; column++) widths[column] = Math.Max(widths[column], TextWidth.Measure(row[column]));
-        if (terminal.OutIsTerminal) PrintTable(terminal, shown, cells, widths);
-        else PrintColumns(terminal.Out, widths);
+            for (var column = 0; column < widths.Length; column++)
+                widths[column] = Math.Max(widths[column], TextWidth.Measure(row[column]));
+        if (terminal.OutIsTerminal)
+            PrintTable(terminal, shown, cells, widths);
+        else
+            PrintColumns(terminal.Out, widths);
     }
 
     /// <summary>Prevents untrusted text from moving the terminal's cursor.</summary>
     private static string ReplaceControlCharacters(string text)
     {
-        if (!text.Any(char.IsControl)) return text;
+        if (!text.Any(char.IsControl))
+            return text;
         return new string([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
     }
 
@@ -55,27 +70,45 @@ internal sealed class Grid(params string[] headings)
         var before = widths[..^1].Sum(width => width + Gap.Length);
         var room = terminal.Size().Width - before;
         var fold = room >= MinWrapWidth && room < widths[^1] ? room : int.MaxValue;
-        var painted = shown.Select((heading, column) => AnsiStyle.Paint(terminal, AnsiStyle.Heading, heading) + GetPadding(heading, column, widths));
+        var painted = shown.Select(
+            (heading, column) =>
+                AnsiStyle.Paint(terminal, AnsiStyle.Heading, heading) + GetPadding(heading, column, widths)
+        );
         terminal.Out.WriteLine(string.Join(Gap, painted).TrimEnd());
         foreach (var row in body)
         {
             var last = Wrap(row[^1], fold);
             var cells = row[..^1].Append(last[0]);
-            terminal.Out.WriteLine(string.Join(Gap, cells.Select((cell, column) => AnsiStyle.Paint(terminal, AnsiStyle.ForStatus(cell), cell) + GetPadding(cell, column, widths))).TrimEnd());
-            foreach (var more in last.Skip(1)) terminal.Out.WriteLine(new string(' ', before) + more);
+            terminal.Out.WriteLine(
+                string.Join(
+                        Gap,
+                        cells.Select(
+                            (cell, column) =>
+                                AnsiStyle.Paint(terminal, AnsiStyle.ForStatus(cell), cell)
+                                + GetPadding(cell, column, widths)
+                        )
+                    )
+                    .TrimEnd()
+            );
+            foreach (var more in last.Skip(1))
+                terminal.Out.WriteLine(new string(' ', before) + more);
         }
     }
 
     private void PrintColumns(TextWriter output, int[] widths)
     {
         PrintLine(output, widths, [.. headings.Select(heading => heading.ToUpperInvariant())]);
-        foreach (var row in rows) PrintLine(output, widths, [.. row.Select(cell => cell.Length == 0 ? "-" : cell)]);
+        foreach (var row in rows)
+            PrintLine(output, widths, [.. row.Select(cell => cell.Length == 0 ? "-" : cell)]);
     }
 
     private static void PrintLine(TextWriter output, int[] widths, string[] cells) =>
-        output.WriteLine(string.Join(Gap, cells.Select((cell, column) => cell + GetPadding(cell, column, widths))).TrimEnd());
+        output.WriteLine(
+            string.Join(Gap, cells.Select((cell, column) => cell + GetPadding(cell, column, widths))).TrimEnd()
+        );
 
-    private static string GetPadding(string cell, int column, int[] widths) => new(' ', Math.Max(0, widths[column] - TextWidth.Measure(cell)));
+    private static string GetPadding(string cell, int column, int[] widths) =>
+        new(' ', Math.Max(0, widths[column] - TextWidth.Measure(cell)));
 
     /// <summary>Wraps text to the given width, at word boundaries where possible.</summary>
     private static List<string> Wrap(string text, int width)
@@ -84,10 +117,13 @@ internal sealed class Grid(params string[] headings)
         while (TextWidth.Measure(text) > width)
         {
             var end = Math.Min(width, text.Length);
-            while (TextWidth.Measure(text[..end]) > width) end--;
+            while (TextWidth.Measure(text[..end]) > width)
+                end--;
             var blank = text.LastIndexOf(' ', end);
-            if (blank > 0) end = blank;
-            else if (char.IsHighSurrogate(text[end - 1])) end--;
+            if (blank > 0)
+                end = blank;
+            else if (char.IsHighSurrogate(text[end - 1]))
+                end--;
             lines.Add(text[..end]);
             text = text[end..].TrimStart();
         }

@@ -25,14 +25,16 @@ internal static class InputFile
         {
             throw Failure.UsageError($"{name ?? DisplayName(file)} does not exist.");
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
             var reason = name is null ? e.Message : "check its path and its permissions";
             throw ReadFailure(name ?? DisplayName(file), Directory.Exists(file) ? "it is a directory" : reason);
         }
     }
 
-    /// <exception cref="Failure">The file cannot be read, is too large, or cannot be decoded by <see cref="FileText"/>.</exception>
+    /// <exception cref="Failure">The file cannot be read, is too large, or cannot be decoded by
+    /// <see cref="FileText"/>.</exception>
     public static string ReadText(string file, Terminal terminal, string? name = null)
     {
         using var stream = Open(file, terminal, name);
@@ -43,7 +45,9 @@ internal static class InputFile
     /// <exception cref="Failure">The stream cannot be read, is too large, or cannot be decoded.</exception>
     public static string ReadText(Stream stream, string name) => Decode(ReadBytes(stream, name), name);
 
-    /// <summary>Reads a credential file. Errors omit the path, because the user may have passed the credential itself.</summary>
+    /// <summary>
+    /// Reads a credential file. Errors omit the path, because the user may have passed the credential itself.
+    /// </summary>
     /// <param name="name">The name to use in errors.</param>
     /// <exception cref="Failure">The file cannot be read or decoded, is too large, or is empty.</exception>
     public static string ReadCredential(string file, string name, Terminal terminal) =>
@@ -77,10 +81,11 @@ internal static class InputFile
         {
             using var bytes = new MemoryStream();
             var buffer = new byte[64 * 1024];
-            for (int read; (read = stream.Read(buffer)) > 0;)
+            for (int read; (read = stream.Read(buffer)) > 0; )
             {
                 bytes.Write(buffer, 0, read);
-                if (bytes.Length > MaxBytes) throw Failure.UsageError($"{name} is larger than {MaxBytes / 1024 / 1024} MiB; split it.");
+                if (bytes.Length > MaxBytes)
+                    throw Failure.UsageError($"{name} is larger than {MaxBytes / 1024 / 1024} MiB; split it.");
             }
 
             return bytes.ToArray();
@@ -91,5 +96,6 @@ internal static class InputFile
         }
     }
 
-    private static Failure ReadFailure(string name, string reason) => Failure.UsageError($"{name} cannot be read: {reason.ReplaceLineEndings(" ").TrimEnd('.')}.");
+    private static Failure ReadFailure(string name, string reason) =>
+        Failure.UsageError($"{name} cannot be read: {reason.ReplaceLineEndings(" ").TrimEnd('.')}.");
 }

@@ -35,7 +35,8 @@ internal static class JsonOutput
     private static MemoryStream WriteToBuffer(Action<Utf8JsonWriter> write)
     {
         var buffer = new MemoryStream();
-        using (var writer = new Utf8JsonWriter(buffer, JobDocument.WriterOptions)) write(writer);
+        using (var writer = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
+            write(writer);
         return buffer;
     }
 }

@@ -13,7 +13,8 @@ internal sealed record Terminal(
     bool OutIsTerminal,
     bool ErrorIsTerminal,
     Func<string, string?> Variable,
-    TimeProvider Clock) : IDisposable
+    TimeProvider Clock
+) : IDisposable
 {
     /// <summary>True if the session is interactive.</summary>
     public bool CanPrompt { get; init; }
@@ -35,8 +36,10 @@ internal sealed record Terminal(
 
     public static Terminal ForCurrentProcess()
     {
-        // The console's code page lacks most characters. UTF-16 output bypasses it without changing it for later programs.
-        if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected && !Console.IsErrorRedirected) Console.OutputEncoding = Encoding.Unicode;
+        // The console's code page lacks most characters. UTF-16 output bypasses it without changing it for later
+        // programs.
+        if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected && !Console.IsErrorRedirected)
+            Console.OutputEncoding = Encoding.Unicode;
         // Console.Out flushes after every write, which is too slow for large redirected output.
         var output = Console.IsOutputRedirected
             ? new StreamWriter(OpenOutput(), new UTF8Encoding(false), 64 * 1024)
@@ -48,7 +51,8 @@ internal sealed record Terminal(
             !Console.IsOutputRedirected,
             !Console.IsErrorRedirected,
             Environment.GetEnvironmentVariable,
-            TimeProvider.System)
+            TimeProvider.System
+        )
         {
             IsRealProcess = true,
             CanPrompt = !Console.IsInputRedirected && !Console.IsErrorRedirected,
@@ -67,12 +71,18 @@ internal sealed record Terminal(
         return input.ReadLine();
     }
 
-    /// <summary>Prints an informational line on standard error, so that it does not mix with the output that scripts read.</summary>
+    /// <summary>
+    /// Prints an informational line on standard error, so that it does not mix with the output that scripts read.
+    /// </summary>
     public void PrintNote(string line) => Error.WriteLine(line);
 
     private static bool SupportsColours()
     {
-        if (Environment.GetEnvironmentVariable("NO_COLOR") is { Length: > 0 } || Environment.GetEnvironmentVariable("TERM") == "dumb") return false;
+        if (
+            Environment.GetEnvironmentVariable("NO_COLOR") is { Length: > 0 }
+            || Environment.GetEnvironmentVariable("TERM") == "dumb"
+        )
+            return false;
         // Reading this capability also enables ANSI mode on older Windows consoles.
         return !OperatingSystem.IsWindows() || AnsiConsole.Profile.Capabilities.Ansi;
     }
@@ -80,12 +90,15 @@ internal sealed record Terminal(
     /// <summary>True if a write failed because the reader closed the pipe, as <c>head</c> does.</summary>
     public static bool IsBrokenPipe(Exception e) => e is IOException { HResult: BrokenPipe };
 
-    // The console stream ignores a broken pipe, so a tail command would never end: write to pipes directly. Files still need the console stream, which alone maintains the file offset shared with other programs.
+    // The console stream ignores a broken pipe, so a tail command would never end: write to pipes directly. Files still
+    // need the console stream, which alone maintains the file offset shared with other programs.
     private static Stream OpenOutput()
     {
-        if (OperatingSystem.IsWindows()) return Console.OpenStandardOutput();
+        if (OperatingSystem.IsWindows())
+            return Console.OpenStandardOutput();
         var direct = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
-        if (!direct.CanSeek) return direct;
+        if (!direct.CanSeek)
+            return direct;
         direct.Dispose();
         return Console.OpenStandardOutput();
     }

@@ -6,17 +6,31 @@ namespace Dcron.Cli.Output;
 /// <summary>Measures text in terminal columns, including wide and zero-width characters.</summary>
 internal static class TextWidth
 {
-    public static int Measure(string text) => Ascii.IsValid(text) ? text.Length : text.EnumerateRunes().Sum(MeasureRune);
+    public static int Measure(string text) =>
+        Ascii.IsValid(text) ? text.Length : text.EnumerateRunes().Sum(MeasureRune);
 
     private static int MeasureRune(Rune rune)
     {
-        var isZeroWidth = Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.EnclosingMark or UnicodeCategory.Format;
-        if (isZeroWidth) return 0;
+        var isZeroWidth =
+            Rune.GetUnicodeCategory(rune)
+            is UnicodeCategory.NonSpacingMark
+                or UnicodeCategory.EnclosingMark
+                or UnicodeCategory.Format;
+        if (isZeroWidth)
+            return 0;
         return IsWide(rune.Value) ? 2 : 1;
     }
 
     // The Unicode blocks of Chinese, Japanese and Korean characters, and of emoji.
-    private static bool IsWide(int value) => value is
-        (>= 0x1100 and <= 0x115F) or (>= 0x2E80 and <= 0xA4CF) or (>= 0xAC00 and <= 0xD7A3) or (>= 0xF900 and <= 0xFAFF) or (>= 0xFE30 and <= 0xFE6F)
-        or (>= 0xFF00 and <= 0xFF60) or (>= 0xFFE0 and <= 0xFFE6) or (>= 0x1F300 and <= 0x1FAFF) or (>= 0x20000 and <= 0x3FFFD);
+    private static bool IsWide(int value) =>
+        value
+            is (>= 0x1100 and <= 0x115F)
+                or (>= 0x2E80 and <= 0xA4CF)
+                or (>= 0xAC00 and <= 0xD7A3)
+                or (>= 0xF900 and <= 0xFAFF)
+                or (>= 0xFE30 and <= 0xFE6F)
+                or (>= 0xFF00 and <= 0xFF60)
+                or (>= 0xFFE0 and <= 0xFFE6)
+                or (>= 0x1F300 and <= 0x1FAFF)
+                or (>= 0x20000 and <= 0x3FFFD);
 }

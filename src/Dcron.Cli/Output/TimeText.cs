@@ -4,12 +4,22 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Output;
 
-/// <summary>Converts time arguments to RFC 3339 for the server. Accepts RFC 3339, a local date with an optional time, or a duration. The interpretation of a local time is printed, because the argument does not show it.</summary>
+/// <summary>
+/// Converts time arguments to RFC 3339 for the server. Accepts RFC 3339, a local date with an optional time, or a
+/// duration. The interpretation of a local time is printed, because the argument does not show it.
+/// </summary>
 internal static class TimeText
 {
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(3660);
 
-    private static readonly string[] LocalFormats = ["yyyy-MM-dd", "yyyy-MM-dd HH:mm", "yyyy-MM-dd'T'HH:mm", "yyyy-MM-dd HH:mm:ss", "yyyy-MM-dd'T'HH:mm:ss"];
+    private static readonly string[] LocalFormats =
+    [
+        "yyyy-MM-dd",
+        "yyyy-MM-dd HH:mm",
+        "yyyy-MM-dd'T'HH:mm",
+        "yyyy-MM-dd HH:mm:ss",
+        "yyyy-MM-dd'T'HH:mm:ss",
+    ];
 
     /// <returns>Null if the option was not given.</returns>
     /// <exception cref="Failure">The value is not a valid time.</exception>
@@ -26,19 +36,31 @@ internal static class TimeText
     /// <exception cref="Failure">The text is not a valid time.</exception>
     public static string? Read(string option, string? text, Terminal terminal, bool ahead = false)
     {
-        if (text is null) return null;
-        if (Instants.TryParse(text, out var at)) return text.Replace(' ', 'T');
+        if (text is null)
+            return null;
+        if (Instants.TryParse(text, out var at))
+            return text.Replace(' ', 'T');
         if (DurationText.TryParse(text, out var span))
         {
-            if (span > MaxDuration) throw Failure.UsageError($"{option} '{text}' is longer than ten years.");
+            if (span > MaxDuration)
+                throw Failure.UsageError($"{option} '{text}' is longer than ten years.");
             return Instants.ExactText(terminal.Clock.GetUtcNow() + (ahead ? span : -span));
         }
 
-        if (!DateTime.TryParseExact(text, LocalFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local))
+        if (
+            !DateTime.TryParseExact(
+                text,
+                LocalFormats,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.None,
+                out var local
+            )
+        )
         {
             var meaning = ahead ? "from now" : "ago";
             throw Failure.UsageError(
-                $"{option} '{text}' is not a valid time. Examples: 2026-12-15, '2026-12-15 08:00', 2026-12-15T08:00:00+01:00, or 2h for two hours {meaning}.");
+                $"{option} '{text}' is not a valid time. Examples: 2026-12-15, '2026-12-15 08:00', 2026-12-15T08:00:00+01:00, or 2h for two hours {meaning}."
+            );
         }
 
         var zone = terminal.Clock.LocalTimeZone;

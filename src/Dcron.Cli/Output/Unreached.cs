@@ -1,11 +1,16 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>Warns of nodes that have not confirmed a change, and so may still start attempts that were already armed.</summary>
+/// <summary>
+/// Warns of nodes that have not confirmed a change, and so may still start attempts that were already armed.
+/// </summary>
 internal static class Unreached
 {
     public static void Warn(Terminal terminal, IEnumerable<string> unreached)
     {
         var nodes = unreached.Distinct(StringComparer.Ordinal).ToList();
-        if (nodes.Count > 0) terminal.PrintNote($"Not confirmed by {string.Join(", ", nodes)}: armed attempts and watched crontab lines may still start there.");
+        if (nodes.Count > 0)
+            terminal.PrintNote(
+                $"Not confirmed by {string.Join(", ", nodes)}: armed attempts and watched crontab lines may still start there."
+            );
     }
 }

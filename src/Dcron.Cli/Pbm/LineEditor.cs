@@ -2,9 +2,16 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Pbm;
 
-/// <summary>A line editor with shell key bindings: arrows, history, tab completion and Ctrl+A, E, K, U, W, L, C and D.</summary>
+/// <summary>
+/// A line editor with shell key bindings: arrows, history, tab completion and Ctrl+A, E, K, U, W, L, C and D.
+/// </summary>
 /// <param name="complete">Returns completions for the text before the cursor.</param>
-internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string prompt, Func<string, IReadOnlyList<string>> complete)
+internal sealed class LineEditor(
+    Terminal terminal,
+    IKeyboard keys,
+    string prompt,
+    Func<string, IReadOnlyList<string>> complete
+)
 {
     private readonly List<string> history = [];
     private string text = "";
@@ -15,33 +22,38 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
     public string? Read()
     {
         text = "";
-cursor = 0;
-historyIndex = history.Count;
+        cursor = 0;
+        historyIndex = history.Count;
         while (true)
         {
             Draw();
             var key = keys.Read();
             var control = key.Modifiers.HasFlag(ConsoleModifiers.Control);
-            if (key.Key == ConsoleKey.Enter) return AcceptLine();
+            if (key.Key == ConsoleKey.Enter)
+                return AcceptLine();
             if (control && key.Key == ConsoleKey.D && text.Length == 0)
             {
                 terminal.Out.WriteLine();
                 return null;
             }
 
-            if (control) HandleControlKey(key.Key);
-            else if (key.Key == ConsoleKey.Tab) Complete();
-            else if (!TryHandleEditingKey(key.Key) && !char.IsControl(key.KeyChar)) Insert(key.KeyChar.ToString());
+            if (control)
+                HandleControlKey(key.Key);
+            else if (key.Key == ConsoleKey.Tab)
+                Complete();
+            else if (!TryHandleEditingKey(key.Key) && !char.IsControl(key.KeyChar))
+                Insert(key.KeyChar.ToString());
         }
     }
 
     private string AcceptLine()
     {
         cursor = text.Length;
-var line = text.Trim();
+        var line = text.Trim();
         Draw();
         terminal.Out.WriteLine();
-        if (line.Length > 0 && (history.Count == 0 || history[^1] != line)) history.Add(line);
+        if (line.Length > 0 && (history.Count == 0 || history[^1] != line))
+            history.Add(line);
         return line;
     }
 
@@ -49,15 +61,32 @@ var line = text.Trim();
     {
         switch (key)
         {
-            case ConsoleKey.LeftArrow: cursor = Math.Max(0, cursor - 1); return true;
-            case ConsoleKey.RightArrow: cursor = Math.Min(text.Length, cursor + 1); return true;
-            case ConsoleKey.Home: cursor = 0; return true;
-            case ConsoleKey.End: cursor = text.Length; return true;
-            case ConsoleKey.UpArrow: RecallHistory(historyIndex - 1); return true;
-            case ConsoleKey.DownArrow: RecallHistory(historyIndex + 1); return true;
-            case ConsoleKey.Backspace: Cut(Math.Max(0, cursor - 1), cursor); return true;
-            case ConsoleKey.Delete: Cut(cursor, Math.Min(text.Length, cursor + 1)); return true;
-            default: return false;
+            case ConsoleKey.LeftArrow:
+                cursor = Math.Max(0, cursor - 1);
+                return true;
+            case ConsoleKey.RightArrow:
+                cursor = Math.Min(text.Length, cursor + 1);
+                return true;
+            case ConsoleKey.Home:
+                cursor = 0;
+                return true;
+            case ConsoleKey.End:
+                cursor = text.Length;
+                return true;
+            case ConsoleKey.UpArrow:
+                RecallHistory(historyIndex - 1);
+                return true;
+            case ConsoleKey.DownArrow:
+                RecallHistory(historyIndex + 1);
+                return true;
+            case ConsoleKey.Backspace:
+                Cut(Math.Max(0, cursor - 1), cursor);
+                return true;
+            case ConsoleKey.Delete:
+                Cut(cursor, Math.Min(text.Length, cursor + 1));
+                return true;
+            default:
+                return false;
         }
     }
 
@@ -65,49 +94,69 @@ var line = text.Trim();
     {
         switch (key)
         {
-            case ConsoleKey.A: cursor = 0; break;
-            case ConsoleKey.E: cursor = text.Length; break;
-            case ConsoleKey.K: Cut(cursor, text.Length); break;
-            case ConsoleKey.U: Cut(0, cursor); break;
-            case ConsoleKey.W: Cut(text[..cursor].TrimEnd().LastIndexOf(' ') + 1, cursor); break;
-            case ConsoleKey.L: terminal.Out.Write("\u001b[H\u001b[2J"); break;
+            case ConsoleKey.A:
+                cursor = 0;
+                break;
+            case ConsoleKey.E:
+                cursor = text.Length;
+                break;
+            case ConsoleKey.K:
+                Cut(cursor, text.Length);
+                break;
+            case ConsoleKey.U:
+                Cut(0, cursor);
+                break;
+            case ConsoleKey.W:
+                Cut(text[..cursor].TrimEnd().LastIndexOf(' ') + 1, cursor);
+                break;
+            case ConsoleKey.L:
+                terminal.Out.Write("\u001b[H\u001b[2J");
+                break;
             case ConsoleKey.C:
                 terminal.Out.WriteLine("^C");
                 text = "";
-cursor = 0;
-historyIndex = history.Count;
+                cursor = 0;
+                historyIndex = history.Count;
                 break;
         }
     }
 
     private void RecallHistory(int wanted)
     {
-        if (wanted < 0 || wanted > history.Count) return;
+        if (wanted < 0 || wanted > history.Count)
+            return;
         historyIndex = wanted;
         text = wanted == history.Count ? "" : history[wanted];
         cursor = text.Length;
     }
 
-    private void Insert(string more) 
-{
-text = text.Insert(cursor, more);
-cursor = cursor + more.Length;
-}
+    private void Insert(string more)
+    {
+        text = text.Insert(cursor, more);
+        cursor = cursor + more.Length;
+    }
 
-    private void Cut(int from, int to) 
-{
-text = text.Remove(from, to - from);
-cursor = from;
-}
+    private void Cut(int from, int to)
+    {
+        text = text.Remove(from, to - from);
+        cursor = from;
+    }
 
     private void Complete()
     {
         var word = text[..cursor].Split(' ')[^1];
-        var found = complete(text[..cursor]).Where(each => each.StartsWith(word, StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal).ToList();
-        if (found.Count == 0) return;
+        var found = complete(text[..cursor])
+            .Where(each => each.StartsWith(word, StringComparison.Ordinal))
+            .Distinct()
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        if (found.Count == 0)
+            return;
         var common = found[0];
-        foreach (var other in found) common = common[..CommonPrefixLength(common, other)];
-        if (found.Count == 1) common += " ";
+        foreach (var other in found)
+            common = common[..CommonPrefixLength(common, other)];
+        if (found.Count == 1)
+            common += " ";
         if (common.Length > word.Length)
         {
             Insert(common[word.Length..]);
@@ -121,7 +170,8 @@ cursor = from;
     private static int CommonPrefixLength(string one, string other)
     {
         var length = 0;
-        while (length < Math.Min(one.Length, other.Length) && one[length] == other[length]) length++;
+        while (length < Math.Min(one.Length, other.Length) && one[length] == other[length])
+            length++;
         return length;
     }
 

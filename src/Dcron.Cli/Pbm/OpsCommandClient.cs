@@ -24,21 +24,29 @@ internal sealed class OpsCommandClient(DcronApiClient api)
         palettes ??= (await api.GetOpsPalettesAsync(cancel)).Value.Items;
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var done = text.EndsWith(' ') || words.Length == 0 ? words : words[..^1];
-        if (done.Length == 0) return [.. palettes.Select(each => each.Name), "help", "exit"];
-        if (done is ["help"]) return [.. palettes.Select(each => each.Name)];
-        if (palettes.FirstOrDefault(palette => palette.Name == done[0]) is not { } palette) return [];
-        if (done.Length == 1) return [.. palette.Commands.Select(command => command.Name)];
+        if (done.Length == 0)
+            return [.. palettes.Select(each => each.Name), "help", "exit"];
+        if (done is ["help"])
+            return [.. palettes.Select(each => each.Name)];
+        if (palettes.FirstOrDefault(palette => palette.Name == done[0]) is not { } palette)
+            return [];
+        if (done.Length == 1)
+            return [.. palette.Commands.Select(command => command.Name)];
 
         var arguments = palette.Commands.FirstOrDefault(command => command.Name == done[1])?.Arguments ?? [];
-        if (arguments.FirstOrDefault(argument => argument.Switch == done[^1]) is { } named) return await SuggestValuesAsync(named, cancel);
+        if (arguments.FirstOrDefault(argument => argument.Switch == done[^1]) is { } named)
+            return await SuggestValuesAsync(named, cancel);
         var switches = arguments.Select(argument => argument.Switch).Where(each => !done.Contains(each));
-        return done.Length == 2 && arguments.Count > 0 ? [.. switches, .. await SuggestValuesAsync(arguments[0], cancel)] : [.. switches];
+        return done.Length == 2 && arguments.Count > 0
+            ? [.. switches, .. await SuggestValuesAsync(arguments[0], cancel)]
+            : [.. switches];
     }
 
-    private async Task<IReadOnlyList<string>> SuggestValuesAsync(OpsArgumentItem argument, CancellationToken cancel) => argument.Name switch
-    {
-        "job" => [.. await Suggestions.JobsAsync(api, "", cancel)],
-        "node" => [.. await Suggestions.NodesAsync(api, "", cancel)],
-        _ => [],
-    };
+    private async Task<IReadOnlyList<string>> SuggestValuesAsync(OpsArgumentItem argument, CancellationToken cancel) =>
+        argument.Name switch
+        {
+            "job" => [.. await Suggestions.JobsAsync(api, "", cancel)],
+            "node" => [.. await Suggestions.NodesAsync(api, "", cancel)],
+            _ => [],
+        };
 }

@@ -12,11 +12,14 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        terminal.Out.WriteLine($"{api.Connection.Endpoint}: type 'help' for commands or 'exit' to quit. Tab completes, Ctrl+C cancels a command.");
+        terminal.Out.WriteLine(
+            $"{api.Connection.Endpoint}: type 'help' for commands or 'exit' to quit. Tab completes, Ctrl+C cancels a command."
+        );
         var editor = new LineEditor(terminal, keys, "pbm> ", Suggest);
         while (editor.Read() is { } line && line is not ("exit" or "quit"))
         {
-            if (line.Length == 0) continue;
+            if (line.Length == 0)
+                continue;
             try
             {
                 await RunAsync(line, cancel);
@@ -24,7 +27,8 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
             catch (Failure failure)
             {
                 terminal.Out.WriteLine(failure.Message);
-                foreach (var detail in failure.Details) terminal.Out.WriteLine("  " + detail);
+                foreach (var detail in failure.Details)
+                    terminal.Out.WriteLine("  " + detail);
             }
         }
     }
@@ -36,7 +40,8 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
         var running = ops.RunAsync(line, terminal.Out, stop.Token);
         while (await Task.WhenAny(running, Task.Delay(KeyPollInterval, terminal.Clock, cancel)) != running)
         {
-            if (keys.HasKey && keys.Read() is { Key: ConsoleKey.C, Modifiers: ConsoleModifiers.Control }) await stop.CancelAsync();
+            if (keys.HasKey && keys.Read() is { Key: ConsoleKey.C, Modifiers: ConsoleModifiers.Control })
+                await stop.CancelAsync();
         }
 
         try

@@ -5,14 +5,17 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Pbm;
 
-/// <summary><c>dcron pbm</c>: Petabridge.Cmd-style operator commands, as an interactive shell or a single command.</summary>
+/// <summary>
+/// <c>dcron pbm</c>: Petabridge.Cmd-style operator commands, as an interactive shell or a single command.
+/// </summary>
 internal static class PbmVerb
 {
     public static Verb Build(GlobalOptions options)
     {
         var words = new Argument<string[]>("COMMAND")
         {
-            Description = "A node's HOST:PORT or URL, a command such as 'cluster show', or both. Omit the command to open the interactive shell.",
+            Description =
+                "A node's HOST:PORT or URL, a command such as 'cluster show', or both. Omit the command to open the interactive shell.",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var verb = new Verb(
@@ -24,14 +27,26 @@ internal static class PbmVerb
             {
                 var given = GetCommandWords(parsed, options);
                 var host = given.Count > 0 && given[0].Contains(':') ? given[0] : null;
-                using var named = host is null ? null : options.Open(parsed, [host.Contains("://", StringComparison.Ordinal) ? host : "http://" + host]);
+                using var named = host is null
+                    ? null
+                    : options.Open(parsed, [host.Contains("://", StringComparison.Ordinal) ? host : "http://" + host]);
                 var at = named ?? session;
-var command = host is null ? given : given[1..];
-                if (command.Count > 0) await new OpsCommandClient(at.Api).RunAsync(string.Join(' ', command.Select(QuoteIfNeeded)), at.Terminal.Out, cancel);
-                else if (at.Terminal is { CanPrompt: true, OutIsTerminal: true }) await PromptAsync(at, cancel);
-                else await RunLinesAsync(at, cancel);
-            })
-        { words };
+                var command = host is null ? given : given[1..];
+                if (command.Count > 0)
+                    await new OpsCommandClient(at.Api).RunAsync(
+                        string.Join(' ', command.Select(QuoteIfNeeded)),
+                        at.Terminal.Out,
+                        cancel
+                    );
+                else if (at.Terminal is { CanPrompt: true, OutIsTerminal: true })
+                    await PromptAsync(at, cancel);
+                else
+                    await RunLinesAsync(at, cancel);
+            }
+        )
+        {
+            words,
+        };
         // Switches such as -j are parsed by the server.
         verb.TreatUnmatchedTokensAsErrors = false;
         return verb;
@@ -41,15 +56,26 @@ var command = host is null ? given : given[1..];
     private static List<string> GetCommandWords(ParseResult parsed, GlobalOptions options)
     {
         Option[] own = [options.Endpoint, options.Context, options.Output, options.Timeout];
-        var taken = own.SelectMany(option => parsed.GetResult(option)?.Tokens ?? []).ToHashSet(ReferenceEqualityComparer.Instance);
-        return [.. parsed.Tokens.SkipWhile(token => token.Type != TokenType.Command).Where(token => token.Type == TokenType.Argument && !taken.Contains(token)).Select(token => token.Value)];
+        var taken = own.SelectMany(option => parsed.GetResult(option)?.Tokens ?? [])
+            .ToHashSet(ReferenceEqualityComparer.Instance);
+        return
+        [
+            .. parsed
+                .Tokens.SkipWhile(token => token.Type != TokenType.Command)
+                .Where(token => token.Type == TokenType.Argument && !taken.Contains(token))
+                .Select(token => token.Value),
+        ];
     }
 
     private static string QuoteIfNeeded(string word)
     {
-        var isPlain = word.Length > 0 && word.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or ':' or '/' or '@' or '=' or ',');
-        if (isPlain) return word;
-        var escaped = word.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+        var isPlain =
+            word.Length > 0
+            && word.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or ':' or '/' or '@' or '=' or ',');
+        if (isPlain)
+            return word;
+        var escaped = word.Replace("\\", "\\\\", StringComparison.Ordinal)
+            .Replace("\"", "\\\"", StringComparison.Ordinal);
         return $"\"{escaped}\"";
     }
 
@@ -63,7 +89,13 @@ var command = host is null ? given : given[1..];
     private static async Task RunLinesAsync(Session session, CancellationToken cancel)
     {
         var ops = new OpsCommandClient(session.Api);
-        foreach (var line in InputFile.ReadText("-", session.Terminal).Split('\n').Select(line => line.Trim()).Where(line => line.Length > 0 && !line.StartsWith('#')))
+        foreach (
+            var line in InputFile
+                .ReadText("-", session.Terminal)
+                .Split('\n')
+                .Select(line => line.Trim())
+                .Where(line => line.Length > 0 && !line.StartsWith('#'))
+        )
             await ops.RunAsync(line, session.Terminal.Out, cancel);
     }
 }

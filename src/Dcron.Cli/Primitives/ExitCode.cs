@@ -32,21 +32,32 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
     /// <summary>The line number of a syntax error in a file.</summary>
     public int? Line { get; init; }
 
-    public static Failure Refused(string message, IReadOnlyList<string> details) => new(Dcron.Cli.Primitives.ExitCode.Refused, message, details);
+    public static Failure Refused(string message, IReadOnlyList<string> details) =>
+        new(Dcron.Cli.Primitives.ExitCode.Refused, message, details);
 
-    public static Failure UsageError(string message, params IReadOnlyList<string> details) => new(Dcron.Cli.Primitives.ExitCode.UsageError, message, details);
+    public static Failure UsageError(string message, params IReadOnlyList<string> details) =>
+        new(Dcron.Cli.Primitives.ExitCode.UsageError, message, details);
 
     public static Failure Unreachable(string message) => new(Dcron.Cli.Primitives.ExitCode.Unreachable, message, []);
 
     /// <summary>Converts an API client error, adding advice for CLI users.</summary>
-    public static Failure FromApiException(DcronApiException e) => e.Error switch
-    {
-        ApiError.ConnectionFailed => Unreachable(e.Message.Replace("https:// and a token", "https:// and DCRON_TOKEN", StringComparison.Ordinal)
-            + " Is dcrond running there? Use --endpoint or DCRON_ENDPOINT to set another address."),
-        ApiError.Timeout => Unreachable(e.Message + " Use --timeout to wait longer."),
-        ApiError.Unavailable => new(Primitives.ExitCode.Unreachable, e.Message, e.Details) { Status = e.Status },
-        ApiError.NoCredentials =>
-            new(Primitives.ExitCode.Refused, e.Message, [.. e.Details, "Set DCRON_TOKEN, or use a context that has a token."]) { Status = e.Status },
-        _ => new(Primitives.ExitCode.Refused, e.Message, e.Details) { Status = e.Status },
-    };
+    public static Failure FromApiException(DcronApiException e) =>
+        e.Error switch
+        {
+            ApiError.ConnectionFailed => Unreachable(
+                e.Message.Replace("https:// and a token", "https:// and DCRON_TOKEN", StringComparison.Ordinal)
+                    + " Is dcrond running there? Use --endpoint or DCRON_ENDPOINT to set another address."
+            ),
+            ApiError.Timeout => Unreachable(e.Message + " Use --timeout to wait longer."),
+            ApiError.Unavailable => new(Primitives.ExitCode.Unreachable, e.Message, e.Details) { Status = e.Status },
+            ApiError.NoCredentials => new(
+                Primitives.ExitCode.Refused,
+                e.Message,
+                [.. e.Details, "Set DCRON_TOKEN, or use a context that has a token."]
+            )
+            {
+                Status = e.Status,
+            },
+            _ => new(Primitives.ExitCode.Refused, e.Message, e.Details) { Status = e.Status },
+        };
 }

@@ -2,13 +2,17 @@ using System.Text.Json;
 
 namespace Dcron.Cli.Primitives;
 
-/// <summary>Helpers for raw JSON, which is printed or forwarded unchanged to preserve fields of newer releases.</summary>
+/// <summary>
+/// Helpers for raw JSON, which is printed or forwarded unchanged to preserve fields of newer releases.
+/// </summary>
 internal static class JsonMembers
 {
     /// <summary>Returns the member, or null if it is absent or JSON null.</summary>
     /// <param name="property">The <c>nameof</c> of its property in the contract.</param>
     public static JsonElement? FindMember(this JsonElement element, string property) =>
-        element.ValueKind == JsonValueKind.Object && element.TryGetProperty(ToJsonName(property), out var member) && member.ValueKind != JsonValueKind.Null
+        element.ValueKind == JsonValueKind.Object
+        && element.TryGetProperty(ToJsonName(property), out var member)
+        && member.ValueKind != JsonValueKind.Null
             ? member
             : null;
 
@@ -17,7 +21,8 @@ internal static class JsonMembers
     /// <summary>Null if the element is not a string, or is invalid Unicode, which is detected only on access.</summary>
     public static string? AsText(this JsonElement element)
     {
-        if (element.ValueKind != JsonValueKind.String) return null;
+        if (element.ValueKind != JsonValueKind.String)
+            return null;
         try
         {
             return element.GetString();

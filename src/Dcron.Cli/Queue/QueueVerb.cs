@@ -9,7 +9,12 @@ internal static class QueueVerb
 {
     public static Verb Build(GlobalOptions options)
     {
-        var limit = new Option<int>("--limit", "-n") { Description = "Maximum executions to list.", HelpName = "N", DefaultValueFactory = _ => 100 };
+        var limit = new Option<int>("--limit", "-n")
+        {
+            Description = "Maximum executions to list.",
+            HelpName = "N",
+            DefaultValueFactory = _ => 100,
+        };
         return new Verb(
             "queue",
             "Shows the concurrency limits and the executions waiting for a slot, in queue order.",
@@ -18,22 +23,35 @@ internal static class QueueVerb
             async (parsed, session, cancel) =>
             {
                 var wanted = parsed.GetValue(limit);
-                if (wanted is < 1 or > 1000) throw Failure.UsageError($"--limit must be from 1 to 1000, not {wanted}.");
+                if (wanted is < 1 or > 1000)
+                    throw Failure.UsageError($"--limit must be from 1 to 1000, not {wanted}.");
                 var answer = await session.Api.GetQueueAsync(wanted, cancel);
-                session.Print(answer, queue => queue.Items.Select(one => one.ExecutionId), queue => Print(session.Terminal, queue));
-            })
-        { limit };
+                session.Print(
+                    answer,
+                    queue => queue.Items.Select(one => one.ExecutionId),
+                    queue => Print(session.Terminal, queue)
+                );
+            }
+        )
+        {
+            limit,
+        };
     }
 
     private static void Print(Terminal terminal, QueueResponse queue)
     {
         var limits = new Grid("Limit", "Most", "Taken", "Waiting");
-        foreach (var one in queue.Limits) limits.Add(one.Limit, one.Most, one.Taken, one.Waiting);
-        if (limits.Count == 0) terminal.Out.WriteLine("No concurrency limits are configured. Set dcron.limits on the scheduler nodes.");
-        else limits.Print(terminal);
+        foreach (var one in queue.Limits)
+            limits.Add(one.Limit, one.Most, one.Taken, one.Waiting);
+        if (limits.Count == 0)
+            terminal.Out.WriteLine("No concurrency limits are configured. Set dcron.limits on the scheduler nodes.");
+        else
+            limits.Print(terminal);
         var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason") { EndsWithReason = true };
-        foreach (var one in queue.Items) waiting.Add(one.Position, one.ExecutionId, one.Priority, one.Since, one.Reason);
-        if (waiting.Count == 0) return;
+        foreach (var one in queue.Items)
+            waiting.Add(one.Position, one.ExecutionId, one.Priority, one.Since, one.Reason);
+        if (waiting.Count == 0)
+            return;
         terminal.Out.WriteLine();
         waiting.Print(terminal);
     }

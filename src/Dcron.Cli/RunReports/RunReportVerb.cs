@@ -10,10 +10,25 @@ internal static class RunReportVerb
 {
     public static Verb Build(GlobalOptions options)
     {
-        var when = new Argument<string[]>("when") { Description = "Period, such as: since friday, yesterday, 12h, 22:00 to 06:00. Default: last night." };
-        var label = new Option<string?>("--label") { Description = "Only jobs that have this label.", HelpName = "NAME=VALUE" };
-        var owner = new Option<string?>("--owner") { Description = "Only jobs whose owner has this name or e-mail address.", HelpName = "OWNER" };
-        var zone = new Option<string?>("--timezone") { Description = "Time zone for the period and the report. Default: the local zone.", HelpName = "ZONE" };
+        var when = new Argument<string[]>("when")
+        {
+            Description = "Period, such as: since friday, yesterday, 12h, 22:00 to 06:00. Default: last night.",
+        };
+        var label = new Option<string?>("--label")
+        {
+            Description = "Only jobs that have this label.",
+            HelpName = "NAME=VALUE",
+        };
+        var owner = new Option<string?>("--owner")
+        {
+            Description = "Only jobs whose owner has this name or e-mail address.",
+            HelpName = "OWNER",
+        };
+        var zone = new Option<string?>("--timezone")
+        {
+            Description = "Time zone for the period and the report. Default: the local zone.",
+            HelpName = "ZONE",
+        };
         var from = new Option<string[]>("--run-from")
         {
             Description = "Rerun this job's failed or missed runs, then its dependent jobs. Can be repeated.",
@@ -29,13 +44,35 @@ internal static class RunReportVerb
             {
                 var words = parsed.GetValue(when) ?? [];
                 if (words.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } unknown)
-                    throw Failure.UsageError($"Unknown option '{unknown}'. A period needs no option, as in 'dcron report since friday'.");
+                    throw Failure.UsageError(
+                        $"Unknown option '{unknown}'. A period needs no option, as in 'dcron report since friday'."
+                    );
                 var filter = new NightFilter(
-                    string.Join(' ', words), parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal), parsed.GetValue(label), parsed.GetValue(owner));
-                if (parsed.GetValue(from) is not [_, ..] jobs) await ShowAsync(session, filter, cancel);
-                else await RerunAsync(session, filter, jobs, question => consent.Confirm(parsed, session.Terminal, question, named: false), cancel);
-            })
-        { when, label, owner, zone, from, consent.Option };
+                    string.Join(' ', words),
+                    parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal),
+                    parsed.GetValue(label),
+                    parsed.GetValue(owner)
+                );
+                if (parsed.GetValue(from) is not [_, ..] jobs)
+                    await ShowAsync(session, filter, cancel);
+                else
+                    await RerunAsync(
+                        session,
+                        filter,
+                        jobs,
+                        question => consent.Confirm(parsed, session.Terminal, question, named: false),
+                        cancel
+                    );
+            }
+        )
+        {
+            when,
+            label,
+            owner,
+            zone,
+            from,
+            consent.Option,
+        };
     }
 
     private static async Task ShowAsync(Session session, NightFilter filter, CancellationToken cancel)
@@ -43,33 +80,66 @@ internal static class RunReportVerb
         if (session.IsHumanReadable)
         {
             foreach (var line in (await session.Api.GetNightTextAsync(filter, cancel)).TrimEnd().Split('\n'))
-                session.Terminal.Out.WriteLine(line.StartsWith('`') ? AnsiStyle.Paint(session.Terminal, AnsiStyle.Heading, line) : line);
+                session.Terminal.Out.WriteLine(
+                    line.StartsWith('`') ? AnsiStyle.Paint(session.Terminal, AnsiStyle.Heading, line) : line
+                );
             return;
         }
 
         var report = await session.Api.GetNightAsync(filter, cancel);
-        session.Print(report, runReport => runReport.Groups.Where(group => group.NeedsLook).SelectMany(group => group.Jobs).Distinct(), _ => { });
+        session.Print(
+            report,
+            runReport => runReport.Groups.Where(group => group.NeedsLook).SelectMany(group => group.Jobs).Distinct(),
+            _ => { }
+        );
     }
 
-    private static async Task RerunAsync(Session session, NightFilter filter, string[] jobs, Action<string> confirm, CancellationToken cancel)
+    private static async Task RerunAsync(
+        Session session,
+        NightFilter filter,
+        string[] jobs,
+        Action<string> confirm,
+        CancellationToken cancel
+    )
     {
         var groups = (await session.Api.GetNightAsync(filter, cancel)).Value.Groups;
         var dueTimes = groups.SelectMany(group => group.Rerun).Where(due => jobs.Contains(due.Split('.')[0])).ToList();
         if (jobs.Except(dueTimes.Select(due => due.Split('.')[0])).FirstOrDefault() is { } job)
         {
             var causes = groups.Where(group => group.Downstream.Contains(job)).Select(group => group.Summary);
-            throw Failure.Refused($"'{job}' is not the root cause of any failed or missed run in that period", [.. causes]);
+            throw Failure.Refused(
+                $"'{job}' is not the root cause of any failed or missed run in that period",
+                [.. causes]
+            );
         }
 
-        var which = dueTimes.Count == 1 ? "one due time" : $"{dueTimes.Count} due times, oldest first and one at a time";
-        confirm($"Rerun {string.Join(", ", jobs)} for {which}, followed by {(jobs.Length == 1 ? "its" : "their")} skipped dependent jobs?");
+        var which =
+            dueTimes.Count == 1 ? "one due time" : $"{dueTimes.Count} due times, oldest first and one at a time";
+        confirm(
+            $"Rerun {string.Join(", ", jobs)} for {which}, followed by {(jobs.Length == 1 ? "its" : "their")} skipped dependent jobs?"
+        );
         var answer = await session.Api.RerunAsync(dueTimes, session.Terminal.UserName, cancel);
         var begun = answer.Value.Items.Select(one => one.ExecutionId ?? "").Where(id => id.Length > 0).ToList();
         var queued = answer.Value.Items.Where(one => one.Queued).Select(one => one.ExecutionId).ToHashSet();
-        session.Print(answer.Json, begun, () => begun.ForEach(id => session.Terminal.Out.WriteLine($"{id} accepted{(queued.Contains(id) ? ", queued" : "")}")));
-        if (queued.Count > 0) session.Terminal.PrintNote("A restart of the API node cancels the queued reruns. Run this command again to resume them.");
-        var refused = answer.Value.Items.Where(one => one.Refusal is not null).GroupBy(one => (one.DueTime.Split('.')[0], one.Refusal))
-            .Select(same => $"{same.First().DueTime}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}: {same.Key.Refusal}");
-        if (begun.Count < dueTimes.Count) throw Failure.Refused($"{dueTimes.Count - begun.Count} of {dueTimes.Count} due times were not run", [.. refused]);
+        session.Print(answer.Json, begun, () =>
+            begun.ForEach(id =>
+                session.Terminal.Out.WriteLine($"{id} accepted{(queued.Contains(id) ? ", queued" : "")}")
+            )
+        );
+        if (queued.Count > 0)
+            session.Terminal.PrintNote(
+                "A restart of the API node cancels the queued reruns. Run this command again to resume them."
+            );
+        var refused = answer
+            .Value.Items.Where(one => one.Refusal is not null)
+            .GroupBy(one => (one.DueTime.Split('.')[0], one.Refusal))
+            .Select(same =>
+                $"{same.First().DueTime}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}: {same.Key.Refusal}"
+            );
+        if (begun.Count < dueTimes.Count)
+            throw Failure.Refused(
+                $"{dueTimes.Count - begun.Count} of {dueTimes.Count} due times were not run",
+                [.. refused]
+            );
     }
 }

@@ -12,24 +12,29 @@ internal static class StatusVerb
     private const string Unhealthy = "unhealthy";
     private const int MaxWaiting = 100;
 
-    public static Verb Build(GlobalOptions options) => new(
-        "status",
-        "Shows whether the cluster is healthy and due work is starting. Exits with 0 if healthy or degraded, 1 if unhealthy, 3 if unreachable.",
-        "dcron status",
-        options,
-        async (_, session, cancel) =>
-        {
-            var report = await ReadAsync(session, cancel);
-            session.Print(json => Write(json, report), [report.Status], () => Print(session.Terminal, report));
-            if (report.Status == Unhealthy) throw Failure.Refused("The cluster is unhealthy. Run 'dcron doctor' for all checks.", []);
-        });
+    public static Verb Build(GlobalOptions options) =>
+        new(
+            "status",
+            "Shows whether the cluster is healthy and due work is starting. Exits with 0 if healthy or degraded, 1 if unhealthy, 3 if unreachable.",
+            "dcron status",
+            options,
+            async (_, session, cancel) =>
+            {
+                var report = await ReadAsync(session, cancel);
+                session.Print(json => Write(json, report), [report.Status], () => Print(session.Terminal, report));
+                if (report.Status == Unhealthy)
+                    throw Failure.Refused("The cluster is unhealthy. Run 'dcron doctor' for all checks.", []);
+            }
+        );
 
     private static async Task<Report> ReadAsync(Session session, CancellationToken cancel)
     {
         var api = session.Api;
-var findings = (await ServerFindings.ReadAsync(session, cancel)).Rows;
-        if (findings is [{ Check: "endpoint", Status: CheckRow.Fail } unreachable]) throw Failure.Unreachable(unreachable.Cause);
-        if (findings.Exists(finding => finding is { Check: "scheduler", Status: CheckRow.Fail })) return new(api.Connection.Endpoint, findings, null, null);
+        var findings = (await ServerFindings.ReadAsync(session, cancel)).Rows;
+        if (findings is [{ Check: "endpoint", Status: CheckRow.Fail } unreachable])
+            throw Failure.Unreachable(unreachable.Cause);
+        if (findings.Exists(finding => finding is { Check: "scheduler", Status: CheckRow.Fail }))
+            return new(api.Connection.Endpoint, findings, null, null);
 
         var cluster = (await TryReadAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
         var firing = (await TryReadAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))?.Value.OpenCount;
@@ -47,7 +52,8 @@ var findings = (await ServerFindings.ReadAsync(session, cancel)).Rows;
         catch (Failure failure)
         {
             // A release without alerts or a queue answers 404.
-            if (failure.Status != 404) findings.Add(CheckRow.Create(check, "no-response", "warning", failure.Message));
+            if (failure.Status != 404)
+                findings.Add(CheckRow.Create(check, "no-response", "warning", failure.Message));
             return default;
         }
     }
@@ -59,20 +65,31 @@ var findings = (await ServerFindings.ReadAsync(session, cancel)).Rows;
         facts.Add("endpoint", report.Endpoint);
         if (report.Cluster is { } cluster)
         {
-            facts.Add("scheduler", $"{cluster.Scheduler.Node} (term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.Text()})");
+            facts.Add(
+                "scheduler",
+                $"{cluster.Scheduler.Node} (term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.Text()})"
+            );
             var away = cluster.Awaited ?? [];
             var removed = away.Select(node => node.Node).Except(cluster.Members.Select(member => member.Name)).Count();
-            facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up{(removed == 0 ? "" : $", {removed} more away")}");
+            facts.Add(
+                "nodes",
+                $"{report.NodesUp} of {cluster.Members.Count} up{(removed == 0 ? "" : $", {removed} more away")}"
+            );
             var running = cluster.Members.Sum(node => node.Running ?? 0);
-var queued = cluster.Members.Sum(node => node.Queued ?? 0);
-            var waiting = report.Waiting == 0 ? "" : $", {report.Waiting}{(report.Waiting < MaxWaiting ? "" : " or more")} waiting for a concurrency limit";
+            var queued = cluster.Members.Sum(node => node.Queued ?? 0);
+            var waiting =
+                report.Waiting == 0
+                    ? ""
+                    : $", {report.Waiting}{(report.Waiting < MaxWaiting ? "" : " or more")} waiting for a concurrency limit";
             var awaited = away.Count == 0 ? "" : $", {away.Sum(node => node.Attempts)} awaited";
             facts.Add("attempts", $"{running} running{awaited}, {queued} queued{waiting}");
             facts.Add("paused labels", string.Join(", ", cluster.Pauses.Select(pause => pause.Label).OfType<string>()));
         }
 
-        if (report.FiringAlerts is { } firing) facts.Add("alerts", $"{firing} firing");
-        foreach (var problem in report.Problems) facts.Add(problem.Status == CheckRow.Fail ? "problem" : "warning", $"{problem.Check}: {problem.Text}");
+        if (report.FiringAlerts is { } firing)
+            facts.Add("alerts", $"{firing} firing");
+        foreach (var problem in report.Problems)
+            facts.Add(problem.Status == CheckRow.Fail ? "problem" : "warning", $"{problem.Check}: {problem.Text}");
         facts.Print(terminal);
     }
 
@@ -88,7 +105,8 @@ var queued = cluster.Members.Sum(node => node.Queued ?? 0);
             json.WriteNumber("nodesUp", report.NodesUp);
         }
 
-        if (report.FiringAlerts is { } firing) json.WriteNumber("firingAlerts", firing);
+        if (report.FiringAlerts is { } firing)
+            json.WriteNumber("firingAlerts", firing);
         json.WritePropertyName("problems");
         CheckRow.Write(json, report.Problems);
         json.WriteEndObject();
@@ -96,18 +114,22 @@ var queued = cluster.Members.Sum(node => node.Queued ?? 0);
 
     private sealed record Report(string Endpoint, List<CheckRow> Findings, ClusterResponse? Cluster, int? FiringAlerts)
     {
-        /// <summary>Executions waiting for a concurrency limit. They have no node yet, so no node counts them as queued.</summary>
+        /// <summary>
+        /// Executions waiting for a concurrency limit. They have no node yet, so no node counts them as queued.
+        /// </summary>
         public int Waiting { get; init; }
 
         /// <summary>The problems, with failures first.</summary>
-        public List<CheckRow> Problems { get; } = [.. Findings.Where(one => one.IsProblem).OrderBy(one => one.Status != CheckRow.Fail)];
+        public List<CheckRow> Problems { get; } =
+        [.. Findings.Where(one => one.IsProblem).OrderBy(one => one.Status != CheckRow.Fail)];
 
-        public string Status => Problems switch
-        {
-            [] => "healthy",
-            [{ Status: CheckRow.Fail }, ..] => Unhealthy,
-            _ => "degraded",
-        };
+        public string Status =>
+            Problems switch
+            {
+                [] => "healthy",
+                [{ Status: CheckRow.Fail }, ..] => Unhealthy,
+                _ => "degraded",
+            };
 
         public int NodesUp => Cluster?.Members.Count(node => node.Status == "up") ?? 0;
     }

@@ -9,7 +9,10 @@ internal static class VersionVerb
 {
     public static Verb Build(GlobalOptions options)
     {
-        var clientOnly = new Option<bool>("--client") { Description = "Print only the client's version, without contacting the server." };
+        var clientOnly = new Option<bool>("--client")
+        {
+            Description = "Print only the client's version, without contacting the server.",
+        };
         return new Verb(
             "version",
             "Prints the versions of this client and of the cluster's nodes. Exits with 0 even if the server is unreachable.",
@@ -25,7 +28,8 @@ internal static class VersionVerb
                         json.WriteStartObject();
                         json.WriteString("client", client);
                         json.WriteStartArray("servers");
-                        foreach (var version in servers) json.WriteStringValue(version);
+                        foreach (var version in servers)
+                            json.WriteStringValue(version);
                         json.WriteEndArray();
                         json.WriteEndObject();
                     },
@@ -36,9 +40,13 @@ internal static class VersionVerb
                         facts.Add("client", client);
                         facts.Add("server", string.Join(", ", servers));
                         facts.Print(session.Terminal);
-                    });
-            })
-        { clientOnly };
+                    }
+                );
+            }
+        )
+        {
+            clientOnly,
+        };
     }
 
     private static async Task<List<string>> GetServerVersionsAsync(Session session, CancellationToken cancel)
@@ -46,7 +54,14 @@ internal static class VersionVerb
         try
         {
             var nodes = await session.Api.ListNodesAsync(cancel: cancel);
-            return [.. nodes.Select(node => node.Value.Version ?? "").Where(version => version.Length > 0).Distinct().Order(StringComparer.Ordinal)];
+            return
+            [
+                .. nodes
+                    .Select(node => node.Value.Version ?? "")
+                    .Where(version => version.Length > 0)
+                    .Distinct()
+                    .Order(StringComparer.Ordinal),
+            ];
         }
         catch (Failure failure) when (failure.ExitCode != ExitCode.UsageError)
         {

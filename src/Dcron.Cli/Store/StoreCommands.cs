@@ -7,20 +7,41 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Store;
 
-/// <summary><c>dcron store</c>. It runs dcrond instead of calling the API, because the node is stopped and only dcrond can access stores.</summary>
+/// <summary>
+/// <c>dcron store</c>. It runs dcrond instead of calling the API, because the node is stopped and only dcrond can
+/// access stores.
+/// </summary>
 internal static class StoreCommands
 {
     // Exit codes of dcrond.
-    private const int DcrondUsageError = 64, DcrondConfigError = 78;
+    private const int DcrondUsageError = 64,
+        DcrondConfigError = 78;
 
-    public static Command Build(GlobalOptions options) => Noun.Create("store", "Manages the store of a stopped local node.", Copy(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Create("store", "Manages the store of a stopped local node.", Copy(options));
 
     private static Verb Copy(GlobalOptions options)
     {
-        var dataDir = new Option<string>("--data-dir") { Description = "The node's data directory, which contains its node.conf.", HelpName = "DIR" };
-        var files = new Option<string[]>("--config") { Description = "Configuration file, as for dcrond. Can be repeated.", HelpName = "FILE" };
-        var settings = new Option<string[]>("--set") { Description = "Override a setting, as for dcrond. Can be repeated.", HelpName = "path=value" };
-        var program = new Option<string>("--dcrond") { Description = "Path to dcrond, if it is not next to dcron or in PATH.", HelpName = "FILE" };
+        var dataDir = new Option<string>("--data-dir")
+        {
+            Description = "The node's data directory, which contains its node.conf.",
+            HelpName = "DIR",
+        };
+        var files = new Option<string[]>("--config")
+        {
+            Description = "Configuration file, as for dcrond. Can be repeated.",
+            HelpName = "FILE",
+        };
+        var settings = new Option<string[]>("--set")
+        {
+            Description = "Override a setting, as for dcrond. Can be repeated.",
+            HelpName = "path=value",
+        };
+        var program = new Option<string>("--dcrond")
+        {
+            Description = "Path to dcrond, if it is not next to dcron or in PATH.",
+            HelpName = "FILE",
+        };
         return new Verb(
             "copy",
             "Copies all data of a stopped node from SQLite to the etcd or PostgreSQL store in its configuration, and verifies the copy.",
@@ -36,17 +57,28 @@ internal static class StoreCommands
 
                 void ForwardOption(Option option, string?[]? values)
                 {
-                    foreach (var value in values?.OfType<string>() ?? []) call.ArgumentList.Add($"{option.Name}={value}");
+                    foreach (var value in values?.OfType<string>() ?? [])
+                        call.ArgumentList.Add($"{option.Name}={value}");
                 }
-            })
-        { dataDir, files, settings, program };
+            }
+        )
+        {
+            dataDir,
+            files,
+            settings,
+            program,
+        };
     }
 
     // Search this directory, then the sibling directory of the published layout, then PATH.
     private static string FindDcrond()
     {
         var name = OperatingSystem.IsWindows() ? "dcrond.exe" : "dcrond";
-        string[] near = [Path.Combine(AppContext.BaseDirectory, name), Path.Combine(AppContext.BaseDirectory, "..", "dcrond", name)];
+        string[] near =
+        [
+            Path.Combine(AppContext.BaseDirectory, name),
+            Path.Combine(AppContext.BaseDirectory, "..", "dcrond", name),
+        ];
         return Array.Find(near, File.Exists) ?? name;
     }
 
@@ -64,11 +96,18 @@ internal static class StoreCommands
         }
 
         await dcrond.WaitForExitAsync(CancellationToken.None);
-        if (dcrond.ExitCode == 0) return;
-        var lines = (await errorOutput).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        var first = lines.FirstOrDefault()?.Replace("dcrond: ", "", StringComparison.Ordinal) ?? "The copy was interrupted. No data was lost; run it again.";
-        var code = cancel.IsCancellationRequested ? ExitCode.Interrupted
-            : dcrond.ExitCode is DcrondUsageError or DcrondConfigError ? ExitCode.UsageError : ExitCode.Refused;
+        if (dcrond.ExitCode == 0)
+            return;
+        var lines = (await errorOutput).Split(
+            '\n',
+            StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries
+        );
+        var first = lines.FirstOrDefault()?.Replace("dcrond: ", "", StringComparison.Ordinal)
+            ?? "The copy was interrupted. No data was lost; run it again.";
+        var code =
+            cancel.IsCancellationRequested ? ExitCode.Interrupted
+            : dcrond.ExitCode is DcrondUsageError or DcrondConfigError ? ExitCode.UsageError
+            : ExitCode.Refused;
         throw new Failure(code, first, [.. lines.Skip(1)]);
     }
 
@@ -80,7 +119,9 @@ internal static class StoreCommands
         }
         catch (Exception e) when (e is Win32Exception or InvalidOperationException)
         {
-            throw Failure.UsageError($"Cannot find or run '{call.FileName}'. Run this command on the node's machine, and set the path with --dcrond.");
+            throw Failure.UsageError(
+                $"Cannot find or run '{call.FileName}'. Run this command on the node's machine, and set the path with --dcrond."
+            );
         }
     }
 }

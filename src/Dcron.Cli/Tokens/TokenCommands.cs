@@ -9,25 +9,37 @@ namespace Dcron.Cli.Tokens;
 internal static class TokenCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create("token", "Creates, lists and revokes API tokens.", TokenCreate.Build(options), List(options), Revoke(options));
+        Noun.Create(
+            "token",
+            "Creates, lists and revokes API tokens.",
+            TokenCreate.Build(options),
+            List(options),
+            Revoke(options)
+        );
 
-    public static Verb WhoAmI(GlobalOptions options) => new(
-        "whoami",
-        "Shows your authenticated identity and permissions.",
-        "dcron whoami",
-        options,
-        async (_, session, cancel) =>
-        {
-            session.Print(await session.Api.WhoAmIAsync(cancel), caller => [caller.Name], caller =>
+    public static Verb WhoAmI(GlobalOptions options) =>
+        new(
+            "whoami",
+            "Shows your authenticated identity and permissions.",
+            "dcron whoami",
+            options,
+            async (_, session, cancel) =>
             {
-                var facts = new Facts();
-                facts.Add("Name", $"{caller.Name} ({caller.Kind})");
-                facts.Add("Role", caller.Role);
-                facts.Add("Jobs", caller.Labels.Text() is { Length: > 0 } labels ? labels : "all");
-                facts.Add("Expires", FormatTime(caller.ExpiresAt));
-                facts.Print(session.Terminal);
-            });
-        });
+                session.Print(
+                    await session.Api.WhoAmIAsync(cancel),
+                    caller => [caller.Name],
+                    caller =>
+                    {
+                        var facts = new Facts();
+                        facts.Add("Name", $"{caller.Name} ({caller.Kind})");
+                        facts.Add("Role", caller.Role);
+                        facts.Add("Jobs", caller.Labels.Text() is { Length: > 0 } labels ? labels : "all");
+                        facts.Add("Expires", FormatTime(caller.ExpiresAt));
+                        facts.Print(session.Terminal);
+                    }
+                );
+            }
+        );
 
     private static string FormatTime(DateTimeOffset? time) => time is { } at ? Instants.Text(at) : "never";
 
@@ -41,16 +53,23 @@ internal static class TokenCommands
             options,
             async (parsed, session, cancel) =>
             {
-                var tokens = (await session.Api.ListTokensAsync(cancel)).Where(token => parsed.GetValue(all) || token.Value.State == "valid").ToList();
-                session.PrintAll(tokens, tokens.Select(token => token.Value.Id), shown => Print(session.Terminal, shown));
-            })
-        { all };
+                var tokens = (await session.Api.ListTokensAsync(cancel))
+                    .Where(token => parsed.GetValue(all) || token.Value.State == "valid")
+                    .ToList();
+                session.PrintAll(tokens, tokens.Select(token => token.Value.Id), shown =>
+                    Print(session.Terminal, shown)
+                );
+            }
+        )
+        {
+            all,
+        };
     }
 
     private static Verb Revoke(GlobalOptions options)
     {
         var name = new Argument<string>("token") { Description = "Token name, token ID, or the token itself." };
-var consent = new Confirmation();
+        var consent = new Confirmation();
         return new Verb(
             "revoke",
             "Revokes a token immediately, and closes its sessions and open connections.",
@@ -64,21 +83,31 @@ var consent = new Confirmation();
                 var revoked = answer.Value.Revoked;
                 session.Print(answer.Json, revoked.Select(token => token.Id), () =>
                 {
-                    foreach (var token in revoked) session.Terminal.Out.WriteLine($"revoked {token.Name} ({token.Kind} {token.Id})");
+                    foreach (var token in revoked)
+                        session.Terminal.Out.WriteLine($"revoked {token.Name} ({token.Kind} {token.Id})");
                 });
                 if (string.Join(", ", answer.Value.Unreached) is { Length: > 0 } nodes)
-                    session.Terminal.PrintNote($"Warning: not confirmed by {nodes}. The token may allow read access there for up to 10 more minutes.");
-            })
-        { name, consent.Option };
+                    session.Terminal.PrintNote(
+                        $"Warning: not confirmed by {nodes}. The token may allow read access there for up to 10 more minutes."
+                    );
+            }
+        )
+        {
+            name,
+            consent.Option,
+        };
     }
 
     // Reduce a full token to its ID, so that the secret never appears in a URL.
     private static string ToNameOrId(string given)
     {
-        if (Token.TryParse(given, out var whole, out _)) return whole.Id;
+        if (Token.TryParse(given, out var whole, out _))
+            return whole.Id;
         return given.Length is > 0 and <= 64 && char.IsAsciiLetterOrDigit(given[0])
             ? given
-            : throw Failure.UsageError("Expected a token name, a token ID or a complete token. Run 'dcron token list' to see the tokens.");
+            : throw Failure.UsageError(
+                "Expected a token name, a token ID or a complete token. Run 'dcron token list' to see the tokens."
+            );
     }
 
     private static void Print(Terminal terminal, List<TokenResponse> tokens)
@@ -87,11 +116,21 @@ var consent = new Confirmation();
         foreach (var token in tokens)
         {
             grid.Add(
-                token.Name, token.Id, token.Kind, token.Role, token.Labels.Text(), token.State,
-                FormatTime(token.ExpiresAt), FormatTime(token.LastUsedAt), token.CreatedBy);
+                token.Name,
+                token.Id,
+                token.Kind,
+                token.Role,
+                token.Labels.Text(),
+                token.State,
+                FormatTime(token.ExpiresAt),
+                FormatTime(token.LastUsedAt),
+                token.CreatedBy
+            );
         }
 
-        if (grid.Count == 0) terminal.PrintNote("No tokens found. Create one with 'dcron token create NAME --role viewer'.");
-        else grid.Print(terminal);
+        if (grid.Count == 0)
+            terminal.PrintNote("No tokens found. Create one with 'dcron token create NAME --role viewer'.");
+        else
+            grid.Print(terminal);
     }
 }

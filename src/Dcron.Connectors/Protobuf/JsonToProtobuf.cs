@@ -10,7 +10,10 @@ using FieldType = Google.Protobuf.Reflection.FieldType;
 
 namespace Dcron.Connectors.Protobuf;
 
-/// <summary>Encodes Protobuf JSON using only a descriptor, which Google.Protobuf supports only for generated types. Errors give the path but not the value, because users who can read a failure reason may not be allowed to read the body.</summary>
+/// <summary>
+/// Encodes Protobuf JSON using only a descriptor, which Google.Protobuf supports only for generated types. Errors give
+/// the path but not the value, because users who can read a failure reason may not be allowed to read the body.
+/// </summary>
 internal sealed class JsonToProtobuf(TypeRegistry types)
 {
     /// <exception cref="ConnectorException"/>
@@ -18,12 +21,19 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
     {
         // The library's parser takes a wrapper's unquoted number as a double, which would round a 64-bit integer.
         if (WellKnown.Find(type) is { } known)
-            return WellKnown.IsScalarWrapper(known) ? WriteToArray(output => Write(output, known.Fields[1], json, path)) : EncodeKnown(known, json, path);
-        if (json.ValueKind != JsonValueKind.Object) throw InvalidField(path, "must be an object");
-        return type.FullName == WellKnown.AnyName ? EncodeAny(json, path) : EncodeFields(type, json.EnumerateObject(), path);
+            return WellKnown.IsScalarWrapper(known)
+                ? WriteToArray(output => Write(output, known.Fields[1], json, path))
+                : EncodeKnown(known, json, path);
+        if (json.ValueKind != JsonValueKind.Object)
+            throw InvalidField(path, "must be an object");
+        return type.FullName == WellKnown.AnyName
+            ? EncodeAny(json, path)
+            : EncodeFields(type, json.EnumerateObject(), path);
     }
 
-    /// <summary>Accepts the standard and URL-safe alphabets, with or without padding. Null if the text is invalid.</summary>
+    /// <summary>
+    /// Accepts the standard and URL-safe alphabets, with or without padding. Null if the text is invalid.
+    /// </summary>
     public static byte[]? FromBase64(string text)
     {
         var padded = text.Replace('-', '+').Replace('_', '/').PadRight((text.Length + 3) / 4 * 4, '=');
@@ -44,81 +54,158 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
 
     private byte[] EncodeAny(JsonElement json, string path)
     {
-        if (json.GetPropertyCount() == 0) return [];
-        if (!json.TryGetProperty(WellKnown.TypeMember, out var url) || types.Find(Any.GetTypeName(url.ToString())) is not { } type)
-            throw InvalidField($"{path}.{WellKnown.TypeMember}", "must name a type that the server knows, as type.googleapis.com/package.Message");
-        var bytes = !WellKnown.IsWrapped(type) ? EncodeFields(type, json.EnumerateObject().Where(member => member.Name != WellKnown.TypeMember), path)
+        if (json.GetPropertyCount() == 0)
+            return [];
+        if (
+            !json.TryGetProperty(WellKnown.TypeMember, out var url)
+            || types.Find(Any.GetTypeName(url.ToString())) is not { } type
+        )
+            throw InvalidField(
+                $"{path}.{WellKnown.TypeMember}",
+                "must name a type that the server knows, as type.googleapis.com/package.Message"
+            );
+        var bytes =
+            !WellKnown.IsWrapped(type)
+                ? EncodeFields(type, json.EnumerateObject().Where(member => member.Name != WellKnown.TypeMember), path)
             : json.TryGetProperty("value", out var value) ? Encode(type, value, $"{path}.value")
             : throw InvalidField($"{path}.value", "is missing");
         return new Any { TypeUrl = url.ToString(), Value = ByteString.CopyFrom(bytes) }.ToByteArray();
     }
 
-    private byte[] EncodeFields(MessageDescriptor type, IEnumerable<JsonProperty> members, string path) => WriteToArray(output =>
-    {
-        var fields = type.Fields.InDeclarationOrder();
-var given = new Dictionary<IDescriptor, string>();
-        foreach (var member in members)
+    private byte[] EncodeFields(MessageDescriptor type, IEnumerable<JsonProperty> members, string path) =>
+        WriteToArray(output =>
         {
-            var at = $"{path}.{member.Name}";
-            var field = fields.FirstOrDefault(one => one.JsonName == member.Name || one.Name == member.Name)
-                ?? throw InvalidField(at, $"is no field of {type.FullName}, which has: {string.Join(", ", fields.Select(one => one.JsonName))}");
-            if (member.Value.ValueKind == JsonValueKind.Null && (field.IsRepeated || !AcceptsNull(field))) continue;
-            var place = (IDescriptor?)field.ContainingOneof ?? field;
-            if (!given.TryAdd(place, member.Name)) throw InvalidField(at, $"is given beside {given[place]}; keep one of them");
-            if (field.IsMap) WriteMap(output, field, member.Value, at);
-            else if (field.IsRepeated) WriteList(output, field, member.Value, at);
-            else Write(output, field, member.Value, at);
-        }
-    });
+            var fields = type.Fields.InDeclarationOrder();
+            var given = new Dictionary<IDescriptor, string>();
+            foreach (var member in members)
+            {
+                var at = $"{path}.{member.Name}";
+                var field = fields.FirstOrDefault(one => one.JsonName == member.Name || one.Name == member.Name)
+                    ?? throw InvalidField(
+                        at,
+                        $"is no field of {type.FullName}, which has: {string.Join(", ", fields.Select(one => one.JsonName))}"
+                    );
+                if (member.Value.ValueKind == JsonValueKind.Null && (field.IsRepeated || !AcceptsNull(field)))
+                    continue;
+                var place = (IDescriptor?)field.ContainingOneof ?? field;
+                if (!given.TryAdd(place, member.Name))
+                    throw InvalidField(at, $"is given beside {given[place]}; keep one of them");
+                if (field.IsMap)
+                    WriteMap(output, field, member.Value, at);
+                else if (field.IsRepeated)
+                    WriteList(output, field, member.Value, at);
+                else
+                    Write(output, field, member.Value, at);
+            }
+        });
 
     private void WriteMap(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
-        if (json.ValueKind != JsonValueKind.Object) throw InvalidField(path, "must be an object");
+        if (json.ValueKind != JsonValueKind.Object)
+            throw InvalidField(path, "must be an object");
         foreach (var member in json.EnumerateObject())
         {
             output.WriteTag(field.FieldNumber, WireType.LengthDelimited);
-            output.WriteBytes(ByteString.CopyFrom(WriteToArray(entry =>
-            {
-                Write(entry, field.MessageType.Fields[1], JsonSerializer.SerializeToElement(member.Name), $"each key of {path}");
-                Write(entry, field.MessageType.Fields[2], member.Value, $"{path}.{member.Name}");
-            })));
+            output.WriteBytes(
+                ByteString.CopyFrom(
+                    WriteToArray(entry =>
+                    {
+                        Write(
+                            entry,
+                            field.MessageType.Fields[1],
+                            JsonSerializer.SerializeToElement(member.Name),
+                            $"each key of {path}"
+                        );
+                        Write(entry, field.MessageType.Fields[2], member.Value, $"{path}.{member.Name}");
+                    })
+                )
+            );
         }
     }
 
     // Never packed, because every parser must accept both encodings.
     private void WriteList(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
-        if (json.ValueKind != JsonValueKind.Array) throw InvalidField(path, "must be an array");
-        foreach (var (index, item) in json.EnumerateArray().Index()) Write(output, field, item, $"{path}[{index}]");
+        if (json.ValueKind != JsonValueKind.Array)
+            throw InvalidField(path, "must be an array");
+        foreach (var (index, item) in json.EnumerateArray().Index())
+            Write(output, field, item, $"{path}[{index}]");
     }
 
     private void Write(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
         // Numbers may be quoted.
         var text = json.ToString();
-var isText = json.ValueKind == JsonValueKind.String;
+        var isText = json.ValueKind == JsonValueKind.String;
         output.WriteTag(field.FieldNumber, ProtobufToJson.WireTypeOf(field));
         switch (field.FieldType)
         {
-            case FieldType.Message: output.WriteBytes(ByteString.CopyFrom(Encode(field.MessageType, json, path))); break;
-            case FieldType.String: output.WriteString(isText ? text : throw InvalidField(path, "must be text")); break;
-            case FieldType.Bytes: output.WriteBytes(ByteString.CopyFrom((isText ? FromBase64(text) : null) ?? throw InvalidField(path, "must be base64"))); break;
-            case FieldType.Bool: output.WriteBool(bool.TryParse(text, out var flag) ? flag : throw InvalidField(path, "must be true or false")); break;
-            case FieldType.Enum: output.WriteEnum(json.ValueKind == JsonValueKind.Null && AcceptsNull(field) ? 0 : ParseEnum(field.EnumType, text, path)); break;
-            case FieldType.Double: output.WriteDouble(ParseFloatingPoint<double>(text, path)); break;
-            case FieldType.Float: output.WriteFloat(ParseFloatingPoint<float>(text, path)); break;
-            case FieldType.Int32: output.WriteInt32(ParseInteger<int>(text, path)); break;
-            case FieldType.Int64: output.WriteInt64(ParseInteger<long>(text, path)); break;
-            case FieldType.UInt32: output.WriteUInt32(ParseInteger<uint>(text, path)); break;
-            case FieldType.UInt64: output.WriteUInt64(ParseInteger<ulong>(text, path)); break;
-            case FieldType.SInt32: output.WriteSInt32(ParseInteger<int>(text, path)); break;
-            case FieldType.SInt64: output.WriteSInt64(ParseInteger<long>(text, path)); break;
-            case FieldType.Fixed32: output.WriteFixed32(ParseInteger<uint>(text, path)); break;
-            case FieldType.Fixed64: output.WriteFixed64(ParseInteger<ulong>(text, path)); break;
-            case FieldType.SFixed32: output.WriteSFixed32(ParseInteger<int>(text, path)); break;
-            case FieldType.SFixed64: output.WriteSFixed64(ParseInteger<long>(text, path)); break;
-            case FieldType.Group: WriteGroup(output, field, Encode(field.MessageType, json, path)); break;
-            default: throw InvalidField(path, $"has the type {field.FieldType}, which the node cannot encode");
+            case FieldType.Message:
+                output.WriteBytes(ByteString.CopyFrom(Encode(field.MessageType, json, path)));
+                break;
+            case FieldType.String:
+                output.WriteString(isText ? text : throw InvalidField(path, "must be text"));
+                break;
+            case FieldType.Bytes:
+                output.WriteBytes(
+                    ByteString.CopyFrom(
+                        (isText ? FromBase64(text) : null) ?? throw InvalidField(path, "must be base64")
+                    )
+                );
+                break;
+            case FieldType.Bool:
+                output.WriteBool(
+                    bool.TryParse(text, out var flag) ? flag : throw InvalidField(path, "must be true or false")
+                );
+                break;
+            case FieldType.Enum:
+                output.WriteEnum(
+                    json.ValueKind == JsonValueKind.Null && AcceptsNull(field)
+                        ? 0
+                        : ParseEnum(field.EnumType, text, path)
+                );
+                break;
+            case FieldType.Double:
+                output.WriteDouble(ParseFloatingPoint<double>(text, path));
+                break;
+            case FieldType.Float:
+                output.WriteFloat(ParseFloatingPoint<float>(text, path));
+                break;
+            case FieldType.Int32:
+                output.WriteInt32(ParseInteger<int>(text, path));
+                break;
+            case FieldType.Int64:
+                output.WriteInt64(ParseInteger<long>(text, path));
+                break;
+            case FieldType.UInt32:
+                output.WriteUInt32(ParseInteger<uint>(text, path));
+                break;
+            case FieldType.UInt64:
+                output.WriteUInt64(ParseInteger<ulong>(text, path));
+                break;
+            case FieldType.SInt32:
+                output.WriteSInt32(ParseInteger<int>(text, path));
+                break;
+            case FieldType.SInt64:
+                output.WriteSInt64(ParseInteger<long>(text, path));
+                break;
+            case FieldType.Fixed32:
+                output.WriteFixed32(ParseInteger<uint>(text, path));
+                break;
+            case FieldType.Fixed64:
+                output.WriteFixed64(ParseInteger<ulong>(text, path));
+                break;
+            case FieldType.SFixed32:
+                output.WriteSFixed32(ParseInteger<int>(text, path));
+                break;
+            case FieldType.SFixed64:
+                output.WriteSFixed64(ParseInteger<long>(text, path));
+                break;
+            case FieldType.Group:
+                WriteGroup(output, field, Encode(field.MessageType, json, path));
+                break;
+            default:
+                throw InvalidField(path, $"has the type {field.FieldType}, which the node cannot encode");
         }
     }
 
@@ -126,31 +213,43 @@ var isText = json.ValueKind == JsonValueKind.String;
     private static void WriteGroup(CodedOutputStream output, FieldDescriptor field, byte[] content)
     {
         // The only public way to write bytes without a length.
-        foreach (var one in content) output.WriteRawTag(one);
+        foreach (var one in content)
+            output.WriteRawTag(one);
         output.WriteTag(field.FieldNumber, WireType.EndGroup);
     }
 
     private static bool AcceptsNull(FieldDescriptor field) =>
-        field.FieldType is FieldType.Message or FieldType.Group ? field.MessageType.FullName == Value.Descriptor.FullName : WellKnown.IsNullValue(field);
+        field.FieldType is FieldType.Message or FieldType.Group
+            ? field.MessageType.FullName == Value.Descriptor.FullName
+            : WellKnown.IsNullValue(field);
 
-    private static int ParseEnum(EnumDescriptor type, string text, string path) => type.FindValueByName(text)?.Number
-        ?? (int.TryParse(text, out var number) ? number : throw InvalidField(path, $"must be one of {string.Join(", ", type.Values.Select(one => one.Name))}"));
+    private static int ParseEnum(EnumDescriptor type, string text, string path) =>
+        type.FindValueByName(text)?.Number
+        ?? (
+            int.TryParse(text, out var number)
+                ? number
+                : throw InvalidField(path, $"must be one of {string.Join(", ", type.Values.Select(one => one.Name))}")
+        );
 
     private static T ParseInteger<T>(string text, string path)
         where T : struct, IBinaryInteger<T>, IMinMaxValue<T> =>
-        T.TryParse(text, NumberStyles.Float, null, out var number) ? number : throw InvalidField(path, $"must be a whole number from {T.MinValue} to {T.MaxValue}");
+        T.TryParse(text, NumberStyles.Float, null, out var number)
+            ? number
+            : throw InvalidField(path, $"must be a whole number from {T.MinValue} to {T.MaxValue}");
 
     // An out-of-range value parses as infinity, so infinity is accepted only if spelled out.
     private static T ParseFloatingPoint<T>(string text, string path)
         where T : struct, IFloatingPoint<T>, IMinMaxValue<T> =>
-        T.TryParse(text, NumberStyles.Float, null, out var number) && (T.IsFinite(number) || text is "NaN" or "Infinity" or "-Infinity")
+        T.TryParse(text, NumberStyles.Float, null, out var number)
+        && (T.IsFinite(number) || text is "NaN" or "Infinity" or "-Infinity")
             ? number
             : throw InvalidField(path, $"must be a number from {T.MinValue} to {T.MaxValue}");
 
     private static byte[] WriteToArray(Action<CodedOutputStream> write)
     {
         using var bytes = new MemoryStream();
-        using (var output = new CodedOutputStream(bytes, bufferSize: 64)) write(output);
+        using (var output = new CodedOutputStream(bytes, bufferSize: 64))
+            write(output);
         return bytes.ToArray();
     }
 

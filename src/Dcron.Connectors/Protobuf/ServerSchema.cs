@@ -11,7 +11,8 @@ internal sealed class ServerSchema(RawCalls calls)
 {
     private const int MaxFiles = 1000;
 
-    // Both versions use the same messages. v1alpha is tried first, because proxies and access rules set up for Dkron allow it.
+    // Both versions use the same messages. v1alpha is tried first, because proxies and access rules set up for Dkron
+    // allow it.
     private readonly Queue<string> versions = new(["v1alpha", "v1"]);
     private readonly Dictionary<string, FileDescriptorProto> received = [];
     private readonly HashSet<string> visited = [];
@@ -19,14 +20,23 @@ internal sealed class ServerSchema(RawCalls calls)
     private readonly List<string> missingFiles = [];
 
     /// <param name="anyTypes">The types of the request's Any values, which the service's file need not import.</param>
-    public async Task<(MethodDescriptor Method, TypeRegistry Types)> FindAsync(string service, string method, IEnumerable<string> anyTypes)
+    public async Task<(MethodDescriptor Method, TypeRegistry Types)> FindAsync(
+        string service,
+        string method,
+        IEnumerable<string> anyTypes
+    )
     {
-        foreach (var symbol in anyTypes.Prepend(service).Distinct()) await SendReflectionRequestAsync(new ServerReflectionRequest { FileContainingSymbol = symbol });
-        foreach (var name in received.Keys.ToList()) await AddFileAsync(name);
+        foreach (var symbol in anyTypes.Prepend(service).Distinct())
+            await SendReflectionRequestAsync(new ServerReflectionRequest { FileContainingSymbol = symbol });
+        foreach (var name in received.Keys.ToList())
+            await AddFileAsync(name);
         var files = Build();
         if (files.SelectMany(file => file.Services).FirstOrDefault(one => one.FullName == service) is not { } found)
         {
-            var listed = (await SendReflectionRequestAsync(new ServerReflectionRequest { ListServices = "*" })).ListServicesResponse?.Service ?? [];
+            var listed = (await SendReflectionRequestAsync(new ServerReflectionRequest { ListServices = "*" }))
+                .ListServicesResponse
+                ?.Service
+                ?? [];
             throw NotFound($"the server has no service '{service}'", listed.Select(one => one.Name));
         }
 
@@ -35,9 +45,11 @@ internal sealed class ServerSchema(RawCalls calls)
             : throw NotFound($"{service} has no method '{method}'", found.Methods.Select(one => one.Name));
     }
 
-    private static ConnectorException NotFound(string what, IEnumerable<string> known) => new($"not sent: work.url: {what}; it has {string.Join(", ", known)}");
+    private static ConnectorException NotFound(string what, IEnumerable<string> known) =>
+        new($"not sent: work.url: {what}; it has {string.Join(", ", known)}");
 
-    // No request can set an extension, and those that declare options refer to descriptor.proto, which may be missing too.
+    // No request can set an extension, and those that declare options refer to descriptor.proto, which may be missing
+    // too.
     private static void RemoveExtensions(IEnumerable<DescriptorProto> messages)
     {
         foreach (var message in messages)
@@ -55,23 +67,30 @@ internal sealed class ServerSchema(RawCalls calls)
         }
         catch (DescriptorValidationException fault) when (missingFiles.Count > 0)
         {
-            throw new ConnectorException($"not sent: the server's reflection lacks the imported file '{string.Join("', '", missingFiles)}': {fault.Message}");
+            throw new ConnectorException(
+                $"not sent: the server's reflection lacks the imported file '{string.Join("', '", missingFiles)}': {fault.Message}"
+            );
         }
     }
 
     private async Task AddFileAsync(string name)
     {
-        if (!visited.Add(name)) return;
-        if (visited.Count > MaxFiles) throw new ConnectorException($"not sent: the server describes the service by more than {MaxFiles} files");
-        if (!received.ContainsKey(name)) await SendReflectionRequestAsync(new ServerReflectionRequest { FileByFilename = name });
+        if (!visited.Add(name))
+            return;
+        if (visited.Count > MaxFiles)
+            throw new ConnectorException($"not sent: the server describes the service by more than {MaxFiles} files");
+        if (!received.ContainsKey(name))
+            await SendReflectionRequestAsync(new ServerReflectionRequest { FileByFilename = name });
         if (!received.TryGetValue(name, out var file))
         {
-            // Servers often omit imports that only define options. Use an empty file: building fails if one of its types is needed.
+            // Servers often omit imports that only define options. Use an empty file: building fails if one of its
+            // types is needed.
             missingFiles.Add(name);
             file = new FileDescriptorProto { Name = name };
         }
 
-        foreach (var import in file.Dependency) await AddFileAsync(import);
+        foreach (var import in file.Dependency)
+            await AddFileAsync(import);
         file.Extension.Clear();
         RemoveExtensions(file.MessageType);
         filesInDependencyOrder.Add(file.ToByteString());
@@ -83,16 +102,28 @@ internal sealed class ServerSchema(RawCalls calls)
         {
             var response = new ServerReflectionResponse();
             var status = await calls.CallAsync(
-                $"grpc.reflection.{version}.ServerReflection", "ServerReflectionInfo", [request.ToByteArray()],
-                answer => response = ServerReflectionResponse.Parser.ParseFrom(answer));
-            if (status.StatusCode == StatusCode.Unimplemented) continue;
+                $"grpc.reflection.{version}.ServerReflection",
+                "ServerReflectionInfo",
+                [request.ToByteArray()],
+                answer => response = ServerReflectionResponse.Parser.ParseFrom(answer)
+            );
+            if (status.StatusCode == StatusCode.Unimplemented)
+                continue;
             if (status.StatusCode is not (StatusCode.OK or StatusCode.NotFound))
-                throw new ConnectorException($"not sent: the server's reflection answers {status.StatusCode}: {status.Detail}");
-            foreach (var file in (response.FileDescriptorResponse?.FileDescriptorProto ?? []).Select(FileDescriptorProto.Parser.ParseFrom))
+                throw new ConnectorException(
+                    $"not sent: the server's reflection answers {status.StatusCode}: {status.Detail}"
+                );
+            foreach (
+                var file in (response.FileDescriptorResponse?.FileDescriptorProto ?? []).Select(
+                    FileDescriptorProto.Parser.ParseFrom
+                )
+            )
                 received.TryAdd(file.Name, file);
             return response;
         }
 
-        throw new ConnectorException("not sent: the server offers no reflection, by which the node learns what the method takes; switch it on there");
+        throw new ConnectorException(
+            "not sent: the server offers no reflection, by which the node learns what the method takes; switch it on there"
+        );
     }
 }

@@ -7,29 +7,44 @@ namespace Dcron.Connectors.Protobuf;
 /// <summary>Protobuf's well-known types, which have special JSON forms that the library converts itself.</summary>
 internal static class WellKnown
 {
-    public const string AnyName = "google.protobuf.Any", TypeMember = "@type";
+    public const string AnyName = "google.protobuf.Any",
+        TypeMember = "@type";
 
     public static readonly FileDescriptor[] Files =
-        [Timestamp.Descriptor.File, Duration.Descriptor.File, FieldMask.Descriptor.File, Struct.Descriptor.File, StringValue.Descriptor.File];
+    [
+        Timestamp.Descriptor.File,
+        Duration.Descriptor.File,
+        FieldMask.Descriptor.File,
+        Struct.Descriptor.File,
+        StringValue.Descriptor.File,
+    ];
 
     private static readonly TypeRegistry Types = TypeRegistry.FromFiles(Files);
 
     /// <summary>The library's descriptor for the type, or null if it is not a well-known type.</summary>
     public static MessageDescriptor? Find(MessageDescriptor type) => Types.Find(type.FullName);
 
-    /// <summary>True if an Any holds this type under <c>value</c>, rather than as fields next to <c>@type</c>.</summary>
+    /// <summary>
+    /// True if an Any holds this type under <c>value</c>, rather than as fields next to <c>@type</c>.
+    /// </summary>
     public static bool IsWrapped(MessageDescriptor type) => type.FullName == AnyName || Find(type) is not null;
 
     /// <summary>True for wrappers such as Int64Value, whose JSON is that of their only field.</summary>
     public static bool IsScalarWrapper(MessageDescriptor known) => known.File == StringValue.Descriptor.File;
 
-    public static bool IsNullValue(FieldDescriptor field) => field.FieldType == FieldType.Enum && field.EnumType.FullName == "google.protobuf.NullValue";
+    public static bool IsNullValue(FieldDescriptor field) =>
+        field.FieldType == FieldType.Enum && field.EnumType.FullName == "google.protobuf.NullValue";
 
-    public static IEnumerable<string> FindAnyTypeNames(JsonElement json) => json.ValueKind switch
-    {
-        JsonValueKind.Array => json.EnumerateArray().SelectMany(FindAnyTypeNames),
-        JsonValueKind.Object => json.EnumerateObject().SelectMany(
-            member => member.Name == TypeMember && Any.GetTypeName(member.Value.ToString()) is not "" and var name ? [name] : FindAnyTypeNames(member.Value)),
-        _ => [],
-    };
+    public static IEnumerable<string> FindAnyTypeNames(JsonElement json) =>
+        json.ValueKind switch
+        {
+            JsonValueKind.Array => json.EnumerateArray().SelectMany(FindAnyTypeNames),
+            JsonValueKind.Object => json.EnumerateObject()
+                .SelectMany(member =>
+                    member.Name == TypeMember && Any.GetTypeName(member.Value.ToString()) is not "" and var name
+                        ? [name]
+                        : FindAnyTypeNames(member.Value)
+                ),
+            _ => [],
+        };
 }

@@ -5,7 +5,10 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>The HTTP transport below <see cref="DcronApiClient"/>. Every call ends in a response or in a <see cref="DcronApiException"/>.</summary>
+/// <summary>
+/// The HTTP transport below <see cref="DcronApiClient"/>. Every call ends in a response or in a
+/// <see cref="DcronApiException"/>.
+/// </summary>
 public sealed class ApiConnection : IDisposable
 {
     /// <summary>The number of concurrent requests for bulk work. More would only queue on the server.</summary>
@@ -24,24 +27,37 @@ public sealed class ApiConnection : IDisposable
     /// <param name="endpoints">Addresses of one cluster, in the order in which they are tried.</param>
     /// <param name="timeout">The timeout of each request, except for long-running operations.</param>
     /// <param name="translate">Maps a <see cref="DcronApiException"/> to the exception that is thrown instead.</param>
-    public ApiConnection(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout, Func<DcronApiException, Exception>? translate = null)
+    public ApiConnection(
+        IReadOnlyList<ApiEndpoint> endpoints,
+        TimeSpan timeout,
+        Func<DcronApiException, Exception>? translate = null
+    )
     {
-        if (endpoints.Count == 0) throw new ArgumentException("At least one endpoint is required.", nameof(endpoints));
+        if (endpoints.Count == 0)
+            throw new ArgumentException("At least one endpoint is required.", nameof(endpoints));
         this.endpoints = new EndpointFailover(endpoints, timeout);
-this.timeout = timeout;
-this.translate = translate;
-        http = new HttpClient(this.endpoints) { BaseAddress = EndpointFailover.Placeholder, Timeout = Timeout.InfiniteTimeSpan };
+        this.timeout = timeout;
+        this.translate = translate;
+        http = new HttpClient(this.endpoints)
+        {
+            BaseAddress = EndpointFailover.Placeholder,
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
     }
 
-    /// <summary>A caller's requests with the same key are recorded and undone as one change. If null, each request is a separate change.</summary>
+    /// <summary>
+    /// A caller's requests with the same key are recorded and undone as one change. If null, each request is a separate
+    /// change.
+    /// </summary>
     public string? ChangeKey
     {
         get;
         init
         {
             field = value;
-            if (value is not null) http.DefaultRequestHeaders.Add(ChangeKeyHeader, value);
+            if (value is not null)
+                http.DefaultRequestHeaders.Add(ChangeKeyHeader, value);
         }
     }
 
@@ -53,14 +69,26 @@ this.translate = translate;
     /// <param name="header">Sent unless its value is null.</param>
     /// <param name="untimed">Disables the timeout for this request.</param>
     public async Task<Response<T>> SendAsync<T>(
-        HttpMethod method, string path, HttpContent? body, CancellationToken cancel, (string Name, string? Value) header = default, bool untimed = false)
+        HttpMethod method,
+        string path,
+        HttpContent? body,
+        CancellationToken cancel,
+        (string Name, string? Value) header = default,
+        bool untimed = false
+    )
         where T : class
     {
         using var response = await CallAsync(CreateRequest(method, path, body, header), cancel, untimed: untimed);
         var bytes = await response.Content.ReadAsByteArrayAsync(cancel);
-        if (!response.IsSuccessStatusCode) throw CreateResponseError((int)response.StatusCode, bytes);
-        var json = Parse(bytes) ?? throw UnavailableError("returned a response that is not JSON; it does not seem to be a Dcron node.");
-        return new Response<T>(this, json) { ETag = response.Headers.ETag?.ToString(), IsStale = response.Headers.Contains("X-Dcron-Stale-Seconds") };
+        if (!response.IsSuccessStatusCode)
+            throw CreateResponseError((int)response.StatusCode, bytes);
+        var json = Parse(bytes)
+            ?? throw UnavailableError("returned a response that is not JSON; it does not seem to be a Dcron node.");
+        return new Response<T>(this, json)
+        {
+            ETag = response.Headers.ETag?.ToString(),
+            IsStale = response.Headers.Contains("X-Dcron-Stale-Seconds"),
+        };
     }
 
     /// <summary>Posts to the Dkron API, whose errors are plain text.</summary>
@@ -69,7 +97,9 @@ this.translate = translate;
         using var response = await CallAsync(CreateRequest(HttpMethod.Post, path, RequestBody.FromJson(body)), cancel);
         var status = (int)response.StatusCode;
         return IsUnavailableStatus(status)
-            ? throw UnavailableError($"has no active scheduler, or its reverse proxy cannot reach it ({status}). Try again in a few seconds.")
+            ? throw UnavailableError(
+                $"has no active scheduler, or its reverse proxy cannot reach it ({status}). Try again in a few seconds."
+            )
             : new PlainAnswer(status, await response.Content.ReadAsStringAsync(cancel), [.. GetNotes(response)]);
     }
 
@@ -79,7 +109,9 @@ this.translate = translate;
     internal async Task<Response<HealthResponse>> GetHealthAsync(CancellationToken cancel)
     {
         using var response = await CallAsync(CreateRequest(HttpMethod.Get, "health/ready", null), cancel);
-        return Parse(await response.Content.ReadAsByteArrayAsync(cancel)) is { } health && health.FindMember("checks") is not null
+        return
+            Parse(await response.Content.ReadAsByteArrayAsync(cancel)) is { } health
+            && health.FindMember("checks") is not null
             ? new Response<HealthResponse>(this, health)
             : throw UnavailableError("returned an unexpected response; it does not seem to be a Dcron node.");
     }
@@ -88,24 +120,39 @@ this.translate = translate;
     /// <param name="limit">The maximum number of items, or null for all.</param>
     /// <param name="wanted">A filter. Rejected items do not count towards the limit.</param>
     internal async IAsyncEnumerable<Response<T>> ListAsync<T>(
-        string path, int? limit, [EnumeratorCancellation] CancellationToken cancel, Func<T, bool>? wanted = null)
+        string path,
+        int? limit,
+        [EnumeratorCancellation] CancellationToken cancel,
+        Func<T, bool>? wanted = null
+    )
         where T : class
     {
         var left = limit ?? int.MaxValue;
-var cursor = "";
+        var cursor = "";
         while (left > 0)
         {
-            var query = Query.Build(("limit", $"{Math.Min(left, MaxPageSize)}"), ("cursor", cursor.Length == 0 ? null : cursor));
-            var page = await SendAsync<T>(HttpMethod.Get, path + (path.Contains('?') ? '&' + query[1..] : query), null, cancel);
+            var query = Query.Build(
+                ("limit", $"{Math.Min(left, MaxPageSize)}"),
+                ("cursor", cursor.Length == 0 ? null : cursor)
+            );
+            var page = await SendAsync<T>(
+                HttpMethod.Get,
+                path + (path.Contains('?') ? '&' + query[1..] : query),
+                null,
+                cancel
+            );
             foreach (var item in GetItems(page))
             {
-                if (wanted?.Invoke(item.Value) == false) continue;
+                if (wanted?.Invoke(item.Value) == false)
+                    continue;
                 yield return item;
-                if (--left == 0) yield break;
+                if (--left == 0)
+                    yield break;
             }
 
             var next = page.Json.GetText("next");
-            if (next.Length == 0 || next == cursor) yield break;
+            if (next.Length == 0 || next == cursor)
+                yield break;
             cursor = next;
         }
     }
@@ -116,7 +163,8 @@ var cursor = "";
     {
         List<Response<T>> items = [];
         if (page.Json.FindMember("items") is { ValueKind: JsonValueKind.Array } array)
-            foreach (var item in array.EnumerateArray()) items.Add(new(this, item) { IsStale = page.IsStale });
+            foreach (var item in array.EnumerateArray())
+                items.Add(new(this, item) { IsStale = page.IsStale });
         return items;
     }
 
@@ -124,8 +172,10 @@ var cursor = "";
     internal async Task<HttpResponseMessage> OpenAsync(HttpRequestMessage request, CancellationToken cancel)
     {
         var response = await CallAsync(request, cancel, HttpCompletionOption.ResponseHeadersRead);
-        if (response.IsSuccessStatusCode) return response;
-        using (response) throw CreateResponseError((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancel));
+        if (response.IsSuccessStatusCode)
+            return response;
+        using (response)
+            throw CreateResponseError((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancel));
     }
 
     /// <summary>The lines of a response, as they arrive.</summary>
@@ -133,12 +183,22 @@ var cursor = "";
     /// <param name="body">The body to post, or null for a GET request.</param>
     /// <param name="onNote">Receives the server's warnings before the first line.</param>
     internal async IAsyncEnumerable<string> ReadLinesAsync(
-        string path, string incomplete, [EnumeratorCancellation] CancellationToken cancel, HttpContent? body = null, Action<string>? onNote = null)
+        string path,
+        string incomplete,
+        [EnumeratorCancellation] CancellationToken cancel,
+        HttpContent? body = null,
+        Action<string>? onNote = null
+    )
     {
-        using var response = await OpenAsync(CreateRequest(body is null ? HttpMethod.Get : HttpMethod.Post, path, body), cancel);
-        foreach (var note in GetNotes(response)) onNote?.Invoke(note);
+        using var response = await OpenAsync(
+            CreateRequest(body is null ? HttpMethod.Get : HttpMethod.Post, path, body),
+            cancel
+        );
+        foreach (var note in GetNotes(response))
+            onNote?.Invoke(note);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
-        while (await NextAsync() is { } line) yield return line;
+        while (await NextAsync() is { } line)
+            yield return line;
 
         async Task<string?> NextAsync()
         {
@@ -162,69 +222,113 @@ var cursor = "";
         }
         catch (JsonException e)
         {
-            throw UnavailableError($"returned JSON that does not match the API ({e.Message.TrimEnd('.')}); it does not seem to be a Dcron node.");
+            throw UnavailableError(
+                $"returned JSON that does not match the API ({e.Message.TrimEnd('.')}); it does not seem to be a Dcron node."
+            );
         }
     }
 
-    internal static HttpRequestMessage CreateRequest(HttpMethod method, string path, HttpContent? body, (string Name, string? Value) header = default)
+    internal static HttpRequestMessage CreateRequest(
+        HttpMethod method,
+        string path,
+        HttpContent? body,
+        (string Name, string? Value) header = default
+    )
     {
         var request = new HttpRequestMessage(method, path) { Content = body };
-        if (header is ({ } name, { } value)) request.Headers.TryAddWithoutValidation(name, value);
+        if (header is ({ } name, { } value))
+            request.Headers.TryAddWithoutValidation(name, value);
         return request;
     }
 
     internal Exception UnavailableError(string what) => Translate(new(ApiError.Unavailable, $"{Endpoint} {what}"));
 
-    private static IEnumerable<string> GetNotes(HttpResponseMessage response) => response.Headers.TryGetValues("X-Dcron-Note", out var notes) ? notes : [];
+    private static IEnumerable<string> GetNotes(HttpResponseMessage response) =>
+        response.Headers.TryGetValues("X-Dcron-Note", out var notes) ? notes : [];
 
     private async Task<HttpResponseMessage> CallAsync(
-        HttpRequestMessage request, CancellationToken cancel, HttpCompletionOption until = HttpCompletionOption.ResponseContentRead, bool untimed = false)
+        HttpRequestMessage request,
+        CancellationToken cancel,
+        HttpCompletionOption until = HttpCompletionOption.ResponseContentRead,
+        bool untimed = false
+    )
     {
         using var disposed = request;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        if (!untimed) deadline.CancelAfter(timeout);
+        if (!untimed)
+            deadline.CancelAfter(timeout);
         try
         {
             var response = await http.SendAsync(request, until, deadline.Token);
-            if (!response.IsSuccessStatusCode) await response.Content.LoadIntoBufferAsync(deadline.Token);
+            if (!response.IsSuccessStatusCode)
+                await response.Content.LoadIntoBufferAsync(deadline.Token);
             return response;
         }
-        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError && endpoints.Current.Trust?.Refusal is { } refusal)
+        catch (HttpRequestException e)
+            when (e.HttpRequestError == HttpRequestError.SecureConnectionError
+                && endpoints.Current.Trust?.Refusal is { } refusal
+            )
         {
-            throw UnavailableError($"is not trusted, so the request was not sent: {refusal}.{DescribeOtherEndpoints(e)}");
+            throw UnavailableError(
+                $"is not trusted, so the request was not sent: {refusal}.{DescribeOtherEndpoints(e)}"
+            );
         }
         catch (HttpRequestException e)
         {
-            throw Translate(new(ApiError.ConnectionFailed, $"{Endpoint} cannot be reached: {DescribeConnectionError(e)}.{DescribeOtherEndpoints(e)}"));
+            throw Translate(
+                new(
+                    ApiError.ConnectionFailed,
+                    $"{Endpoint} cannot be reached: {DescribeConnectionError(e)}.{DescribeOtherEndpoints(e)}"
+                )
+            );
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             throw Translate(
-                new(ApiError.Timeout, $"{Endpoint} did not respond within {timeout.TotalSeconds:0.###} s; the request may or may not have been applied."));
+                new(
+                    ApiError.Timeout,
+                    $"{Endpoint} did not respond within {timeout.TotalSeconds:0.###} s; the request may or may not have been applied."
+                )
+            );
         }
     }
 
     // A proxy may return an error of any shape, so it is parsed member by member rather than deserialized.
     private Exception CreateResponseError(int status, byte[] body)
     {
-        if (status < 400) return UnavailableError($"returned a redirect ({status}); it does not seem to be a Dcron node.");
+        if (status < 400)
+            return UnavailableError($"returned a redirect ({status}); it does not seem to be a Dcron node.");
         var problem = Parse(body) ?? default;
-var details = new List<string>();
+        var details = new List<string>();
         if (problem.FindMember("errors") is { ValueKind: JsonValueKind.Object } errors)
         {
             foreach (var field in errors.EnumerateObject())
-                foreach (var message in field.Value.ValueKind == JsonValueKind.Array ? field.Value.EnumerateArray().ToArray() : [field.Value])
-                    details.Add($"{field.Name}: {message}");
+            foreach (
+                var message in field.Value.ValueKind == JsonValueKind.Array
+                    ? field.Value.EnumerateArray().ToArray()
+                    : [field.Value]
+            )
+                details.Add($"{field.Name}: {message}");
         }
 
         var said = problem.GetText(details.Count > 0 ? "title" : "detail");
-        if (said.Length == 0) said = problem.GetText("title");
-        if (said.Length == 0) said = $"{Endpoint} rejected the request without an error message; is it a Dcron node?";
-        var error = IsUnavailableStatus(status) ? ApiError.Unavailable
+        if (said.Length == 0)
+            said = problem.GetText("title");
+        if (said.Length == 0)
+            said = $"{Endpoint} rejected the request without an error message; is it a Dcron node?";
+        var error =
+            IsUnavailableStatus(status) ? ApiError.Unavailable
             : status == 401 && endpoints.Current.Authorization is null ? ApiError.NoCredentials
             : ApiError.Refused;
         var type = problem.FindMember("type")?.ToString();
-        return Translate(new(error, $"{said.TrimEnd('.')} ({status})") { Status = status, ProblemType = type, Details = details });
+        return Translate(
+            new(error, $"{said.TrimEnd('.')} ({status})")
+            {
+                Status = status,
+                ProblemType = type,
+                Details = details,
+            }
+        );
     }
 
     internal Exception Translate(DcronApiException error) => translate?.Invoke(error) ?? error;
@@ -245,21 +349,29 @@ var details = new List<string>();
     }
 
     private string DescribeOtherEndpoints(HttpRequestException e) =>
-        EndpointFailover.FailedBeforeSending(e) && string.Join(", ", endpoints.OtherAddresses) is { Length: > 0 } others ? $" Also tried: {others}." : "";
+        EndpointFailover.FailedBeforeSending(e) && string.Join(", ", endpoints.OtherAddresses) is { Length: > 0 } others
+            ? $" Also tried: {others}."
+            : "";
 
-    private string DescribeConnectionError(HttpRequestException e) => e switch
-    {
-        { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } => "the connection was refused",
-        { HttpRequestError: HttpRequestError.NameResolutionError } => "the host name could not be resolved",
-        { HttpRequestError: HttpRequestError.SecureConnectionError } => "the TLS handshake failed (" + GetInnermostMessage(e) + ")",
-        { HttpRequestError: HttpRequestError.ResponseEnded } when endpoints.Current.Address.Scheme == Uri.UriSchemeHttp =>
-            "it closed the connection without responding (a node set up with init or join requires https:// and a token)",
-        _ => GetInnermostMessage(e),
-    };
+    private string DescribeConnectionError(HttpRequestException e) =>
+        e switch
+        {
+            { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } =>
+                "the connection was refused",
+            { HttpRequestError: HttpRequestError.NameResolutionError } => "the host name could not be resolved",
+            { HttpRequestError: HttpRequestError.SecureConnectionError } => "the TLS handshake failed ("
+                + GetInnermostMessage(e)
+                + ")",
+            { HttpRequestError: HttpRequestError.ResponseEnded }
+                when endpoints.Current.Address.Scheme == Uri.UriSchemeHttp =>
+                "it closed the connection without responding (a node set up with init or join requires https:// and a token)",
+            _ => GetInnermostMessage(e),
+        };
 
     private static string GetInnermostMessage(Exception e)
     {
-        while (e.InnerException is not null) e = e.InnerException;
+        while (e.InnerException is not null)
+            e = e.InnerException;
         return e.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
     }
 }

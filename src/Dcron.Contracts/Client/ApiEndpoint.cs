@@ -12,15 +12,21 @@ namespace Dcron.Contracts.Client;
 public sealed record ApiEndpoint(Uri Address, string? Token = null, IServerTrust? Trust = null)
 {
     /// <summary>The address without the password, for messages.</summary>
-    internal string DisplayAddress => Address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
+    internal string DisplayAddress =>
+        Address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
 
     internal AuthenticationHeaderValue? Authorization
     {
         get
         {
-            if (Token is not null) return new AuthenticationHeaderValue("Bearer", Token);
-            if (Address.UserInfo.Length == 0) return null;
-            return new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(Address.UserInfo))));
+            if (Token is not null)
+                return new AuthenticationHeaderValue("Bearer", Token);
+            if (Address.UserInfo.Length == 0)
+                return null;
+            return new AuthenticationHeaderValue(
+                "Basic",
+                Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(Address.UserInfo)))
+            );
         }
     }
 

@@ -12,8 +12,17 @@ public sealed partial class DcronApiClient
         GetAsync<ChannelResponse>(BuildResourcePath("channels", name), cancel);
 
     /// <summary>Creates or replaces a managed channel. Credentials that the JSON document omits are kept.</summary>
-    public Task<Response<ChannelSavedResponse>> PutChannelAsync(string name, string document, CancellationToken cancel = default) =>
-        connection.SendAsync<ChannelSavedResponse>(HttpMethod.Put, BuildResourcePath("channels", name), RequestBody.FromJson(document), cancel);
+    public Task<Response<ChannelSavedResponse>> PutChannelAsync(
+        string name,
+        string document,
+        CancellationToken cancel = default
+    ) =>
+        connection.SendAsync<ChannelSavedResponse>(
+            HttpMethod.Put,
+            BuildResourcePath("channels", name),
+            RequestBody.FromJson(document),
+            cancel
+        );
 
     public Task<Response<JobDeletedResponse>> DeleteChannelAsync(string name, CancellationToken cancel = default) =>
         DeleteAsync<JobDeletedResponse>(BuildResourcePath("channels", name), cancel);

@@ -24,23 +24,55 @@ public sealed partial class DcronApiClient
     public Task<IReadOnlyList<Response<SilenceResponse>>> ListSilencesAsync(CancellationToken cancel = default) =>
         GetItemsAsync<SilenceResponse>("api/silences", cancel);
 
-    public Task<Response<SilenceResponse>> CreateSilenceAsync(SilenceRequest silence, CancellationToken cancel = default) => PostAsync<SilenceResponse>(
-        "api/silences",
-        RequestBody.FromMembers(
-            ("jobs", silence.Jobs), ("labels", silence.Labels), ("nodes", silence.Nodes), ("kinds", silence.Kinds), ("until", silence.Until),
-            ("reason", silence.Reason), ("by", silence.By)),
-        cancel);
+    public Task<Response<SilenceResponse>> CreateSilenceAsync(
+        SilenceRequest silence,
+        CancellationToken cancel = default
+    ) =>
+        PostAsync<SilenceResponse>(
+            "api/silences",
+            RequestBody.FromMembers(
+                ("jobs", silence.Jobs),
+                ("labels", silence.Labels),
+                ("nodes", silence.Nodes),
+                ("kinds", silence.Kinds),
+                ("until", silence.Until),
+                ("reason", silence.Reason),
+                ("by", silence.By)
+            ),
+            cancel
+        );
 
     public Task<Response<SilenceResponse>> DeleteSilenceAsync(string id, CancellationToken cancel = default) =>
         DeleteAsync<SilenceResponse>(BuildResourcePath("silences", id), cancel);
 
     /// <summary>Acknowledges the firing alerts of either a job or a node, and returns them.</summary>
     public async Task<IReadOnlyList<Response<AlertResponse>>> AcknowledgeAlertsAsync(
-        string? job, string? node, OperationReason? why = null, CancellationToken cancel = default) =>
-        connection.GetItems(await PostWithoutTimeoutAsync<AlertResponse>(
-            "api/alerts/acknowledge", RequestBody.FromMembers(("job", job), ("node", node), ("reason", why?.Reason), ("by", why?.By)), cancel));
+        string? job,
+        string? node,
+        OperationReason? why = null,
+        CancellationToken cancel = default
+    ) =>
+        connection.GetItems(
+            await PostWithoutTimeoutAsync<AlertResponse>(
+                "api/alerts/acknowledge",
+                RequestBody.FromMembers(("job", job), ("node", node), ("reason", why?.Reason), ("by", why?.By)),
+                cancel
+            )
+        );
 
-    /// <summary>Removes the acknowledgement from the firing alerts of either a job or a node, and returns them.</summary>
-    public async Task<IReadOnlyList<Response<AlertResponse>>> UnacknowledgeAlertsAsync(string? job, string? node, CancellationToken cancel = default) =>
-        connection.GetItems(await PostWithoutTimeoutAsync<AlertResponse>("api/alerts/unacknowledge", RequestBody.FromMembers(("job", job), ("node", node)), cancel));
+    /// <summary>
+    /// Removes the acknowledgement from the firing alerts of either a job or a node, and returns them.
+    /// </summary>
+    public async Task<IReadOnlyList<Response<AlertResponse>>> UnacknowledgeAlertsAsync(
+        string? job,
+        string? node,
+        CancellationToken cancel = default
+    ) =>
+        connection.GetItems(
+            await PostWithoutTimeoutAsync<AlertResponse>(
+                "api/alerts/unacknowledge",
+                RequestBody.FromMembers(("job", job), ("node", node)),
+                cancel
+            )
+        );
 }

@@ -2,7 +2,10 @@ using Dcron.HttpHandlers;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>Sends requests to the first endpoint that accepts a connection, and keeps using it. It fails over only if nothing was sent, so no command is executed twice.</summary>
+/// <summary>
+/// Sends requests to the first endpoint that accepts a connection, and keeps using it. It fails over only if nothing
+/// was sent, so no command is executed twice.
+/// </summary>
 internal sealed class EndpointFailover : HttpMessageHandler
 {
     /// <summary>The base address of requests; the endpoint's address replaces it.</summary>
@@ -19,7 +22,10 @@ internal sealed class EndpointFailover : HttpMessageHandler
     public EndpointFailover(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout)
     {
         var count = endpoints.DistinctBy(endpoint => endpoint.Address).Count();
-        var connect = count == 1 ? Timeout.InfiniteTimeSpan : TimeSpan.FromTicks(Math.Min(ConnectTimeout.Ticks, timeout.Ticks / (count + 1)));
+        var connect =
+            count == 1
+                ? Timeout.InfiniteTimeSpan
+                : TimeSpan.FromTicks(Math.Min(ConnectTimeout.Ticks, timeout.Ticks / (count + 1)));
         (this.endpoints, clients) = (endpoints, [.. endpoints.Select(endpoint => CreateInvoker(endpoint, connect))]);
     }
 
@@ -27,20 +33,28 @@ internal sealed class EndpointFailover : HttpMessageHandler
     public ApiEndpoint Current => endpoints[current];
 
     /// <summary>The addresses besides <see cref="Current"/>.</summary>
-    public IEnumerable<string> OtherAddresses => endpoints.Select(endpoint => endpoint.DisplayAddress).Except([Current.DisplayAddress], StringComparer.Ordinal);
+    public IEnumerable<string> OtherAddresses =>
+        endpoints.Select(endpoint => endpoint.DisplayAddress).Except([Current.DisplayAddress], StringComparer.Ordinal);
 
-    public static bool FailedBeforeSending(HttpRequestException e) => e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
-        or HttpRequestError.SecureConnectionError or HttpRequestError.ProxyTunnelError;
+    public static bool FailedBeforeSending(HttpRequestException e) =>
+        e.HttpRequestError
+            is HttpRequestError.ConnectionError
+                or HttpRequestError.NameResolutionError
+                or HttpRequestError.SecureConnectionError
+                or HttpRequestError.ProxyTunnelError;
 
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request,
+        CancellationToken cancellationToken
+    )
     {
         var path = request.RequestUri!.PathAndQuery;
-var first = current;
+        var first = current;
         for (var tried = 1; ; tried++)
         {
             var index = current = (first + tried - 1) % endpoints.Count;
             request.RequestUri = new Uri(endpoints[index].DisplayAddress + path);
-request.Headers.Authorization = endpoints[index].Authorization;
+            request.Headers.Authorization = endpoints[index].Authorization;
             try
             {
                 return await SendToAsync(clients[index], request, cancellationToken);
@@ -54,17 +68,23 @@ request.Headers.Authorization = endpoints[index].Authorization;
 
     protected override void Dispose(bool disposing)
     {
-        if (disposing) Array.ForEach(clients, client => client.Dispose());
+        if (disposing)
+            Array.ForEach(clients, client => client.Dispose());
         base.Dispose(disposing);
     }
 
-    private static async Task<HttpResponseMessage> SendToAsync(HttpMessageInvoker client, HttpRequestMessage request, CancellationToken cancel)
+    private static async Task<HttpResponseMessage> SendToAsync(
+        HttpMessageInvoker client,
+        HttpRequestMessage request,
+        CancellationToken cancel
+    )
     {
         try
         {
             return await client.SendAsync(request, cancel);
         }
-        catch (OperationCanceledException e) when (e.InnerException is TimeoutException && !cancel.IsCancellationRequested)
+        catch (OperationCanceledException e)
+            when (e.InnerException is TimeoutException && !cancel.IsCancellationRequested)
         {
             throw new HttpRequestException(HttpRequestError.ConnectionError, "the connection timed out");
         }
@@ -81,7 +101,8 @@ request.Headers.Authorization = endpoints[index].Authorization;
             ConnectTimeout = timeout,
         };
         if (endpoint.Trust is { } trust)
-            handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, chain, errors) => trust.Accepts(shown, chain, errors);
+            handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
+                trust.Accepts(shown, chain, errors);
         return new HttpMessageInvoker(new ConnectionResetHandler(handler));
     }
 }

@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>The fields of a job's document that say when and where it runs. A field that the document omits is empty.</summary>
+/// <summary>
+/// The fields of a job's document that say when and where it runs. A field that the document omits is empty.
+/// </summary>
 /// <param name="document">A job document, or the <see cref="Response{T}.Json"/> of a job.</param>
 public sealed class JobOutline(JsonElement document)
 {
@@ -17,17 +19,31 @@ public sealed class JobOutline(JsonElement document)
     public string WorkKind => document.FindMember("work")?.GetText("kind") ?? "";
 
     /// <summary>Null if the job has a schedule instead of dependencies.</summary>
-    public JobDependencies? After => document.FindMember("after") is { } after
-        ? new(after.FindMember("jobs")?.EnumerateArray().Select(job => job.ToString()).ToList() ?? [], after.GetText("on"), after.GetText("join"))
-        : null;
+    public JobDependencies? After =>
+        document.FindMember("after") is { } after
+            ? new(
+                after.FindMember("jobs")?.EnumerateArray().Select(job => job.ToString()).ToList() ?? [],
+                after.GetText("on"),
+                after.GetText("join")
+            )
+            : null;
 
     /// <summary>Null unless a watched crontab defines the job.</summary>
-    public JobCrontab? Crontab => document.FindMember("crontab") is { } crontab
-        ? new($"{crontab.GetText("file")}:{crontab.GetText("line")}", crontab.FindMember("nodes")?.EnumerateArray().Select(node => node.ToString()).ToList() ?? [])
-        : null;
+    public JobCrontab? Crontab =>
+        document.FindMember("crontab") is { } crontab
+            ? new(
+                $"{crontab.GetText("file")}:{crontab.GetText("line")}",
+                crontab.FindMember("nodes")?.EnumerateArray().Select(node => node.ToString()).ToList() ?? []
+            )
+            : null;
 
     public IReadOnlyDictionary<string, string> TargetTags =>
-        document.FindMember("target")?.FindMember("tags")?.EnumerateObject().ToDictionary(tag => tag.Name, tag => tag.Value.ToString()) ?? [];
+        document
+            .FindMember("target")
+            ?.FindMember("tags")
+            ?.EnumerateObject()
+            .ToDictionary(tag => tag.Name, tag => tag.Value.ToString())
+        ?? [];
 }
 
 /// <summary>The <c>after</c> field of a job's document.</summary>

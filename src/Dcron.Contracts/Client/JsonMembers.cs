@@ -7,7 +7,11 @@ internal static class JsonMembers
 {
     /// <summary>Returns the member, or null if it is absent or JSON null.</summary>
     public static JsonElement? FindMember(this JsonElement element, string name) =>
-        element.ValueKind == JsonValueKind.Object && element.TryGetProperty(name, out var member) && member.ValueKind != JsonValueKind.Null ? member : null;
+        element.ValueKind == JsonValueKind.Object
+        && element.TryGetProperty(name, out var member)
+        && member.ValueKind != JsonValueKind.Null
+            ? member
+            : null;
 
     /// <summary>Returns a member of any type as text, or an empty string if it is absent or JSON null.</summary>
     public static string GetText(this JsonElement element, string name) => element.FindMember(name)?.ToString() ?? "";

@@ -8,7 +8,8 @@ internal static class Query
     {
         var given = new List<string>();
         foreach (var (name, value) in parameters)
-            if (value is not null) given.Add($"{name}={Uri.EscapeDataString(value)}");
+            if (value is not null)
+                given.Add($"{name}={Uri.EscapeDataString(value)}");
         return given.Count == 0 ? "" : "?" + string.Join('&', given);
     }
 

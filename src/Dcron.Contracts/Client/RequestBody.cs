@@ -5,19 +5,32 @@ using System.Text.Json;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>Writes small request bodies directly, to avoid the serializer's startup cost in a short-lived process.</summary>
+/// <summary>
+/// Writes small request bodies directly, to avoid the serializer's startup cost in a short-lived process.
+/// </summary>
 internal static class RequestBody
 {
-    /// <summary>A JSON object of the members that are neither null nor empty collections. Null if there are none.</summary>
+    /// <summary>
+    /// A JSON object of the members that are neither null nor empty collections. Null if there are none.
+    /// </summary>
     public static StringContent? FromMembers(params (string Name, object? Value)[] members)
     {
-        var given = Array.FindAll(members, member => member.Value is not (null or System.Collections.ICollection { Count: 0 }));
-        if (given.Length == 0) return null;
+        var given = Array.FindAll(members, member =>
+            member.Value is not (null or System.Collections.ICollection { Count: 0 })
+        );
+        if (given.Length == 0)
+            return null;
         var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
+        using (
+            var json = new Utf8JsonWriter(
+                buffer,
+                new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }
+            )
+        )
         {
             json.WriteStartObject();
-            foreach (var (name, value) in given) Write(json, name, value);
+            foreach (var (name, value) in given)
+                Write(json, name, value);
             json.WriteEndObject();
         }
 
@@ -38,12 +51,14 @@ internal static class RequestBody
                 break;
             case IEnumerable<string> items:
                 json.WriteStartArray(name);
-                foreach (var item in items) json.WriteStringValue(item);
+                foreach (var item in items)
+                    json.WriteStringValue(item);
                 json.WriteEndArray();
                 break;
             case IEnumerable<KeyValuePair<string, string>> pairs:
                 json.WriteStartObject(name);
-                foreach (var pair in pairs) json.WriteString(pair.Key, pair.Value);
+                foreach (var pair in pairs)
+                    json.WriteString(pair.Key, pair.Value);
                 json.WriteEndObject();
                 break;
             default:

@@ -1,6 +1,7 @@
 namespace Dcron.Contracts.Client;
 
-// Times are RFC 3339 text, such as 2026-11-24T03:00:00Z. The server validates every value and reports all problems at once.
+// Times are RFC 3339 text, such as 2026-11-24T03:00:00Z. The server validates every value and reports all problems at
+// once.
 
 /// <summary>Why an operation is requested, and by whom.</summary>
 public sealed record OperationReason(string? Reason = null, string? By = null);
@@ -30,25 +31,63 @@ public sealed record RunRequest
     public string? IdempotencyKey { get; init; }
 }
 
-/// <summary>Selects jobs. <paramref name="Label"/> is <c>name=value</c>; <paramref name="Outcome"/> is that of the last execution.</summary>
+/// <summary>
+/// Selects jobs. <paramref name="Label"/> is <c>name=value</c>; <paramref name="Outcome"/> is that of the last
+/// execution.
+/// </summary>
 public sealed record JobFilter(
-    string? Search = null, string? Label = null, string? State = null, string? Outcome = null, string? Node = null, string? Sort = null)
+    string? Search = null,
+    string? Label = null,
+    string? State = null,
+    string? Outcome = null,
+    string? Node = null,
+    string? Sort = null
+)
 {
-    /// <summary>Only enabled jobs that cannot run, or whose node does not report their runs. Releases before 0.3.0 reject this filter.</summary>
+    /// <summary>
+    /// Only enabled jobs that cannot run, or whose node does not report their runs. Releases before 0.3.0 reject this
+    /// filter.
+    /// </summary>
     public bool Blocked { get; init; }
 }
 
-/// <summary>Selects executions. <paramref name="State"/> is <c>open</c> or <c>ended</c>; the times bound the due time.</summary>
+/// <summary>
+/// Selects executions. <paramref name="State"/> is <c>open</c> or <c>ended</c>; the times bound the due time.
+/// </summary>
 public sealed record ExecutionFilter(
-    string? Job = null, string? Node = null, string? State = null, string? Trigger = null, string? From = null, string? To = null,
-    IReadOnlyList<string>? Outcomes = null);
+    string? Job = null,
+    string? Node = null,
+    string? State = null,
+    string? Trigger = null,
+    string? From = null,
+    string? To = null,
+    IReadOnlyList<string>? Outcomes = null
+);
 
 /// <summary>Selects nodes. Each of <paramref name="Tags"/> is <c>name=value</c>.</summary>
-public sealed record NodeFilter(string? Search = null, string? Role = null, string? Status = null, IReadOnlyList<string>? Tags = null);
+public sealed record NodeFilter(
+    string? Search = null,
+    string? Role = null,
+    string? Status = null,
+    IReadOnlyList<string>? Tags = null
+);
 
 /// <summary>Selects audit entries. <paramref name="Thing"/> is a resource, such as <c>job/backup</c>.</summary>
 public sealed record AuditFilter(
-    string? Who = null, string? Action = null, string? Outcome = null, string? From = null, string? To = null, string? Thing = null);
+    string? Who = null,
+    string? Action = null,
+    string? Outcome = null,
+    string? From = null,
+    string? To = null,
+    string? Thing = null
+);
 
-/// <summary>Selects the period and jobs of a run report. <paramref name="When"/> is a period, such as <c>since friday</c>.</summary>
-public sealed record NightFilter(string? When = null, string? Timezone = null, string? Label = null, string? Owner = null);
+/// <summary>
+/// Selects the period and jobs of a run report. <paramref name="When"/> is a period, such as <c>since friday</c>.
+/// </summary>
+public sealed record NightFilter(
+    string? When = null,
+    string? Timezone = null,
+    string? Label = null,
+    string? Owner = null
+);

@@ -9,11 +9,11 @@ public sealed class Response<T>
     private readonly ApiConnection connection;
     private T? value;
 
-    internal Response(ApiConnection connection, JsonElement json) 
-{
-this.connection = connection;
-Json = json;
-}
+    internal Response(ApiConnection connection, JsonElement json)
+    {
+        this.connection = connection;
+        Json = json;
+    }
 
     /// <summary>The members known to this release, deserialized on first use.</summary>
     /// <exception cref="DcronApiException">The response does not match the contract.</exception>

@@ -24,21 +24,39 @@ public sealed class DkronServer
     /// <summary>The URL that is requested. It has no credentials, so it is safe to show.</summary>
     public Uri JobsUrl { get; }
 
-    /// <summary>Parses an address such as <c>https://name:password@old:8080/v1</c>. Null if it is not an HTTP URL.</summary>
+    /// <summary>
+    /// Parses an address such as <c>https://name:password@old:8080/v1</c>. Null if it is not an HTTP URL.
+    /// </summary>
     public static DkronServer? At(string address) =>
-        Uri.TryCreate(address.Trim(), UriKind.Absolute, out var uri) && uri is { Scheme: "http" or "https", Host.Length: > 0 } ? new DkronServer(uri) : null;
+        Uri.TryCreate(address.Trim(), UriKind.Absolute, out var uri)
+        && uri is { Scheme: "http" or "https", Host.Length: > 0 }
+            ? new DkronServer(uri)
+            : null;
 
     /// <summary>Reads all jobs as the server sends them.</summary>
-    /// <exception cref="HttpRequestException">The server is unreachable, returns an error or is not Dkron. The message is human-readable.</exception>
+    /// <exception cref="HttpRequestException">The server is unreachable, returns an error or is not Dkron. The message
+    /// is human-readable.</exception>
     public async Task<IReadOnlyList<JsonElement>> ReadJobsAsync(TimeSpan timeout, CancellationToken cancel)
     {
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = !JobsUrl.IsLoopback };
-        using var http = new HttpClient(new ConnectionResetHandler(handler)) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxBytes };
+        var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            UseProxy = !JobsUrl.IsLoopback,
+        };
+        using var http = new HttpClient(new ConnectionResetHandler(handler))
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+            MaxResponseContentBufferSize = MaxBytes,
+        };
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(timeout);
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
-        var basic = Encoding.UTF8.GetBytes(credentials.Contains(':', StringComparison.Ordinal) ? credentials : credentials + ":");
-        if (credentials.Length > 0) http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(basic));
+        var basic = Encoding.UTF8.GetBytes(
+            credentials.Contains(':', StringComparison.Ordinal) ? credentials : credentials + ":"
+        );
+        if (credentials.Length > 0)
+            http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(basic));
         try
         {
             var jobs = JsonElement.Parse(await http.GetByteArrayAsync(JobsUrl, deadline.Token));
@@ -50,7 +68,12 @@ public sealed class DkronServer
         }
         catch (HttpRequestException e)
         {
-            throw ReadError(e.StatusCode is { } status ? $"the server returned status {(int)status}" : e.GetBaseException().Message.TrimEnd('.'), e.StatusCode);
+            throw ReadError(
+                e.StatusCode is { } status
+                    ? $"the server returned status {(int)status}"
+                    : e.GetBaseException().Message.TrimEnd('.'),
+                e.StatusCode
+            );
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
@@ -58,5 +81,6 @@ public sealed class DkronServer
         }
     }
 
-    private HttpRequestException ReadError(string why, HttpStatusCode? status = null) => new($"Cannot read jobs from {JobsUrl}: {why}.", null, status);
+    private HttpRequestException ReadError(string why, HttpStatusCode? status = null) =>
+        new($"Cannot read jobs from {JobsUrl}: {why}.", null, status);
 }

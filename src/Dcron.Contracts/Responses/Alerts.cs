@@ -7,7 +7,8 @@ namespace Dcron.Contracts.Responses;
 public sealed record AlertResponse(
     [OmitEmpty] string Id,
     [Schema("AlertKind")] string Kind,
-    [Schema("AlertKind", OfItems = true), Description("For `recovered`: the kinds of alert that were resolved.")] IReadOnlyList<string> Was,
+    [Schema("AlertKind", OfItems = true), Description("For `recovered`: the kinds of alert that were resolved.")]
+        IReadOnlyList<string> Was,
     DateTimeOffset At,
     string Title,
     string Cause,
@@ -18,7 +19,8 @@ public sealed record AlertResponse(
     [Description("The 20 nearest dependent jobs.")] IReadOnlyList<string> Downstream,
     IReadOnlyDictionary<string, string> Labels,
     AlertOwner Owner,
-    [OmitEmpty] IReadOnlyList<DeliveryResponse>? Deliveries)
+    [OmitEmpty] IReadOnlyList<DeliveryResponse>? Deliveries
+)
 {
     [OmitEmpty, Description("The start of the job's description, or else its crontab line.")]
     public string? Description { get; init; }
@@ -47,7 +49,8 @@ public sealed record SilenceResponse(
     DateTimeOffset CreatedAt,
     DateTimeOffset Until,
     string By,
-    string Reason);
+    string Reason
+);
 
 public sealed record AlertOwner(string Name, string Email);
 
@@ -61,14 +64,17 @@ public sealed record DeliveryResponse(
     int Tries,
     [Description("The receiver's last response, and what the delivery is waiting for.")] string Detail,
     DateTimeOffset CreatedAt,
-    DateTimeOffset ChangedAt);
+    DateTimeOffset ChangedAt
+);
 
 public sealed record AlertStatusResponse(
     IReadOnlyList<AlertChannelItem> Channels,
     [Description("The latest 100 firing alerts, without id, output or downstream.")] IReadOnlyList<AlertResponse> Open,
-    int OpenCount);
+    int OpenCount
+);
 
 public sealed record AlertChannelItem(
     string Name,
     [AllowedValues("webhook", "slack", "teams", "email", "http", "letter")] string Type,
-    [Description("A description of the channel's filters; empty for a caller restricted to labels.")] string Gets);
+    [Description("A description of the channel's filters; empty for a caller restricted to labels.")] string Gets
+);

@@ -33,18 +33,30 @@ public static class ApiJson
     {
         foreach (var member in type.Properties)
         {
-            if (member.FindAttribute<OmitEmptyAttribute>() is not { } omit) continue;
-            if (type.Properties.FirstOrDefault(other => other.Name.Equals(omit.With, StringComparison.OrdinalIgnoreCase)) is { } decisive)
+            if (member.FindAttribute<OmitEmptyAttribute>() is not { } omit)
+                continue;
+            if (
+                type.Properties.FirstOrDefault(other =>
+                    other.Name.Equals(omit.With, StringComparison.OrdinalIgnoreCase)
+                ) is
+                { } decisive
+            )
                 member.ShouldSerialize = (response, _) => decisive.Get!(response) is not null;
-            else if (member.IsGetNullable) member.ShouldSerialize = (_, value) => value is not null;
-            else member.ShouldSerialize = (_, value) => value is not (null or false or "" or ICollection { Count: 0 });
+            else if (member.IsGetNullable)
+                member.ShouldSerialize = (_, value) => value is not null;
+            else
+                member.ShouldSerialize = (_, value) => value is not (null or false or "" or ICollection { Count: 0 });
         }
     }
 
     /// <summary>Writes UTC, with milliseconds only if they are non-zero.</summary>
     private sealed class TimeConverter : JsonConverter<DateTimeOffset>
     {
-        public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetDateTimeOffset();
+        public override DateTimeOffset Read(
+            ref Utf8JsonReader reader,
+            Type typeToConvert,
+            JsonSerializerOptions options
+        ) => reader.GetDateTimeOffset();
 
         public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options)
         {

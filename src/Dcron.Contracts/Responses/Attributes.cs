@@ -5,15 +5,21 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Dcron.Contracts.Responses;
 
-/// <summary>Marks an optional member. A nullable member is omitted when null, and any other when false or empty.</summary>
+/// <summary>
+/// Marks an optional member. A nullable member is omitted when null, and any other when false or empty.
+/// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 internal sealed class OmitEmptyAttribute : Attribute
 {
-    /// <summary>The name of another member. This member is written, even as null, whenever that one is not null.</summary>
+    /// <summary>
+    /// The name of another member. This member is written, even as null, whenever that one is not null.
+    /// </summary>
     public string? With { get; set; }
 }
 
-/// <summary>Refers to a named OpenAPI schema. On a member, it replaces the generated schema. On a record, it is the base schema.</summary>
+/// <summary>
+/// Refers to a named OpenAPI schema. On a member, it replaces the generated schema. On a record, it is the base schema.
+/// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property | AttributeTargets.Class, Inherited = false)]
 internal sealed class SchemaAttribute(string? name = null) : Attribute
 {
@@ -28,8 +34,15 @@ internal sealed class SchemaAttribute(string? name = null) : Attribute
 
 internal static class MemberAttributes
 {
-    /// <summary>Also checks the constructor parameter, which holds the attributes of a positional record's member.</summary>
-    public static T? FindAttribute<T>(this JsonPropertyInfo member) where T : Attribute =>
-        (T?)(member.AssociatedParameter?.AttributeProvider?.GetCustomAttributes(typeof(T), inherit: false).FirstOrDefault()
-            ?? member.AttributeProvider?.GetCustomAttributes(typeof(T), inherit: false).FirstOrDefault());
+    /// <summary>
+    /// Also checks the constructor parameter, which holds the attributes of a positional record's member.
+    /// </summary>
+    public static T? FindAttribute<T>(this JsonPropertyInfo member)
+        where T : Attribute =>
+        (T?)(
+            member
+                .AssociatedParameter?.AttributeProvider?.GetCustomAttributes(typeof(T), inherit: false)
+                .FirstOrDefault()
+            ?? member.AttributeProvider?.GetCustomAttributes(typeof(T), inherit: false).FirstOrDefault()
+        );
 }

@@ -12,9 +12,15 @@ public sealed record NightResponse(
     [Description("False if some jobs are not counted; `notes` lists them.")] bool Complete,
     NightCountsResponse Counts,
     [Description("Notes on anything omitted from the counts or groups.")] IReadOnlyList<string> Notes,
-    [Description("At most 50 groups. Those that need attention come first.")] IReadOnlyList<NightGroupResponse> Groups)
+    [Description("At most 50 groups. Those that need attention come first.")] IReadOnlyList<NightGroupResponse> Groups
+)
 {
-    [OmitEmpty, Description("Alerts that `groups` does not show: SLA alerts from the window, and earlier alerts that are still firing. At most 50.")]
+    [
+        OmitEmpty,
+        Description(
+            "Alerts that `groups` does not show: SLA alerts from the window, and earlier alerts that are still firing. At most 50."
+        )
+    ]
     public IReadOnlyList<NightAlertResponse> Alerts { get; init; } = [];
 }
 
@@ -23,7 +29,8 @@ public sealed record NightAlertResponse(
     [Description("As in an alert, such as `overdue`.")] string Kind,
     IReadOnlyList<string> Jobs,
     string Cause,
-    [Description("False if the alerts have resolved.")] bool Firing);
+    [Description("False if the alerts have resolved.")] bool Firing
+);
 
 [Description("Due times by outcome. `due` is the sum of the other counts.")]
 public sealed record NightCountsResponse(
@@ -33,7 +40,8 @@ public sealed record NightCountsResponse(
     [Description("Should have run, but did not start.")] long NeverRan,
     [Description("Running or waiting.")] long Open,
     [Description("Skipped by a pause or a calendar, or because there was nothing to do.")] long LeftOut,
-    [Description("Not in the history, or trimmed from it.")] long Unknown)
+    [Description("Not in the history, or trimmed from it.")] long Unknown
+)
 {
     [Description("Marked as succeeded without running. Not included in `ran`.")]
     public long Marked { get; init; }
@@ -41,7 +49,11 @@ public sealed record NightCountsResponse(
 
 [Description("All due times affected by one root cause.")]
 public sealed record NightGroupResponse(
-    [AllowedValues("ran", "failed", "neverRan", "open", "leftOut", "marked", "unknown"), Description("`ran`: a rerun succeeded.")] string Fate,
+    [
+        AllowedValues("ran", "failed", "neverRan", "open", "leftOut", "marked", "unknown"),
+        Description("`ran`: a rerun succeeded.")
+    ]
+        string Fate,
     bool NeedsLook,
     string Summary,
     [Description("A line of output, or the recorded reason.")] string Cause,
@@ -53,31 +65,40 @@ public sealed record NightGroupResponse(
     [Description("The first job's due time, which `chain` and `comparison` refer to.")] DateTimeOffset Due,
     string? ExecutionId,
     [Description("The `dueTimes` for `rerunDueTimes`.")] IReadOnlyList<string> Rerun,
-    [Description("The dependency chain in run order; empty if the job has no upstream or dependent jobs.")] IReadOnlyList<ChainStepResponse> Chain,
-    [OmitEmpty] RunComparisonResponse? Comparison);
+    [Description("The dependency chain in run order; empty if the job has no upstream or dependent jobs.")]
+        IReadOnlyList<ChainStepResponse> Chain,
+    [OmitEmpty] RunComparisonResponse? Comparison
+);
 
 [Description("One job in a dependency chain, for one due time.")]
 public sealed record ChainStepResponse(
     string Job,
     [Description("Steps at the same depth do not wait for each other.")] int Depth,
     [Description("Such as `ran`, `failed`, `never ran` or `not reached`.")] string State,
-    string? ExecutionId);
+    string? ExecutionId
+);
 
 [Description("How a failed run differs from the last successful one.")]
 public sealed record RunComparisonResponse(
     [Description("The last successful execution; null if none is recorded.")] string? LastGood,
-    [Description("Differences in node, duration, arguments and revision.")] IReadOnlyList<RunDifferenceResponse> Differences,
+    [Description("Differences in node, duration, arguments and revision.")]
+        IReadOnlyList<RunDifferenceResponse> Differences,
     [Description("Changed job fields, if both revisions are still kept.")] IReadOnlyList<RunDifferenceResponse> Edits,
     [Description("Who made the edits, according to the audit log.")] IReadOnlyList<string> Authors,
     DateTimeOffset? EditedAt,
-    [Description("The first new lines of output, or the last lines if there is no successful run.")] IReadOnlyList<string> Lines);
+    [Description("The first new lines of output, or the last lines if there is no successful run.")]
+        IReadOnlyList<string> Lines
+);
 
 [Description("One value that differs between the successful run and the failed one.")]
 public sealed record RunDifferenceResponse(string What, string Before, string After);
 
 [Description("The result for one due time.")]
 public sealed record RerunResponse(
-    string DueTime, [Description("Null if rejected.")] string? ExecutionId, [Description("Why it was rejected; null if accepted.")] string? Refusal)
+    string DueTime,
+    [Description("Null if rejected.")] string? ExecutionId,
+    [Description("Why it was rejected; null if accepted.")] string? Refusal
+)
 {
     [OmitEmpty, Description("True if it waits for an earlier due time. The execution exists once it starts.")]
     public bool Queued { get; init; }

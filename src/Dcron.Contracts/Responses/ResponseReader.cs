@@ -7,21 +7,28 @@ using System.Text.Json;
 
 namespace Dcron.Contracts.Responses;
 
-/// <summary>Reads a response of any release. Unknown members are ignored, and a missing one that is not nullable is empty, zero or false.</summary>
+/// <summary>
+/// Reads a response of any release. Unknown members are ignored, and a missing one that is not nullable is empty, zero
+/// or false.
+/// </summary>
 /// <remarks>
-/// It does not use <see cref="JsonSerializer"/>, whose code for value types ReadyToRun cannot precompile: compiling it at start-up made
-/// <c>dcron job list</c> 40 % slower. It sets fields, because calling constructors by reflection also generates code.
+/// It does not use <see cref="JsonSerializer"/>, whose code for value types ReadyToRun cannot precompile: compiling it
+/// at start-up made <c>dcron job list</c> 40 % slower. It sets fields, because calling constructors by reflection also
+/// generates code.
 /// </remarks>
 public static class ResponseReader
 {
     private static readonly ConcurrentDictionary<Type, Member[]> Members = new();
 
-    /// <exception cref="JsonException">The JSON is not an object, or a value does not match its member's type.</exception>
+    /// <exception cref="JsonException">The JSON is not an object, or a value does not match its member's
+    /// type.</exception>
     public static T Read<T>(JsonElement json)
     {
         try
         {
-            return json.ValueKind == JsonValueKind.Object ? (T)Read(json, typeof(T)) : throw new JsonException("The response is not an object.");
+            return json.ValueKind == JsonValueKind.Object
+                ? (T)Read(json, typeof(T))
+                : throw new JsonException("The response is not an object.");
         }
         catch (Exception e) when (e is InvalidOperationException or FormatException)
         {
@@ -33,64 +40,87 @@ public static class ResponseReader
 
     private static object Read(JsonElement json, Type type)
     {
-        if (type == typeof(string)) return IsMissing(json) ? "" : json.GetString()!;
-        if (type.IsValueType) return ReadValue(json, Nullable.GetUnderlyingType(type) ?? type);
-        if (!type.IsInterface) return ReadRecord(json, type);
+        if (type == typeof(string))
+            return IsMissing(json) ? "" : json.GetString()!;
+        if (type.IsValueType)
+            return ReadValue(json, Nullable.GetUnderlyingType(type) ?? type);
+        if (!type.IsInterface)
+            return ReadRecord(json, type);
         var types = type.GetGenericArguments();
         if (types is [var itemType])
         {
             var items = Array.CreateInstance(itemType, IsMissing(json) ? 0 : json.GetArrayLength());
-var index = 0;
-            if (items.Length == 0) return items;
-            foreach (var item in json.EnumerateArray()) items.SetValue(Read(item, itemType), index++);
+            var index = 0;
+            if (items.Length == 0)
+                return items;
+            foreach (var item in json.EnumerateArray())
+                items.SetValue(Read(item, itemType), index++);
             return items;
         }
 
         var pairs = (IDictionary)Activator.CreateInstance(typeof(Dictionary<,>).MakeGenericType(types))!;
-        if (IsMissing(json)) return pairs;
-        foreach (var pair in json.EnumerateObject()) pairs[pair.Name] = Read(pair.Value, types[1]);
+        if (IsMissing(json))
+            return pairs;
+        foreach (var pair in json.EnumerateObject())
+            pairs[pair.Name] = Read(pair.Value, types[1]);
         return pairs;
     }
 
     private static object ReadValue(JsonElement json, Type type)
     {
-        if (type == typeof(int)) return json.GetInt32();
-        if (type == typeof(long)) return json.GetInt64();
-        if (type == typeof(bool)) return json.GetBoolean();
-        if (type == typeof(DateTimeOffset)) return json.GetDateTimeOffset();
-        if (type == typeof(DateTime)) return json.GetDateTime();
-        if (type == typeof(DateOnly)) return DateOnly.ParseExact(json.ToString(), "O", CultureInfo.InvariantCulture);
-        if (type == typeof(JsonElement)) return json;
+        if (type == typeof(int))
+            return json.GetInt32();
+        if (type == typeof(long))
+            return json.GetInt64();
+        if (type == typeof(bool))
+            return json.GetBoolean();
+        if (type == typeof(DateTimeOffset))
+            return json.GetDateTimeOffset();
+        if (type == typeof(DateTime))
+            return json.GetDateTime();
+        if (type == typeof(DateOnly))
+            return DateOnly.ParseExact(json.ToString(), "O", CultureInfo.InvariantCulture);
+        if (type == typeof(JsonElement))
+            return json;
         throw new NotSupportedException($"A response field cannot be of type {type}. Add support for that type here.");
     }
 
     private static object ReadRecord(JsonElement json, Type type)
     {
         var record = RuntimeHelpers.GetUninitializedObject(type);
-var members = Members.GetOrAdd(type, DiscoverMembers);
+        var members = Members.GetOrAdd(type, DiscoverMembers);
         foreach (var (name, field, hasDefault) in members)
         {
             var value = !IsMissing(json) && json.TryGetProperty(name, out var found) ? found : default;
-            if (!IsMissing(value) || !hasDefault) field.SetValue(record, Read(value, field.FieldType));
+            if (!IsMissing(value) || !hasDefault)
+                field.SetValue(record, Read(value, field.FieldType));
         }
 
-        if (record is not DocumentResponse response) return record;
+        if (record is not DocumentResponse response)
+            return record;
         response.Document = [];
-        if (IsMissing(json)) return record;
+        if (IsMissing(json))
+            return record;
         foreach (var pair in json.EnumerateObject())
-            if (!Array.Exists(members, member => pair.NameEquals(member.Name))) response.Document[pair.Name] = pair.Value;
+            if (!Array.Exists(members, member => pair.NameEquals(member.Name)))
+                response.Document[pair.Name] = pair.Value;
         return record;
     }
 
     private static Member[] DiscoverMembers(Type type)
     {
         var members = new List<Member>();
-var nullability = new NullabilityInfoContext();
+        var nullability = new NullabilityInfoContext();
         foreach (var property in type.GetProperties())
         {
-            var field = property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic);
-            if (field is null || field.DeclaringType == typeof(DocumentResponse)) continue;
-            var hasDefault = field.FieldType.IsValueType || nullability.Create(field).ReadState == NullabilityState.Nullable;
+            var field = property.DeclaringType!.GetField(
+                $"<{property.Name}>k__BackingField",
+                BindingFlags.Instance | BindingFlags.NonPublic
+            );
+            if (field is null || field.DeclaringType == typeof(DocumentResponse))
+                continue;
+            var hasDefault =
+                field.FieldType.IsValueType || nullability.Create(field).ReadState == NullabilityState.Nullable;
             members.Add(new(JsonNamingPolicy.CamelCase.ConvertName(property.Name), field, hasDefault));
         }
 

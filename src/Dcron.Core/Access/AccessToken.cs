@@ -20,7 +20,15 @@ public enum TokenUse
 /// <param name="Holder">The identity that the token authenticates.</param>
 /// <param name="Maker">The creator's name. Empty if the token was created locally on a node.</param>
 /// <param name="ExpiresAt">Null if the token never expires.</param>
-public sealed record AccessToken(string Id, TokenUse Use, string Hash, Caller Holder, string Maker, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt)
+public sealed record AccessToken(
+    string Id,
+    TokenUse Use,
+    string Hash,
+    Caller Holder,
+    string Maker,
+    DateTimeOffset CreatedAt,
+    DateTimeOffset? ExpiresAt
+)
 {
     /// <summary>The ID of the token whose revocation also revokes this one, or null if there is none.</summary>
     public string? Parent { get; init; }
@@ -36,7 +44,8 @@ public sealed record AccessToken(string Id, TokenUse Use, string Hash, Caller Ho
     /// <summary>The error message for a revoked or expired token. Null if the token is valid.</summary>
     public string? WhyNotValid(DateTimeOffset now)
     {
-        if (IsValidAt(now)) return null;
+        if (IsValidAt(now))
+            return null;
         var end = RevokedAt is { } revoked
             ? $"was revoked at {Instants.Text(revoked)}"
             : $"expired at {Instants.Text(ExpiresAt!.Value)}; this node's time is {Instants.Text(now)}";

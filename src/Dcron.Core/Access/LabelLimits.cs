@@ -9,22 +9,37 @@ namespace Dcron.Core.Access;
 public static class LabelLimits
 {
     /// <summary>Returns the rejection, or null if the command is within the caller's scope.</summary>
-    /// <param name="present">The job with that name, including a deleted one that still has running executions. Null if there is none.</param>
+    /// <param name="present">The job with that name, including a deleted one that still has running executions. Null if
+    /// there is none.</param>
     /// <param name="deleted">The restorable job with that name in the trash. Null if there is none.</param>
     public static JobReply? CheckScope(JobCommand command, JobDefinition? present, DeletedJob? deleted)
     {
-        if (command.Caller is not { IsLimitedToLabels: true } caller) return null;
-        if (command is not JobCommand.Put put) return present is not null && caller.CanAccess(present) ? null : new JobReply.NotFound(command.Job);
-        if (WhyNotInScope(caller, put.Definition) is { } outside) return new JobReply.Refused(outside);
-        var isFree = present is not null ? caller.CanAccess(present) : deleted is null || deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
-        return isFree ? null : new JobReply.Refused($"the name '{put.Job}' is used by a job that '{caller.Name}' may not change; choose another name");
+        if (command.Caller is not { IsLimitedToLabels: true } caller)
+            return null;
+        if (command is not JobCommand.Put put)
+            return present is not null && caller.CanAccess(present) ? null : new JobReply.NotFound(command.Job);
+        if (WhyNotInScope(caller, put.Definition) is { } outside)
+            return new JobReply.Refused(outside);
+        var isFree = present is not null
+            ? caller.CanAccess(present)
+            : deleted is null || deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
+        return isFree
+            ? null
+            : new JobReply.Refused(
+                $"the name '{put.Job}' is used by a job that '{caller.Name}' may not change; choose another name"
+            );
     }
 
-    /// <summary>Why the caller may not save this definition. Null if its labels are within the caller's scope.</summary>
+    /// <summary>
+    /// Why the caller may not save this definition. Null if its labels are within the caller's scope.
+    /// </summary>
     public static string? WhyNotInScope(Caller caller, JobDefinition job) =>
-        caller.CanAccess(job) ? null : $"'{caller.Name}' has the role {caller.RoleDescription}, and job '{job.Name}' would not have those labels. Add them to the job.";
+        caller.CanAccess(job)
+            ? null
+            : $"'{caller.Name}' has the role {caller.RoleDescription}, and job '{job.Name}' would not have those labels. Add them to the job.";
 
-    public static bool Covers(this Caller caller, EarlierDefinition earlier) => !caller.IsLimitedToLabels || earlier.HasLabels(caller.Labels);
+    public static bool Covers(this Caller caller, EarlierDefinition earlier) =>
+        !caller.IsLimitedToLabels || earlier.HasLabels(caller.Labels);
 
     public static bool HasLabels(this EarlierDefinition earlier, params IEnumerable<JobLabel> wanted)
     {

@@ -4,7 +4,10 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Access;
 
-/// <summary>Optional limits beyond roles and labels. The defaults restrict nothing. Each <c>WhyNot</c> method returns the reason for a denial, or null.</summary>
+/// <summary>
+/// Optional limits beyond roles and labels. The defaults restrict nothing. Each <c>WhyNot</c> method returns the reason
+/// for a denial, or null.
+/// </summary>
 public sealed record Restrictions
 {
     public const int HighestPriority = 100;
@@ -27,14 +30,18 @@ public sealed record Restrictions
     public ImmutableArray<string> OwnerEmailDomains { get; init; } = [];
 
     /// <summary>Whether active pauses can restrict this caller.</summary>
-    public bool PausesCanRestrict(Caller caller) => IsBoundByAdminPauses(caller) || (caller.IsLimitedToLabels && !RunDuringPause);
+    public bool PausesCanRestrict(Caller caller) =>
+        IsBoundByAdminPauses(caller) || (caller.IsLimitedToLabels && !RunDuringPause);
 
     public string? WhyNotChangePause(Caller caller, Pause? own) =>
-        own is { ByAdministrator: true } && IsBoundByAdminPauses(caller) ? ProtectedPauseMessage("The job", own.By) : null;
+        own is { ByAdministrator: true } && IsBoundByAdminPauses(caller)
+            ? ProtectedPauseMessage("The job", own.By)
+            : null;
 
     public string? WhyNotChangeRule(Caller caller, PauseRule? rule)
     {
-        if (rule is not { ByAdministrator: true } || !IsBoundByAdminPauses(caller)) return null;
+        if (rule is not { ByAdministrator: true } || !IsBoundByAdminPauses(caller))
+            return null;
         return ProtectedPauseMessage(rule.Label is { } label ? $"Label {label}" : "The cluster", rule.By);
     }
 
@@ -47,17 +54,29 @@ public sealed record Restrictions
         }
 
         return WhyNotChangePause(caller, job.Pause)
-            ?? rules.Where(rule => rule.AppliesTo(job.Definition)).Select(rule => WhyNotChangeRule(caller, rule)).FirstOrDefault(why => why is not null);
+            ?? rules
+                .Where(rule => rule.AppliesTo(job.Definition))
+                .Select(rule => WhyNotChangeRule(caller, rule))
+                .FirstOrDefault(why => why is not null);
     }
 
-    /// <param name="stored">The current definition. Its values remain allowed, because a caller with more rights may have set them.</param>
+    /// <param name="stored">The current definition. Its values remain allowed, because a caller with more rights may
+    /// have set them.</param>
     public string? WhyNotPut(Caller caller, JobDefinition job, JobDefinition? stored)
     {
-        if (!caller.IsLimitedToLabels) return null;
+        if (!caller.IsLimitedToLabels)
+            return null;
         var refused = new List<string>();
-        if (job.Priority > Math.Max(MaxPriority, stored?.Priority ?? MaxPriority)) refused.Add($"a priority above {MaxPriority}");
-        if (!IgnoreBlackouts && job.IgnoreBlackouts && stored?.IgnoreBlackouts != true) refused.Add("ignoreBlackouts");
-        if (!OwnerEmailDomains.IsEmpty && !GetOwnerEmails(job).Except(GetOwnerEmails(stored), StringComparer.OrdinalIgnoreCase).All(IsInAllowedDomain))
+        if (job.Priority > Math.Max(MaxPriority, stored?.Priority ?? MaxPriority))
+            refused.Add($"a priority above {MaxPriority}");
+        if (!IgnoreBlackouts && job.IgnoreBlackouts && stored?.IgnoreBlackouts != true)
+            refused.Add("ignoreBlackouts");
+        if (
+            !OwnerEmailDomains.IsEmpty
+            && !GetOwnerEmails(job)
+                .Except(GetOwnerEmails(stored), StringComparer.OrdinalIgnoreCase)
+                .All(IsInAllowedDomain)
+        )
             refused.Add($"an owner.email other than a plain address at {string.Join(", ", OwnerEmailDomains)}");
         return refused.Count == 0
             ? null
@@ -68,7 +87,8 @@ public sealed record Restrictions
 
     // Accept only plain addresses: a display name, comment or route could make a mail server see a different domain.
     private bool IsInAllowedDomain(string address) =>
-        address.Split('@') is [var local, var domain] && local.All(c => char.IsLetterOrDigit(c) || c is '.' or '_' or '-' or '+' or '\'')
+        address.Split('@') is [var local, var domain]
+        && local.All(c => char.IsLetterOrDigit(c) || c is '.' or '_' or '-' or '+' or '\'')
         && OwnerEmailDomains.Contains(domain, StringComparer.OrdinalIgnoreCase);
 
     private static string[] GetOwnerEmails(JobDefinition? job) =>

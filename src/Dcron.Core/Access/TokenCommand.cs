@@ -2,7 +2,10 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Access;
 
-/// <summary>A request to the token store, answered with a <see cref="TokenAnswer"/>. The requesting node generates the secret and sends only its hash.</summary>
+/// <summary>
+/// A request to the token store, answered with a <see cref="TokenAnswer"/>. The requesting node generates the secret
+/// and sends only its hash.
+/// </summary>
 public abstract record TokenCommand
 {
     public sealed record Create(Caller By, string Id, string Hash, TokenRequest Wish) : TokenCommand;
@@ -35,7 +38,8 @@ public enum TokenFault
     Conflict = 3,
 }
 
-/// <param name="Tokens">The tokens that were created, listed or revoked. After a revocation, the requested token comes first.</param>
+/// <param name="Tokens">The tokens that were created, listed or revoked. After a revocation, the requested token comes
+/// first.</param>
 public sealed record TokenAnswer(ImmutableArray<AccessToken> Tokens)
 {
     public TokenFault Fault { get; init; }

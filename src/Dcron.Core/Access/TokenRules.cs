@@ -11,7 +11,10 @@ public static class TokenRules
     /// <summary>Limited because all tokens are sent in one message.</summary>
     public const int MaxTokens = 2000;
 
-    /// <summary>The limit per caller, for API tokens and sessions separately, so that one caller cannot exhaust the cluster's limit.</summary>
+    /// <summary>
+    /// The limit per caller, for API tokens and sessions separately, so that one caller cannot exhaust the cluster's
+    /// limit.
+    /// </summary>
     public const int MaxPerCaller = 50;
 
     /// <summary>The default lifetime of an API token, and the maximum for non-administrators.</summary>
@@ -24,16 +27,18 @@ public static class TokenRules
     // Expired and revoked tokens are kept this long, so that their users get a specific error.
     private static readonly TimeSpan RetentionAfterInvalidation = TimeSpan.FromDays(7);
 
-    public static TokenDecision Decide(TokenState state, TokenCommand command, DateTimeOffset now) => command switch
-    {
-        TokenCommand.Create c => RejectInvalidCaller(state, c.By, now) ?? Create(state, c, now),
-        TokenCommand.Begin c => RejectInvalidCaller(state, c.By, now) ?? BeginSession(state, c, now),
-        TokenCommand.Revoke c => RejectInvalidCaller(state, c.By, now) ?? Revoke(state, c, now),
-        TokenCommand.List c => RejectInvalidCaller(state, c.By, now) ?? new TokenDecision(new TokenAnswer([.. GetManageableTokens(state, c.By)])),
-        TokenCommand.Adopt c => Adopt(state, c, now),
-        TokenCommand.Restore c => Restore(state, c.Tokens, now),
-        _ => throw new ArgumentOutOfRangeException(nameof(command), command, "Unknown token command."),
-    };
+    public static TokenDecision Decide(TokenState state, TokenCommand command, DateTimeOffset now) =>
+        command switch
+        {
+            TokenCommand.Create c => RejectInvalidCaller(state, c.By, now) ?? Create(state, c, now),
+            TokenCommand.Begin c => RejectInvalidCaller(state, c.By, now) ?? BeginSession(state, c, now),
+            TokenCommand.Revoke c => RejectInvalidCaller(state, c.By, now) ?? Revoke(state, c, now),
+            TokenCommand.List c => RejectInvalidCaller(state, c.By, now)
+                ?? new TokenDecision(new TokenAnswer([.. GetManageableTokens(state, c.By)])),
+            TokenCommand.Adopt c => Adopt(state, c, now),
+            TokenCommand.Restore c => Restore(state, c.Tokens, now),
+            _ => throw new ArgumentOutOfRangeException(nameof(command), command, "Unknown token command."),
+        };
 
     private static TokenDecision? RejectInvalidCaller(TokenState state, Caller by, DateTimeOffset now) =>
         state.WhyNotValid(by, now) is { } why ? Refuse(TokenFault.Denied, why) : null;
@@ -41,99 +46,195 @@ public static class TokenRules
     // A token can manage itself and its descendants, but not its creator's other tokens.
     private static IEnumerable<AccessToken> GetManageableTokens(TokenState state, Caller by)
     {
-        if (by.HasRight(Right.Administer)) return state.All;
+        if (by.HasRight(Right.Administer))
+            return state.All;
         var root = by.Kind == CallerKind.Token ? FindParent(state, by) : null;
-        return state.All.Where(token => token.Holder.Subject == by.Subject && by.HasAllRightsOf(token.Holder) && (root is null || IsDescendant(token)));
+        return state.All.Where(token =>
+            token.Holder.Subject == by.Subject
+            && by.HasAllRightsOf(token.Holder)
+            && (root is null || IsDescendant(token))
+        );
 
-        bool IsDescendant(AccessToken? token) => token is not null && (token.Id == root.Id || IsDescendant(state.Find(token.Parent)));
+        bool IsDescendant(AccessToken? token) =>
+            token is not null && (token.Id == root.Id || IsDescendant(state.Find(token.Parent)));
     }
 
     private static TokenDecision Create(TokenState state, TokenCommand.Create asked, DateTimeOffset now)
     {
         var by = asked.By;
-var request = asked.Wish;
+        var request = asked.Wish;
         var holder = new Caller(CallerKind.Token, request.Name, request.Role, request.Labels) { Subject = asked.Id };
         if (!by.HasAllRightsOf(holder))
-            return Refuse(TokenFault.Denied,
-                $"'{by.Name}' has the role {by.RoleDescription} and may not create a token with the role {holder.RoleDescription}. Request the same access or less.");
+            return Refuse(
+                TokenFault.Denied,
+                $"'{by.Name}' has the role {by.RoleDescription} and may not create a token with the role {holder.RoleDescription}. Request the same access or less."
+            );
         if (IsNameTaken(state, request.Name, now))
-            return Refuse(TokenFault.Conflict, $"A token named '{request.Name}' already exists. Choose another name, or revoke that token first.");
+            return Refuse(
+                TokenFault.Conflict,
+                $"A token named '{request.Name}' already exists. Choose another name, or revoke that token first."
+            );
         var token = new AccessToken(asked.Id, TokenUse.Api, asked.Hash, holder, by.Name, now, now + request.Lasts);
-        if (by.HasRight(Right.Administer)) return Add(state, token, [], now);
+        if (by.HasRight(Right.Administer))
+            return Add(state, token, [], now);
 
-        if (!(request.Lasts <= DefaultLifetime)) return Refuse(TokenFault.Denied, $"Only an administrator can create tokens valid for more than {DefaultLifetime.Days}d.");
+        if (!(request.Lasts <= DefaultLifetime))
+            return Refuse(
+                TokenFault.Denied,
+                $"Only an administrator can create tokens valid for more than {DefaultLifetime.Days}d."
+            );
         if (GetValidTokens(state, by, now).Count(own => own.Use == TokenUse.Api) >= MaxPerCaller)
-            return Refuse(TokenFault.Conflict, $"'{by.Name}' has reached the limit of {MaxPerCaller} tokens. Revoke one first.");
-        // A token cannot outlive its parent, or a leaked one could renew itself forever. A JWT or certificate passes on only its expiry.
+            return Refuse(
+                TokenFault.Conflict,
+                $"'{by.Name}' has reached the limit of {MaxPerCaller} tokens. Revoke one first."
+            );
+        // A token cannot outlive its parent, or a leaked one could renew itself forever. A JWT or certificate passes on
+        // only its expiry.
         var parent = FindParent(state, by);
-        var end = Instants.Earliest(token.ExpiresAt, parent?.ExpiresAt, by.Kind is CallerKind.Machine or CallerKind.Certificate ? by.ExpiresAt : null);
-        return Add(state, token with { Holder = holder with { Subject = by.Subject }, Parent = parent?.Id, ExpiresAt = end }, [], now);
+        var end = Instants.Earliest(
+            token.ExpiresAt,
+            parent?.ExpiresAt,
+            by.Kind is CallerKind.Machine or CallerKind.Certificate ? by.ExpiresAt : null
+        );
+        return Add(
+            state,
+            token with
+            {
+                Holder = holder with { Subject = by.Subject },
+                Parent = parent?.Id,
+                ExpiresAt = end,
+            },
+            [],
+            now
+        );
     }
 
     private static TokenDecision BeginSession(TokenState state, TokenCommand.Begin asked, DateTimeOffset now)
     {
         var by = asked.By;
         var end = Instants.Earliest(now + SessionLifetime, by.ExpiresAt);
-        var session = new AccessToken(asked.Id, asked.Use, asked.Hash, by with { TokenId = null, ExpiresAt = null }, by.Name, now, end);
+        var session = new AccessToken(
+            asked.Id,
+            asked.Use,
+            asked.Hash,
+            by with
+            {
+                TokenId = null,
+                ExpiresAt = null,
+            },
+            by.Name,
+            now,
+            end
+        );
         var open = GetValidTokens(state, by, now).Where(own => own.Use != TokenUse.Api).ToList();
-        var parents = state.All.Where(token => token.IsValidAt(now)).Select(token => token.Parent).Append(by.TokenId).ToHashSet();
-        var oldest = open.Intersect(GetManageableTokens(state, by)).Where(own => !parents.Contains(own.Id)).Take(open.Count + 1 - MaxPerCaller).ToList();
-        if (open.Count - oldest.Count >= MaxPerCaller) return Refuse(TokenFault.Conflict, $"'{by.Name}' has too many sessions. Revoke one first.");
+        var parents = state
+            .All.Where(token => token.IsValidAt(now))
+            .Select(token => token.Parent)
+            .Append(by.TokenId)
+            .ToHashSet();
+        var oldest = open.Intersect(GetManageableTokens(state, by))
+            .Where(own => !parents.Contains(own.Id))
+            .Take(open.Count + 1 - MaxPerCaller)
+            .ToList();
+        if (open.Count - oldest.Count >= MaxPerCaller)
+            return Refuse(TokenFault.Conflict, $"'{by.Name}' has too many sessions. Revoke one first.");
         return Add(state, session with { Parent = FindParent(state, by)?.Id }, [.. oldest], now);
     }
 
     // This is the recovery path for lost access, so it never fails on the token limit or a name conflict.
     private static TokenDecision Adopt(TokenState state, TokenCommand.Adopt asked, DateTimeOffset now)
     {
-        if (state.Find(asked.Id) is { } known) return new TokenDecision(new TokenAnswer([known]));
-        var name = Enumerable.Range(1, state.Count + 1).Select(n => n == 1 ? AdminTokenName : $"{AdminTokenName}-{n}").First(free => !IsNameTaken(state, free, now));
+        if (state.Find(asked.Id) is { } known)
+            return new TokenDecision(new TokenAnswer([known]));
+        var name = Enumerable
+            .Range(1, state.Count + 1)
+            .Select(n => n == 1 ? AdminTokenName : $"{AdminTokenName}-{n}")
+            .First(free => !IsNameTaken(state, free, now));
         var holder = new Caller(CallerKind.Token, name, Role.Administrator, []) { Subject = asked.Id };
         var token = new AccessToken(asked.Id, TokenUse.Api, asked.Hash, holder, Maker: "", now, ExpiresAt: null);
         return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token], []));
     }
 
-    // Known tokens stay unchanged, because they may have been revoked since the backup. Conflicting names get a suffix, because every new cluster has its own "admin".
+    // Known tokens stay unchanged, because they may have been revoked since the backup. Conflicting names get a suffix,
+    // because every new cluster has its own "admin".
     private static TokenDecision Restore(TokenState state, ImmutableArray<AccessToken> saved, DateTimeOffset now)
     {
         var fresh = saved.RemoveAll(token => state.Find(token.Id) is not null || CanPurge(token, now, isFull: false));
         if (state.Count + fresh.Length > MaxTokens)
-            return Refuse(TokenFault.Conflict, $"The cluster has {state.Count} tokens and the backup would add {fresh.Length}; the limit is {MaxTokens}.");
-        ImmutableArray<AccessToken> named = [.. fresh.Select(token => IsNameTaken(state, token.Holder.Name, now) ? WithUniqueName(token) : token)];
+            return Refuse(
+                TokenFault.Conflict,
+                $"The cluster has {state.Count} tokens and the backup would add {fresh.Length}; the limit is {MaxTokens}."
+            );
+        ImmutableArray<AccessToken> named =
+        [
+            .. fresh.Select(token => IsNameTaken(state, token.Holder.Name, now) ? WithUniqueName(token) : token),
+        ];
         return new TokenDecision(new TokenAnswer(named), named.IsEmpty ? null : new TokenEntry(named, []));
 
-        static AccessToken WithUniqueName(AccessToken token) => token with { Holder = token.Holder with { Name = $"{token.Holder.Name}-{token.Id}" } };
+        static AccessToken WithUniqueName(AccessToken token) =>
+            token with
+            {
+                Holder = token.Holder with { Name = $"{token.Holder.Name}-{token.Id}" },
+            };
     }
 
     private static TokenDecision Revoke(TokenState state, TokenCommand.Revoke asked, DateTimeOffset now)
     {
         var own = GetManageableTokens(state, asked.By).ToList();
         var named = own.Find(token => token.Id == asked.Token)
-            ?? own.Where(token => token.Use == TokenUse.Api && token.Holder.Name == asked.Token).OrderBy(token => token.IsValidAt(now)).LastOrDefault();
-        if (named is null) return Refuse(TokenFault.NotFound, $"Token '{asked.Token}' not found. Run 'dcron token list' to see the tokens you can manage.");
-        if (named.RevokedAt is not null) return new TokenDecision(new TokenAnswer([named]));
+            ?? own.Where(token => token.Use == TokenUse.Api && token.Holder.Name == asked.Token)
+                .OrderBy(token => token.IsValidAt(now))
+                .LastOrDefault();
+        if (named is null)
+            return Refuse(
+                TokenFault.NotFound,
+                $"Token '{asked.Token}' not found. Run 'dcron token list' to see the tokens you can manage."
+            );
+        if (named.RevokedAt is not null)
+            return new TokenDecision(new TokenAnswer([named]));
 
         var children = state.All.Where(token => token.RevokedAt is null).ToLookup(token => token.Parent);
         List<AccessToken> family = [named];
-        for (var i = 0; i < family.Count; i++) family.AddRange(children[family[i].Id]);
+        for (var i = 0; i < family.Count; i++)
+            family.AddRange(children[family[i].Id]);
         ImmutableArray<AccessToken> revoked = [.. family.Select(token => token with { RevokedAt = now })];
         return new TokenDecision(new TokenAnswer(revoked), new TokenEntry(revoked, []));
     }
 
-    private static TokenDecision Add(TokenState state, AccessToken token, ImmutableArray<AccessToken> displaced, DateTimeOffset now)
+    private static TokenDecision Add(
+        TokenState state,
+        AccessToken token,
+        ImmutableArray<AccessToken> displaced,
+        DateTimeOffset now
+    )
     {
-        if (state.Find(token.Id) is not null) return Refuse(TokenFault.Conflict, $"A token with the id {token.Id} already exists. Try again.");
-        var forgotten = state.All.Where(old => CanPurge(old, now, isFull: state.Count >= MaxTokens)).Select(old => old.Id).ToImmutableArray();
+        if (state.Find(token.Id) is not null)
+            return Refuse(TokenFault.Conflict, $"A token with the id {token.Id} already exists. Try again.");
+        var forgotten = state
+            .All.Where(old => CanPurge(old, now, isFull: state.Count >= MaxTokens))
+            .Select(old => old.Id)
+            .ToImmutableArray();
         if (state.Count - forgotten.Length >= MaxTokens)
-            return Refuse(TokenFault.Conflict, $"The cluster has reached its limit of {MaxTokens} tokens and sessions. Revoke unused ones.");
-        return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token, .. displaced.Select(old => old with { RevokedAt = now })], forgotten));
+            return Refuse(
+                TokenFault.Conflict,
+                $"The cluster has reached its limit of {MaxTokens} tokens and sessions. Revoke unused ones."
+            );
+        return new TokenDecision(
+            new TokenAnswer([token]),
+            new TokenEntry([token, .. displaced.Select(old => old with { RevokedAt = now })], forgotten)
+        );
     }
 
     // A token adopted from a local file is never purged, or a copy of that file would reactivate it.
     private static bool CanPurge(AccessToken token, DateTimeOffset now, bool isFull) =>
-        token.Maker.Length > 0 && !token.IsValidAt(now) && (isFull || now - (token.RevokedAt ?? token.ExpiresAt) > RetentionAfterInvalidation);
+        token.Maker.Length > 0
+        && !token.IsValidAt(now)
+        && (isFull || now - (token.RevokedAt ?? token.ExpiresAt) > RetentionAfterInvalidation);
 
     private static bool IsNameTaken(TokenState state, string name, DateTimeOffset now) =>
-        state.All.Any(token => token.Id == name || (token.Use == TokenUse.Api && token.Holder.Name == name && token.IsValidAt(now)));
+        state.All.Any(token =>
+            token.Id == name || (token.Use == TokenUse.Api && token.Holder.Name == name && token.IsValidAt(now))
+        );
 
     private static IEnumerable<AccessToken> GetValidTokens(TokenState state, Caller by, DateTimeOffset now) =>
         state.All.Where(token => token.Holder.Subject == by.Subject && token.IsValidAt(now));
@@ -142,5 +243,6 @@ var request = asked.Wish;
     private static AccessToken? FindParent(TokenState state, Caller by) =>
         state.Find(by.TokenId) is { Use: TokenUse.Web } session ? state.Find(session.Parent) : state.Find(by.TokenId);
 
-    private static TokenDecision Refuse(TokenFault fault, string why) => new(new TokenAnswer([]) { Fault = fault, Refusal = why });
+    private static TokenDecision Refuse(TokenFault fault, string why) =>
+        new(new TokenAnswer([]) { Fault = fault, Refusal = why });
 }

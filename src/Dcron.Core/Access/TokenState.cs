@@ -10,7 +10,8 @@ public sealed record TokenEntry(ImmutableArray<AccessToken> Kept, ImmutableArray
 /// <summary>All tokens of a cluster at one moment.</summary>
 public sealed class TokenState
 {
-    public const string UnknownTokenMessage = "Unknown token: it belongs to another cluster, or it expired or was revoked more than a week ago. Request a new one.";
+    public const string UnknownTokenMessage =
+        "Unknown token: it belongs to another cluster, or it expired or was revoked more than a week ago. Request a new one.";
 
     public static readonly TokenState Empty = new(ImmutableDictionary<string, AccessToken>.Empty);
 
@@ -19,7 +20,8 @@ public sealed class TokenState
     private TokenState(ImmutableDictionary<string, AccessToken> byId) => this.byId = byId;
 
     /// <summary>All tokens, oldest first.</summary>
-    public IEnumerable<AccessToken> All => byId.Values.OrderBy(token => token.CreatedAt).ThenBy(token => token.Id, StringComparer.Ordinal);
+    public IEnumerable<AccessToken> All =>
+        byId.Values.OrderBy(token => token.CreatedAt).ThenBy(token => token.Id, StringComparer.Ordinal);
 
     public int Count => byId.Count;
 
@@ -28,21 +30,28 @@ public sealed class TokenState
     public AccessToken? Find(string? id) => id is null ? null : byId.GetValueOrDefault(id);
 
     public TokenState Apply(TokenEntry entry) =>
-        new(byId.RemoveRange(entry.Forgotten).SetItems(entry.Kept.Select(token => KeyValuePair.Create(token.Id, token))));
+        new(
+            byId.RemoveRange(entry.Forgotten).SetItems(entry.Kept.Select(token => KeyValuePair.Create(token.Id, token)))
+        );
 
-    /// <summary>The creator of the caller's token, or of the first token in its chain. Token names are chosen freely, so they do not identify a user. Null unless a non-administrator created the token.</summary>
+    /// <summary>
+    /// The creator of the caller's token, or of the first token in its chain. Token names are chosen freely, so they do
+    /// not identify a user. Null unless a non-administrator created the token.
+    /// </summary>
     public string? FindCreator(Caller caller)
     {
         string? creator = null;
         for (var token = Find(caller.TokenId); token is not null; token = Find(token.Parent))
-            if (token.Use == TokenUse.Api && token.Holder.Subject != token.Id) creator = token.Maker;
+            if (token.Use == TokenUse.Api && token.Holder.Subject != token.Id)
+                creator = token.Maker;
         return creator;
     }
 
     /// <summary>Why a previously authenticated caller is no longer valid. Null if they still are.</summary>
     public string? WhyNotValid(Caller caller, DateTimeOffset now)
     {
-        if (caller.TokenId is null) return caller.ExpiresAt <= now ? $"The credentials of '{caller.Name}' have expired. Sign in again." : null;
+        if (caller.TokenId is null)
+            return caller.ExpiresAt <= now ? $"The credentials of '{caller.Name}' have expired. Sign in again." : null;
         return Find(caller.TokenId) is { } token ? token.WhyNotValid(now) : UnknownTokenMessage;
     }
 }

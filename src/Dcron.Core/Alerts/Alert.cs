@@ -30,20 +30,25 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>Assigned when the alert is added to an <see cref="AlertState"/>. IDs sort chronologically.</summary>
     public string Id { get; init; } = "";
 
-    /// <summary>A watched job's name without the hash, which filters also match. Empty if another job has that name.</summary>
+    /// <summary>
+    /// A watched job's name without the hash, which filters also match. Empty if another job has that name.
+    /// </summary>
     public string ShortName { get; init; } = "";
 
     /// <summary>For a recovery, the kinds of alert that were resolved.</summary>
     public ImmutableArray<AlertKind> Was { get; init; } = [];
 
-    public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
     public Owner Owner { get; init; } = Owner.None;
 
     /// <summary>Empty if the alert is not about an execution.</summary>
     public string Execution { get; init; } = "";
 
-    /// <summary>The node that ran the execution, or that went down or came back. Empty if there is none or it is unknown.</summary>
+    /// <summary>
+    /// The node that ran the execution, or that went down or came back. Empty if there is none or it is unknown.
+    /// </summary>
     public string Node { get; init; } = "";
 
     /// <summary>The last lines of the execution's output.</summary>
@@ -64,7 +69,10 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>For a missed run, why the due time did not run.</summary>
     public MissReason Reason { get; init; }
 
-    /// <summary>True if the alert reports a <see cref="Jobs.JobProblem"/>. It then resolves with that condition, not with the next success.</summary>
+    /// <summary>
+    /// True if the alert reports a <see cref="Jobs.JobProblem"/>. It then resolves with that condition, not with the
+    /// next success.
+    /// </summary>
     public bool IsOngoing { get; init; }
 
     /// <summary>Set only on a firing alert.</summary>
@@ -80,34 +88,45 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     public ImmutableArray<AlertKind> Troubles => Was.IsEmpty ? [Kind] : Was;
 
     public bool IsAboutJob =>
-        Troubles[0] is not (AlertKind.NodeGone or AlertKind.Stalled or AlertKind.NoScheduler or AlertKind.StoreTrouble or AlertKind.Test);
+        Troubles[0]
+            is not (
+                AlertKind.NodeGone
+                or AlertKind.Stalled
+                or AlertKind.NoScheduler
+                or AlertKind.StoreTrouble
+                or AlertKind.Test
+            );
 
     /// <summary>Empty if the alert is not about a job.</summary>
     public string Job => IsAboutJob || Kind == AlertKind.Test ? Subject : "";
 
     /// <summary>The relative URL of the web UI page with details.</summary>
-    public string Page => Troubles[0] switch
-    {
-        _ when Execution.Length > 0 => "executions/" + Uri.EscapeDataString(Execution),
-        _ when IsAboutJob => "jobs/" + Uri.EscapeDataString(Subject),
-        AlertKind.NodeGone => "nodes",
-        AlertKind.Test => "alerts",
-        _ => "cluster",
-    };
+    public string Page =>
+        Troubles[0] switch
+        {
+            _ when Execution.Length > 0 => "executions/" + Uri.EscapeDataString(Execution),
+            _ when IsAboutJob => "jobs/" + Uri.EscapeDataString(Subject),
+            AlertKind.NodeGone => "nodes",
+            AlertKind.Test => "alerts",
+            _ => "cluster",
+        };
 
-    internal string WatchKey => Troubles[0] switch
-    {
-        AlertKind.NodeGone => ClusterIncidents.NodePrefix + Subject,
-        AlertKind.Stalled => ClusterIncidents.StallPrefix + Subject,
-        var kind when !IsAboutJob => ClusterIncidents.ClusterPrefix + kind.ToName(),
-        _ => Subject,
-    };
+    internal string WatchKey =>
+        Troubles[0] switch
+        {
+            AlertKind.NodeGone => ClusterIncidents.NodePrefix + Subject,
+            AlertKind.Stalled => ClusterIncidents.StallPrefix + Subject,
+            var kind when !IsAboutJob => ClusterIncidents.ClusterPrefix + kind.ToName(),
+            _ => Subject,
+        };
 
     /// <param name="pattern">A name in which <c>*</c> is a wildcard.</param>
     internal bool MatchesName(string pattern) =>
-        FileSystemName.MatchesSimpleExpression(pattern, Subject) || (ShortName.Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, ShortName));
+        FileSystemName.MatchesSimpleExpression(pattern, Subject)
+        || (ShortName.Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, ShortName));
 
-    internal bool HasLabels(ImmutableArray<JobLabel> labels) => labels.All(label => Labels.GetValueOrDefault(label.Name) == label.Value);
+    internal bool HasLabels(ImmutableArray<JobLabel> labels) =>
+        labels.All(label => Labels.GetValueOrDefault(label.Name) == label.Value);
 
     internal bool HasSameAudience(Alert other) => Owner == other.Owner && Labels.SequenceEqual(other.Labels);
 
@@ -115,8 +134,14 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     internal Alert TruncateForStorage()
     {
         var room = 2000;
-        var beyond = Labels.OrderBy(label => label.Value.Length).Where(label => (room -= label.Key.Length + label.Value.Length) < 0);
-        return this with { Cause = Excerpt.Head(Cause, 500), Labels = Labels.RemoveRange([.. beyond.Select(label => label.Key)]) };
+        var beyond = Labels
+            .OrderBy(label => label.Value.Length)
+            .Where(label => (room -= label.Key.Length + label.Value.Length) < 0);
+        return this with
+        {
+            Cause = Excerpt.Head(Cause, 500),
+            Labels = Labels.RemoveRange([.. beyond.Select(label => label.Key)]),
+        };
     }
 }
 
@@ -126,7 +151,9 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
 /// <param name="Open">The firing alerts.</param>
 public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert> Open)
 {
-    /// <summary>The alerts that each channel believes to be firing. Null if an earlier release wrote the watch.</summary>
+    /// <summary>
+    /// The alerts that each channel believes to be firing. Null if an earlier release wrote the watch.
+    /// </summary>
     public ImmutableArray<Notice>? Notices { get; init; }
 
     public bool IsOfJob => !Key.Contains('/', StringComparison.Ordinal);
@@ -134,7 +161,9 @@ public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert
     public Alert? Find(AlertKind kind) => Open.FirstOrDefault(alert => alert.Kind == kind);
 }
 
-/// <summary>A change to an <see cref="AlertState"/>, or a snapshot of it. Each item replaces the one with the same key or ID.</summary>
+/// <summary>
+/// A change to an <see cref="AlertState"/>, or a snapshot of it. Each item replaces the one with the same key or ID.
+/// </summary>
 public sealed record AlertEntry
 {
     public ImmutableArray<Watch> Watches { get; init; } = [];
@@ -151,25 +180,40 @@ public sealed record AlertEntry
     /// <summary>The new <see cref="AlertState.Floor"/>, or null to keep it.</summary>
     public DateTimeOffset? Floor { get; init; }
 
-    public bool IsEmpty => Watches.IsEmpty && Forgotten.IsEmpty && Alerts.IsEmpty && Deliveries.IsEmpty && Silences.IsEmpty && Floor is null;
+    public bool IsEmpty =>
+        Watches.IsEmpty
+        && Forgotten.IsEmpty
+        && Alerts.IsEmpty
+        && Deliveries.IsEmpty
+        && Silences.IsEmpty
+        && Floor is null;
 
-    /// <summary>Replaces the entry's alerts with versions that include output. Their firing copies get the cause and node, but no output.</summary>
+    /// <summary>
+    /// Replaces the entry's alerts with versions that include output. Their firing copies get the cause and node, but
+    /// no output.
+    /// </summary>
     public AlertEntry WithEnrichedAlerts(ImmutableArray<Alert> enriched)
     {
         var found = enriched.ToLookup(alert => (alert.WatchKey, alert.Kind, alert.At));
-        Alert Enrich(Alert open) => found[(open.WatchKey, open.Kind, open.At)].LastOrDefault() is { } same
-            ? (open with { Cause = same.Cause, Node = same.Node }).TruncateForStorage()
-            : open;
-        return this with { Alerts = enriched, Watches = [.. Watches.Select(watch => watch with { Open = [.. watch.Open.Select(Enrich)] })] };
+        Alert Enrich(Alert open) =>
+            found[(open.WatchKey, open.Kind, open.At)].LastOrDefault() is { } same
+                ? (open with { Cause = same.Cause, Node = same.Node }).TruncateForStorage()
+                : open;
+        return this with
+        {
+            Alerts = enriched,
+            Watches = [.. Watches.Select(watch => watch with { Open = [.. watch.Open.Select(Enrich)] })],
+        };
     }
 
-    public static AlertEntry Merge(IReadOnlyCollection<AlertEntry> parts) => new()
-    {
-        Watches = [.. parts.SelectMany(part => part.Watches)],
-        Forgotten = [.. parts.SelectMany(part => part.Forgotten)],
-        Alerts = [.. parts.SelectMany(part => part.Alerts)],
-        Deliveries = [.. parts.SelectMany(part => part.Deliveries)],
-        Silences = [.. parts.SelectMany(part => part.Silences)],
-        Floor = parts.Max(part => part.Floor),
-    };
+    public static AlertEntry Merge(IReadOnlyCollection<AlertEntry> parts) =>
+        new()
+        {
+            Watches = [.. parts.SelectMany(part => part.Watches)],
+            Forgotten = [.. parts.SelectMany(part => part.Forgotten)],
+            Alerts = [.. parts.SelectMany(part => part.Alerts)],
+            Deliveries = [.. parts.SelectMany(part => part.Deliveries)],
+            Silences = [.. parts.SelectMany(part => part.Silences)],
+            Floor = parts.Max(part => part.Floor),
+        };
 }

@@ -5,16 +5,27 @@ namespace Dcron.Core.Alerts;
 /// <summary>Records that someone is working on a firing alert. It stops reminders until the alert resolves.</summary>
 public sealed record Acknowledgement(DateTimeOffset At, string By, string Reason);
 
-/// <summary>Sets or removes an acknowledgement. The reply lists the affected alerts in <see cref="AlertsShown.Open"/>.</summary>
+/// <summary>
+/// Sets or removes an acknowledgement. The reply lists the affected alerts in <see cref="AlertsShown.Open"/>.
+/// </summary>
 /// <param name="Labels">Restricts the request to alerts of jobs with all of these labels.</param>
 /// <param name="Subject">The name of a job or a node.</param>
 /// <param name="Acknowledgement">Null to remove the acknowledgement.</param>
-public sealed record AcknowledgeAlerts(ImmutableArray<JobLabel> Labels, string Subject, bool IsNode, Acknowledgement? Acknowledgement) : AlertQuestion;
+public sealed record AcknowledgeAlerts(
+    ImmutableArray<JobLabel> Labels,
+    string Subject,
+    bool IsNode,
+    Acknowledgement? Acknowledgement
+) : AlertQuestion;
 
-/// <summary>Adds a silence. The reply lists it in <see cref="AlertsShown.Silences"/>, unless the limit is reached.</summary>
+/// <summary>
+/// Adds a silence. The reply lists it in <see cref="AlertsShown.Silences"/>, unless the limit is reached.
+/// </summary>
 public sealed record AddSilence(Silence Silence) : AlertQuestion
 {
-    /// <summary>The labels to which the caller is limited. Such a caller gets only a share of <see cref="Silence.MaxActive"/>.</summary>
+    /// <summary>
+    /// The labels to which the caller is limited. Such a caller gets only a share of <see cref="Silence.MaxActive"/>.
+    /// </summary>
     public ImmutableArray<JobLabel> Scope { get; init; } = [];
 }
 
@@ -26,7 +37,9 @@ public sealed record DeleteAlertOutput(string Job, string Execution) : AlertQues
 /// <param name="Labels">Restricts the request to a silence that is limited to all of these labels.</param>
 public sealed record RemoveSilence(ImmutableArray<JobLabel> Labels, string Id) : AlertQuestion;
 
-/// <summary>The rules for acknowledgements, silences and output deletion. Each returns the entry to store and the reply.</summary>
+/// <summary>
+/// The rules for acknowledgements, silences and output deletion. Each returns the entry to store and the reply.
+/// </summary>
 public static class AlertControls
 {
     public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AcknowledgeAlerts asked)
@@ -34,12 +47,24 @@ public static class AlertControls
         ImmutableArray<Watch> watches =
         [
             .. from watch in state.Watches.Values
-               where watch.Open.Any(Matches)
-               select watch with { Open = [.. watch.Open.Select(alert => Matches(alert) ? alert with { Acknowledged = asked.Acknowledgement } : alert)] },
+            where watch.Open.Any(Matches)
+            select watch with
+            {
+                Open =
+                [
+                    .. watch.Open.Select(alert =>
+                        Matches(alert) ? alert with { Acknowledged = asked.Acknowledgement } : alert
+                    ),
+                ],
+            },
         ];
-        return (new AlertEntry { Watches = watches }, new AlertsShown { Open = [.. watches.SelectMany(watch => watch.Open).Where(Matches)] });
+        return (
+            new AlertEntry { Watches = watches },
+            new AlertsShown { Open = [.. watches.SelectMany(watch => watch.Open).Where(Matches)] }
+        );
 
-        bool Matches(Alert alert) => alert.Subject == asked.Subject && alert.IsAboutJob != asked.IsNode && alert.HasLabels(asked.Labels);
+        bool Matches(Alert alert) =>
+            alert.Subject == asked.Subject && alert.IsAboutJob != asked.IsNode && alert.HasLabels(asked.Labels);
     }
 
     public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AddSilence asked, DateTimeOffset now)
@@ -47,9 +72,14 @@ public static class AlertControls
         var expired = state.Silences.Values.Where(silence => silence.Until <= now).ToList();
         var active = state.Silences.Values.Except(expired).ToList();
         // Also count by subject, because a token can create tokens with additional labels.
-        var own = asked.Scope.IsEmpty ? 0 : active.Count(silence => silence.IsWithin(asked.Scope) || silence.Subject == asked.Silence.Subject);
+        var own = asked.Scope.IsEmpty
+            ? 0
+            : active.Count(silence => silence.IsWithin(asked.Scope) || silence.Subject == asked.Silence.Subject);
         ImmutableArray<Silence> added = FairShare.Admits(own, active.Count, Silence.MaxActive) ? [asked.Silence] : [];
-        return (new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.Key)] }, new AlertsShown { Silences = added });
+        return (
+            new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.Key)] },
+            new AlertsShown { Silences = added }
+        );
     }
 
     /// <summary>Pending notifications refer to their alerts by ID, so they change with them.</summary>
@@ -59,19 +89,40 @@ public static class AlertControls
         var entry = new AlertEntry
         {
             Alerts = [.. state.Alerts.Values.Where(HasOutput).Select(AlertWords.WithoutOutput)],
-            Watches = watch?.Open.Any(HasOutput) == true
-                ? [watch with { Open = [.. watch.Open.Select(alert => HasOutput(alert) ? AlertWords.WithoutOutput(alert) : alert)] }]
-                : [],
+            Watches =
+                watch?.Open.Any(HasOutput) == true
+                    ?
+                    [
+                        watch with
+                        {
+                            Open =
+                            [
+                                .. watch.Open.Select(alert =>
+                                    HasOutput(alert) ? AlertWords.WithoutOutput(alert) : alert
+                                ),
+                            ],
+                        },
+                    ]
+                    : [],
         };
         return (entry, new AlertsShown());
 
         bool HasOutput(Alert alert) =>
-            alert.Job == asked.Job && (asked.Execution.Length == 0 || alert.Execution == asked.Execution) && AlertWords.WithoutOutput(alert) != alert;
+            alert.Job == asked.Job
+            && (asked.Execution.Length == 0 || alert.Execution == asked.Execution)
+            && AlertWords.WithoutOutput(alert) != alert;
     }
 
-    public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, RemoveSilence asked, DateTimeOffset now)
+    public static (AlertEntry Entry, AlertsShown Answer) Decide(
+        AlertState state,
+        RemoveSilence asked,
+        DateTimeOffset now
+    )
     {
         var removed = state.ActiveSilences(asked.Labels, now).RemoveAll(silence => silence.Id != asked.Id);
-        return (new AlertEntry { Forgotten = [.. removed.Select(silence => silence.Key)] }, new AlertsShown { Silences = removed });
+        return (
+            new AlertEntry { Forgotten = [.. removed.Select(silence => silence.Key)] },
+            new AlertsShown { Silences = removed }
+        );
     }
 }

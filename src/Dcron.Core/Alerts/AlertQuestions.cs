@@ -17,13 +17,21 @@ public sealed record ShowAlerts(ImmutableArray<JobLabel> Labels, string Job, str
 /// <summary>Sends a test alert. The reply has the resulting deliveries and the channels.</summary>
 /// <param name="Channel">A channel name, or empty for all.</param>
 /// <param name="Job">The job that the labels and owner belong to, or empty for none.</param>
-public sealed record TestAlert(string Channel, string Job, ImmutableSortedDictionary<string, string> Labels, Owner Owner) : AlertQuestion
+public sealed record TestAlert(
+    string Channel,
+    string Job,
+    ImmutableSortedDictionary<string, string> Labels,
+    Owner Owner
+) : AlertQuestion
 {
     /// <inheritdoc cref="Alert.ShortName"/>
     public string ShortName { get; init; } = "";
 }
 
-/// <summary>Records alerts that a node sent on its own during a scheduler or store outage, so that they are listed with the others.</summary>
+/// <summary>
+/// Records alerts that a node sent on its own during a scheduler or store outage, so that they are listed with the
+/// others.
+/// </summary>
 public sealed record RecordAlerts(ImmutableArray<Alert> Alerts, ImmutableArray<Delivery> Deliveries) : AlertQuestion;
 
 /// <param name="Gets">A description of the channel's filters.</param>
@@ -55,23 +63,39 @@ public sealed record AlertsShown
     /// <summary>False if the active scheduler runs a release without silences and acknowledgements.</summary>
     public bool SupportsSilences { get; init; }
 
-    public IEnumerable<Delivery> GetDeliveries(Alert alert) => Deliveries.Where(delivery => delivery.Alerts.Contains(alert.Id));
+    public IEnumerable<Delivery> GetDeliveries(Alert alert) =>
+        Deliveries.Where(delivery => delivery.Alerts.Contains(alert.Id));
 
-    public static AlertsShown FromPolicy(AlertPolicy policy) => new() { Channels = [.. policy.Channels.Select(c => new ChannelView(c.Name, c.Type, c.Describe()))] };
+    public static AlertsShown FromPolicy(AlertPolicy policy) =>
+        new() { Channels = [.. policy.Channels.Select(c => new ChannelView(c.Name, c.Type, c.Describe()))] };
 
     public static AlertsShown FromState(AlertState state, AlertPolicy policy, ShowAlerts asked, DateTimeOffset now)
     {
         var open = state.Watches.Values.SelectMany(watch => watch.Open).Where(MatchesQuery).ToList();
-        var alerts = state.Alerts.Values.Where(a => MatchesQuery(a) && (asked.Before.Length == 0 || string.CompareOrdinal(a.Id, asked.Before) < 0)).ToList();
+        var alerts = state
+            .Alerts.Values.Where(a =>
+                MatchesQuery(a) && (asked.Before.Length == 0 || string.CompareOrdinal(a.Id, asked.Before) < 0)
+            )
+            .ToList();
         ImmutableArray<Alert> page = [.. alerts.TakeLast(Math.Min(asked.Limit, MaxShown)).Reverse()];
         var ids = page.Select(alert => alert.Id).ToHashSet();
-        var waits = Dispatch.GetNextDeliveries(state, policy, now).ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Text(t.At)}" : "");
+        var waits = Dispatch
+            .GetNextDeliveries(state, policy, now)
+            .ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Text(t.At)}" : "");
         return FromPolicy(policy) with
         {
             Open =
             [
-                .. open.OrderByDescending(alert => alert.At).ThenBy(alert => alert.Subject, StringComparer.Ordinal).Take(MaxShown)
-                    .Select(alert => alert with { Cause = AlertWords.CurrentCause(alert), SilencedUntil = state.FindSilence(alert, now)?.Until }),
+                .. open.OrderByDescending(alert => alert.At)
+                    .ThenBy(alert => alert.Subject, StringComparer.Ordinal)
+                    .Take(MaxShown)
+                    .Select(alert =>
+                        alert with
+                        {
+                            Cause = AlertWords.CurrentCause(alert),
+                            SilencedUntil = state.FindSilence(alert, now)?.Until,
+                        }
+                    ),
             ],
             Silences = state.ActiveSilences(asked.Labels, now),
             SupportsSilences = true,
@@ -82,19 +106,33 @@ public sealed record AlertsShown
         };
 
         bool MatchesQuery(Alert alert) =>
-            (asked.Job.Length == 0 || alert.Job == asked.Job) && alert.HasLabels(asked.Labels)
+            (asked.Job.Length == 0 || alert.Job == asked.Job)
+            && alert.HasLabels(asked.Labels)
             && SearchableTexts(alert).Any(text => text.Contains(asked.Search, StringComparison.OrdinalIgnoreCase));
 
         // The cause of a skip can name upstream jobs, which a limited caller must not find by searching.
         string[] SearchableTexts(Alert alert) =>
-            [alert.Subject, alert.Kind.ToName(), alert.Kind == AlertKind.Skipped && !asked.Labels.IsEmpty ? "" : alert.Cause];
+            [
+                alert.Subject,
+                alert.Kind.ToName(),
+                alert.Kind == AlertKind.Skipped && !asked.Labels.IsEmpty ? "" : alert.Cause,
+            ];
 
         Delivery ForDisplay(Delivery delivery)
         {
             var isFirstAttempt = delivery is { State: DeliveryState.Sending, Detail: "" };
             string[] details =
-                [delivery.Detail, delivery.IsOver || isFirstAttempt ? "" : waits.GetValueOrDefault(delivery.Id, "queued behind an earlier message")];
-            return delivery with { Alerts = [.. delivery.Alerts.Where(ids.Contains)], Detail = string.Join("; ", details.Where(text => text.Length > 0)) };
+            [
+                delivery.Detail,
+                delivery.IsOver || isFirstAttempt
+                    ? ""
+                    : waits.GetValueOrDefault(delivery.Id, "queued behind an earlier message"),
+            ];
+            return delivery with
+            {
+                Alerts = [.. delivery.Alerts.Where(ids.Contains)],
+                Detail = string.Join("; ", details.Where(text => text.Length > 0)),
+            };
         }
     }
 }

@@ -3,12 +3,15 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>Firing alerts, recent alerts and pending notifications. The state is derived only from its journal entries.</summary>
+/// <summary>
+/// Firing alerts, recent alerts and pending notifications. The state is derived only from its journal entries.
+/// </summary>
 /// <param name="origin">Distinguishes this instance's IDs from those of other instances.</param>
 public sealed class AlertState(string origin)
 {
     /// <summary>Retention limits. Pending deliveries and their alerts are kept in addition.</summary>
-    public const int AlertsKept = 1000, DeliveriesKept = 500;
+    public const int AlertsKept = 1000,
+        DeliveriesKept = 500;
 
     private const int CounterDigits = 14;
 
@@ -28,49 +31,78 @@ public sealed class AlertState(string origin)
     public IReadOnlyDictionary<string, Delivery> Deliveries => deliveries;
 
     /// <summary>Includes expired silences.</summary>
-    internal ImmutableDictionary<string, Silence> Silences { get; private set; } = ImmutableDictionary<string, Silence>.Empty;
+    internal ImmutableDictionary<string, Silence> Silences { get; private set; } =
+        ImmutableDictionary<string, Silence>.Empty;
 
-    public AlertEntry Snapshot => new()
-    {
-        Watches = [.. Watches.Values],
-        Alerts = [.. alerts.Values],
-        Deliveries = [.. deliveries.Values],
-        Silences = [.. Silences.Values],
-        Floor = Floor,
-    };
+    public AlertEntry Snapshot =>
+        new()
+        {
+            Watches = [.. Watches.Values],
+            Alerts = [.. alerts.Values],
+            Deliveries = [.. deliveries.Values],
+            Silences = [.. Silences.Values],
+            Floor = Floor,
+        };
 
     public AlertMessage GetMessage(Delivery delivery) => new(delivery, [.. delivery.Alerts.Select(id => alerts[id])]);
 
     public void Apply(AlertEntry entry)
     {
-        Watches = Watches.RemoveRange(entry.Forgotten).SetItems(entry.Watches.Select(watch => KeyValuePair.Create(watch.Key, watch)));
-        Silences = Silences.RemoveRange(entry.Forgotten).SetItems(entry.Silences.Select(silence => KeyValuePair.Create(silence.Key, silence)));
-        foreach (var alert in entry.Alerts) alerts[TrackId(alert.Id)] = alert;
-        foreach (var delivery in entry.Deliveries) deliveries[TrackId(delivery.Id)] = delivery;
-        foreach (var withdrawn in entry.Deliveries.Where(delivery => delivery.IsWithdrawn)) deliveries.Remove(withdrawn.Id);
+        Watches = Watches
+            .RemoveRange(entry.Forgotten)
+            .SetItems(entry.Watches.Select(watch => KeyValuePair.Create(watch.Key, watch)));
+        Silences = Silences
+            .RemoveRange(entry.Forgotten)
+            .SetItems(entry.Silences.Select(silence => KeyValuePair.Create(silence.Key, silence)));
+        foreach (var alert in entry.Alerts)
+            alerts[TrackId(alert.Id)] = alert;
+        foreach (var delivery in entry.Deliveries)
+            deliveries[TrackId(delivery.Id)] = delivery;
+        foreach (var withdrawn in entry.Deliveries.Where(delivery => delivery.IsWithdrawn))
+            deliveries.Remove(withdrawn.Id);
         if (entry.Floor is { } floor)
         {
             Floor = floor;
-            Watches = Watches.RemoveRange(Watches.Values.Where(w => w.IsOfJob && w.Open.IsEmpty && w.Seen <= floor).Select(w => w.Key));
+            Watches = Watches.RemoveRange(
+                Watches.Values.Where(w => w.IsOfJob && w.Open.IsEmpty && w.Seen <= floor).Select(w => w.Key)
+            );
         }
 
-        foreach (var old in deliveries.Values.Where(d => d.IsOver).OrderBy(d => d.ChangedAt).SkipLast(DeliveriesKept).ToList()) deliveries.Remove(old.Id);
+        foreach (
+            var old in deliveries
+                .Values.Where(d => d.IsOver)
+                .OrderBy(d => d.ChangedAt)
+                .SkipLast(DeliveriesKept)
+                .ToList()
+        )
+            deliveries.Remove(old.Id);
         var owed = deliveries.Values.Where(d => !d.IsOver).SelectMany(d => d.Alerts);
-        foreach (var id in alerts.Keys.SkipLast(AlertsKept).Except(owed).ToList()) alerts.Remove(id);
+        foreach (var id in alerts.Keys.SkipLast(AlertsKept).Except(owed).ToList())
+            alerts.Remove(id);
     }
 
     /// <summary>The active silences that are limited to these labels, ordered by expiry.</summary>
     internal ImmutableArray<Silence> ActiveSilences(ImmutableArray<JobLabel> labels, DateTimeOffset now) =>
-        [.. Silences.Values.Where(silence => silence.Until > now && silence.IsWithin(labels)).OrderBy(silence => silence.Until).ThenBy(s => s.CreatedAt)];
+        [
+            .. Silences
+                .Values.Where(silence => silence.Until > now && silence.IsWithin(labels))
+                .OrderBy(silence => silence.Until)
+                .ThenBy(s => s.CreatedAt),
+        ];
 
     /// <summary>The longest-lasting silence that covers the alert, or null.</summary>
     internal Silence? FindSilence(Alert alert, DateTimeOffset now) =>
-        Silences.IsEmpty ? null : Silences.Values.Where(silence => silence.Covers(alert, now)).MaxBy(silence => silence.Until);
+        Silences.IsEmpty
+            ? null
+            : Silences.Values.Where(silence => silence.Covers(alert, now)).MaxBy(silence => silence.Until);
 
     /// <summary>Whether a pending delivery reports a problem, and not only recoveries.</summary>
-    internal bool ReportsProblem(Delivery delivery) => delivery.Alerts.Any(id => alerts[id].Kind != AlertKind.Recovered);
+    internal bool ReportsProblem(Delivery delivery) =>
+        delivery.Alerts.Any(id => alerts[id].Kind != AlertKind.Recovered);
 
-    /// <summary>Creates an ID generator for one entry. Its IDs sort after all existing ones, even if the clock was set back.</summary>
+    /// <summary>
+    /// Creates an ID generator for one entry. Its IDs sort after all existing ones, even if the clock was set back.
+    /// </summary>
     internal Func<string> CreateIdGenerator(DateTimeOffset now)
     {
         var last = Math.Max(counter, now.ToUnixTimeMilliseconds() * 1000);
@@ -79,7 +111,10 @@ public sealed class AlertState(string origin)
 
     private string TrackId(string id)
     {
-        counter = Math.Max(counter, long.Parse(id.AsSpan(0, CounterDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+        counter = Math.Max(
+            counter,
+            long.Parse(id.AsSpan(0, CounterDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture)
+        );
         return id;
     }
 }

@@ -9,18 +9,24 @@ public static class AlertWords
     private const int MaxOutput = 1500;
 
     /// <summary>The kinds that can fire and resolve.</summary>
-    public static readonly ImmutableArray<AlertKind> IncidentKinds = [.. Enum.GetValues<AlertKind>().Except([AlertKind.Recovered, AlertKind.Test])];
+    public static readonly ImmutableArray<AlertKind> IncidentKinds =
+    [
+        .. Enum.GetValues<AlertKind>().Except([AlertKind.Recovered, AlertKind.Test]),
+    ];
 
     private static readonly Dictionary<string, AlertKind> KindsByName = IncidentKinds.ToDictionary(ToName);
 
     /// <summary>The kebab-case name, such as <c>too-long</c>.</summary>
     public static string ToName(this AlertKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
 
-    /// <summary>The inverse of <see cref="ToName(AlertKind)"/>. A kind from a later release is treated as a failure.</summary>
+    /// <summary>
+    /// The inverse of <see cref="ToName(AlertKind)"/>. A kind from a later release is treated as a failure.
+    /// </summary>
     public static AlertKind ParseKind(string word) => KindsByName.GetValueOrDefault(word, AlertKind.Failed);
 
     /// <summary>Whether the kind concerns the timing of runs rather than their outcome.</summary>
-    public static bool IsSlaBreach(this AlertKind kind) => kind is AlertKind.Overdue or AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort;
+    public static bool IsSlaBreach(this AlertKind kind) =>
+        kind is AlertKind.Overdue or AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort;
 
     public static string ToName(this DeliveryState state) => state.ToString().ToLowerInvariant();
 
@@ -28,15 +34,22 @@ public static class AlertWords
 
     /// <summary>The headline for <paramref name="count"/> jobs or nodes with the same alert.</summary>
     public static string Headline(Alert alert, int count) =>
-        Headline(alert, count == 1 ? alert.Subject : $"{count} {(alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : "jobs")}", count > 1);
+        Headline(
+            alert,
+            count == 1
+                ? alert.Subject
+                : $"{count} {(alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : "jobs")}",
+            count > 1
+        );
 
     /// <param name="subject">The text that names the jobs or nodes.</param>
     public static string Headline(Alert alert, string subject, bool isPlural)
     {
         var job = subject;
-var node = isPlural ? subject : "Node " + subject;
+        var node = isPlural ? subject : "Node " + subject;
         var (are, were, have, their) = isPlural ? ("are", "were", "have", "their") : ("is", "was", "has", "its");
-        if (alert.IsClosed) return $"The alerts of {job} were closed";
+        if (alert.IsClosed)
+            return $"The alerts of {job} were closed";
         return (alert.Troubles[0], Over: alert.Kind == AlertKind.Recovered) switch
         {
             (AlertKind.Failed, false) => $"{job} failed",
@@ -69,59 +82,98 @@ var node = isPlural ? subject : "Node " + subject;
     /// <summary>A one-line title for a message with these alerts, ordered by kind.</summary>
     public static string Title(IReadOnlyList<Alert> alerts, int omitted)
     {
-        var kinds = alerts.OrderBy(a => a.Kind).GroupBy(a => Headline(a, 2)).Select(same => Headline(same.First(), same.DistinctBy(a => a.Subject).Count()));
+        var kinds = alerts
+            .OrderBy(a => a.Kind)
+            .GroupBy(a => Headline(a, 2))
+            .Select(same => Headline(same.First(), same.DistinctBy(a => a.Subject).Count()));
         return Excerpt.Head(string.Join("; ", kinds), 200) + (omitted > 0 ? $"; {omitted} more" : "");
     }
 
     internal static Delivery WithTitle(Delivery delivery, IReadOnlyList<Alert> alerts) =>
-        delivery with { Title = (delivery.IsReminder ? "Reminder: " : "") + Title(alerts, delivery.Omitted) };
+        delivery with
+        {
+            Title = (delivery.IsReminder ? "Reminder: " : "") + Title(alerts, delivery.Omitted),
+        };
 
-    /// <summary>Groups alerts that differ only in their subject, ordered by kind. Each subject's alerts stay chronological, so that its last one is current.</summary>
+    /// <summary>
+    /// Groups alerts that differ only in their subject, ordered by kind. Each subject's alerts stay chronological, so
+    /// that its last one is current.
+    /// </summary>
     public static List<List<Alert>> GroupByReason(IEnumerable<Alert> alerts) =>
-    [
-        .. from ofSubject in alerts.GroupBy(alert => alert.Subject)
-           from turn in ofSubject.Index()
-           orderby turn.Index, turn.Item.Kind
-           group turn.Item by (turn.Index, Headline(turn.Item, 2), GetGroupingKey(turn.Item)) into same
-           select same.ToList(),
-    ];
+        [
+            .. from ofSubject in alerts.GroupBy(alert => alert.Subject)
+            from turn in ofSubject.Index()
+            orderby turn.Index, turn.Item.Kind
+            group turn.Item by (turn.Index, Headline(turn.Item, 2), GetGroupingKey(turn.Item)) into same
+            select same.ToList(),
+        ];
 
-    /// <summary>Adds the last lines of the run's output to the alert, and the error that the run report would show.</summary>
+    /// <summary>
+    /// Adds the last lines of the run's output to the alert, and the error that the run report would show.
+    /// </summary>
     /// <param name="lines">If 0, no output may leave the cluster.</param>
     public static Alert WithOutput(Alert alert, string output, int lines, bool findsCause)
     {
-        var error = alert.Kind == AlertKind.Failed && lines > 0 && findsCause ? OutputLines.FindCause(OutputLines.Split(output)) : null;
-        return alert with { Output = LastLines(output, lines), Cause = error is null ? alert.Cause : $"{StoredReason.Display(alert.Cause)}: {error}" };
+        var error =
+            alert.Kind == AlertKind.Failed && lines > 0 && findsCause
+                ? OutputLines.FindCause(OutputLines.Split(output))
+                : null;
+        return alert with
+        {
+            Output = LastLines(output, lines),
+            Cause = error is null ? alert.Cause : $"{StoredReason.Display(alert.Cause)}: {error}",
+        };
     }
 
     /// <summary>Undoes <see cref="WithOutput"/>.</summary>
     internal static Alert WithoutOutput(Alert alert) =>
-        alert with { Output = "", Cause = alert.Kind == AlertKind.Failed ? alert.Cause.Split(": ")[0] : alert.Cause };
+        alert with
+        {
+            Output = "",
+            Cause = alert.Kind == AlertKind.Failed ? alert.Cause.Split(": ")[0] : alert.Cause,
+        };
 
     /// <summary>The last lines of the output, without terminal control sequences.</summary>
     public static string LastLines(string output, int lines)
     {
-        var plain = string.Join('\n', OutputLines.AsShown(Tail(output.TrimEnd(), 16 * MaxOutput))).ReplaceLineEndings("\n");
+        var plain = string.Join('\n', OutputLines.AsShown(Tail(output.TrimEnd(), 16 * MaxOutput)))
+            .ReplaceLineEndings("\n");
         return Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutput);
 
-        static string Tail(string text, int most) => text.Length <= most ? text : "…" + text[^(char.IsLowSurrogate(text[^most]) ? most - 1 : most)..];
+        static string Tail(string text, int most) =>
+            text.Length <= most ? text : "…" + text[^(char.IsLowSurrogate(text[^most]) ? most - 1 : most)..];
     }
 
-    internal static string FormatDuration(TimeSpan length) => DurationText.Format(
-        length.TotalSeconds < 10 ? TimeSpan.FromMilliseconds(Math.Max(0, (long)length.TotalMilliseconds)) : TimeSpan.FromSeconds((long)length.TotalSeconds));
+    internal static string FormatDuration(TimeSpan length) =>
+        DurationText.Format(
+            length.TotalSeconds < 10
+                ? TimeSpan.FromMilliseconds(Math.Max(0, (long)length.TotalMilliseconds))
+                : TimeSpan.FromSeconds((long)length.TotalSeconds)
+        );
 
     /// <summary>The cause text of a recovery. Unlike an SLA breach, it omits fractions of a second.</summary>
-    internal static string FormatRecoveryCause(TimeSpan firing) => $"after {FormatDuration(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
+    internal static string FormatRecoveryCause(TimeSpan firing) =>
+        $"after {FormatDuration(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
-    /// <summary>The displayed cause of a firing alert. It explains why the alert still fires after the job has recovered.</summary>
-    public static string CurrentCause(Alert firing) => firing.ClearedAt is { } at
-        ? $"{firing.Cause}; this ended at {Instants.Text(at)}, and alerts.keepFiringFor delays the recovery"
-        : firing.Cause;
+    /// <summary>
+    /// The displayed cause of a firing alert. It explains why the alert still fires after the job has recovered.
+    /// </summary>
+    public static string CurrentCause(Alert firing) =>
+        firing.ClearedAt is { } at
+            ? $"{firing.Cause}; this ended at {Instants.Text(at)}, and alerts.keepFiringFor delays the recovery"
+            : firing.Cause;
 
     private static bool IsMarkedSucceeded(Alert recovery) => StoredReason.IsMark(Outcome.Succeeded, recovery.Cause);
 
     // Ignores times and counts, which vary between jobs with the same cause, but keeps exit codes.
-    private static string GetGroupingKey(Alert alert) => (alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMarkedSucceeded(alert)) || alert.Subject.Length == 0
-        ? ""
-        : OutputLines.ToGroupingKey(string.Join(' ', alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject)));
+    private static string GetGroupingKey(Alert alert) =>
+        (alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMarkedSucceeded(alert))
+        || alert.Subject.Length == 0
+            ? ""
+            : OutputLines.ToGroupingKey(
+                string.Join(
+                    ' ',
+                    alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject)
+                )
+            );
 }

@@ -3,21 +3,44 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>Detects incidents of nodes, the scheduler and the store. An incident starts only after a grace period, so a failover or restart does not alert.</summary>
+/// <summary>
+/// Detects incidents of nodes, the scheduler and the store. An incident starts only after a grace period, so a failover
+/// or restart does not alert.
+/// </summary>
 public sealed class ClusterIncidents
 {
-    internal const string NodePrefix = "node/", StallPrefix = "stall/", ClusterPrefix = "cluster/";
+    internal const string NodePrefix = "node/",
+        StallPrefix = "stall/",
+        ClusterPrefix = "cluster/";
 
     private static readonly TimeSpan NodeForgottenAfter = TimeSpan.FromDays(7);
 
     private readonly Dictionary<string, DateTimeOffset> unhealthySince = [];
 
     /// <summary>Every node that has been seen is expected to stay up, unless it is drained before it leaves.</summary>
-    public AlertEntry EvaluateNodes(ImmutableDictionary<string, Watch> watches, IEnumerable<NodeView> nodes, TimeSpan grace, DateTimeOffset now)
+    public AlertEntry EvaluateNodes(
+        ImmutableDictionary<string, Watch> watches,
+        IEnumerable<NodeView> nodes,
+        TimeSpan grace,
+        DateTimeOffset now
+    )
     {
-        var there = nodes.Where(node => node.Status is not ("unreachable" or "down")).DistinctBy(node => node.Name).ToDictionary(n => NodePrefix + n.Name);
+        var there = nodes
+            .Where(node => node.Status is not ("unreachable" or "down"))
+            .DistinctBy(node => node.Name)
+            .ToDictionary(n => NodePrefix + n.Name);
         List<AlertEntry> found =
-            [new() { Watches = [.. there.Where(n => n.Value.Drain is null && !watches.ContainsKey(n.Key)).Select(n => new Watch(n.Key, now, []))] }];
+        [
+            new()
+            {
+                Watches =
+                [
+                    .. there
+                        .Where(n => n.Value.Drain is null && !watches.ContainsKey(n.Key))
+                        .Select(n => new Watch(n.Key, now, [])),
+                ],
+            },
+        ];
         foreach (var watch in watches.Values.Where(watch => watch.Key.StartsWith(NodePrefix, StringComparison.Ordinal)))
         {
             var node = there.GetValueOrDefault(watch.Key);
@@ -28,54 +51,109 @@ public sealed class ClusterIncidents
                 continue;
             }
 
-            var why = node is null ? $"unreachable for {AlertWords.FormatDuration(grace)}, and it was not drained first" : null;
+            var why = node is null
+                ? $"unreachable for {AlertWords.FormatDuration(grace)}, and it was not drained first"
+                : null;
             found.Add(EvaluateWatch(watch, AlertKind.NodeGone, watch.Key[NodePrefix.Length..], why, grace, now));
         }
 
         return AlertEntry.Merge(found);
     }
 
-    /// <summary>Raises one alert per stalled node. No grace period applies, because stall detection already has one.</summary>
-    public static AlertEntry EvaluateStalls(ImmutableDictionary<string, Watch> watches, StallReport report, DateTimeOffset now)
+    /// <summary>
+    /// Raises one alert per stalled node. No grace period applies, because stall detection already has one.
+    /// </summary>
+    public static AlertEntry EvaluateStalls(
+        ImmutableDictionary<string, Watch> watches,
+        StallReport report,
+        DateTimeOffset now
+    )
     {
         var stalls = report.Stalls.ToDictionary(stall => StallPrefix + stall.Node);
-        var begun = stalls.Where(stall => !watches.ContainsKey(stall.Key)).Select(stall => new Watch(stall.Key, now, [CreateStallAlert(stall.Value)])).ToList();
-        var over = watches.Values
-            .Where(watch => report.IsSettled && watch.Key.StartsWith(StallPrefix, StringComparison.Ordinal) && !stalls.ContainsKey(watch.Key)).ToList();
+        var begun = stalls
+            .Where(stall => !watches.ContainsKey(stall.Key))
+            .Select(stall => new Watch(stall.Key, now, [CreateStallAlert(stall.Value)]))
+            .ToList();
+        var over = watches
+            .Values.Where(watch =>
+                report.IsSettled
+                && watch.Key.StartsWith(StallPrefix, StringComparison.Ordinal)
+                && !stalls.ContainsKey(watch.Key)
+            )
+            .ToList();
         return new AlertEntry
         {
             Watches = [.. begun],
             Forgotten = [.. over.Select(watch => watch.Key)],
-            Alerts = [.. begun.SelectMany(watch => watch.Open), .. over.SelectMany(watch => watch.Open).Select(CreateRecovery)],
+            Alerts =
+            [
+                .. begun.SelectMany(watch => watch.Open),
+                .. over.SelectMany(watch => watch.Open).Select(CreateRecovery),
+            ],
         };
 
         static Alert CreateStallAlert(Stall stall) =>
-            new Alert(AlertKind.Stalled, stall.Node, stall.Since, $"{stall.Summary}. {stall.Remedy}") { Node = stall.Node }.TruncateForStorage();
+            new Alert(AlertKind.Stalled, stall.Node, stall.Since, $"{stall.Summary}. {stall.Remedy}")
+            {
+                Node = stall.Node,
+            }.TruncateForStorage();
 
         Alert CreateRecovery(Alert stalled) =>
-            new(AlertKind.Recovered, stalled.Subject, now, AlertWords.FormatRecoveryCause(now - stalled.At)) { Was = [AlertKind.Stalled], Node = stalled.Node };
+            new(AlertKind.Recovered, stalled.Subject, now, AlertWords.FormatRecoveryCause(now - stalled.At))
+            {
+                Was = [AlertKind.Stalled],
+                Node = stalled.Node,
+            };
     }
 
     /// <param name="problem">The current problem, or null if there is none.</param>
-    public AlertEntry EvaluateClusterCondition(AlertState state, AlertKind kind, string cluster, string? problem, TimeSpan grace, DateTimeOffset now)
+    public AlertEntry EvaluateClusterCondition(
+        AlertState state,
+        AlertKind kind,
+        string cluster,
+        string? problem,
+        TimeSpan grace,
+        DateTimeOffset now
+    )
     {
         var key = ClusterPrefix + kind.ToName();
-        return EvaluateWatch(state.Watches.GetValueOrDefault(key) ?? new Watch(key, now, []), kind, cluster, problem, grace, now);
+        return EvaluateWatch(
+            state.Watches.GetValueOrDefault(key) ?? new Watch(key, now, []),
+            kind,
+            cluster,
+            problem,
+            grace,
+            now
+        );
     }
 
-    private AlertEntry EvaluateWatch(Watch watch, AlertKind kind, string subject, string? problem, TimeSpan grace, DateTimeOffset now)
+    private AlertEntry EvaluateWatch(
+        Watch watch,
+        AlertKind kind,
+        string subject,
+        string? problem,
+        TimeSpan grace,
+        DateTimeOffset now
+    )
     {
         var node = kind == AlertKind.NodeGone ? subject : "";
         if (problem is null)
         {
             unhealthySince.Remove(watch.Key);
-            if (watch.Find(kind) is not { } over) return new AlertEntry();
-            var recovery = new Alert(AlertKind.Recovered, subject, now, AlertWords.FormatRecoveryCause(now - over.At)) { Was = [kind], Node = node };
+            if (watch.Find(kind) is not { } over)
+                return new AlertEntry();
+            var recovery = new Alert(AlertKind.Recovered, subject, now, AlertWords.FormatRecoveryCause(now - over.At))
+            {
+                Was = [kind],
+                Node = node,
+            };
             return new AlertEntry { Watches = [watch with { Open = [] }], Alerts = [recovery] };
         }
 
-        if (!unhealthySince.TryGetValue(watch.Key, out var since) || since > now) unhealthySince[watch.Key] = since = now;
-        if (!watch.Open.IsEmpty || now - since < grace) return new AlertEntry();
+        if (!unhealthySince.TryGetValue(watch.Key, out var since) || since > now)
+            unhealthySince[watch.Key] = since = now;
+        if (!watch.Open.IsEmpty || now - since < grace)
+            return new AlertEntry();
         var alert = new Alert(kind, subject, since, problem) { Node = node }.TruncateForStorage();
         return new AlertEntry { Watches = [watch with { Open = [alert] }], Alerts = [alert] };
     }

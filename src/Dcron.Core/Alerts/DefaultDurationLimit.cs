@@ -3,28 +3,47 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>The default duration limit for a job without <c>expect.runsAtMost</c>: far longer than its longest successful run.</summary>
+/// <summary>
+/// The default duration limit for a job without <c>expect.runsAtMost</c>: far longer than its longest successful run.
+/// </summary>
 public static class DefaultDurationLimit
 {
     /// <summary>Runs up to this duration never exceed the limit.</summary>
     public static readonly TimeSpan MinLimit = TimeSpan.FromMinutes(1);
 
-    private const int Factor = 3, MinSamples = 5;
-    private const string LongestRunText = "its longest successful run took", OutlastedText = "three later runs have become due";
+    private const int Factor = 3,
+        MinSamples = 5;
+    private const string LongestRunText = "its longest successful run took",
+        OutlastedText = "three later runs have become due";
 
     // A short job can easily take several times as long on a busy machine.
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5);
 
-    /// <summary>Why a run of this duration exceeds the limit, or null if it does not. With too few samples, the limit comes from the schedule.</summary>
+    /// <summary>
+    /// Why a run of this duration exceeds the limit, or null if it does not. With too few samples, the limit comes from
+    /// the schedule.
+    /// </summary>
     public static string? WhyExceeded(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
     {
-        if (durations is not { Longest: var longest } known || length is not { } ran || ran <= MinLimit || ran <= Factor * longest) return null;
+        if (
+            durations is not { Longest: var longest } known
+            || length is not { } ran
+            || ran <= MinLimit
+            || ran <= Factor * longest
+        )
+            return null;
         string? why;
-        if (known.Samples >= MinSamples) why = ran > longest + Margin ? $"{LongestRunText} {AlertWords.FormatDuration(longest)}" : null;
-        else why = DueTimes.HaveThreePassed(job, now - ran, now) ? OutlastedText : null;
+        if (known.Samples >= MinSamples)
+            why = ran > longest + Margin ? $"{LongestRunText} {AlertWords.FormatDuration(longest)}" : null;
+        else
+            why = DueTimes.HaveThreePassed(job, now - ran, now) ? OutlastedText : null;
         return why is null ? null : $"it was still running after {AlertWords.FormatDuration(ran)}; {why}";
     }
 
-    internal static bool IsSourceOf(Alert alert) => alert.Kind == AlertKind.TooLong
-        && (alert.Cause.Contains(LongestRunText, StringComparison.Ordinal) || alert.Cause.EndsWith(OutlastedText, StringComparison.Ordinal));
+    internal static bool IsSourceOf(Alert alert) =>
+        alert.Kind == AlertKind.TooLong
+        && (
+            alert.Cause.Contains(LongestRunText, StringComparison.Ordinal)
+            || alert.Cause.EndsWith(OutlastedText, StringComparison.Ordinal)
+        );
 }

@@ -33,7 +33,9 @@ public sealed record Delivery(string Id, string Channel, string To, DateTimeOffs
 
     public int Tries { get; init; }
 
-    /// <summary>The receiver's last response, or the reason for a delay. Never contains the channel's URL or secrets.</summary>
+    /// <summary>
+    /// The receiver's last response, or the reason for a delay. Never contains the channel's URL or secrets.
+    /// </summary>
     public string Detail { get; init; } = "";
 
     /// <summary>A test is sent without delay and is not retried.</summary>
@@ -49,8 +51,16 @@ public sealed record Delivery(string Id, string Channel, string To, DateTimeOffs
 
     internal bool IsWithdrawn => this is { State: DeliveryState.Failed, Tries: 0 };
 
-    /// <summary>Marks the delivery for removal. It is stored as failed, so that release 0.2.0 does not send it after a rollback.</summary>
-    internal Delivery Withdraw() => this with { State = DeliveryState.Failed, Alerts = [], Detail = "superseded before it was sent" };
+    /// <summary>
+    /// Marks the delivery for removal. It is stored as failed, so that release 0.2.0 does not send it after a rollback.
+    /// </summary>
+    internal Delivery Withdraw() =>
+        this with
+        {
+            State = DeliveryState.Failed,
+            Alerts = [],
+            Detail = "superseded before it was sent",
+        };
 }
 
 /// <summary>The result of one delivery attempt.</summary>
@@ -60,7 +70,9 @@ public sealed record Receipt(DeliveryState State, string Detail)
     /// <summary>How long the receiver asked to wait before the next request.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>Email recipients that were refused temporarily while others were accepted. Each is retried alone.</summary>
+    /// <summary>
+    /// Email recipients that were refused temporarily while others were accepted. Each is retried alone.
+    /// </summary>
     public ImmutableArray<string> Deferred { get; init; } = [];
 }
 

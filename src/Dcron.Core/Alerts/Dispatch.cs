@@ -1,9 +1,14 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>Decides when notifications are sent and retried. New problems go first, so a recovery never overtakes its failure.</summary>
+/// <summary>
+/// Decides when notifications are sent and retried. New problems go first, so a recovery never overtakes its failure.
+/// </summary>
 public static class Dispatch
 {
-    /// <summary>How long a new problem may wait behind other notifications. It leaves time to detect the problem and to send it within a minute.</summary>
+    /// <summary>
+    /// How long a new problem may wait behind other notifications. It leaves time to detect the problem and to send it
+    /// within a minute.
+    /// </summary>
     internal static readonly TimeSpan MaxProblemWait = TimeSpan.FromSeconds(40);
 
     // The number of messages that a channel can send in a burst before its rate limit applies.
@@ -22,22 +27,43 @@ public static class Dispatch
 
     /// <summary>The deliveries to attempt now, updated to the sending state.</summary>
     /// <param name="inFlight">The IDs of deliveries that are already being sent.</param>
-    public static AlertEntry StartDueDeliveries(AlertState state, AlertPolicy policy, IReadOnlySet<string> inFlight, DateTimeOffset now) => new()
-    {
-        Deliveries =
-        [
-            .. from turn in GetNextDeliveries(state, policy, now)
-               where turn.At <= now && !inFlight.Contains(turn.Delivery.Id)
-               group turn.Delivery by turn.Delivery.Channel into channel
-               from next in channel.Take(MaxInFlightPerChannel - inFlight.Count(id => state.Deliveries[id].Channel == channel.Key))
-               select next with { State = DeliveryState.Sending, Tries = next.Tries + 1, FirstTriedAt = next.FirstTriedAt ?? now, ChangedAt = now },
-        ],
-    };
+    public static AlertEntry StartDueDeliveries(
+        AlertState state,
+        AlertPolicy policy,
+        IReadOnlySet<string> inFlight,
+        DateTimeOffset now
+    ) =>
+        new()
+        {
+            Deliveries =
+            [
+                .. from turn in GetNextDeliveries(state, policy, now)
+                where turn.At <= now && !inFlight.Contains(turn.Delivery.Id)
+                group turn.Delivery by turn.Delivery.Channel into channel
+                from next in channel.Take(
+                    MaxInFlightPerChannel - inFlight.Count(id => state.Deliveries[id].Channel == channel.Key)
+                )
+                select next with
+                {
+                    State = DeliveryState.Sending,
+                    Tries = next.Tries + 1,
+                    FirstTriedAt = next.FirstTriedAt ?? now,
+                    ChangedAt = now,
+                },
+            ],
+        };
 
     /// <summary>The attempted delivery with its result, followed by a new one for each deferred recipient.</summary>
-    public static AlertEntry RecordResult(AlertState state, Delivery tried, Receipt receipt, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry RecordResult(
+        AlertState state,
+        Delivery tried,
+        Receipt receipt,
+        AlertPolicy policy,
+        DateTimeOffset now
+    )
     {
-        var givenUp = receipt.State == DeliveryState.Sending && (tried.IsTest || now - tried.FirstTriedAt >= policy.RetryFor);
+        var givenUp =
+            receipt.State == DeliveryState.Sending && (tried.IsTest || now - tried.FirstTriedAt >= policy.RetryFor);
         var settled = tried with
         {
             State = givenUp ? DeliveryState.Failed : receipt.State,
@@ -59,12 +85,17 @@ public static class Dispatch
     }
 
     /// <summary>Each receiver's next message, with its earliest send time and the reason for any delay.</summary>
-    internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> GetNextDeliveries(AlertState state, AlertPolicy policy, DateTimeOffset now)
+    internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> GetNextDeliveries(
+        AlertState state,
+        AlertPolicy policy,
+        DateTimeOffset now
+    )
     {
         foreach (var queue in state.Deliveries.Values.GroupBy(d => (d.Channel, d.IsTest ? d.Id : d.To)))
         {
             var pending = queue.Where(d => !d.IsOver).OrderBy(SendOrder).ToList();
-            if (pending.Count == 0) continue;
+            if (pending.Count == 0)
+                continue;
             var blocksProblem = pending.Skip(1).Any(d => IsNewProblem(state, d));
             var longest = GetDelays(pending[0], queue, blocksProblem, policy, now).MaxBy(hold => hold.Until);
             yield return (pending[0], longest.Until, longest.Why);
@@ -72,12 +103,15 @@ public static class Dispatch
 
         int SendOrder(Delivery delivery)
         {
-            if (delivery.State == DeliveryState.Sending) return 0;
+            if (delivery.State == DeliveryState.Sending)
+                return 0;
             return IsNewProblem(state, delivery) ? 1 : 2;
         }
     }
 
-    /// <summary>The number of notifications that the rate limit allows within <see cref="MaxProblemWait"/>. At least one.</summary>
+    /// <summary>
+    /// The number of notifications that the rate limit allows within <see cref="MaxProblemWait"/>. At least one.
+    /// </summary>
     internal static int Capacity(IEnumerable<Delivery> queue, AlertChannel channel, DateTimeOffset now)
     {
         var first = Instants.Later(NextAllowedByRateLimit(queue, channel, now), now - GetBurstWindow(channel));
@@ -85,34 +119,67 @@ public static class Dispatch
     }
 
     // Reminders get no priority, or they could exhaust the rate limit forever and starve recoveries.
-    private static bool IsNewProblem(AlertState state, Delivery delivery) => !delivery.IsReminder && state.ReportsProblem(delivery);
+    private static bool IsNewProblem(AlertState state, Delivery delivery) =>
+        !delivery.IsReminder && state.ReportsProblem(delivery);
 
     private static IEnumerable<(DateTimeOffset Until, string Why)> GetDelays(
-        Delivery next, IEnumerable<Delivery> queue, bool blocksProblem, AlertPolicy policy, DateTimeOffset now)
+        Delivery next,
+        IEnumerable<Delivery> queue,
+        bool blocksProblem,
+        AlertPolicy policy,
+        DateTimeOffset now
+    )
     {
         yield return (now, "");
-        if (next.IsTest || policy.Find(next.Channel) is not { } channel) yield break;
-        if (channel.Quiet?.ActiveUntil(now) is { } morning) yield return (morning, "held by quiet hours");
+        if (next.IsTest || policy.Find(next.Channel) is not { } channel)
+            yield break;
+        if (channel.Quiet?.ActiveUntil(now) is { } morning)
+            yield return (morning, "held by quiet hours");
         // The clock was set back.
-        if (next.ChangedAt > now) yield break;
-        if (queue.Where(d => d.ChangedAt <= now).Max(d => d.RetryAt) is { } asked) yield return (asked, "held by the receiver's Retry-After");
+        if (next.ChangedAt > now)
+            yield break;
+        if (queue.Where(d => d.ChangedAt <= now).Max(d => d.RetryAt) is { } asked)
+            yield return (asked, "held by the receiver's Retry-After");
         if (next.State == DeliveryState.Sending)
         {
             var longest = blocksProblem ? MaxProblemWait : MaxRetryDelay;
-            yield return (next.ChangedAt.AddSeconds(Math.Min(Math.Pow(2, next.Tries), longest.TotalSeconds)), "waiting to retry");
+            yield return (
+                next.ChangedAt.AddSeconds(Math.Min(Math.Pow(2, next.Tries), longest.TotalSeconds)),
+                "waiting to retry"
+            );
             yield break;
         }
 
         if (channel is { GroupsAlerts: true, Digest: null })
-            yield return (Instants.Earlier(next.ChangedAt + policy.GroupWait, next.CreatedAt + (MaxGroupWaitFactor * policy.GroupWait)), "grouping alerts");
-        yield return (NextAllowedByRateLimit(queue, channel, now), $"held by the rate limit of {channel.PerHour} per hour");
+            yield return (
+                Instants.Earlier(
+                    next.ChangedAt + policy.GroupWait,
+                    next.CreatedAt + (MaxGroupWaitFactor * policy.GroupWait)
+                ),
+                "grouping alerts"
+            );
+        yield return (
+            NextAllowedByRateLimit(queue, channel, now),
+            $"held by the rate limit of {channel.PerHour} per hour"
+        );
     }
 
-    private static DateTimeOffset NextAllowedByRateLimit(IEnumerable<Delivery> queue, AlertChannel channel, DateTimeOffset now) =>
-        queue.Select(d => d.FirstTriedAt).OfType<DateTimeOffset>().Where(tried => tried <= now).Order()
-            .Aggregate(DateTimeOffset.UnixEpoch, (drained, tried) => Instants.Later(drained, tried) + GetSendInterval(channel)) - GetBurstWindow(channel);
+    private static DateTimeOffset NextAllowedByRateLimit(
+        IEnumerable<Delivery> queue,
+        AlertChannel channel,
+        DateTimeOffset now
+    ) =>
+        queue
+            .Select(d => d.FirstTriedAt)
+            .OfType<DateTimeOffset>()
+            .Where(tried => tried <= now)
+            .Order()
+            .Aggregate(DateTimeOffset.UnixEpoch, (drained, tried) =>
+                Instants.Later(drained, tried) + GetSendInterval(channel)
+            ) - GetBurstWindow(channel);
 
     private static TimeSpan GetSendInterval(AlertChannel channel) => TimeSpan.FromHours(1) / channel.PerHour;
 
-    private static TimeSpan GetBurstWindow(AlertChannel channel) => (Math.Min(Burst, channel.PerHour) - 1) * GetSendInterval(channel);
+    private static TimeSpan GetBurstWindow(AlertChannel channel) =>
+        (Math.Min(Burst, channel.PerHour) - 1) * GetSendInterval(channel);
 }

@@ -19,28 +19,46 @@ public static class ExpectationRules
     /// <summary>The most recent deadline that has passed. Null if the job has no deadline.</summary>
     public static DateTimeOffset? FindLastDeadline(JobDefinition job, DateTimeOffset now)
     {
-        if (job.Expect.DoneBy is not { } time) return null;
+        if (job.Expect.DoneBy is not { } time)
+            return null;
         var at = DayTime.LastOccurrence(time, GetDeadlineZone(job), now);
-var zone = TimeZones.Find(GetDeadlineZone(job)) ?? TimeZoneInfo.Utc;
+        var zone = TimeZones.Find(GetDeadlineZone(job)) ?? TimeZoneInfo.Utc;
         var offsetBefore = zone.GetUtcOffset(at.AddSeconds(-1));
-        if (zone.GetUtcOffset(at) <= offsetBefore) return at;
+        if (zone.GetUtcOffset(at) <= offsetBefore)
+            return at;
 
-        // A daylight saving jump skipped or landed on the deadline. Use the earlier offset, so that the run has as much time as on other days.
+        // A daylight saving jump skipped or landed on the deadline. Use the earlier offset, so that the run has as much
+        // time as on other days.
         var postponed = at + (time - TimeOnly.FromDateTime(at.UtcDateTime + offsetBefore));
         return postponed <= now ? postponed : FindLastDeadline(job, at.AddSeconds(-1));
     }
 
     /// <summary>Whether the job's deadline takes its time zone from its upstream jobs.</summary>
-    public static bool InheritsZone(JobDefinition job) => job is { Expect: { DoneBy: not null, TimeZone: null }, Schedule: AfterSchedule { TimeZone: null } };
+    public static bool InheritsZone(JobDefinition job) =>
+        job is { Expect: { DoneBy: not null, TimeZone: null }, Schedule: AfterSchedule { TimeZone: null } };
 
     /// <summary>The time zone shared by all scheduled upstream jobs, or null if they differ.</summary>
     public static string? CommonZone(IEnumerable<JobAlertFacts> upstream) =>
-        upstream.Select(job => job.Definition.Schedule).Where(schedule => schedule is not AfterSchedule && schedule.Next(DateTimeOffset.UnixEpoch) is not null)
-            .Select(schedule => schedule.TimeZone ?? "UTC").Distinct().ToList() is [var zone] ? zone : null;
+        upstream
+            .Select(job => job.Definition.Schedule)
+            .Where(schedule => schedule is not AfterSchedule && schedule.Next(DateTimeOffset.UnixEpoch) is not null)
+            .Select(schedule => schedule.TimeZone ?? "UTC")
+            .Distinct()
+            .ToList()
+            is [var zone]
+            ? zone
+            : null;
 
-    /// <summary>The last due time in the day before a deadline. A dependent job uses those of its upstream jobs. Null if nothing was due.</summary>
+    /// <summary>
+    /// The last due time in the day before a deadline. A dependent job uses those of its upstream jobs. Null if nothing
+    /// was due.
+    /// </summary>
     /// <param name="upstream">All direct and indirect upstream jobs.</param>
-    public static DateTimeOffset? FindRequiredDueTime(JobAlertFacts job, DateTimeOffset deadline, IReadOnlyDictionary<JobId, JobAlertFacts> upstream)
+    public static DateTimeOffset? FindRequiredDueTime(
+        JobAlertFacts job,
+        DateTimeOffset deadline,
+        IReadOnlyDictionary<JobId, JobAlertFacts> upstream
+    )
     {
         var through = deadline.AddSeconds(-1);
         var after = Instants.Later(FindLastDeadline(job.Definition, through)!.Value.AddSeconds(-1), job.CreatedAt);
@@ -49,84 +67,140 @@ var zone = TimeZones.Find(GetDeadlineZone(job)) ?? TimeZoneInfo.Utc;
 
         DateTimeOffset? FindDueTime(JobAlertFacts? step)
         {
-            if (step is null or { IsPaused: true } or { Definition.Schedule: AfterSchedule { On: AfterOn.Failure } }) return null;
-            if (!found.TryAdd(step.Name, null)) return found[step.Name];
+            if (step is null or { IsPaused: true } or { Definition.Schedule: AfterSchedule { On: AfterOn.Failure } })
+                return null;
+            if (!found.TryAdd(step.Name, null))
+                return found[step.Name];
             var definition = step.Definition;
             if (definition.Schedule is not AfterSchedule join)
-                return found[step.Name] = DueTimes.LatestRunnable(definition, after, through, 1) is [var last] ? FindActualDueTime(step, last) : null;
+                return found[step.Name] = DueTimes.LatestRunnable(definition, after, through, 1) is [var last]
+                    ? FindActualDueTime(step, last)
+                    : null;
             var parents = join.Jobs.Select(parent => FindDueTime(upstream.GetValueOrDefault(parent))).ToList();
-            var due = join.Join == AfterJoin.Any ? parents.Max() : parents.Contains(null) ? null : parents.Min();
-            var counts = due is { } at && definition.WhyExcluded(at) is null && !(at < definition.StartsAt) && !(at >= definition.ExpiresAt);
+            var due =
+                join.Join == AfterJoin.Any ? parents.Max()
+                : parents.Contains(null) ? null
+                : parents.Min();
+            var counts =
+                due is { } at
+                && definition.WhyExcluded(at) is null
+                && !(at < definition.StartsAt)
+                && !(at >= definition.ExpiresAt);
             return found[step.Name] = counts ? due : null;
         }
 
         // Before an edit the job may have had another schedule, so only its executions show when it was due.
-        DateTimeOffset? FindActualDueTime(JobAlertFacts step, DateTimeOffset due) => due > step.UpdatedAt
-            ? AfterCooldown(step, due)
-            : step.Last.Select(end => end.Execution).Where(id => string.IsNullOrEmpty(id.Suffix)).Select(id => id.Due).Concat(step.OpenDueTimes)
-                .Where(at => at > after && at <= through).Max(at => (DateTimeOffset?)at);
+        DateTimeOffset? FindActualDueTime(JobAlertFacts step, DateTimeOffset due) =>
+            due > step.UpdatedAt
+                ? AfterCooldown(step, due)
+                : step
+                    .Last.Select(end => end.Execution)
+                    .Where(id => string.IsNullOrEmpty(id.Suffix))
+                    .Select(id => id.Due)
+                    .Concat(step.OpenDueTimes)
+                    .Where(at => at > after && at <= through)
+                    .Max(at => (DateTimeOffset?)at);
 
-        // A due time skipped by a cooldown is not required. The run that started the cooldown is, if it belongs to this day.
+        // A due time skipped by a cooldown is not required. The run that started the cooldown is, if it belongs to this
+        // day.
         DateTimeOffset? AfterCooldown(JobAlertFacts step, DateTimeOffset due)
         {
             var cooldown = step.Definition.Cooldown;
-            var previous = step.Last.FirstOrDefault(end => end.Outcome != Outcome.Skipped && end.Execution.Due <= due && end.At <= deadline);
-            if (cooldown == TimeSpan.Zero || previous is null || due >= previous.At + cooldown) return due;
+            var previous = step.Last.FirstOrDefault(end =>
+                end.Outcome != Outcome.Skipped && end.Execution.Due <= due && end.At <= deadline
+            );
+            if (cooldown == TimeSpan.Zero || previous is null || due >= previous.At + cooldown)
+                return due;
             return previous.Execution.Due > after ? previous.Execution.Due : null;
         }
     }
 
     /// <summary>False if the alert kind belongs to an SLA that the job does not have.</summary>
-    internal static bool IsApplicable(Expectations expect, AlertKind kind) => kind switch
-    {
-        AlertKind.Overdue => expect.DoneBy is not null,
-        AlertKind.Late => expect.StartsWithin is not null,
-        AlertKind.TooLong => expect.RunsAtMost is not null,
-        AlertKind.TooShort => expect.RunsAtLeast is not null,
-        _ => true,
-    };
+    internal static bool IsApplicable(Expectations expect, AlertKind kind) =>
+        kind switch
+        {
+            AlertKind.Overdue => expect.DoneBy is not null,
+            AlertKind.Late => expect.StartsWithin is not null,
+            AlertKind.TooLong => expect.RunsAtMost is not null,
+            AlertKind.TooShort => expect.RunsAtLeast is not null,
+            _ => true,
+        };
 
     internal static string? WhyOverdue(JobAlertFacts job)
     {
-        if (job.RequiredDueTime is not { } due || job.Last.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)) return null;
+        if (
+            job.RequiredDueTime is not { } due
+            || job.Last.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)
+        )
+            return null;
         // Later results may have pushed the success out of the retained list.
-        if (job.Last.Length == JobState.MaxLastOutcomes && job.Last[^1].Execution.Due > due) return null;
-        var state = job.Last.FirstOrDefault(end => end.Execution.Due >= due) is { } ended ? Cause.FromUpstreamOutcome(job.Name, ended.Outcome).Text : "it has not finished";
+        if (job.Last.Length == JobState.MaxLastOutcomes && job.Last[^1].Execution.Due > due)
+            return null;
+        var state = job.Last.FirstOrDefault(end => end.Execution.Due >= due) is { } ended
+            ? Cause.FromUpstreamOutcome(job.Name, ended.Outcome).Text
+            : "it has not finished";
         return $"the run due at {Instants.Text(due)} had to finish by {DayTime.Format(job.Definition.Expect.DoneBy!.Value)} {GetDeadlineZone(job.Definition)}; {state}";
     }
 
-    /// <summary>For each SLA, the deciding run and a description of its breach, which is null if the SLA is met.</summary>
+    /// <summary>
+    /// For each SLA, the deciding run and a description of its breach, which is null if the SLA is met.
+    /// </summary>
     internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> EvaluateRuns(JobAlertFacts job)
     {
         var expect = job.Definition.Expect;
-var runs = job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList();
-        if (expect.StartsWithin is { } within && runs.Find(run => run.Delay > within || run is { Delay: not null, Outcome: not null }) is { } start)
+        var runs = job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList();
+        if (
+            expect.StartsWithin is { } within
+            && runs.Find(run => run.Delay > within || run is { Delay: not null, Outcome: not null }) is { } start
+        )
         {
-            var what = start.Length is null ? "it has not started" : $"it started {FormatDuration(start.Delay!.Value)} late";
-            yield return (AlertKind.Late, start, start.Delay > within ? $"{what}; expected to start within {FormatDuration(within)}" : null);
+            var what = start.Length is null
+                ? "it has not started"
+                : $"it started {FormatDuration(start.Delay!.Value)} late";
+            yield return (
+                AlertKind.Late,
+                start,
+                start.Delay > within ? $"{what}; expected to start within {FormatDuration(within)}" : null
+            );
         }
 
-        if (expect.RunsAtMost is { } most && runs.Find(run => run.Outcome == Outcome.Succeeded || IsLong(run)) is { } slow)
+        if (
+            expect.RunsAtMost is { } most
+            && runs.Find(run => run.Outcome == Outcome.Succeeded || IsLong(run)) is { } slow
+        )
             yield return (AlertKind.TooLong, slow, IsLong(slow) ? DescribeDuration(slow, most, "at most") : null);
         if (expect.RunsAtLeast is { } least && runs.Find(run => run.Outcome == Outcome.Succeeded) is { } fast)
             yield return (AlertKind.TooShort, fast, IsShort(fast) ? DescribeDuration(fast, least, "at least") : null);
 
-        bool IsLong(RunTimes run) => expect.RunsAtMost!.Fixed is { } bound
-            ? run.Length > bound
-            : run.Length > DurationTolerance && GetTypicalDuration(runs, run) is { } usual && run.Length > 2 * usual && run.Length > usual + DurationTolerance;
+        bool IsLong(RunTimes run) =>
+            expect.RunsAtMost!.Fixed is { } bound
+                ? run.Length > bound
+                : run.Length > DurationTolerance
+                    && GetTypicalDuration(runs, run) is { } usual
+                    && run.Length > 2 * usual
+                    && run.Length > usual + DurationTolerance;
 
-        bool IsShort(RunTimes run) => expect.RunsAtLeast!.Fixed is { } bound
-            ? run.Length < bound
-            : GetTypicalDuration(runs, run) is { } usual && run.Length < usual / 4 && run.Length < usual - DurationTolerance;
+        bool IsShort(RunTimes run) =>
+            expect.RunsAtLeast!.Fixed is { } bound
+                ? run.Length < bound
+                : GetTypicalDuration(runs, run) is { } usual
+                    && run.Length < usual / 4
+                    && run.Length < usual - DurationTolerance;
 
         string DescribeDuration(RunTimes run, RunLength bound, string side) =>
             $"it {(run.Outcome is null ? "was still running after" : "ran for")} {FormatDuration(run.Length!.Value)}; "
-            + (bound.Fixed is null ? $"the typical duration is {FormatDuration(GetTypicalDuration(runs, run)!.Value)}" : $"expected {side} {bound}");
+            + (
+                bound.Fixed is null
+                    ? $"the typical duration is {FormatDuration(GetTypicalDuration(runs, run)!.Value)}"
+                    : $"expected {side} {bound}"
+            );
     }
 
     private static TimeSpan? GetTypicalDuration(List<RunTimes> latestFirst, RunTimes before)
     {
-        var earlier = latestFirst.Where(run => run is { Outcome: Outcome.Succeeded, Length: not null } && run.SeenAt < before.SeenAt);
+        var earlier = latestFirst.Where(run =>
+            run is { Outcome: Outcome.Succeeded, Length: not null } && run.SeenAt < before.SeenAt
+        );
         var lengths = earlier.Take(MaxBaselineRuns).Select(run => run.Length).Order().ToList();
         return lengths.Count < MinBaselineRuns ? null : lengths[lengths.Count / 2];
     }

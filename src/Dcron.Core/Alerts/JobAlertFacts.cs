@@ -6,7 +6,12 @@ namespace Dcron.Core.Alerts;
 
 /// <summary>A snapshot of one job's inputs for alert evaluation.</summary>
 /// <param name="Last">As in <see cref="JobState.Last"/>.</param>
-public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset CreatedAt, DateTimeOffset UpdatedAt, ImmutableArray<LastOutcome> Last)
+public sealed record JobAlertFacts(
+    JobDefinition Definition,
+    DateTimeOffset CreatedAt,
+    DateTimeOffset UpdatedAt,
+    ImmutableArray<LastOutcome> Last
+)
 {
     private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(30);
 
@@ -26,13 +31,17 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     /// <summary>Whether enough executions in a row have failed for an alert.</summary>
     public bool ReachesThreshold { get; init; } = true;
 
-    /// <summary>Input for the <see cref="DefaultDurationLimit"/>. Null if the job has its own limit, or its runs are unknown.</summary>
+    /// <summary>
+    /// Input for the <see cref="DefaultDurationLimit"/>. Null if the job has its own limit, or its runs are unknown.
+    /// </summary>
     public Durations? Durations { get; init; }
 
     /// <summary>As in <see cref="JobView.Problem"/>.</summary>
     public JobProblem? Problem { get; init; }
 
-    /// <summary>False shortly after a failover, when a problem that continues may not have been detected again yet.</summary>
+    /// <summary>
+    /// False shortly after a failover, when a problem that continues may not have been detected again yet.
+    /// </summary>
     public bool IsSettled { get; init; } = true;
 
     public ImmutableArray<string> Downstream { get; init; } = [];
@@ -43,7 +52,9 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     /// <summary>The unfinished runs and the latest finished ones. Empty if they are not known for certain.</summary>
     public ImmutableArray<RunTimes> Runs { get; init; } = [];
 
-    /// <summary>The due time that had to finish by the last <see cref="Expectations.DoneBy"/>, or null if there is none.</summary>
+    /// <summary>
+    /// The due time that had to finish by the last <see cref="Expectations.DoneBy"/>, or null if there is none.
+    /// </summary>
     public DateTimeOffset? RequiredDueTime { get; init; }
 
     /// <summary>For an unpaused per-node crontab line, the first due time that its node has not reported.</summary>
@@ -52,10 +63,14 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     public JobId Name => Definition.Name;
 
     /// <summary>Set if the job was failing when it was deleted, and has no result since it was restored.</summary>
-    public RunFailure? RestoredFailure => RunFailure.FindLatestConclusive(Last) is { } end && end.At < CreatedAt ? RunFailure.FromOutcome(end) : null;
+    public RunFailure? RestoredFailure =>
+        RunFailure.FindLatestConclusive(Last) is { } end && end.At < CreatedAt ? RunFailure.FromOutcome(end) : null;
 
-    /// <summary>True if the node has reported only part of its runs from an outage, so <see cref="Last"/> may be outdated.</summary>
-    public bool IsCatchingUp(DateTimeOffset now) => now - FirstUnreported > MaxReportDelay && !Last.Any(end => now - end.At <= MaxReportDelay);
+    /// <summary>
+    /// True if the node has reported only part of its runs from an outage, so <see cref="Last"/> may be outdated.
+    /// </summary>
+    public bool IsCatchingUp(DateTimeOffset now) =>
+        now - FirstUnreported > MaxReportDelay && !Last.Any(end => now - end.At <= MaxReportDelay);
 }
 
 /// <summary>A due time that failed, was lost or was skipped unintentionally.</summary>
@@ -67,35 +82,59 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool IsExecu
 
     public string Cause => StoredReason.WithoutDependencyPrefix(Result.Reason);
 
-    public static RunFailure? FromOutcome(LastOutcome end) => end.Outcome switch
-    {
-        Outcome.Failed or Outcome.TimedOut => new RunFailure(AlertKind.Failed, end),
-        Outcome.Lost => new RunFailure(AlertKind.Lost, end),
-        Outcome.Skipped when StoredReason.Classify(end.Reason) is var reason && !reason.IsIntended() =>
-            new RunFailure(reason == MissReason.NoNode ? AlertKind.NoNode : AlertKind.Skipped, end) { Reason = reason },
-        _ => null,
-    };
+    public static RunFailure? FromOutcome(LastOutcome end) =>
+        end.Outcome switch
+        {
+            Outcome.Failed or Outcome.TimedOut => new RunFailure(AlertKind.Failed, end),
+            Outcome.Lost => new RunFailure(AlertKind.Lost, end),
+            Outcome.Skipped when StoredReason.Classify(end.Reason) is var reason && !reason.IsIntended() =>
+                new RunFailure(reason == MissReason.NoNode ? AlertKind.NoNode : AlertKind.Skipped, end)
+                {
+                    Reason = reason,
+                },
+            _ => null,
+        };
 
-    /// <summary>The latest success or failure. A kill or an intended skip does not show whether the job works.</summary>
+    /// <summary>
+    /// The latest success or failure. A kill or an intended skip does not show whether the job works.
+    /// </summary>
     public static LastOutcome? FindLatestConclusive(ImmutableArray<LastOutcome> last) =>
         last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || FromOutcome(end) is not null);
 
-    public static RunFailure? FromEvent(JobEvent e) => e switch
-    {
-        JobEvent.ExecutionEnded { Outcome: not Outcome.Succeeded, IsOrphan: false } x => FromOutcome(new LastOutcome(x.Execution, x.Outcome, x.Reason, x.At)),
-        JobEvent.JoinSkipped { IsExecution: true, Again: false } x => FromOutcome(new LastOutcome(x.Execution, Outcome.Skipped, x.Reason, x.At)),
-        JobEvent.DueTimesSkipped { Unintended: true } x
-            when FromOutcome(new LastOutcome(ExecutionId.Scheduled(x.Job, x.Through), Outcome.Skipped, x.Reason, x.At)) is { } skip => skip with { IsExecution = false },
-        _ => null,
-    };
+    public static RunFailure? FromEvent(JobEvent e) =>
+        e switch
+        {
+            JobEvent.ExecutionEnded { Outcome: not Outcome.Succeeded, IsOrphan: false } x => FromOutcome(
+                new LastOutcome(x.Execution, x.Outcome, x.Reason, x.At)
+            ),
+            JobEvent.JoinSkipped { IsExecution: true, Again: false } x => FromOutcome(
+                new LastOutcome(x.Execution, Outcome.Skipped, x.Reason, x.At)
+            ),
+            JobEvent.DueTimesSkipped { Unintended: true } x
+                when FromOutcome(
+                    new LastOutcome(ExecutionId.Scheduled(x.Job, x.Through), Outcome.Skipped, x.Reason, x.At)
+                )
+                    is { } skip => skip with
+            {
+                IsExecution = false,
+            },
+            _ => null,
+        };
 }
 
 /// <summary>The timings of one execution, for SLA evaluation.</summary>
 /// <param name="Outcome">Null while the execution is unfinished.</param>
-/// <param name="Delay">The start delay, or the delay so far if it has not started. Null if it has no planned start or will never start.</param>
+/// <param name="Delay">The start delay, or the delay so far if it has not started. Null if it has no planned start or
+/// will never start.</param>
 /// <param name="Length">The duration of its longest attempt so far. Null if none has started.</param>
 /// <param name="SeenAt">When it finished, or when it was observed unfinished.</param>
-public sealed record RunTimes(ExecutionId Id, Outcome? Outcome, TimeSpan? Delay, TimeSpan? Length, DateTimeOffset SeenAt)
+public sealed record RunTimes(
+    ExecutionId Id,
+    Outcome? Outcome,
+    TimeSpan? Delay,
+    TimeSpan? Length,
+    DateTimeOffset SeenAt
+)
 {
     // Starts and results are reported with a short delay.
     private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(2);
@@ -103,12 +142,18 @@ public sealed record RunTimes(ExecutionId Id, Outcome? Outcome, TimeSpan? Delay,
     public static RunTimes FromExecution(ExecutionView run, JobDefinition job, DateTimeOffset now)
     {
         // An awaited attempt may have started or finished without a report.
-        DateTimeOffset? certain = run.Outcome is null && run.Attempts.All(attempt => attempt.AwaitedUntil is null) ? now - MaxReportDelay : null;
+        DateTimeOffset? certain =
+            run.Outcome is null && run.Attempts.All(attempt => attempt.AwaitedUntil is null)
+                ? now - MaxReportDelay
+                : null;
         var wanted = run.Trigger switch
         {
-            // The first node's offset is not a delay. A start planned beyond the jitter, as for a catch-up, is late by the excess.
-            Trigger.Schedule or Trigger.CatchUp when job.HasNodeOffsets =>
-                Instants.Earliest(run.Attempts.Min(attempt => attempt.StartAt), run.Id.Due + job.Jitter),
+            // The first node's offset is not a delay. A start planned beyond the jitter, as for a catch-up, is late by
+            // the excess.
+            Trigger.Schedule or Trigger.CatchUp when job.HasNodeOffsets => Instants.Earliest(
+                run.Attempts.Min(attempt => attempt.StartAt),
+                run.Id.Due + job.Jitter
+            ),
             Trigger.Schedule or Trigger.CatchUp => job.GetPlannedStart(run.Id.Due),
             Trigger.Backfill => null,
             _ => run.Attempts.Min(attempt => attempt.StartAt ?? attempt.PlannedAt),
@@ -118,6 +163,7 @@ public sealed record RunTimes(ExecutionId Id, Outcome? Outcome, TimeSpan? Delay,
             run.Outcome,
             (run.Attempts.Min(attempt => attempt.StartedAt) ?? certain) - wanted,
             run.Attempts.Max(attempt => (attempt.Result?.FinishedAt ?? certain) - attempt.StartedAt),
-            run.Outcome is null ? now : run.Attempts.Max(attempt => attempt.Result?.FinishedAt) ?? run.Id.Due);
+            run.Outcome is null ? now : run.Attempts.Max(attempt => attempt.Result?.FinishedAt) ?? run.Id.Due
+        );
     }
 }

@@ -4,7 +4,9 @@ namespace Dcron.Core.Alerts;
 /// <param name="At">When the latest notification or reminder was queued.</param>
 public sealed record Notice(string Channel, AlertKind Kind, DateTimeOffset At);
 
-/// <summary>Decides which channels get the alerts of one entry, and keeps <see cref="Watch.Notices"/> up to date.</summary>
+/// <summary>
+/// Decides which channels get the alerts of one entry, and keeps <see cref="Watch.Notices"/> up to date.
+/// </summary>
 internal sealed class NoticeLedger
 {
     private readonly AlertState state;
@@ -17,78 +19,115 @@ internal sealed class NoticeLedger
     public NoticeLedger(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         this.state = state;
-this.policy = policy;
-this.now = now;
-forgotten = [.. found.Forgotten];
-        foreach (var key in forgotten.Where(state.Watches.ContainsKey)) changed[key] = MergeStoredState(state.Watches[key] with { Open = [] });
-        foreach (var watch in found.Watches) changed[watch.Key] = MergeStoredState(watch);
+        this.policy = policy;
+        this.now = now;
+        forgotten = [.. found.Forgotten];
+        foreach (var key in forgotten.Where(state.Watches.ContainsKey))
+            changed[key] = MergeStoredState(state.Watches[key] with { Open = [] });
+        foreach (var watch in found.Watches)
+            changed[watch.Key] = MergeStoredState(watch);
         forgotten.ExceptWith(found.Watches.Select(watch => watch.Key));
     }
 
     /// <summary>The watches to store with the entry.</summary>
     public ImmutableArray<Watch> Watches =>
-    [
-        .. from watch in changed.Values
-           where !forgotten.Contains(watch.Key)
-           select watch with
-           {
-               Notices = watch.Notices!.Value.RemoveAll(notice =>
-                   watch.Open.IsEmpty || (resolved.Contains((watch.Key, notice.Channel)) && watch.Find(notice.Kind) is null)),
-           },
-    ];
+        [
+            .. from watch in changed.Values
+            where !forgotten.Contains(watch.Key)
+            select watch with
+            {
+                Notices = watch.Notices!.Value.RemoveAll(notice =>
+                    watch.Open.IsEmpty
+                    || (resolved.Contains((watch.Key, notice.Channel)) && watch.Find(notice.Kind) is null)
+                ),
+            },
+        ];
 
-    private HashSet<(string Key, string Channel)> QueuedRecoveries => field ??=
-    [
-        .. from delivery in state.Deliveries.Values
-           where !delivery.IsOver
-           from alert in state.GetMessage(delivery).Alerts
-           where alert.Kind == AlertKind.Recovered
-           select (alert.WatchKey, delivery.Channel),
-    ];
+    private HashSet<(string Key, string Channel)> QueuedRecoveries =>
+        field ??= [
+            .. from delivery in state.Deliveries.Values
+            where !delivery.IsOver
+            from alert in state.GetMessage(delivery).Alerts
+            where alert.Kind == AlertKind.Recovered
+            select (alert.WatchKey, delivery.Channel),
+        ];
 
     /// <summary>Earlier releases stored no notices, and notified every matching channel immediately.</summary>
-    public static ImmutableArray<Notice> GetNotices(Watch watch, AlertPolicy policy) => watch.Notices
-        ?? [.. from alert in watch.Open from channel in policy.Channels where channel.Accepts(alert) select new Notice(channel.Name, alert.Kind, alert.At)];
+    public static ImmutableArray<Notice> GetNotices(Watch watch, AlertPolicy policy) =>
+        watch.Notices
+        ??
+        [
+            .. from alert in watch.Open
+            from channel in policy.Channels
+            where channel.Accepts(alert)
+            select new Notice(channel.Name, alert.Kind, alert.At),
+        ];
 
     /// <summary>Whether the channel should get the alert. If so, the notification is recorded.</summary>
     public bool TryRecordNotification(Alert alert, AlertChannel channel)
     {
-        var watch = changed.GetValueOrDefault(alert.WatchKey) ?? (state.Watches.TryGetValue(alert.WatchKey, out var stored) ? MergeStoredState(stored) : null);
+        var watch = changed.GetValueOrDefault(alert.WatchKey)
+            ?? (state.Watches.TryGetValue(alert.WatchKey, out var stored) ? MergeStoredState(stored) : null);
         var isRecovery = alert.Kind == AlertKind.Recovered;
-        var admits = isRecovery && watch is not null ? ShouldSendRecovery(alert, watch, channel) : channel.Accepts(alert) && !IsSilenced(alert, channel);
-        if (!admits || watch is null) return admits;
+        var admits =
+            isRecovery && watch is not null
+                ? ShouldSendRecovery(alert, watch, channel)
+                : channel.Accepts(alert) && !IsSilenced(alert, channel);
+        if (!admits || watch is null)
+            return admits;
 
-        var others = watch.Notices!.Value.RemoveAll(notice => notice.Channel == channel.Name && alert.Troubles.Contains(notice.Kind));
-        changed[watch.Key] = watch with { Notices = isRecovery ? others : others.Add(new Notice(channel.Name, alert.Kind, now)) };
-        if (isRecovery) resolved.Add((watch.Key, channel.Name));
+        var others = watch.Notices!.Value.RemoveAll(notice =>
+            notice.Channel == channel.Name && alert.Troubles.Contains(notice.Kind)
+        );
+        changed[watch.Key] = watch with
+        {
+            Notices = isRecovery ? others : others.Add(new Notice(channel.Name, alert.Kind, now)),
+        };
+        if (isRecovery)
+            resolved.Add((watch.Key, channel.Name));
         return true;
     }
 
     // A silence does not apply while a recovery is queued, because only the new alert can supersede that recovery.
     private bool IsSilenced(Alert alert, AlertChannel channel) =>
         state.FindSilence(alert, now) is not null
-        && !resolved.Contains((alert.WatchKey, channel.Name)) && !QueuedRecoveries.Contains((alert.WatchKey, channel.Name));
+        && !resolved.Contains((alert.WatchKey, channel.Name))
+        && !QueuedRecoveries.Contains((alert.WatchKey, channel.Name));
 
     // Silences do not apply to recoveries, or a pager would keep its incident open.
     private static bool ShouldSendRecovery(Alert recovery, Watch watch, AlertChannel channel)
     {
-        var known = watch.Notices!.Value.Where(notice => notice.Channel == channel.Name).Select(notice => notice.Kind).ToList();
-        if (known.Count == 0 || !(channel.Accepts(recovery) || known.Exists(recovery.Was.Contains))) return false;
+        var known = watch
+            .Notices!.Value.Where(notice => notice.Channel == channel.Name)
+            .Select(notice => notice.Kind)
+            .ToList();
+        if (known.Count == 0 || !(channel.Accepts(recovery) || known.Exists(recovery.Was.Contains)))
+            return false;
 
         // A pager would close the job's incident while the job still has another problem.
-        return !watch.Open.Any(open => !recovery.Was.Contains(open.Kind) && (channel.Accepts(open) || known.Contains(open.Kind)));
+        return !watch.Open.Any(open =>
+            !recovery.Was.Contains(open.Kind) && (channel.Accepts(open) || known.Contains(open.Kind))
+        );
     }
 
     // Jobs are evaluated on a copy of their watch, which may lack newer notices and acknowledgements.
     private Watch MergeStoredState(Watch watch)
     {
-        if (!state.Watches.TryGetValue(watch.Key, out var stored)) return watch with { Notices = [] };
+        if (!state.Watches.TryGetValue(watch.Key, out var stored))
+            return watch with { Notices = [] };
         return watch with
         {
             Notices = GetNotices(stored, policy),
             Open =
             [
-                .. watch.Open.Select(open => stored.Find(open.Kind) is { } same && same.At == open.At ? open with { Acknowledged = same.Acknowledged } : open),
+                .. watch.Open.Select(open =>
+                    stored.Find(open.Kind) is { } same && same.At == open.At
+                        ? open with
+                        {
+                            Acknowledged = same.Acknowledged,
+                        }
+                        : open
+                ),
             ],
         };
     }

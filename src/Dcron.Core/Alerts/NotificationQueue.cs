@@ -1,6 +1,9 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>Keeps one receiver's pending notifications accurate and few. Before every dispatch, it drops superseded alerts and merges notifications that the rate limit would delay into a summary.</summary>
+/// <summary>
+/// Keeps one receiver's pending notifications accurate and few. Before every dispatch, it drops superseded alerts and
+/// merges notifications that the rate limit would delay into a summary.
+/// </summary>
 public sealed class NotificationQueue
 {
     internal const string SupersededDetail = "not retried: a later notification supersedes it";
@@ -9,26 +12,36 @@ public sealed class NotificationQueue
     private readonly AlertChannel channel;
     private readonly string to;
 
-    private NotificationQueue(AlertState state, AlertChannel channel, string to) 
-{
-this.state = state;
-this.channel = channel;
-this.to = to;
-}
+    private NotificationQueue(AlertState state, AlertChannel channel, string to)
+    {
+        this.state = state;
+        this.channel = channel;
+        this.to = to;
+    }
 
     /// <param name="inFlight">The IDs of in-flight deliveries. Their queues are left unchanged.</param>
-    public static AlertEntry Revise(AlertState state, AlertPolicy policy, IReadOnlySet<string> inFlight, DateTimeOffset now)
+    public static AlertEntry Revise(
+        AlertState state,
+        AlertPolicy policy,
+        IReadOnlySet<string> inFlight,
+        DateTimeOffset now
+    )
     {
         var newId = state.CreateIdGenerator(now);
         return new AlertEntry
         {
             Deliveries =
             [
-                .. from line in state.Deliveries.Values.Where(delivery => !delivery.IsTest).GroupBy(delivery => (delivery.Channel, delivery.To))
-                   let channel = policy.Find(line.Key.Channel)
-                   where channel is { Digest: null } && line.Any(delivery => !delivery.IsOver) && !line.Any(delivery => inFlight.Contains(delivery.Id))
-                   from changed in new NotificationQueue(state, channel, line.Key.To).Revise([.. line], newId, now)
-                   select changed,
+                .. from line in state
+                    .Deliveries.Values.Where(delivery => !delivery.IsTest)
+                    .GroupBy(delivery => (delivery.Channel, delivery.To))
+                let channel = policy.Find(line.Key.Channel)
+                where
+                    channel is { Digest: null }
+                    && line.Any(delivery => !delivery.IsOver)
+                    && !line.Any(delivery => inFlight.Contains(delivery.Id))
+                from changed in new NotificationQueue(state, channel, line.Key.To).Revise([.. line], newId, now)
+                select changed,
             ],
         };
     }
@@ -37,32 +50,64 @@ this.to = to;
     {
         var pending = deliveries.FindAll(delivery => !delivery.IsOver);
         var overtaken = FindSupersededAlerts(pending);
-        var current = GetAlerts(pending).Where(alert => !overtaken.Contains(alert.Id)).GroupBy(GetSubjectKey).SelectMany(SelectLatestIncident).Select(a => a.Id).ToHashSet();
+        var current = GetAlerts(pending)
+            .Where(alert => !overtaken.Contains(alert.Id))
+            .GroupBy(GetSubjectKey)
+            .SelectMany(SelectLatestIncident)
+            .Select(a => a.Id)
+            .ToHashSet();
 
         // Receivers deduplicate by ID, so a notification that has been attempted is replaced rather than edited.
-        var outdated = pending.FindAll(delivery => delivery.State == DeliveryState.Sending
-            && GetAlerts([delivery]).Any(alert => !current.Contains(alert.Id) && (IsRecovery(alert) || overtaken.Contains(alert.Id))));
+        var outdated = pending.FindAll(delivery =>
+            delivery.State == DeliveryState.Sending
+            && GetAlerts([delivery])
+                .Any(alert => !current.Contains(alert.Id) && (IsRecovery(alert) || overtaken.Contains(alert.Id)))
+        );
         var waiting = pending.FindAll(delivery => delivery.State == DeliveryState.Waiting);
         var queue = waiting.ToList();
         if (outdated.Count > 0)
         {
-            if (queue.Count == 0) queue.Add(new Delivery(newId(), channel.Name, to, now));
-            queue[0] = queue[0] with { Alerts = [.. outdated.SelectMany(delivery => delivery.Alerts), .. queue[0].Alerts], IsReminder = false };
+            if (queue.Count == 0)
+                queue.Add(new Delivery(newId(), channel.Name, to, now));
+            queue[0] = queue[0] with
+            {
+                Alerts = [.. outdated.SelectMany(delivery => delivery.Alerts), .. queue[0].Alerts],
+                IsReminder = false,
+            };
         }
 
         current.ExceptWith(FindRefiredAlerts(deliveries, waiting, current));
         var recovered = GetAlerts(waiting).Where(IsRecovery).Select(GetSubjectKey).ToHashSet();
         queue = queue.ConvertAll(delivery =>
-            delivery.IsReminder ? delivery with { Alerts = delivery.Alerts.RemoveAll(id => recovered.Contains(GetSubjectKey(state.Alerts[id]))) } : delivery);
+            delivery.IsReminder
+                ? delivery with
+                {
+                    Alerts = delivery.Alerts.RemoveAll(id => recovered.Contains(GetSubjectKey(state.Alerts[id]))),
+                }
+                : delivery
+        );
         queue = PreserveOldestAge(KeepOnlyAlerts(queue, current), waiting);
         queue = Summarize(queue, IsBehind(queue, deliveries, now) ? 1 : Dispatch.Capacity(deliveries, channel, now));
         var before = waiting.ToDictionary(delivery => delivery.Id);
         return
         [
-            .. outdated.Select(delivery => delivery with { State = DeliveryState.Failed, Detail = SupersededDetail, ChangedAt = now }),
-            .. waiting.ExceptBy(queue.Select(delivery => delivery.Id), delivery => delivery.Id).Select(delivery => delivery.Withdraw()),
-            .. queue.Where(delivery => !before.TryGetValue(delivery.Id, out var old) || old.CreatedAt != delivery.CreatedAt
-                    || !old.Alerts.SequenceEqual(delivery.Alerts))
+            .. outdated.Select(delivery =>
+                delivery with
+                {
+                    State = DeliveryState.Failed,
+                    Detail = SupersededDetail,
+                    ChangedAt = now,
+                }
+            ),
+            .. waiting
+                .ExceptBy(queue.Select(delivery => delivery.Id), delivery => delivery.Id)
+                .Select(delivery => delivery.Withdraw()),
+            .. queue
+                .Where(delivery =>
+                    !before.TryGetValue(delivery.Id, out var old)
+                    || old.CreatedAt != delivery.CreatedAt
+                    || !old.Alerts.SequenceEqual(delivery.Alerts)
+                )
                 .Select(delivery => AlertWords.WithTitle(delivery, [.. GetAlerts([delivery])])),
         ];
     }
@@ -76,77 +121,131 @@ this.to = to;
         return incident.Reverse().DistinctBy(alert => alert.Kind);
     }
 
-    /// <summary>The IDs of alerts that fired again before their recovery was sent. The receiver still considers them firing.</summary>
-    private IEnumerable<string> FindRefiredAlerts(List<Delivery> deliveries, List<Delivery> waiting, HashSet<string> current)
+    /// <summary>
+    /// The IDs of alerts that fired again before their recovery was sent. The receiver still considers them firing.
+    /// </summary>
+    private IEnumerable<string> FindRefiredAlerts(
+        List<Delivery> deliveries,
+        List<Delivery> waiting,
+        HashSet<string> current
+    )
     {
-        var flapping = GetAlerts(waiting).Where(alert => IsRecovery(alert) && !current.Contains(alert.Id)).Select(GetSubjectKey).ToHashSet();
-        if (flapping.Count == 0) return [];
-        var known = deliveries.Where(delivery => delivery.Tries > 0).OrderBy(delivery => delivery.FirstTriedAt)
+        var flapping = GetAlerts(waiting)
+            .Where(alert => IsRecovery(alert) && !current.Contains(alert.Id))
+            .Select(GetSubjectKey)
+            .ToHashSet();
+        if (flapping.Count == 0)
+            return [];
+        var known = deliveries
+            .Where(delivery => delivery.Tries > 0)
+            .OrderBy(delivery => delivery.FirstTriedAt)
             .SelectMany(delivery => GetAlerts([delivery]), (delivery, alert) => (delivery.State, Alert: alert))
             .GroupBy(sent => GetSubjectKey(sent.Alert), (_, sent) => sent.Last())
-            .Where(last => last.State == DeliveryState.Delivered && !IsRecovery(last.Alert) && flapping.Contains(GetSubjectKey(last.Alert)))
-            .Select(last => (GetSubjectKey(last.Alert), last.Alert.Kind)).ToHashSet();
-        return [.. GetAlerts(waiting).Where(alert => known.Contains((GetSubjectKey(alert), alert.Kind))).Select(alert => alert.Id)];
+            .Where(last =>
+                last.State == DeliveryState.Delivered
+                && !IsRecovery(last.Alert)
+                && flapping.Contains(GetSubjectKey(last.Alert))
+            )
+            .Select(last => (GetSubjectKey(last.Alert), last.Alert.Kind))
+            .ToHashSet();
+        return
+        [
+            .. GetAlerts(waiting)
+                .Where(alert => known.Contains((GetSubjectKey(alert), alert.Kind)))
+                .Select(alert => alert.Id),
+        ];
     }
 
-    /// <summary>The IDs of a deferred recipient's pending alerts that a later email to the whole channel has superseded.</summary>
+    /// <summary>
+    /// The IDs of a deferred recipient's pending alerts that a later email to the whole channel has superseded.
+    /// </summary>
     private HashSet<string> FindSupersededAlerts(List<Delivery> pending)
     {
-        if (!channel.To.Contains(to)) return [];
-        var shared = state.Deliveries.Values.Where(delivery => delivery is { To: "", State: DeliveryState.Delivered } && delivery.Channel == channel.Name);
+        if (!channel.To.Contains(to))
+            return [];
+        var shared = state.Deliveries.Values.Where(delivery =>
+            delivery is { To: "", State: DeliveryState.Delivered } && delivery.Channel == channel.Name
+        );
         var later = GetAlerts(shared).ToLookup(GetSubjectKey);
         return
         [
             .. from alert in GetAlerts(pending)
-               where later[GetSubjectKey(alert)].Any(other => IsRecovery(other) != IsRecovery(alert) && string.CompareOrdinal(other.Id, alert.Id) > 0)
-               select alert.Id,
+            where
+                later[GetSubjectKey(alert)]
+                    .Any(other =>
+                        IsRecovery(other) != IsRecovery(alert) && string.CompareOrdinal(other.Id, alert.Id) > 0
+                    )
+            select alert.Id,
         ];
     }
 
-    /// <summary>True if the receiver is slow or was down, regardless of the rate limit. A pager is given time to catch up after an outage.</summary>
+    /// <summary>
+    /// True if the receiver is slow or was down, regardless of the rate limit. A pager is given time to catch up after
+    /// an outage.
+    /// </summary>
     private bool IsBehind(List<Delivery> queue, List<Delivery> deliveries, DateTimeOffset now)
     {
         var limit = now - Dispatch.MaxProblemWait;
-        var wasDown = deliveries.Exists(delivery => delivery.State == DeliveryState.Sending || (delivery.Tries > 1 && delivery.ChangedAt >= limit)
-            || (delivery.Detail == SupersededDetail && delivery.ChangedAt >= limit));
-        return !(channel.IsPager && wasDown) && queue.Exists(delivery => CanMerge(delivery) && delivery.CreatedAt < limit);
+        var wasDown = deliveries.Exists(delivery =>
+            delivery.State == DeliveryState.Sending
+            || (delivery.Tries > 1 && delivery.ChangedAt >= limit)
+            || (delivery.Detail == SupersededDetail && delivery.ChangedAt >= limit)
+        );
+        return !(channel.IsPager && wasDown)
+            && queue.Exists(delivery => CanMerge(delivery) && delivery.CreatedAt < limit);
     }
 
     private List<Delivery> Summarize(List<Delivery> queue, int capacity)
     {
-        if (queue.Count <= capacity) return queue;
+        if (queue.Count <= capacity)
+            return queue;
         if (channel.IsPager)
         {
             var resolved = GetAlerts(queue).Where(IsRecovery).Select(GetSubjectKey).ToHashSet();
-            queue = KeepOnlyAlerts(queue, [.. GetAlerts(queue).Where(alert => IsRecovery(alert) || !resolved.Contains(GetSubjectKey(alert))).Select(alert => alert.Id)]);
+            queue = KeepOnlyAlerts(
+                queue,
+                [
+                    .. GetAlerts(queue)
+                        .Where(alert => IsRecovery(alert) || !resolved.Contains(GetSubjectKey(alert)))
+                        .Select(alert => alert.Id),
+                ]
+            );
         }
 
-        if (queue.Where(CanMerge).Skip(capacity - 1).ToList() is not [var first, _, ..] overflow) return queue;
+        if (queue.Where(CanMerge).Skip(capacity - 1).ToList() is not [var first, _, ..] overflow)
+            return queue;
         ImmutableArray<string> alerts = [.. overflow.SelectMany(delivery => delivery.Alerts)];
         var summary = first with
         {
             Alerts = [.. alerts.TakeLast(Routing.MaxAlertsPerMessage)],
             IsReminder = overflow.TrueForAll(delivery => delivery.IsReminder),
-            Omitted = overflow.Sum(delivery => delivery.Omitted) + Math.Max(0, alerts.Length - Routing.MaxAlertsPerMessage),
+            Omitted =
+                overflow.Sum(delivery => delivery.Omitted) + Math.Max(0, alerts.Length - Routing.MaxAlertsPerMessage),
         };
         return [.. queue.Except(overflow), summary];
     }
 
     private bool CanMerge(Delivery delivery) => !channel.IsPager || state.ReportsProblem(delivery);
 
-    // A job that flaps faster than the group wait keeps superseding its own notification. If that reset its age, it would never be sent.
+    // A job that flaps faster than the group wait keeps superseding its own notification. If that reset its age, it
+    // would never be sent.
     private static List<Delivery> PreserveOldestAge(List<Delivery> queue, List<Delivery> waiting) =>
         queue is [var first, .. var rest] && waiting is [var oldest, ..] && oldest.CreatedAt < first.CreatedAt
             ? [first with { CreatedAt = oldest.CreatedAt }, .. rest]
             : queue;
 
     private static List<Delivery> KeepOnlyAlerts(List<Delivery> queue, HashSet<string> alerts) =>
-        [.. queue.Select(delivery => delivery with { Alerts = delivery.Alerts.RemoveAll(id => !alerts.Contains(id)) }).Where(kept => !kept.Alerts.IsEmpty)];
+        [
+            .. queue
+                .Select(delivery => delivery with { Alerts = delivery.Alerts.RemoveAll(id => !alerts.Contains(id)) })
+                .Where(kept => !kept.Alerts.IsEmpty),
+        ];
 
     private static bool IsRecovery(Alert alert) => alert.Kind == AlertKind.Recovered;
 
     // The cluster's name is the subject of two independent alerts, and a job may have the name of a node.
-    private static (string, AlertKind?) GetSubjectKey(Alert alert) => (alert.Subject, alert.IsAboutJob ? null : alert.Troubles[0]);
+    private static (string, AlertKind?) GetSubjectKey(Alert alert) =>
+        (alert.Subject, alert.IsAboutJob ? null : alert.Troubles[0]);
 
     // The history may have dropped the alerts of a finished delivery.
     private IEnumerable<Alert> GetAlerts(IEnumerable<Delivery> deliveries) =>

@@ -1,6 +1,9 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>Finds alerts to resend: those that a receiver rejected before it recovered, and those in a summary that a pager has closed. It needs no state, because the new delivery becomes the latest one with that alert.</summary>
+/// <summary>
+/// Finds alerts to resend: those that a receiver rejected before it recovered, and those in a summary that a pager has
+/// closed. It needs no state, because the new delivery becomes the latest one with that alert.
+/// </summary>
 internal static class Redelivery
 {
     // A receiver that rejects one particular alert must not get it again after every other notification.
@@ -10,24 +13,43 @@ internal static class Redelivery
         from line in state.Deliveries.Values.GroupBy(delivery => (delivery.Channel, delivery.To))
         let channel = policy.Find(line.Key.Channel)
         where channel is not null && line.Any(delivery => IsRejected(delivery) || IsPagedSummary(delivery, channel))
-        from alert in FindMissedAlerts(state, channel, [.. line.OrderBy(delivery => delivery.FirstTriedAt ?? DateTimeOffset.MaxValue)])
+        from alert in FindMissedAlerts(
+            state,
+            channel,
+            [.. line.OrderBy(delivery => delivery.FirstTriedAt ?? DateTimeOffset.MaxValue)]
+        )
         where channel.Accepts(alert) && IsStillRelevant(state, alert, policy, now)
         select new AlertRoute(channel, line.Key.To, alert, IsReminder: false);
 
-    private static IEnumerable<Alert> FindMissedAlerts(AlertState state, AlertChannel channel, List<Delivery> deliveries)
+    private static IEnumerable<Alert> FindMissedAlerts(
+        AlertState state,
+        AlertChannel channel,
+        List<Delivery> deliveries
+    )
     {
-        var workedAt = deliveries.Where(delivery => delivery.State == DeliveryState.Delivered).Max(delivery => (DateTimeOffset?)delivery.ChangedAt);
-        var sent = deliveries.SelectMany((delivery, turn) => AlertsOf(delivery).Select(alert => (Turn: turn, Alert: alert))).ToLookup(one => one.Alert.WatchKey);
-        var current = sent.SelectMany(same => same.Where(one => !same.Any(other => other.Turn > one.Turn && Supersedes(other.Alert, one.Alert))));
-        return
-            from latest in current.GroupBy(one => one.Turn, one => one.Alert)
+        var workedAt = deliveries
+            .Where(delivery => delivery.State == DeliveryState.Delivered)
+            .Max(delivery => (DateTimeOffset?)delivery.ChangedAt);
+        var sent = deliveries
+            .SelectMany((delivery, turn) => AlertsOf(delivery).Select(alert => (Turn: turn, Alert: alert)))
+            .ToLookup(one => one.Alert.WatchKey);
+        var current = sent.SelectMany(same =>
+            same.Where(one => !same.Any(other => other.Turn > one.Turn && Supersedes(other.Alert, one.Alert)))
+        );
+        return from latest in current.GroupBy(one => one.Turn, one => one.Alert)
             let delivery = deliveries[latest.Key]
-            where IsRejected(delivery) ? workedAt > delivery.ChangedAt : IsPagedSummary(delivery, channel) && IsClosed(latest.Key)
+            where
+                IsRejected(delivery)
+                    ? workedAt > delivery.ChangedAt
+                    : IsPagedSummary(delivery, channel) && IsClosed(latest.Key)
             from alert in latest
-            where sent[alert.WatchKey].Count(one => one.Alert.Id == alert.Id && IsRejected(deliveries[one.Turn])) < MaxRejections
+            where
+                sent[alert.WatchKey].Count(one => one.Alert.Id == alert.Id && IsRejected(deliveries[one.Turn]))
+                < MaxRejections
             select alert;
 
-        IEnumerable<Alert> AlertsOf(Delivery delivery) => delivery.IsTest ? [] : delivery.Alerts.Select(state.Alerts.GetValueOrDefault).OfType<Alert>();
+        IEnumerable<Alert> AlertsOf(Delivery delivery) =>
+            delivery.IsTest ? [] : delivery.Alerts.Select(state.Alerts.GetValueOrDefault).OfType<Alert>();
 
         // A pager identifies a summary by the subject of its first section.
         bool IsClosed(int turn) =>
@@ -38,7 +60,8 @@ internal static class Redelivery
     private static bool Supersedes(Alert later, Alert earlier) =>
         later.Kind == earlier.Kind || later.Kind == AlertKind.Recovered || earlier.Kind == AlertKind.Recovered;
 
-    private static bool IsRejected(Delivery delivery) => delivery is { State: DeliveryState.Failed, IsTest: false, Detail: not NotificationQueue.SupersededDetail };
+    private static bool IsRejected(Delivery delivery) =>
+        delivery is { State: DeliveryState.Failed, IsTest: false, Detail: not NotificationQueue.SupersededDetail };
 
     private static bool IsPagedSummary(Delivery delivery, AlertChannel channel) =>
         channel.IsPager && delivery is { State: DeliveryState.Delivered, IsReminder: false, Alerts.Length: > 1 };
@@ -48,6 +71,7 @@ internal static class Redelivery
         var open = state.Watches.GetValueOrDefault(alert.WatchKey)?.Open ?? [];
         return alert.Kind == AlertKind.Recovered
             ? open.IsEmpty && now - alert.At < policy.RetryFor
-            : open.Any(firing => firing.Kind == alert.Kind && firing is { Acknowledged: null, ClearedAt: null }) && state.FindSilence(alert, now) is null;
+            : open.Any(firing => firing.Kind == alert.Kind && firing is { Acknowledged: null, ClearedAt: null })
+                && state.FindSilence(alert, now) is null;
     }
 }

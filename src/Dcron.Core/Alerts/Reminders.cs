@@ -1,37 +1,56 @@
 namespace Dcron.Core.Alerts;
 
 /// <summary>
-/// Notifies channels of alerts that are already firing: as a reminder, for the first time because a silence has ended or the channel is new,
-/// or as a <see cref="Redelivery"/>.
+/// Notifies channels of alerts that are already firing: as a reminder, for the first time because a silence has ended
+/// or the channel is new, or as a <see cref="Redelivery"/>.
 /// </summary>
 public static class Reminders
 {
     public static AlertEntry EnqueueDue(AlertState state, AlertPolicy policy, DateTimeOffset now)
     {
-        var queued = state.Deliveries.Values.Where(delivery => !delivery.IsOver && !delivery.IsTest)
-            .SelectMany(delivery => delivery.Alerts, (delivery, id) => (delivery.Channel, state.Alerts[id].WatchKey)).ToHashSet();
+        var queued = state
+            .Deliveries.Values.Where(delivery => !delivery.IsOver && !delivery.IsTest)
+            .SelectMany(delivery => delivery.Alerts, (delivery, id) => (delivery.Channel, state.Alerts[id].WatchKey))
+            .ToHashSet();
         var due = (
             from watch in state.Watches.Values
             from alert in watch.Open
             where alert is { Acknowledged: null, ClearedAt: null } && state.FindSilence(alert, now) is null
             from channel in policy.Channels
-            let notice = NoticeLedger.GetNotices(watch, policy).FirstOrDefault(notice => notice.Channel == channel.Name && notice.Kind == alert.Kind)
-            where notice is null || (channel.Repeat > TimeSpan.Zero && now - notice.At >= channel.Repeat && !queued.Contains((channel.Name, watch.Key)))
+            let notice = NoticeLedger
+                .GetNotices(watch, policy)
+                .FirstOrDefault(notice => notice.Channel == channel.Name && notice.Kind == alert.Kind)
+            where
+                notice is null
+                || (
+                    channel.Repeat > TimeSpan.Zero
+                    && now - notice.At >= channel.Repeat
+                    && !queued.Contains((channel.Name, watch.Key))
+                )
             where channel.Accepts(alert)
             orderby alert.At, watch.Key
-            select (Channel: channel, Alert: alert, IsReminder: notice is not null)).ToList();
+            select (Channel: channel, Alert: alert, IsReminder: notice is not null)
+        ).ToList();
         var missed = Redelivery.FindDueRoutes(state, policy, now).ToList();
-        if (due.Count + missed.Count == 0) return new AlertEntry();
+        if (due.Count + missed.Count == 0)
+            return new AlertEntry();
 
-        // Reuse the alert from the history, which has its output. If it was trimmed or its job was relabelled, add it again.
+        // Reuse the alert from the history, which has its output. If it was trimmed or its job was relabelled, add it
+        // again.
         var newId = state.CreateIdGenerator(now);
-var history = state.Alerts.Values.ToLookup(GetAlertKey);
-        var alerts = due.Select(one => one.Alert).DistinctBy(GetAlertKey)
-            .ToDictionary(GetAlertKey, alert => history[GetAlertKey(alert)].LastOrDefault(alert.HasSameAudience) ?? alert with { Id = newId() });
+        var history = state.Alerts.Values.ToLookup(GetAlertKey);
+        var alerts = due.Select(one => one.Alert)
+            .DistinctBy(GetAlertKey)
+            .ToDictionary(GetAlertKey, alert =>
+                history[GetAlertKey(alert)].LastOrDefault(alert.HasSameAudience) ?? alert with { Id = newId() }
+            );
         var ledger = new NoticeLedger(state, new AlertEntry(), policy, now);
         var notified = due.Where(one => ledger.TryRecordNotification(one.Alert, one.Channel))
             .SelectMany(one => Routing.GetRoutes(one.Channel, alerts[GetAlertKey(one.Alert)], one.IsReminder));
-        var routes = missed.Concat(notified).DistinctBy(route => (route.Channel.Name, route.To, route.Alert.Id)).ToList();
+        var routes = missed
+            .Concat(notified)
+            .DistinctBy(route => (route.Channel.Name, route.To, route.Alert.Id))
+            .ToList();
         return new AlertEntry
         {
             Alerts = [.. alerts.Values.Where(alert => !state.Alerts.ContainsKey(alert.Id))],
@@ -40,5 +59,6 @@ var history = state.Alerts.Values.ToLookup(GetAlertKey);
         };
     }
 
-    private static (string, AlertKind, DateTimeOffset) GetAlertKey(Alert alert) => (alert.Subject, alert.Kind, alert.At);
+    private static (string, AlertKind, DateTimeOffset) GetAlertKey(Alert alert) =>
+        (alert.Subject, alert.Kind, alert.At);
 }

@@ -20,23 +20,43 @@ public static class Routing
     /// <summary>Completes an evaluation result with IDs for its alerts and the deliveries that send them.</summary>
     public static AlertEntry Route(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
-        if (found.IsEmpty) return found;
+        if (found.IsEmpty)
+            return found;
         var newId = state.CreateIdGenerator(now);
-var ledger = new NoticeLedger(state, found, policy, now);
+        var ledger = new NoticeLedger(state, found, policy, now);
         var raised = found.Alerts.Select(alert => alert with { Id = newId() }).ToList();
         List<AlertRoute> routes =
-            [.. from channel in policy.Channels from alert in raised where ledger.TryRecordNotification(alert, channel) from route in GetRoutes(channel, alert) select route];
-        return found with { Watches = ledger.Watches, Alerts = [.. raised.Select(alert => alert.TruncateForStorage())], Deliveries = Enqueue(state, routes, newId, now) };
+        [
+            .. from channel in policy.Channels
+            from alert in raised
+            where ledger.TryRecordNotification(alert, channel)
+            from route in GetRoutes(channel, alert)
+            select route,
+        ];
+        return found with
+        {
+            Watches = ledger.Watches,
+            Alerts = [.. raised.Select(alert => alert.TruncateForStorage())],
+            Deliveries = Enqueue(state, routes, newId, now),
+        };
     }
 
     internal static IEnumerable<AlertRoute> GetRoutes(AlertChannel channel, Alert alert, bool isReminder = false) =>
         channel.GetRecipients(alert.Owner).Select(to => new AlertRoute(channel, to, alert, isReminder));
 
     /// <summary>The deliveries that are new or changed when these alerts join the queues of their channels.</summary>
-    internal static ImmutableArray<Delivery> Enqueue(AlertState state, List<AlertRoute> routes, Func<string> newId, DateTimeOffset now)
+    internal static ImmutableArray<Delivery> Enqueue(
+        AlertState state,
+        List<AlertRoute> routes,
+        Func<string> newId,
+        DateTimeOffset now
+    )
     {
-        if (routes.Count == 0) return [];
-        var known = state.Alerts.Values.UnionBy(routes.Select(route => route.Alert), alert => alert.Id).ToDictionary(alert => alert.Id);
+        if (routes.Count == 0)
+            return [];
+        var known = state
+            .Alerts.Values.UnionBy(routes.Select(route => route.Alert), alert => alert.Id)
+            .ToDictionary(alert => alert.Id);
         var pending = state.Deliveries.Values.Where(d => !d.IsOver && !d.IsTest).ToLookup(d => (d.Channel, d.To));
         List<Delivery> changed = [];
         foreach (var receiver in routes.GroupBy(route => (route.Channel, route.To)))
@@ -45,21 +65,38 @@ var ledger = new NoticeLedger(state, found, policy, now);
             var queue = pending[(channel.Name, to)].ToList();
             foreach (var (_, _, alert, isReminder) in receiver)
             {
-                if (!CanJoinLastMessage(queue, alert, channel, known, now)) queue.Add(new Delivery(newId(), channel.Name, to, now) { IsReminder = true });
-                queue[^1] = AddAlert(queue[^1], alert, known) with { ChangedAt = now, IsReminder = queue[^1].IsReminder && isReminder };
+                if (!CanJoinLastMessage(queue, alert, channel, known, now))
+                    queue.Add(new Delivery(newId(), channel.Name, to, now) { IsReminder = true });
+                queue[^1] = AddAlert(queue[^1], alert, known) with
+                {
+                    ChangedAt = now,
+                    IsReminder = queue[^1].IsReminder && isReminder,
+                };
             }
 
-            changed.AddRange(queue.Except(pending[(channel.Name, to)]).Select(d => AlertWords.WithTitle(d, [.. d.Alerts.Select(id => known[id])])));
+            changed.AddRange(
+                queue
+                    .Except(pending[(channel.Name, to)])
+                    .Select(d => AlertWords.WithTitle(d, [.. d.Alerts.Select(id => known[id])]))
+            );
         }
 
         return [.. changed];
     }
 
-    /// <summary>Creates test deliveries for one channel or email digest, or for all channels. With a job, only for channels that match it.</summary>
+    /// <summary>
+    /// Creates test deliveries for one channel or email digest, or for all channels. With a job, only for channels that
+    /// match it.
+    /// </summary>
     public static AlertEntry CreateTest(AlertState state, TestAlert test, AlertPolicy policy, DateTimeOffset now)
     {
         var newId = state.CreateIdGenerator(now);
-        var alert = new Alert(AlertKind.Test, test.Job, now, "This is a test of the notification channel. No action is needed.")
+        var alert = new Alert(
+            AlertKind.Test,
+            test.Job,
+            now,
+            "This is a test of the notification channel. No action is needed."
+        )
         {
             Id = newId(),
             Labels = test.Labels,
@@ -69,52 +106,79 @@ var ledger = new NoticeLedger(state, found, policy, now);
         List<Delivery> tests =
         [
             .. from channel in policy.Channels
-               where (test.Channel.Length == 0 ? channel.Digest is null : channel.Name == test.Channel) && (test.Job.Length == 0 || channel.Covers(alert))
-               from to in channel.GetRecipients(alert.Owner)
-               select new Delivery(newId(), channel.Name, to, now)
-               {
-                   Alerts = channel.Digest is null ? [alert.Id] : [],
-                   Title = channel.Digest is null ? AlertWords.Headline(alert) : DigestTitle,
-                   IsTest = true,
-               },
+            where
+                (test.Channel.Length == 0 ? channel.Digest is null : channel.Name == test.Channel)
+                && (test.Job.Length == 0 || channel.Covers(alert))
+            from to in channel.GetRecipients(alert.Owner)
+            select new Delivery(newId(), channel.Name, to, now)
+            {
+                Alerts = channel.Digest is null ? [alert.Id] : [],
+                Title = channel.Digest is null ? AlertWords.Headline(alert) : DigestTitle,
+                IsTest = true,
+            },
         ];
-        return new AlertEntry { Alerts = tests.Exists(d => !d.Alerts.IsEmpty) ? [alert.TruncateForStorage()] : [], Deliveries = [.. tests] };
+        return new AlertEntry
+        {
+            Alerts = tests.Exists(d => !d.Alerts.IsEmpty) ? [alert.TruncateForStorage()] : [],
+            Deliveries = [.. tests],
+        };
     }
 
     /// <summary>Enqueues the email digests that are due. Several missed digests result in a single late one.</summary>
     public static AlertEntry EnqueueDueDigests(AlertState state, AlertPolicy policy, DateTimeOffset now)
     {
         var newId = state.CreateIdGenerator(now);
-        return AlertEntry.Merge(
-        [
+        return AlertEntry.Merge([
             .. from channel in policy.Channels
-               where channel.Digest is not null
-               let key = "letter/" + channel.Name
-               let last = state.Watches.GetValueOrDefault(key)
-               where last is null || channel.Digest!.Next(last.Seen) <= now
-               select new AlertEntry
-               {
-                   Watches = [new Watch(key, now, [])],
-                   Deliveries = last is null ? [] : [new Delivery(newId(), channel.Name, "", now) { Title = DigestTitle }],
-               },
+            where channel.Digest is not null
+            let key = "letter/" + channel.Name
+            let last = state.Watches.GetValueOrDefault(key)
+            where last is null || channel.Digest!.Next(last.Seen) <= now
+            select new AlertEntry
+            {
+                Watches = [new Watch(key, now, [])],
+                Deliveries = last is null ? [] : [new Delivery(newId(), channel.Name, "", now) { Title = DigestTitle }],
+            },
         ]);
     }
 
-    private static bool CanJoinLastMessage(List<Delivery> queue, Alert alert, AlertChannel channel, Dictionary<string, Alert> known, DateTimeOffset now)
+    private static bool CanJoinLastMessage(
+        List<Delivery> queue,
+        Alert alert,
+        AlertChannel channel,
+        Dictionary<string, Alert> known,
+        DateTimeOffset now
+    )
     {
-        if (queue is not [.., { State: DeliveryState.Waiting } last]) return false;
-        if (!channel.GroupsAlerts) return queue.Count >= MaxQueueLength;
+        if (queue is not [.., { State: DeliveryState.Waiting } last])
+            return false;
+        if (!channel.GroupsAlerts)
+            return queue.Count >= MaxQueueLength;
         // A failure and its recovery are separate messages, unless they are delayed anyway.
-        return queue.Count > 1 || channel.Quiet?.ActiveUntil(now) is not null
-            || !last.Alerts.Select(id => known[id]).Any(other => other.Subject == alert.Subject && other.Was.IsEmpty != alert.Was.IsEmpty);
+        return queue.Count > 1
+            || channel.Quiet?.ActiveUntil(now) is not null
+            || !last
+                .Alerts.Select(id => known[id])
+                .Any(other => other.Subject == alert.Subject && other.Was.IsEmpty != alert.Was.IsEmpty);
     }
 
     private static Delivery AddAlert(Delivery delivery, Alert alert, Dictionary<string, Alert> known)
     {
         var same = delivery.Alerts.Where(id => known[id].Subject == alert.Subject).ToList();
-        if (same.Count >= MaxAlertsPerSubject) return delivery with { Alerts = delivery.Alerts.Remove(same[1]).Add(alert.Id), Omitted = delivery.Omitted + 1 };
+        if (same.Count >= MaxAlertsPerSubject)
+            return delivery with
+            {
+                Alerts = delivery.Alerts.Remove(same[1]).Add(alert.Id),
+                Omitted = delivery.Omitted + 1,
+            };
         return delivery.Alerts.Length < MaxAlertsPerMessage
-            ? delivery with { Alerts = delivery.Alerts.Add(alert.Id) }
-            : delivery with { Omitted = delivery.Omitted + 1 };
+            ? delivery with
+            {
+                Alerts = delivery.Alerts.Add(alert.Id),
+            }
+            : delivery with
+            {
+                Omitted = delivery.Omitted + 1,
+            };
     }
 }

@@ -4,14 +4,22 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>Mutes the notifications of matching alerts until it expires. The alerts still fire. Every filter that is set must match.</summary>
+/// <summary>
+/// Mutes the notifications of matching alerts until it expires. The alerts still fire. Every filter that is set must
+/// match.
+/// </summary>
 public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset Until, string By, string Reason)
 {
-    public const int MaxActive = 100, MaxFilters = 20, MaxFilterLength = 200;
+    public const int MaxActive = 100,
+        MaxFilters = 20,
+        MaxFilterLength = 200;
     public static readonly TimeSpan MaxDuration = TimeSpan.FromDays(90);
 
     /// <summary>Outage alerts cannot be silenced: they are sent without the store, which holds the silences.</summary>
-    public static readonly ImmutableArray<AlertKind> SilenceableKinds = [.. AlertWords.IncidentKinds.Except([AlertKind.NoScheduler, AlertKind.StoreTrouble])];
+    public static readonly ImmutableArray<AlertKind> SilenceableKinds =
+    [
+        .. AlertWords.IncidentKinds.Except([AlertKind.NoScheduler, AlertKind.StoreTrouble]),
+    ];
 
     /// <summary>Names, in which <c>*</c> is a wildcard.</summary>
     public ImmutableArray<string> Jobs { get; init; } = [];
@@ -31,10 +39,14 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
 
     public bool Covers(Alert alert, DateTimeOffset now)
     {
-        if (now >= Until) return false;
-        if (!Kinds.IsEmpty && !Kinds.Contains(alert.Kind)) return false;
-        if (!alert.IsAboutJob) return Jobs.IsEmpty && Labels.IsEmpty && Matches(Nodes, alert.Subject);
-        if (!Nodes.IsEmpty) return false;
+        if (now >= Until)
+            return false;
+        if (!Kinds.IsEmpty && !Kinds.Contains(alert.Kind))
+            return false;
+        if (!alert.IsAboutJob)
+            return Jobs.IsEmpty && Labels.IsEmpty && Matches(Nodes, alert.Subject);
+        if (!Nodes.IsEmpty)
+            return false;
         var matchesJob = Jobs.IsEmpty || Jobs.Any(alert.MatchesName) || MatchesUpstreamJob(alert);
         return matchesJob && alert.HasLabels(Labels);
     }
@@ -45,28 +57,57 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
     public string Describe()
     {
         (string Name, IEnumerable<string> Values)[] filters =
-            [("jobs", Jobs), ("labels", Labels.Select(label => label.ToString())), ("nodes", Nodes), ("kinds", Kinds.Select(AlertWords.ToName))];
-        return string.Join("; ", filters.Where(filter => filter.Values.Any()).Select(filter => $"{filter.Name} {string.Join(", ", filter.Values)}"));
+        [
+            ("jobs", Jobs),
+            ("labels", Labels.Select(label => label.ToString())),
+            ("nodes", Nodes),
+            ("kinds", Kinds.Select(AlertWords.ToName)),
+        ];
+        return string.Join(
+            "; ",
+            filters
+                .Where(filter => filter.Values.Any())
+                .Select(filter => $"{filter.Name} {string.Join(", ", filter.Values)}")
+        );
     }
 
     public IEnumerable<Problem> Validate()
     {
-        if (Until - CreatedAt > MaxDuration) yield return new Problem("until", $"must be within {MaxDuration.TotalDays:0} days");
+        if (Until - CreatedAt > MaxDuration)
+            yield return new Problem("until", $"must be within {MaxDuration.TotalDays:0} days");
         if (Jobs.IsEmpty && Labels.IsEmpty && Nodes.IsEmpty && Kinds.IsEmpty)
-            yield return new Problem("jobs", "is missing; specify jobs, labels, nodes or kinds. The job name * matches all jobs", "backup-*");
+            yield return new Problem(
+                "jobs",
+                "is missing; specify jobs, labels, nodes or kinds. The job name * matches all jobs",
+                "backup-*"
+            );
         if (!Nodes.IsEmpty && !(Jobs.IsEmpty && Labels.IsEmpty))
             yield return new Problem("nodes", "cannot be combined with jobs or labels; add a separate silence");
-        foreach (var (field, values) in new[] { ("jobs", Jobs), ("nodes", Nodes), ("labels", [.. Labels.Select(label => label.ToString())]) })
+        foreach (
+            var (field, values) in new[]
+            {
+                ("jobs", Jobs),
+                ("nodes", Nodes),
+                ("labels", [.. Labels.Select(label => label.ToString())]),
+            }
+        )
         {
-            if (values.Length > MaxFilters || values.Any(value => value.Length is 0 or > MaxFilterLength || value.Any(char.IsControl)))
-                yield return new Problem(field, $"must have at most {MaxFilters} entries, each one line of 1 to {MaxFilterLength} characters");
+            if (
+                values.Length > MaxFilters
+                || values.Any(value => value.Length is 0 or > MaxFilterLength || value.Any(char.IsControl))
+            )
+                yield return new Problem(
+                    field,
+                    $"must have at most {MaxFilters} entries, each one line of 1 to {MaxFilterLength} characters"
+                );
         }
     }
 
     // Silencing a job also silences the skips that its failure causes in dependent jobs.
     private bool MatchesUpstreamJob(Alert alert) =>
         alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream }
-        && StoredReason.UpstreamJobOfCause(alert.Cause) is { } job && Matches(Jobs, job.Value);
+        && StoredReason.UpstreamJobOfCause(alert.Cause) is { } job
+        && Matches(Jobs, job.Value);
 
     private static bool Matches(ImmutableArray<string> patterns, string name) =>
         patterns.IsEmpty || patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));

@@ -16,16 +16,32 @@ public static class SilenceDocument
     public static Silence Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
         var found = new JobDocumentProblems();
-var silence = new Silence("", default, default, "", "");
-        if (JobDocumentObject.Open(root, "", found, $$"""{"jobs": ["backup"], "until": "{{UntilExample}}"}""") is { } document)
+        var silence = new Silence("", default, default, "", "");
+        if (
+            JobDocumentObject.Open(root, "", found, $$"""{"jobs": ["backup"], "until": "{{UntilExample}}"}""") is
+            { } document
+        )
         {
-            var labels = document.ReadMap("labels", Silence.MaxFilters, JobLabel.ValueRule, """{"team": "web"}""", _ => null);
-            silence = new Silence("", default, ReadUntil(document), document.ReadString("by", NoteRule) ?? "", document.ReadString("reason", NoteRule) ?? "")
+            var labels = document.ReadMap("labels", Silence.MaxFilters, JobLabel.ValueRule, """{"team": "web"}""", _ =>
+                null
+            );
+            silence = new Silence(
+                "",
+                default,
+                ReadUntil(document),
+                document.ReadString("by", NoteRule) ?? "",
+                document.ReadString("reason", NoteRule) ?? ""
+            )
             {
                 Jobs = document.ReadStrings("jobs", Silence.MaxFilters, FilterRule, """["backup-*"]""") ?? [],
                 Labels = [.. labels?.Select(label => new JobLabel(label.Key, label.Value)) ?? []],
                 Nodes = document.ReadStrings("nodes", Silence.MaxFilters, FilterRule, """["worker-1"]""") ?? [],
-                Kinds = [.. (document.ReadStrings("kinds", Silence.MaxFilters, FilterRule, """["failed"]""") ?? []).Distinct().Select(word => ReadKind(document, word))],
+                Kinds =
+                [
+                    .. (document.ReadStrings("kinds", Silence.MaxFilters, FilterRule, """["failed"]""") ?? [])
+                        .Distinct()
+                        .Select(word => ReadKind(document, word)),
+                ],
             };
             document.ReportUnknownMembers();
         }
@@ -47,7 +63,10 @@ var silence = new Silence("", default, default, "", "");
     {
         var kind = Silence.SilenceableKinds.FirstOrDefault(kind => kind.ToName() == word);
         if (kind == default)
-            document.AddProblem("kinds", $"must be among {string.Join(", ", Silence.SilenceableKinds.Select(AlertWords.ToName))}, not '{Excerpt.Shorten(word)}'");
+            document.AddProblem(
+                "kinds",
+                $"must be among {string.Join(", ", Silence.SilenceableKinds.Select(AlertWords.ToName))}, not '{Excerpt.Shorten(word)}'"
+            );
         return kind;
     }
 }

@@ -6,12 +6,19 @@ public static class AuditCallers
 {
     /// <param name="caller">Null if the caller is unknown.</param>
     public static AuditCaller ForAudit(this Caller? caller, string from, string door) =>
-        new((caller?.Kind ?? CallerKind.Anonymous).ToString().ToLowerInvariant(), caller?.Name ?? "", caller?.TokenId ?? "", from, door);
+        new(
+            (caller?.Kind ?? CallerKind.Anonymous).ToString().ToLowerInvariant(),
+            caller?.Name ?? "",
+            caller?.TokenId ?? "",
+            from,
+            door
+        );
 
     /// <param name="creator">As in <see cref="TokenState.CreatorOf"/>.</param>
     public static AuditEntry WithTokenCreator(this AuditEntry entry, string? creator)
     {
-        if (creator is null) return entry;
+        if (creator is null)
+            return entry;
         var detail = entry.Detail.Length > 0 ? $"; {entry.Detail}" : "";
         return entry with { Detail = $"token created by {creator}{detail}" };
     }

@@ -7,7 +7,9 @@ namespace Dcron.Core.Audit;
 /// <param name="Thing">The resource, such as <c>job/backup</c> or <c>node/host2</c>. Empty if there is none.</param>
 public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
 {
-    /// <summary>A unique ID that sorts by time. It is assigned on recording, like <see cref="At"/> and <see cref="Node"/>.</summary>
+    /// <summary>
+    /// A unique ID that sorts by time. It is assigned on recording, like <see cref="At"/> and <see cref="Node"/>.
+    /// </summary>
     public string Id { get; init; } = "";
 
     public DateTimeOffset At { get; init; }
@@ -20,7 +22,9 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
     /// <summary>A human-readable description of the request's arguments, or of why it was rejected.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>The resource's previous JSON document, with values masked. Null if it did not exist or has no document.</summary>
+    /// <summary>
+    /// The resource's previous JSON document, with values masked. Null if it did not exist or has no document.
+    /// </summary>
     public string? Before { get; init; }
 
     public string? After { get; init; }
@@ -29,22 +33,32 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
 
     public long? RevisionAfter { get; init; }
 
-    /// <summary>The labels that a job had both before and after the action. They determine who may read this entry.</summary>
-    public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    /// <summary>
+    /// The labels that a job had both before and after the action. They determine who may read this entry.
+    /// </summary>
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>The number of denials or sign-ins that this entry represents.</summary>
     public int Count { get; init; } = 1;
 
-    /// <summary>A PUT that changed nothing is removed from the log, or regularly applying all jobs would flood it.</summary>
+    /// <summary>
+    /// A PUT that changed nothing is removed from the log, or regularly applying all jobs would flood it.
+    /// </summary>
     public bool IsVoid => Outcome == AuditOutcome.Unchanged && Action.EndsWith(".put", StringComparison.Ordinal);
 
     /// <summary>The ID prefix for an instant. IDs of earlier instants sort before it.</summary>
-    public static string GetIdPrefix(DateTimeOffset at) => at.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfff", CultureInfo.InvariantCulture);
+    public static string GetIdPrefix(DateTimeOffset at) =>
+        at.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfff", CultureInfo.InvariantCulture);
 
     public AuditEntry AsDone() => this with { Outcome = AuditOutcome.Done };
 
     public AuditEntry WithOutcome(AuditOutcome outcome, string why) =>
-        this with { Outcome = outcome, Detail = Detail.Length == 0 || why.Length == 0 ? Detail + why : $"{Detail}; {why}" };
+        this with
+        {
+            Outcome = outcome,
+            Detail = Detail.Length == 0 || why.Length == 0 ? Detail + why : $"{Detail}; {why}",
+        };
 }
 
 /// <summary>The identity and origin of an audited request.</summary>

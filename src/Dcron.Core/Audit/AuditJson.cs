@@ -11,7 +11,8 @@ public static class AuditJson
     public static string ToText(AuditEntry entry)
     {
         var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions)) Write(json, entry);
+        using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
+            Write(json, entry);
         return Encoding.UTF8.GetString(buffer.WrittenSpan);
     }
 
@@ -32,10 +33,13 @@ public static class AuditJson
         json.WriteString("detail", entry.Detail);
         json.WriteNumber("count", entry.Count);
         json.WriteStartObject("labels");
-        foreach (var (name, value) in entry.Labels) json.WriteString(name, value);
+        foreach (var (name, value) in entry.Labels)
+            json.WriteString(name, value);
         json.WriteEndObject();
-        if (entry.RevisionBefore is { } before) json.WriteNumber("revisionBefore", before);
-        if (entry.RevisionAfter is { } after) json.WriteNumber("revisionAfter", after);
+        if (entry.RevisionBefore is { } before)
+            json.WriteNumber("revisionBefore", before);
+        if (entry.RevisionAfter is { } after)
+            json.WriteNumber("revisionAfter", after);
         WriteDocument(json, "before", entry.Before);
         WriteDocument(json, "after", entry.After);
         json.WriteEndObject();
@@ -44,7 +48,11 @@ public static class AuditJson
     public static AuditEntry Read(string text)
     {
         var json = JsonElement.Parse(text);
-        return new AuditEntry(new AuditCaller(Text("kind"), Text("who"), Text("token"), Text("address"), Text("door")), Text("action"), Text("thing"))
+        return new AuditEntry(
+            new AuditCaller(Text("kind"), Text("who"), Text("token"), Text("address"), Text("door")),
+            Text("action"),
+            Text("thing")
+        )
         {
             Id = Text("id"),
             At = json.GetProperty("at").GetDateTimeOffset(),
@@ -52,7 +60,9 @@ public static class AuditJson
             Outcome = Enum.Parse<AuditOutcome>(Text("outcome")),
             Detail = Text("detail"),
             Count = json.GetProperty("count").GetInt32(),
-            Labels = json.GetProperty("labels").EnumerateObject().ToImmutableSortedDictionary(label => label.Name, label => label.Value.GetString()!),
+            Labels = json.GetProperty("labels")
+                .EnumerateObject()
+                .ToImmutableSortedDictionary(label => label.Name, label => label.Value.GetString()!),
             RevisionBefore = Optional("revisionBefore")?.GetInt64(),
             RevisionAfter = Optional("revisionAfter")?.GetInt64(),
             Before = Optional("before")?.GetRawText(),
@@ -66,7 +76,8 @@ public static class AuditJson
 
     private static void WriteDocument(Utf8JsonWriter json, string name, string? document)
     {
-        if (document is null) return;
+        if (document is null)
+            return;
         json.WritePropertyName(name);
         JsonElement.Parse(document).WriteTo(json);
     }

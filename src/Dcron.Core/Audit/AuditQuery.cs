@@ -21,10 +21,18 @@ public sealed record AuditQuery
 
     public bool Matches(AuditEntry entry)
     {
-        if (Who is not null && Who != entry.Who.Name && Who != entry.Who.TokenId) return false;
-        if (Action is not null && Action != entry.Action && !entry.Action.StartsWith(Action + ".", StringComparison.Ordinal)) return false;
-        if (Thing is not null && Thing != entry.Thing) return false;
-        if (Outcome is not null && Outcome != entry.Outcome) return false;
+        if (Who is not null && Who != entry.Who.Name && Who != entry.Who.TokenId)
+            return false;
+        if (
+            Action is not null
+            && Action != entry.Action
+            && !entry.Action.StartsWith(Action + ".", StringComparison.Ordinal)
+        )
+            return false;
+        if (Thing is not null && Thing != entry.Thing)
+            return false;
+        if (Outcome is not null && Outcome != entry.Outcome)
+            return false;
         return (From is null || entry.At >= From) && (To is null || entry.At < To);
     }
 }

@@ -2,38 +2,49 @@ using System.Text;
 
 namespace Dcron.Core.Audit;
 
-/// <summary>Keeps audit entries within the message and transaction limits of every store, regardless of the caller's input.</summary>
+/// <summary>
+/// Keeps audit entries within the message and transaction limits of every store, regardless of the caller's input.
+/// </summary>
 public static class AuditSize
 {
-    private const int MaxName = 256, MaxDetail = 2000, MaxDocument = 96 * 1024;
+    private const int MaxName = 256,
+        MaxDetail = 2000,
+        MaxDocument = 96 * 1024;
     private const int BatchBytes = 512 * 1024;
 
-    public static AuditEntry Truncate(AuditEntry entry) => entry with
-    {
-        Who = entry.Who with { Name = SanitizeLine(entry.Who.Name, MaxName), From = SanitizeLine(entry.Who.From, MaxName) },
-        Action = SanitizeLine(entry.Action, MaxName),
-        Thing = SanitizeLine(entry.Thing, MaxName),
-        Detail = SanitizeLine(entry.Detail, MaxDetail),
-        Before = OmitIfTooLarge(entry.Before),
-        After = OmitIfTooLarge(entry.After),
-    };
+    public static AuditEntry Truncate(AuditEntry entry) =>
+        entry with
+        {
+            Who = entry.Who with
+            {
+                Name = SanitizeLine(entry.Who.Name, MaxName),
+                From = SanitizeLine(entry.Who.From, MaxName),
+            },
+            Action = SanitizeLine(entry.Action, MaxName),
+            Thing = SanitizeLine(entry.Thing, MaxName),
+            Detail = SanitizeLine(entry.Detail, MaxDetail),
+            Before = OmitIfTooLarge(entry.Before),
+            After = OmitIfTooLarge(entry.After),
+        };
 
     /// <summary>Splits entries, in order, into batches that are limited by count and size.</summary>
     public static IEnumerable<List<AuditEntry>> SplitIntoBatches(IEnumerable<AuditEntry> entries, int maxCount)
     {
         var batch = new List<AuditEntry>();
-var bytes = 0;
+        var bytes = 0;
         foreach (var entry in entries)
         {
             batch.Add(entry);
             bytes += Encoding.UTF8.GetByteCount(AuditJson.ToText(entry));
-            if (batch.Count < maxCount && bytes < BatchBytes) continue;
+            if (batch.Count < maxCount && bytes < BatchBytes)
+                continue;
             yield return batch;
             batch = [];
-bytes = 0;
+            bytes = 0;
         }
 
-        if (batch.Count > 0) yield return batch;
+        if (batch.Count > 0)
+            yield return batch;
     }
 
     // Replaces control characters: PostgreSQL rejects NUL, and a line break could forge a table row.
@@ -43,7 +54,8 @@ bytes = 0;
         var count = 0;
         foreach (var rune in text.EnumerateRunes())
         {
-            if (count++ == maxLength) return line.Append('…').ToString();
+            if (count++ == maxLength)
+                return line.Append('…').ToString();
             line.Append(Rune.IsControl(rune) ? " " : rune.ToString());
         }
 
@@ -51,5 +63,7 @@ bytes = 0;
     }
 
     private static string? OmitIfTooLarge(string? json) =>
-        json is not null && Encoding.UTF8.GetByteCount(json) is var bytes and > MaxDocument ? $$"""{"leftOut":"a document of {{bytes}} bytes"}""" : json;
+        json is not null && Encoding.UTF8.GetByteCount(json) is var bytes and > MaxDocument
+            ? $$"""{"leftOut":"a document of {{bytes}} bytes"}"""
+            : json;
 }

@@ -3,7 +3,9 @@ namespace Dcron.Core.Audit;
 /// <summary>Aggregates repeated denials and sign-ins, so that a flood of requests cannot fill the store.</summary>
 public sealed class AuditTally
 {
-    /// <summary>The number of distinct entries per caller and <see cref="Window"/>. All unauthenticated callers share one quota.</summary>
+    /// <summary>
+    /// The number of distinct entries per caller and <see cref="Window"/>. All unauthenticated callers share one quota.
+    /// </summary>
     public const int MaxEntriesPerCaller = 20;
 
     /// <summary>Sign-ins have their own quota, so that other denials cannot hide them.</summary>
@@ -11,7 +13,10 @@ public sealed class AuditTally
 
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
 
-    private readonly Dictionary<(string Kind, string Name, AuditOutcome Outcome, bool SignsIn), List<AuditEntry>> seen = [];
+    private readonly Dictionary<
+        (string Kind, string Name, AuditOutcome Outcome, bool SignsIn),
+        List<AuditEntry>
+    > seen = [];
     private DateTimeOffset windowStart;
 
     /// <summary>Returns the entry to write: the new one, or an earlier one with an incremented count.</summary>
@@ -26,18 +31,29 @@ public sealed class AuditTally
         // Ignore the name of an unauthenticated caller, who can claim any.
         var name = entry.Outcome == AuditOutcome.Denied && entry.Who.TokenId.Length == 0 ? "" : entry.Who.Name;
         var caller = (entry.Who.Kind, Name: name, entry.Outcome, entry.Action == SignIn);
-        if (!seen.TryGetValue(caller, out var own)) seen[caller] = own = [];
-        var at = own.FindIndex(earlier => (earlier.Who, earlier.Action, earlier.Thing, earlier.Detail) == (entry.Who, entry.Action, entry.Thing, entry.Detail));
-        if (at < 0 && own.Count > MaxEntriesPerCaller) at = MaxEntriesPerCaller;
-        if (at >= 0) return own[at] = own[at] with { Count = own[at].Count + 1 };
+        if (!seen.TryGetValue(caller, out var own))
+            seen[caller] = own = [];
+        var at = own.FindIndex(earlier =>
+            (earlier.Who, earlier.Action, earlier.Thing, earlier.Detail)
+            == (entry.Who, entry.Action, entry.Thing, entry.Detail)
+        );
+        if (at < 0 && own.Count > MaxEntriesPerCaller)
+            at = MaxEntriesPerCaller;
+        if (at >= 0)
+            return own[at] = own[at] with { Count = own[at].Count + 1 };
 
-        own.Add(own.Count < MaxEntriesPerCaller ? entry : entry with
-        {
-            Who = new AuditCaller(caller.Kind, caller.Name, "", "", ""),
-            Action = "audit.more",
-            Thing = "",
-            Detail = $"more than {MaxEntriesPerCaller} distinct entries in {Window.TotalMinutes:0} minutes; the rest are only counted",
-        });
+        own.Add(
+            own.Count < MaxEntriesPerCaller
+                ? entry
+                : entry with
+                {
+                    Who = new AuditCaller(caller.Kind, caller.Name, "", "", ""),
+                    Action = "audit.more",
+                    Thing = "",
+                    Detail =
+                        $"more than {MaxEntriesPerCaller} distinct entries in {Window.TotalMinutes:0} minutes; the rest are only counted",
+                }
+        );
         return own[^1];
     }
 }

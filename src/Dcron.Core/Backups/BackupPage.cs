@@ -27,7 +27,9 @@ public sealed record ReadBackup(BackupPart Part, int Partition = 0, JobId? After
 /// <summary>Restores firing alerts that were already notified, so that only their recovery is sent.</summary>
 public sealed record RestoreIncidents(ImmutableArray<Watch> Troubles) : AlertQuestion;
 
-/// <summary>A part of a backup that fits in one message. Pages are restored in order, and none depends on a later one.</summary>
+/// <summary>
+/// A part of a backup that fits in one message. Pages are restored in order, and none depends on a later one.
+/// </summary>
 public sealed record BackupPage
 {
     public ImmutableArray<Drain> Drains { get; init; } = [];
@@ -55,17 +57,30 @@ public sealed record BackupPage
 }
 
 /// <summary>The number of items of each kind in a backup.</summary>
-public readonly record struct BackupContents(int Jobs, int DeletedJobs, int Calendars, int Pauses, int DrainedNodes, int Tokens, int OpenAlerts)
+public readonly record struct BackupContents(
+    int Jobs,
+    int DeletedJobs,
+    int Calendars,
+    int Pauses,
+    int DrainedNodes,
+    int Tokens,
+    int OpenAlerts
+)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Channels { get; init; }
 
-    public BackupContents AddPage(BackupPage page) => new(
-        Jobs + page.Jobs.Count(job => !job.Deleted),
-        DeletedJobs + page.Jobs.Count(job => job.Deleted),
-        Calendars + page.Calendars.Length,
-        Pauses + page.Pauses.Length,
-        DrainedNodes + page.Drains.Length,
-        Tokens + page.Tokens.Length,
-        OpenAlerts + page.Troubles.Sum(watch => watch.Open.Length)) { Channels = Channels + page.Channels.Length };
+    public BackupContents AddPage(BackupPage page) =>
+        new(
+            Jobs + page.Jobs.Count(job => !job.Deleted),
+            DeletedJobs + page.Jobs.Count(job => job.Deleted),
+            Calendars + page.Calendars.Length,
+            Pauses + page.Pauses.Length,
+            DrainedNodes + page.Drains.Length,
+            Tokens + page.Tokens.Length,
+            OpenAlerts + page.Troubles.Sum(watch => watch.Open.Length)
+        )
+        {
+            Channels = Channels + page.Channels.Length,
+        };
 }

@@ -2,7 +2,10 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Calendars;
 
-/// <summary>Days and time windows in which jobs do not run. It applies to jobs that reference it and, if it is a blackout, to all matching jobs.</summary>
+/// <summary>
+/// Days and time windows in which jobs do not run. It applies to jobs that reference it and, if it is a blackout, to
+/// all matching jobs.
+/// </summary>
 public sealed record CalendarDefinition
 {
     /// <summary>The limit for explicit dates. Yearly dates and weekdays do not count.</summary>
@@ -33,16 +36,28 @@ public sealed record CalendarDefinition
     /// <summary>A short reason why the day is excluded, or null if it is not.</summary>
     public string? WhyExcluded(DateOnly day)
     {
-        if (Dates.Contains(day)) return $"{day:yyyy-MM-dd}";
-        if (Weekly.Contains(day.DayOfWeek)) return day.DayOfWeek.ToString();
-        return !Yearly.IsEmpty && Yearly.Contains(new YearlyDate(day.Month, day.Day)) ? $"{day:yyyy-MM-dd}, as every year" : null;
+        if (Dates.Contains(day))
+            return $"{day:yyyy-MM-dd}";
+        if (Weekly.Contains(day.DayOfWeek))
+            return day.DayOfWeek.ToString();
+        return !Yearly.IsEmpty && Yearly.Contains(new YearlyDate(day.Month, day.Day))
+            ? $"{day:yyyy-MM-dd}, as every year"
+            : null;
     }
 
     public bool Equals(CalendarDefinition? other) =>
         ReferenceEquals(this, other)
-        || (other is not null && Name == other.Name && Description == other.Description && TimeZone == other.TimeZone
-            && Dates.SetEquals(other.Dates) && Yearly.SetEquals(other.Yearly) && Weekly.SetEquals(other.Weekly)
-            && Windows.SequenceEqual(other.Windows) && Equals(Blackout, other.Blackout));
+        || (
+            other is not null
+            && Name == other.Name
+            && Description == other.Description
+            && TimeZone == other.TimeZone
+            && Dates.SetEquals(other.Dates)
+            && Yearly.SetEquals(other.Yearly)
+            && Weekly.SetEquals(other.Weekly)
+            && Windows.SequenceEqual(other.Windows)
+            && Equals(Blackout, other.Blackout)
+        );
 
     public override int GetHashCode() => HashCode.Combine(Name, Dates.Count, Windows.Length);
 
@@ -58,19 +73,29 @@ public readonly record struct YearlyDate(int Month, int Day) : IComparable<Yearl
     public override string ToString() => $"{Month:00}-{Day:00}";
 
     public static bool operator <(YearlyDate left, YearlyDate right) => left.CompareTo(right) < 0;
+
     public static bool operator >(YearlyDate left, YearlyDate right) => left.CompareTo(right) > 0;
+
     public static bool operator <=(YearlyDate left, YearlyDate right) => left.CompareTo(right) <= 0;
+
     public static bool operator >=(YearlyDate left, YearlyDate right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>An excluded period that begins at each due time of <paramref name="Start"/> and lasts for <paramref name="Duration"/>.</summary>
+/// <summary>
+/// An excluded period that begins at each due time of <paramref name="Start"/> and lasts for
+/// <paramref name="Duration"/>.
+/// </summary>
 public sealed record CalendarWindow(Schedule Start, TimeSpan Duration)
 {
     /// <summary>The start of a window that contains the instant, or null if none does.</summary>
-    public DateTimeOffset? FindStartContaining(DateTimeOffset instant) => Start.Next(instant - Duration) is { } start && start <= instant ? start : null;
+    public DateTimeOffset? FindStartContaining(DateTimeOffset instant) =>
+        Start.Next(instant - Duration) is { } start && start <= instant ? start : null;
 }
 
-/// <summary>Applies a calendar to every job with all of these labels, even if the job does not reference it. Without labels, it applies to all jobs.</summary>
+/// <summary>
+/// Applies a calendar to every job with all of these labels, even if the job does not reference it. Without labels, it
+/// applies to all jobs.
+/// </summary>
 public sealed record Blackout(ImmutableSortedDictionary<string, string> Labels)
 {
     public static readonly Blackout AllJobs = new(ImmutableSortedDictionary<string, string>.Empty);
@@ -78,7 +103,8 @@ public sealed record Blackout(ImmutableSortedDictionary<string, string> Labels)
     public bool AppliesTo(ImmutableSortedDictionary<string, string> labels)
     {
         foreach (var (name, value) in Labels)
-            if (!labels.TryGetValue(name, out var has) || has != value) return false;
+            if (!labels.TryGetValue(name, out var has) || has != value)
+                return false;
         return true;
     }
 

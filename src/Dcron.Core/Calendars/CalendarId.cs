@@ -14,7 +14,9 @@ public readonly record struct CalendarId : IComparable<CalendarId>
 
     /// <exception cref="ArgumentException">The text is not a valid calendar name.</exception>
     public static CalendarId Of(string text) =>
-        TryOf(text, out var id) ? id : throw new ArgumentException($"'{text}' is not a valid calendar name: expected {Rule}.", nameof(text));
+        TryOf(text, out var id)
+            ? id
+            : throw new ArgumentException($"'{text}' is not a valid calendar name: expected {Rule}.", nameof(text));
 
     public static bool TryOf([NotNullWhen(true)] string? text, out CalendarId id)
     {
@@ -31,7 +33,10 @@ public readonly record struct CalendarId : IComparable<CalendarId>
     public override string ToString() => Value ?? "";
 
     public static bool operator <(CalendarId left, CalendarId right) => left.CompareTo(right) < 0;
+
     public static bool operator >(CalendarId left, CalendarId right) => left.CompareTo(right) > 0;
+
     public static bool operator <=(CalendarId left, CalendarId right) => left.CompareTo(right) <= 0;
+
     public static bool operator >=(CalendarId left, CalendarId right) => left.CompareTo(right) >= 0;
 }

@@ -3,7 +3,11 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.Calendars;
 
 /// <summary>The days and windows that a calendar excludes within a time range.</summary>
-public sealed record CalendarPreview(string TimeZone, ImmutableArray<(DateOnly Day, string Reason)> Days, ImmutableArray<(DateTimeOffset Start, DateTimeOffset End)> Windows)
+public sealed record CalendarPreview(
+    string TimeZone,
+    ImmutableArray<(DateOnly Day, string Reason)> Days,
+    ImmutableArray<(DateTimeOffset Start, DateTimeOffset End)> Windows
+)
 {
     public const int MaxWindows = 1000;
 
@@ -12,27 +16,57 @@ public sealed record CalendarPreview(string TimeZone, ImmutableArray<(DateOnly D
     /// <summary>Lists the excluded days and windows that overlap the range.</summary>
     /// <param name="zone">The time zone to use if the calendar has none. Null means UTC.</param>
     /// <returns>Null if there is a <paramref name="problem"/>.</returns>
-    public static CalendarPreview? Create(CalendarDefinition calendar, string? zone, DateTimeOffset from, DateTimeOffset to, out Problem? problem)
+    public static CalendarPreview? Create(
+        CalendarDefinition calendar,
+        string? zone,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        out Problem? problem
+    )
     {
         var problems = new List<Problem>();
         var clock = ZoneClock.Resolve(calendar.TimeZone ?? zone, problems);
         if (zone is not null && calendar.TimeZone is not null)
-            problems.Add(new Problem("timezone", $"cannot be set because the calendar has its own time zone, {calendar.TimeZone}; omit it"));
+            problems.Add(
+                new Problem(
+                    "timezone",
+                    $"cannot be set because the calendar has its own time zone, {calendar.TimeZone}; omit it"
+                )
+            );
         problem = problems.FirstOrDefault();
-        if (problem is not null || clock is null) return null;
+        if (problem is not null || clock is null)
+            return null;
 
         var days = ImmutableArray.CreateBuilder<(DateOnly, string)>();
         for (var day = DayAt(clock, from); day <= DayAt(clock, to); day = day.AddDays(1))
-            if (calendar.WhyExcluded(day) is { } reason) days.Add((day, reason));
-        var windows = calendar.Windows.SelectMany(window => GetOverlappingWindows(window, from, to)).Take(MaxWindows + 1).Order().ToImmutableArray();
-        if (windows.Length > MaxWindows) problem = new Problem("to", $"the range contains more than {MaxWindows} windows; request a shorter range");
-        return problem is null ? new CalendarPreview(calendar.TimeZone ?? zone ?? "UTC", days.ToImmutable(), windows) : null;
+            if (calendar.WhyExcluded(day) is { } reason)
+                days.Add((day, reason));
+        var windows = calendar
+            .Windows.SelectMany(window => GetOverlappingWindows(window, from, to))
+            .Take(MaxWindows + 1)
+            .Order()
+            .ToImmutableArray();
+        if (windows.Length > MaxWindows)
+            problem = new Problem("to", $"the range contains more than {MaxWindows} windows; request a shorter range");
+        return problem is null
+            ? new CalendarPreview(calendar.TimeZone ?? zone ?? "UTC", days.ToImmutable(), windows)
+            : null;
     }
 
-    private static IEnumerable<(DateTimeOffset Start, DateTimeOffset End)> GetOverlappingWindows(CalendarWindow window, DateTimeOffset from, DateTimeOffset to)
+    private static IEnumerable<(DateTimeOffset Start, DateTimeOffset End)> GetOverlappingWindows(
+        CalendarWindow window,
+        DateTimeOffset from,
+        DateTimeOffset to
+    )
     {
-        for (var start = window.Start.Next(from - window.Duration); start is { } at && at <= to; start = window.Start.Next(at)) yield return (at, at + window.Duration);
+        for (
+            var start = window.Start.Next(from - window.Duration);
+            start is { } at && at <= to;
+            start = window.Start.Next(at)
+        )
+            yield return (at, at + window.Duration);
     }
 
-    private static DateOnly DayAt(ZoneClock zone, DateTimeOffset at) => DateOnly.FromDateTime(new DateTime(at.UtcTicks + zone.GetPeriodAt(at.UtcTicks).Offset));
+    private static DateOnly DayAt(ZoneClock zone, DateTimeOffset at) =>
+        DateOnly.FromDateTime(new DateTime(at.UtcTicks + zone.GetPeriodAt(at.UtcTicks).Offset));
 }

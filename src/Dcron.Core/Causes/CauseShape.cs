@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Causes;
 
-/// <summary>Reduces a cause to a grouping key. When in doubt it keeps a difference, because a wrong merge hides a failure and a wrong split does not.</summary>
+/// <summary>
+/// Reduces a cause to a grouping key. When in doubt it keeps a difference, because a wrong merge hides a failure and a
+/// wrong split does not.
+/// </summary>
 internal static partial class CauseShape
 {
     private const int MaxLength = 1000;
@@ -13,7 +16,8 @@ internal static partial class CauseShape
 
     public static string ToGroupingKey(string line)
     {
-        if (line.Length > MaxLength) line = line[..MaxLength];
+        if (line.Length > MaxLength)
+            line = line[..MaxLength];
         return FileSystemFault().Match(line) is { Success: true } fault
             ? fault.Value.ToLowerInvariant()
             : Variable().Replace(Token().Replace(line, WithoutFileName), "#");
@@ -22,7 +26,8 @@ internal static partial class CauseShape
     private static string WithoutFileName(Match token)
     {
         var text = token.Groups["text"].Value.TrimEnd('.').Replace('\\', '/');
-        if (!Path().IsMatch(text)) return token.Value;
+        if (!Path().IsMatch(text))
+            return token.Value;
         var directories = text.Split('/', StringSplitOptions.RemoveEmptyEntries).SkipLast(1).ToList();
         // Directories below /tmp have random names.
         return string.Join('/', directories.Take(directories is ["tmp", ..] ? 1 : KeptDirectories).Append("<file>"));
@@ -33,18 +38,28 @@ internal static partial class CauseShape
     private static partial Regex FileSystemFault();
 
     // A quoted absolute path, which may contain spaces, or a word. Either may be followed by a line and a column.
-    [GeneratedRegex("""((?<=['"‘])(?<text>/[^'"’:]+)(?=['"’])|(?<text>[^\s'"‘’`()\[\]<>,;:=|]+))(:\d+(?![\w/]))*""", Options, Timeout.Infinite)]
+    [GeneratedRegex(
+        """((?<=['"‘])(?<text>/[^'"’:]+)(?=['"’])|(?<text>[^\s'"‘’`()\[\]<>,;:=|]+))(:\d+(?![\w/]))*""",
+        Options,
+        Timeout.Infinite
+    )]
     private static partial Regex Token();
 
-    // Only a known extension distinguishes orders.dump from db1.internal or public.orders. "//host" is the start of a URL.
+    // Only a known extension distinguishes orders.dump from db1.internal or public.orders. "//host" is the start of a
+    // URL.
     [GeneratedRegex(
         @"^(~|\.\.?)?/[^/]|^(?!//[^/]*$).+\.(csv|tsv|txt|log|jsonl?|xml|ya?ml|toml|ini|conf|sql|sqlite|dump|bak|tmp|dat|parquet|avro|xlsx?|pdf|html?|png|jpe?g"
-        + @"|tar|t?gz|bz2|xz|zst|zip|py|[cm]?js|ts|java|jar|cs|dll|sh|rb|php|go|c|cpp)$", Options, Timeout.Infinite)]
+            + @"|tar|t?gz|bz2|xz|zst|zip|py|[cm]?js|ts|java|jar|cs|dll|sh|rb|php|go|c|cpp)$",
+        Options,
+        Timeout.Infinite
+    )]
     private static partial Regex Path();
 
     // Short numbers are kept, because 404 differs from 500, and so are the digits of a host name such as db1001.
     [GeneratedRegex(
         @"\d{4}-\d\d-\d\d|(?<![\d.])\d\d:\d\d(:\d\d)?([.,]\d+)?|\b(0x)?[0-9a-f-]{8,}\b|\b\d+(\.\d+)? ?(ms|s|(milli)?seconds)\b|(?<![a-z\d])\d{4,}|\d{6,}",
-        Options, Timeout.Infinite)]
+        Options,
+        Timeout.Infinite
+    )]
     private static partial Regex Variable();
 }

@@ -18,8 +18,11 @@ public static partial class OutputLines
         where at >= 0
         select Truncate(line, at + text.Length > MaxLength ? Math.Max(0, at - 40) : 0);
 
-    /// <summary>The line that most likely explains a failure, without its timestamp and log level. Null if there is no output.</summary>
-    public static string? FindCause(List<string> lines) => CauseExtractor.Find(lines.FindAll(line => !OutputNotes.IsNote(line)));
+    /// <summary>
+    /// The line that most likely explains a failure, without its timestamp and log level. Null if there is no output.
+    /// </summary>
+    public static string? FindCause(List<string> lines) =>
+        CauseExtractor.Find(lines.FindAll(line => !OutputNotes.IsNote(line)));
 
     /// <summary>The lines that do not occur in the earlier run, ignoring numbers.</summary>
     public static IEnumerable<string> FindNewLines(List<string> lines, List<string> before)
@@ -28,27 +31,39 @@ public static partial class OutputLines
         return lines.Where(line => !known.Contains(Number().Replace(line, "#")));
     }
 
-    /// <summary>A key that is equal for lines with the same cause: it ignores times, ids and file names. It is not meant for display.</summary>
+    /// <summary>
+    /// A key that is equal for lines with the same cause: it ignores times, ids and file names. It is not meant for
+    /// display.
+    /// </summary>
     public static string ToGroupingKey(string line) => CauseShape.ToGroupingKey(line);
 
     /// <summary>Removes terminal escape sequences and control characters.</summary>
     public static string StripControlSequences(string text) => Control().Replace(text, "");
 
-    /// <summary>Each line as a terminal would finally show it. A progress bar redraws its line after a carriage return.</summary>
-    public static IEnumerable<string> AsShown(string output) => StripControlSequences(output).Split('\n').Select(line => line.TrimEnd().Split('\r')[^1]);
+    /// <summary>
+    /// Each line as a terminal would finally show it. A progress bar redraws its line after a carriage return.
+    /// </summary>
+    public static IEnumerable<string> AsShown(string output) =>
+        StripControlSequences(output).Split('\n').Select(line => line.TrimEnd().Split('\r')[^1]);
 
-    private static IEnumerable<string> GetNonEmptyLines(string? output) => AsShown(output ?? "").Where(line => line != "");
+    private static IEnumerable<string> GetNonEmptyLines(string? output) =>
+        AsShown(output ?? "").Where(line => line != "");
 
     internal static string Truncate(string line, int from)
     {
-        if (from > 0) line = "…" + line[(char.IsLowSurrogate(line[from]) ? from + 1 : from)..];
-        return line.Length <= MaxLength ? line : line[..(char.IsLowSurrogate(line[MaxLength]) ? MaxLength - 1 : MaxLength)] + "…";
+        if (from > 0)
+            line = "…" + line[(char.IsLowSurrogate(line[from]) ? from + 1 : from)..];
+        return line.Length <= MaxLength
+            ? line
+            : line[..(char.IsLowSurrogate(line[MaxLength]) ? MaxLength - 1 : MaxLength)] + "…";
     }
 
     // Stored output has U+241B in place of ESC, and U+2407 in place of BEL.
     [GeneratedRegex(
         @"[\e\u241B](\[[0-?]*[ -/]*[@-~]|[\]_][^\a\e\u2407\u241B\n]*([\a\u2407]|[\e\u241B]\\)?|\(.)?|[\p{Cc}-[\t\r\n]]",
-        RegexOptions.ExplicitCapture, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex Control();
 
     [GeneratedRegex(@"\b[0-9a-f-]{8,}\b|\d[\d.,]*", Options, Timeout.Infinite)]

@@ -20,9 +20,7 @@ public sealed class ChangeHistory
     // Oldest first.
     private readonly List<StoredChange> changes = [];
 
-    public ChangeHistory()
-    {
-    }
+    public ChangeHistory() { }
 
     public ChangeHistory(ChangeSnapshot snapshot)
     {
@@ -40,11 +38,15 @@ public sealed class ChangeHistory
     public void Apply(ChangeEntry entry)
     {
         Term = entry.Term;
-        foreach (var update in entry.Updates) Apply(update, entry.At);
-        if (entry.HasGap) changes.ForEach(change => change.MarkGap());
+        foreach (var update in entry.Updates)
+            Apply(update, entry.At);
+        if (entry.HasGap)
+            changes.ForEach(change => change.MarkGap());
         changes.RemoveAll(change => IsExpired(change, entry.At));
-        while (changes.Count > MaxChanges) Evict(_ => 1);
-        while (changes.Count > 1 && Bytes > MaxBytes) Evict(change => change.Bytes);
+        while (changes.Count > MaxChanges)
+            Evict(_ => 1);
+        while (changes.Count > 1 && Bytes > MaxBytes)
+            Evict(change => change.Bytes);
     }
 
     public ChangeAnswer List(ListChanges asked, DateTimeOffset now) =>
@@ -52,48 +54,81 @@ public sealed class ChangeHistory
 
     public ChangeAnswer Find(FindChange asked, DateTimeOffset now)
     {
-        var found = VisibleTo(asked.Caller, now).FirstOrDefault(change => asked.Id == FindChange.Latest
-            ? change.Header.Caller.Subject == asked.Caller.Subject
-                && change.Summarize(now) is { PendingItems: > 0 } or { IsTooLarge: true } or { IsRunning: true }
-            : change.Header.Id == asked.Id);
-        if (found is null) return new ChangeAnswer([]);
+        var found = VisibleTo(asked.Caller, now)
+            .FirstOrDefault(change =>
+                asked.Id == FindChange.Latest
+                    ? change.Header.Caller.Subject == asked.Caller.Subject
+                        && change.Summarize(now) is { PendingItems: > 0 } or { IsTooLarge: true } or { IsRunning: true }
+                    : change.Header.Id == asked.Id
+            );
+        if (found is null)
+            return new ChangeAnswer([]);
         var page = new List<RecordedStep>();
-var bytes = 0;
-var next = asked.WithSteps ? asked.From : found.Steps.Count;
+        var bytes = 0;
+        var next = asked.WithSteps ? asked.From : found.Steps.Count;
         for (; next < found.Steps.Count; next++)
         {
-            if (found.Steps[next] is not { State: StepState.Applied } step) continue;
-            if ((bytes += step.Bytes) > PageBytes && page.Count > 0) break;
+            if (found.Steps[next] is not { State: StepState.Applied } step)
+                continue;
+            if ((bytes += step.Bytes) > PageBytes && page.Count > 0)
+                break;
             page.Add(step);
         }
 
-        return new ChangeAnswer([found.Summarize(now)]) { Steps = [.. page], Next = next < found.Steps.Count ? next : 0 };
+        return new ChangeAnswer([found.Summarize(now)])
+        {
+            Steps = [.. page],
+            Next = next < found.Steps.Count ? next : 0,
+        };
     }
 
     private static bool IsExpired(StoredChange change, DateTimeOffset now) => now - change.LastStepAt > MaxAge;
 
     private IEnumerable<StoredChange> VisibleTo(Caller caller, DateTimeOffset now) =>
-        Enumerable.Reverse(changes).Where(change => caller.HasAllRightsOf(change.Header.Caller) && !IsExpired(change, now));
+        Enumerable
+            .Reverse(changes)
+            .Where(change => caller.HasAllRightsOf(change.Header.Caller) && !IsExpired(change, now));
 
     private void Apply(ChangeUpdate update, DateTimeOffset now)
     {
         var header = update.Header;
-var position = changes.FindLastIndex(one => one.Header.Id == update.Header.Id);
-        var change = position >= 0 ? changes[position] : new StoredChange(new SavedChange(new ChangeSummary(header), [], header.At, now));
+        var position = changes.FindLastIndex(one => one.Header.Id == update.Header.Id);
+        var change =
+            position >= 0
+                ? changes[position]
+                : new StoredChange(new SavedChange(new ChangeSummary(header), [], header.At, now));
         // A change's visibility depends on its author's permissions, so only the author may add to it.
         var author = change.Header.Caller;
-        if (author.Subject != header.Caller.Subject || !author.HasAllRightsOf(header.Caller) || !header.Caller.HasAllRightsOf(author)) return;
+        if (
+            author.Subject != header.Caller.Subject
+            || !author.HasAllRightsOf(header.Caller)
+            || !header.Caller.HasAllRightsOf(author)
+        )
+            return;
         change.Apply(update, now);
-        if (position >= 0 && update.Steps.IsEmpty && !change.IsEmpty) return;
-        if (position >= 0) changes.RemoveAt(position);
-        // Arrival order does not depend on the nodes' clocks. Only an update delayed by a failure is positioned by its timestamp.
-        if (!change.IsEmpty) changes.Insert(changes.FindLastIndex(one => one.LastStepAt <= change.LastStepAt + ClockTolerance) + 1, change);
+        if (position >= 0 && update.Steps.IsEmpty && !change.IsEmpty)
+            return;
+        if (position >= 0)
+            changes.RemoveAt(position);
+        // Arrival order does not depend on the nodes' clocks. Only an update delayed by a failure is positioned by its
+        // timestamp.
+        if (!change.IsEmpty)
+            changes.Insert(
+                changes.FindLastIndex(one => one.LastStepAt <= change.LastStepAt + ClockTolerance) + 1,
+                change
+            );
     }
 
-    // Evict from the caller with the largest share, so that no caller displaces another's undo history. Tokens share their creator's subject, and thus their quota.
+    // Evict from the caller with the largest share, so that no caller displaces another's undo history. Tokens share
+    // their creator's subject, and thus their quota.
     private void Evict(Func<StoredChange, int> size)
     {
         var shares = changes.GroupBy(change => change.Header.Caller.Subject, StringComparer.Ordinal);
-        changes.Remove(shares.OrderByDescending(share => share.Sum(size)).Select(share => share.First()).First(oldest => oldest != changes[^1]));
+        changes.Remove(
+            shares
+                .OrderByDescending(share => share.Sum(size))
+                .Select(share => share.First())
+                .First(oldest => oldest != changes[^1])
+        );
     }
 }

@@ -19,7 +19,12 @@ public sealed record ChangeUpdate(ChangeHeader Header)
     public ChangeProgress? Undoing { get; init; }
 
     /// <summary>An estimate of the encoded size.</summary>
-    public int Bytes => 256 + Steps.Sum(step => step.Bytes) + (10 * (Withdrawn.Length + Reverted.Length)) + (Doing?.Bytes ?? 0) + (Undoing?.Bytes ?? 0);
+    public int Bytes =>
+        256
+        + Steps.Sum(step => step.Bytes)
+        + (10 * (Withdrawn.Length + Reverted.Length))
+        + (Doing?.Bytes ?? 0)
+        + (Undoing?.Bytes ?? 0);
 }
 
 /// <summary>A request from an API node to the change log, answered with a <see cref="ChangeAnswer"/>.</summary>
@@ -32,8 +37,10 @@ public sealed record RecordChanges(ImmutableArray<ChangeUpdate> Updates, bool Ha
 /// <summary>The changes of callers whose permissions do not exceed this caller's, newest first.</summary>
 public sealed record ListChanges(Caller Caller, int Limit) : ChangeQuestion;
 
-/// <param name="Id">A change ID, or <see cref="Latest"/> for the caller's newest change that is not fully undone.</param>
-/// <param name="From">The start of the page of steps: zero, or the previous page's <see cref="ChangeAnswer.Next"/>.</param>
+/// <param name="Id">A change ID, or <see cref="Latest"/> for the caller's newest change that is not fully
+/// undone.</param>
+/// <param name="From">The start of the page of steps: zero, or the previous page's
+/// <see cref="ChangeAnswer.Next"/>.</param>
 public sealed record FindChange(Caller Caller, string Id, bool WithSteps = false, int From = 0) : ChangeQuestion
 {
     public const string Latest = "latest";
@@ -55,4 +62,9 @@ public sealed record ChangeEntry(long Term, DateTimeOffset At, ImmutableArray<Ch
 /// <param name="Changes">Oldest first.</param>
 public sealed record ChangeSnapshot(long Term, ImmutableArray<SavedChange> Changes);
 
-public sealed record SavedChange(ChangeSummary Summary, ImmutableArray<RecordedStep> Steps, DateTimeOffset LastStepAt, DateTimeOffset ReportedAt);
+public sealed record SavedChange(
+    ChangeSummary Summary,
+    ImmutableArray<RecordedStep> Steps,
+    DateTimeOffset LastStepAt,
+    DateTimeOffset ReportedAt
+);

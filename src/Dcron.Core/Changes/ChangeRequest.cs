@@ -38,13 +38,23 @@ public sealed record ChangeRequest(string Action)
     public string By { get; private init; } = "";
     public DateTimeOffset? Until { get; private init; }
 
-    /// <summary>If set, the change is applied only if the proposal still has this <see cref="Proposal.Fingerprint"/>.</summary>
+    /// <summary>
+    /// If set, the change is applied only if the proposal still has this <see cref="Proposal.Fingerprint"/>.
+    /// </summary>
     public string? Fingerprint { get; private init; }
 
-    public static bool TryRead(JsonElement root, DateTimeOffset now, [NotNullWhen(true)] out ChangeRequest? request, out IReadOnlyList<Problem> problems)
+    public static bool TryRead(
+        JsonElement root,
+        DateTimeOffset now,
+        [NotNullWhen(true)] out ChangeRequest? request,
+        out IReadOnlyList<Problem> problems
+    )
     {
         var found = new JobDocumentProblems();
-        var read = JobDocumentObject.Open(root, "", found, """{"action": "pause", "jobs": ["backup"]}""") is { } document ? Read(document, now) : null;
+        var read = JobDocumentObject.Open(root, "", found, """{"action": "pause", "jobs": ["backup"]}""")
+            is { } document
+            ? Read(document, now)
+            : null;
         problems = found.ToList();
         request = problems.Count == 0 ? read : null;
         return request is not null;
@@ -53,7 +63,7 @@ public sealed record ChangeRequest(string Action)
     private static ChangeRequest? Read(JobDocumentObject document, DateTimeOffset now)
     {
         var word = new TextRule(256);
-var note = new TextRule(int.MaxValue, Lines: true, Empty: true);
+        var note = new TextRule(int.MaxValue, Lines: true, Empty: true);
         if (document.ReadString("action", word) is not { } action || !RightsByAction.ContainsKey(action))
         {
             document.AddProblem("action", $"must be one of {string.Join(", ", RightsByAction.Keys)}", "edit");
@@ -65,23 +75,37 @@ var note = new TextRule(int.MaxValue, Lines: true, Empty: true);
             By = document.ReadString("by", note) ?? "",
             Fingerprint = document.ReadString("fingerprint", word),
             Reason = action is "pause" or "drain" ? document.ReadString("reason", note) ?? "" : "",
-            Until = action is "pause" && document.ReadInstant("until") is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end.ToUnixTimeMilliseconds()) : null,
-            Edit = HasRequiredMember("edit", "set") && document.ReadObject("set", JobDocumentReader.EditExample) is { } set ? JobDocumentReader.ReadEdit(set) : null,
+            Until =
+                action is "pause" && document.ReadInstant("until") is { } end
+                    ? DateTimeOffset.FromUnixTimeMilliseconds(end.ToUnixTimeMilliseconds())
+                    : null,
+            Edit =
+                HasRequiredMember("edit", "set") && document.ReadObject("set", JobDocumentReader.EditExample) is { } set
+                    ? JobDocumentReader.ReadEdit(set)
+                    : null,
             Hour = HasRequiredMember("spread", "hour") ? document.ReadInstant("hour") : null,
             Calendar = HasRequiredMember("calendar", "calendar") ? ReadCalendar(document) : null,
             Node = HasRequiredMember("drain", "node") ? document.ReadString("node", word) : null,
         };
         foreach (var problem in new OperatorNote(request.Reason, request.By, request.Until).Validate(now))
             document.AddProblem(problem.Field, problem.Message, problem.Example);
-        if (request.Hour is { } hour && (hour < now.AddHours(-1) || hour > now.AddYears(1) || hour.Ticks % TimeSpan.TicksPerMinute != 0))
-            document.AddProblem("hour", "must be the start of a one-hour period, on a whole minute and within the next year");
-        if (action is not ("calendar" or "drain")) request = ReadJobSelection(request, document);
+        if (
+            request.Hour is { } hour
+            && (hour < now.AddHours(-1) || hour > now.AddYears(1) || hour.Ticks % TimeSpan.TicksPerMinute != 0)
+        )
+            document.AddProblem(
+                "hour",
+                "must be the start of a one-hour period, on a whole minute and within the next year"
+            );
+        if (action is not ("calendar" or "drain"))
+            request = ReadJobSelection(request, document);
         document.ReportUnknownMembers();
         return request;
 
         bool HasRequiredMember(string forAction, string member)
         {
-            if (action == forAction && !document.Has(member)) document.AddProblem(member, "is missing");
+            if (action == forAction && !document.Has(member))
+                document.AddProblem(member, "is missing");
             return action == forAction && document.Has(member);
         }
     }
@@ -89,28 +113,54 @@ var note = new TextRule(int.MaxValue, Lines: true, Empty: true);
     // An omitted filter must not select all jobs.
     private static ChangeRequest ReadJobSelection(ChangeRequest request, JobDocumentObject document)
     {
-        if (new[] { document.Has("jobs"), document.Has("q") || document.Has("label"), document.ReadBoolean("all") == true }.Count(said => said) != 1)
-            document.AddProblem("jobs", "must be selected in exactly one way: by name, with q and label, or with all", """["backup"]""");
-        var names = document.ReadStrings("jobs", MaxNamedJobs, new TextRule(4 * JobId.MaxLength, "backup"), """["backup"]""");
+        if (
+            new[]
+            {
+                document.Has("jobs"),
+                document.Has("q") || document.Has("label"),
+                document.ReadBoolean("all") == true,
+            }.Count(said => said) != 1
+        )
+            document.AddProblem(
+                "jobs",
+                "must be selected in exactly one way: by name, with q and label, or with all",
+                """["backup"]"""
+            );
+        var names = document.ReadStrings(
+            "jobs",
+            MaxNamedJobs,
+            new TextRule(4 * JobId.MaxLength, "backup"),
+            """["backup"]"""
+        );
         var jobs = ImmutableArray.CreateBuilder<JobId>();
         foreach (var (i, name) in (names ?? []).Index())
         {
-            if (JobId.TryOf(name, out var job)) jobs.Add(job);
-            else document.AddProblem($"jobs[{i}]", $"is not a valid job name: expected {JobId.WhyInvalid(name)}", "backup");
+            if (JobId.TryOf(name, out var job))
+                jobs.Add(job);
+            else
+                document.AddProblem(
+                    $"jobs[{i}]",
+                    $"is not a valid job name: expected {JobId.WhyInvalid(name)}",
+                    "backup"
+                );
         }
 
         var search = document.ReadString("q", new TextRule(1000, "backup"));
-var text = document.ReadString("label", new TextRule(1200, "team=billing"));
+        var text = document.ReadString("label", new TextRule(1200, "team=billing"));
         JobLabel? label = JobLabel.TryParse(text ?? "", out var read) ? read : null;
-        if (text is not null && label is null) document.AddProblem("label", "must be name=value", "team=billing");
-        if (search?.Trim() is "") document.AddProblem("q", "must not be blank", "backup");
+        if (text is not null && label is null)
+            document.AddProblem("label", "must be name=value", "team=billing");
+        if (search?.Trim() is "")
+            document.AddProblem("q", "must not be blank", "backup");
         return request with { Jobs = names is null ? null : [.. jobs.Distinct()], Search = search, Label = label };
     }
 
     private static CalendarDefinition? ReadCalendar(JobDocumentObject document)
     {
-        if (CalendarDocument.TryRead(document.ReadRaw("calendar")!.Value, null, out var calendar, out var problems)) return calendar;
-        foreach (var problem in problems) document.AddProblem("calendar", problem.ToString());
+        if (CalendarDocument.TryRead(document.ReadRaw("calendar")!.Value, null, out var calendar, out var problems))
+            return calendar;
+        foreach (var problem in problems)
+            document.AddProblem("calendar", problem.ToString());
         return null;
     }
 }

@@ -18,7 +18,9 @@ public abstract record ChangeStep
     /// <param name="After">Null if the job is deleted.</param>
     public sealed record Job(JobId Name, JobDefinition? Before, JobDefinition? After) : ChangeStep
     {
-        /// <summary>The job's pause when it was deleted. It is stored here because the trash does not keep every job.</summary>
+        /// <summary>
+        /// The job's pause when it was deleted. It is stored here because the trash does not keep every job.
+        /// </summary>
         public Pause? Paused { get; init; }
 
         public override string Subject => Name.Value;
@@ -26,7 +28,8 @@ public abstract record ChangeStep
         public override Right RequiredRight => Right.Edit;
     }
 
-    /// <param name="Before">Set only for an undo or a conditional step, where null means that the calendar did not exist.</param>
+    /// <param name="Before">Set only for an undo or a conditional step, where null means that the calendar did not
+    /// exist.</param>
     public sealed record Calendar(CalendarId Name, CalendarDefinition? Before, CalendarDefinition? After) : ChangeStep
     {
         /// <summary>Whether the step applies only if the calendar still equals <see cref="Before"/>.</summary>
@@ -43,15 +46,21 @@ public abstract record ChangeStep
         /// <summary>The expected current pause or drain. Set only for an undo.</summary>
         public Pause? Before { get; init; }
 
-        /// <summary>Whether the current pause equals <see cref="Before"/>. A pause restored by an undo names its original author in parentheses.</summary>
+        /// <summary>
+        /// Whether the current pause equals <see cref="Before"/>. A pause restored by an undo names its original author
+        /// in parentheses.
+        /// </summary>
         public bool MatchesBefore(Pause? present) =>
             Before is null || present is null
                 ? Before == present
-                : HaveSameReasonAndExpiry(Before, present) && (Before.By == present.By || present.By.Contains($"({Before.By})", StringComparison.Ordinal));
+                : HaveSameReasonAndExpiry(Before, present)
+                    && (Before.By == present.By || present.By.Contains($"({Before.By})", StringComparison.Ordinal));
 
-        public bool MatchesAfter(Pause? present) => After is null || present is null ? After == present : HaveSameReasonAndExpiry(After, present);
+        public bool MatchesAfter(Pause? present) =>
+            After is null || present is null ? After == present : HaveSameReasonAndExpiry(After, present);
 
-        private static bool HaveSameReasonAndExpiry(Pause one, Pause other) => one.Reason == other.Reason && ToMilliseconds(one.Until) == ToMilliseconds(other.Until);
+        private static bool HaveSameReasonAndExpiry(Pause one, Pause other) =>
+            one.Reason == other.Reason && ToMilliseconds(one.Until) == ToMilliseconds(other.Until);
 
         // The journal stores times with millisecond precision.
         private static long? ToMilliseconds(DateTimeOffset? at) => at?.ToUnixTimeMilliseconds();

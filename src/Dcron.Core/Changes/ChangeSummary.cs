@@ -13,7 +13,9 @@ public sealed record ChangeProgress(string RunId, int Count)
 {
     public const int MaxStoredRemarks = 50;
 
-    /// <summary>The number of steps with a result. It stays below <see cref="Count"/> if the change was stopped.</summary>
+    /// <summary>
+    /// The number of steps with a result. It stays below <see cref="Count"/> if the change was stopped.
+    /// </summary>
     public int Answered { get; init; }
 
     public int Done { get; init; }
@@ -26,10 +28,24 @@ public sealed record ChangeProgress(string RunId, int Count)
 
     public ImmutableArray<string> Unreached { get; init; } = [];
 
-    public int Bytes => 64 + (3 * (Refused.Concat(LeftOut).Sum(remark => 8 + remark.Thing.Length + remark.Text.Length) + Unreached.Sum(node => node.Length)));
+    public int Bytes =>
+        64
+        + (
+            3
+            * (
+                Refused.Concat(LeftOut).Sum(remark => 8 + remark.Thing.Length + remark.Text.Length)
+                + Unreached.Sum(node => node.Length)
+            )
+        );
 
     /// <summary>A truncated copy for storage. Only the original request gets the full lists.</summary>
-    public ChangeProgress ToTruncated() => this with { Refused = Truncate(Refused), LeftOut = Truncate(LeftOut), Unreached = [.. Unreached.Take(MaxStoredRemarks)] };
+    public ChangeProgress ToTruncated() =>
+        this with
+        {
+            Refused = Truncate(Refused),
+            LeftOut = Truncate(LeftOut),
+            Unreached = [.. Unreached.Take(MaxStoredRemarks)],
+        };
 
     private static ImmutableArray<Remark> Truncate(ImmutableArray<Remark> remarks) =>
         [.. remarks.Take(MaxStoredRemarks).Select(remark => remark with { Text = Excerpt.Truncate(remark.Text, 300) })];
@@ -54,7 +70,9 @@ public sealed record ChangeSummary(ChangeHeader Header)
     /// <summary>Its steps exceeded <see cref="ChangeHistory.MaxChangeBytes"/> and were discarded.</summary>
     public bool IsTooLarge { get; init; }
 
-    /// <summary>Later changes may be missing from the log, so this one is not known to be its author's latest.</summary>
+    /// <summary>
+    /// Later changes may be missing from the log, so this one is not known to be its author's latest.
+    /// </summary>
     public bool PrecedesGap { get; init; }
 
     public bool IsPartlyReverted { get; init; }
@@ -65,19 +83,35 @@ public sealed record ChangeSummary(ChangeHeader Header)
     /// <summary>The progress of the latest undo attempt, or null if there was none.</summary>
     public ChangeProgress? Undoing { get; init; }
 
-    /// <summary>Whether a node is applying or undoing the change, and has reported progress within <see cref="ChangeHistory.Lease"/>.</summary>
+    /// <summary>
+    /// Whether a node is applying or undoing the change, and has reported progress within
+    /// <see cref="ChangeHistory.Lease"/>.
+    /// </summary>
     public bool IsRunning { get; init; }
 
-    public ChangeProgress LatestProgress => Undoing ?? Doing ?? new ChangeProgress("", Items) { Answered = Items, Done = Items, IsOver = true };
+    public ChangeProgress LatestProgress =>
+        Undoing
+        ?? Doing
+        ?? new ChangeProgress("", Items)
+        {
+            Answered = Items,
+            Done = Items,
+            IsOver = true,
+        };
 
     public bool CanUndo => !IsRunning && PendingItems > 0;
 
     /// <summary>The state as the API reports it.</summary>
-    public string State => (Undoing, IsRunning) switch
-    {
-        (null, true) => "doing",
-        (null, false) => LatestProgress.Done == LatestProgress.Count ? "done" : LatestProgress is { Done: 0, IsOver: true } ? "not done" : "partly done",
-        (_, true) => "undoing",
-        _ => PendingItems == 0 ? "undone" : IsPartlyReverted ? "partly undone" : "not undone",
-    };
+    public string State =>
+        (Undoing, IsRunning) switch
+        {
+            (null, true) => "doing",
+            (null, false) => LatestProgress.Done == LatestProgress.Count ? "done"
+            : LatestProgress is { Done: 0, IsOver: true } ? "not done"
+            : "partly done",
+            (_, true) => "undoing",
+            _ => PendingItems == 0 ? "undone"
+            : IsPartlyReverted ? "partly undone"
+            : "not undone",
+        };
 }

@@ -8,39 +8,58 @@ namespace Dcron.Core.Changes;
 
 /// <summary>How to revert one item.</summary>
 /// <param name="Step">Null if no step is needed or possible.</param>
-/// <param name="Conflict">Explains which part cannot be reverted, with field names but never values. Null if there is no conflict.</param>
+/// <param name="Conflict">Explains which part cannot be reverted, with field names but never values. Null if there is
+/// no conflict.</param>
 public sealed record Reversal(ChangeStep? Step, string? Conflict = null);
 
-/// <summary>One job, calendar, pause or drain with its steps in one change, oldest first. It is the unit of an undo.</summary>
+/// <summary>
+/// One job, calendar, pause or drain with its steps in one change, oldest first. It is the unit of an undo.
+/// </summary>
 public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<RecordedStep> Steps)
 {
-    private const string UnknownStateConflict = "its earlier state was not recorded, because it was too large or was changed by two requests at once";
+    private const string UnknownStateConflict =
+        "its earlier state was not recorded, because it was too large or was changed by two requests at once";
 
     private delegate bool Reader<T>(JsonElement root, out T? document, out IReadOnlyList<Problem> problems);
 
     /// <summary>The same text as <see cref="ChangeStep.Subject"/>.</summary>
-    public string Subject => Target switch
-    {
-        StepTarget.Calendar => $"calendar {Name}",
-        StepTarget.NodeDrain => $"node {Name}",
-        StepTarget.LabelPause => Name.Length == 0 ? "all jobs" : $"all jobs with label {Name}",
-        _ => Name,
-    };
+    public string Subject =>
+        Target switch
+        {
+            StepTarget.Calendar => $"calendar {Name}",
+            StepTarget.NodeDrain => $"node {Name}",
+            StepTarget.LabelPause => Name.Length == 0 ? "all jobs" : $"all jobs with label {Name}",
+            _ => Name,
+        };
 
     public bool IsJob => Target is StepTarget.Job or StepTarget.JobPause;
 
-    /// <summary>The undo order. A calendar must exist while jobs refer to it, and a job must exist before it is paused.</summary>
-    public int UndoPhase => Target switch { StepTarget.Calendar => IsNew ? 3 : 0, StepTarget.Job => 1, _ => 2 };
+    /// <summary>
+    /// The undo order. A calendar must exist while jobs refer to it, and a job must exist before it is paused.
+    /// </summary>
+    public int UndoPhase =>
+        Target switch
+        {
+            StepTarget.Calendar => IsNew ? 3 : 0,
+            StepTarget.Job => 1,
+            _ => 2,
+        };
 
-    public string Verb => (Target, Steps[^1].Action) switch
-    {
-        (StepTarget.Job or StepTarget.Calendar, StepAction.Deleted) => "Delete",
-        (StepTarget.Calendar, _) => "Save",
-        (StepTarget.Job, _) => Steps[0].Action switch { StepAction.Created => "Create", StepAction.Restored => "Restore", _ => "Edit" },
-        (_, StepAction.Unknown) => "Change",
-        (StepTarget.NodeDrain, var action) => action == StepAction.Deleted ? "Undrain" : "Drain",
-        (_, var action) => action == StepAction.Deleted ? "Resume" : "Pause",
-    };
+    public string Verb =>
+        (Target, Steps[^1].Action) switch
+        {
+            (StepTarget.Job or StepTarget.Calendar, StepAction.Deleted) => "Delete",
+            (StepTarget.Calendar, _) => "Save",
+            (StepTarget.Job, _) => Steps[0].Action switch
+            {
+                StepAction.Created => "Create",
+                StepAction.Restored => "Restore",
+                _ => "Edit",
+            },
+            (_, StepAction.Unknown) => "Change",
+            (StepTarget.NodeDrain, var action) => action == StepAction.Deleted ? "Undrain" : "Drain",
+            (_, var action) => action == StepAction.Deleted ? "Resume" : "Pause",
+        };
 
     private bool IsNew => Steps[0].Action is StepAction.Created or StepAction.Restored;
 
@@ -53,10 +72,21 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         // Group a new job's pause with the job. Otherwise an undo that cannot delete the job would still resume it.
         var groups = steps.GroupBy(step =>
         {
-            if (step is { Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored }) created.Add(step.Name);
-            return (Target: step.Target == StepTarget.JobPause && created.Contains(step.Name) ? StepTarget.Job : step.Target, step.Name);
+            if (step is { Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored })
+                created.Add(step.Name);
+            return (
+                Target: step.Target == StepTarget.JobPause && created.Contains(step.Name)
+                    ? StepTarget.Job
+                    : step.Target,
+                step.Name
+            );
         });
-        return [.. groups.Select(group => new ChangedItem(group.Key.Target, group.Key.Name, [.. group])).OrderBy(item => item.UndoPhase)];
+        return
+        [
+            .. groups
+                .Select(group => new ChangedItem(group.Key.Target, group.Key.Name, [.. group]))
+                .OrderBy(item => item.UndoPhase),
+        ];
     }
 
     /// <summary>A title such as <c>Delete 3 jobs</c>.</summary>
@@ -64,16 +94,23 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     {
         var verb = items.Select(item => item.Verb).Distinct().ToList() is [var only] ? only : "Change";
         var things = items.Select(item => item.Subject).Distinct().ToList();
-        return things is [var one] ? $"{verb} {one}" : $"{verb} {things.Count:N0} {(items.All(item => item.IsJob) ? "jobs" : "items")}";
+        return things is [var one]
+            ? $"{verb} {one}"
+            : $"{verb} {things.Count:N0} {(items.All(item => item.IsJob) ? "jobs" : "items")}";
     }
 
     /// <param name="present">The current definition, or null if the job does not exist.</param>
     public Reversal Revert(JobDefinition? present)
     {
         var name = JobId.Of(Name);
-        var (wanted, conflict) = Revert(present, JobDocument.ToJson, (JsonElement root, out JobDefinition? job, out IReadOnlyList<Problem> problems) =>
-            JobDocument.TryRead(root, name, out job, out problems));
-        if (Equals(wanted, present)) return new Reversal(null, conflict);
+        var (wanted, conflict) = Revert(
+            present,
+            JobDocument.ToJson,
+            (JsonElement root, out JobDefinition? job, out IReadOnlyList<Problem> problems) =>
+                JobDocument.TryRead(root, name, out job, out problems)
+        );
+        if (Equals(wanted, present))
+            return new Reversal(null, conflict);
         var deletion = present is null ? OwnSteps.LastOrDefault(step => step.Action == StepAction.Deleted) : null;
         var pause = deletion is null ? null : RecordedStep.ReadPause(JsonNode.Parse(deletion.Data)!["pause"]);
         return new Reversal(new ChangeStep.Job(name, present, wanted) { Paused = pause }, conflict);
@@ -84,23 +121,32 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     {
         var name = CalendarId.Of(Name);
         var (wanted, conflict) = Revert(
-            present, CalendarDocument.ToJson, (JsonElement root, out CalendarDefinition? calendar, out IReadOnlyList<Problem> problems) =>
-                CalendarDocument.TryRead(root, name, out calendar, out problems));
+            present,
+            CalendarDocument.ToJson,
+            (JsonElement root, out CalendarDefinition? calendar, out IReadOnlyList<Problem> problems) =>
+                CalendarDocument.TryRead(root, name, out calendar, out problems)
+        );
         return new Reversal(Equals(wanted, present) ? null : new ChangeStep.Calendar(name, present, wanted), conflict);
     }
 
-    /// <summary>Reverts a pause or drain. The step is compared with the current state later, when it is executed.</summary>
+    /// <summary>
+    /// Reverts a pause or drain. The step is compared with the current state later, when it is executed.
+    /// </summary>
     public Reversal RevertHold()
     {
-        if (Steps.Any(step => step.Action == StepAction.Unknown)) return new Reversal(null, UnknownStateConflict);
+        if (Steps.Any(step => step.Action == StepAction.Unknown))
+            return new Reversal(null, UnknownStateConflict);
         var first = JsonNode.Parse(Steps[0].Data)!;
         var earlier = RecordedStep.ReadPause(first["before"]);
-var made = RecordedStep.ReadPause(JsonNode.Parse(Steps[^1].Data)!["after"]);
+        var made = RecordedStep.ReadPause(JsonNode.Parse(Steps[^1].Data)!["after"]);
         ChangeStep.Hold hold = Target switch
         {
             StepTarget.JobPause => new ChangeStep.JobPause(JobId.Of(Name), earlier),
             StepTarget.NodeDrain => new ChangeStep.NodeDrain(Name, earlier),
-            _ => new ChangeStep.LabelPause(first["label"] is { } label ? new JobLabel((string)label[0]!, (string)label[1]!) : null, earlier),
+            _ => new ChangeStep.LabelPause(
+                first["label"] is { } label ? new JobLabel((string)label[0]!, (string)label[1]!) : null,
+                earlier
+            ),
         };
         return new Reversal(earlier == made ? null : hold with { Before = made });
     }
@@ -109,7 +155,7 @@ var made = RecordedStep.ReadPause(JsonNode.Parse(Steps[^1].Data)!["after"]);
         where T : class
     {
         var state = present;
-var kept = new List<string>();
+        var kept = new List<string>();
         foreach (var step in OwnSteps.Reverse())
         {
             switch (step.Action)
@@ -121,28 +167,41 @@ var kept = new List<string>();
                     break;
                 case StepAction.Deleted:
                     if (!read(JsonElement.Parse(step.Data).GetProperty("document"), out var deleted, out var problems))
-                        return (present, $"its recorded definition is no longer valid: see {FormatFieldNames(problems)}");
+                        return (
+                            present,
+                            $"its recorded definition is no longer valid: see {FormatFieldNames(problems)}"
+                        );
                     if (state is not null && !state.Equals(deleted))
-                        return (present, $"another {(Target == StepTarget.Job ? "job" : "calendar")} with this name now exists");
+                        return (
+                            present,
+                            $"another {(Target == StepTarget.Job ? "job" : "calendar")} with this name now exists"
+                        );
                     state = deleted;
                     break;
                 case StepAction.Edited when state is null:
                     return (present, "it has been deleted");
                 case StepAction.Edited:
-                    var (document, conflicts) = FieldPatch.Parse(step.Data).Revert(JsonNode.Parse(write(state))!.AsObject());
+                    var (document, conflicts) = FieldPatch
+                        .Parse(step.Data)
+                        .Revert(JsonNode.Parse(write(state))!.AsObject());
                     kept.AddRange(conflicts);
                     if (!read(JsonElement.Parse(document.ToJsonString()), out state, out problems))
-                        return (present, $"the old values are not valid together with a later edit: see {FormatFieldNames(problems)}");
+                        return (
+                            present,
+                            $"the old values are not valid together with a later edit: see {FormatFieldNames(problems)}"
+                        );
                     break;
                 default:
                     return (present, UnknownStateConflict);
             }
         }
 
-        if (kept.Count == 0) return (state, null);
+        if (kept.Count == 0)
+            return (state, null);
         var rest = Equals(state, present) ? "" : "; other fields are reverted";
         return (state, $"a later edit of {NameList.Summarize([.. kept.Distinct()])} is kept{rest}");
     }
 
-    private static string FormatFieldNames(IReadOnlyList<Problem> problems) => NameList.Summarize([.. problems.Select(problem => problem.Field).Distinct()]);
+    private static string FormatFieldNames(IReadOnlyList<Problem> problems) =>
+        NameList.Summarize([.. problems.Select(problem => problem.Field).Distinct()]);
 }

@@ -4,24 +4,34 @@ using Dcron.Core.Documents;
 namespace Dcron.Core.Changes;
 
 /// <summary>
-/// The fields that one edit changed in a job or calendar document, with their old and new values. Each member of an object is a field, such as
-/// <c>labels.team</c>. A list is one field.
+/// The fields that one edit changed in a job or calendar document, with their old and new values. Each member of an
+/// object is a field, such as <c>labels.team</c>. A list is one field.
 /// </summary>
 public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
 {
-    public static FieldPatch Between(JsonObject before, JsonObject after) => new([.. DocumentChanges.Between(before, after).SelectMany(SplitIntoLeafChanges)]);
+    public static FieldPatch Between(JsonObject before, JsonObject after) =>
+        new([.. DocumentChanges.Between(before, after).SelectMany(SplitIntoLeafChanges)]);
 
-    public static FieldPatch Parse(string json) => new(
-    [
-        .. JsonNode.Parse(json)!.AsArray()
-            .Select(field => new DocumentChange([.. field![0]!.AsArray().Select(name => (string)name!)], field[1], field[2])),
-    ]);
+    public static FieldPatch Parse(string json) =>
+        new([
+            .. JsonNode
+                .Parse(json)!
+                .AsArray()
+                .Select(field => new DocumentChange(
+                    [.. field![0]!.AsArray().Select(name => (string)name!)],
+                    field[1],
+                    field[2]
+                )),
+        ]);
 
     public JsonArray ToJson() =>
-    [
-        .. Fields.Select(field => new JsonArray(
-            new JsonArray([.. field.Path.Select(name => (JsonNode)name)]), field.Before?.DeepClone(), field.After?.DeepClone())),
-    ];
+        [
+            .. Fields.Select(field => new JsonArray(
+                new JsonArray([.. field.Path.Select(name => (JsonNode)name)]),
+                field.Before?.DeepClone(),
+                field.After?.DeepClone()
+            )),
+        ];
 
     /// <summary>Restores the old value of each field that still has the new one.</summary>
     /// <returns>The reverted document, and the fields that a later edit gave a third value.</returns>
@@ -33,14 +43,18 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
         var keepsWork = conflicts.Exists(field => field.Path[0] == "work");
         var reverted = open.Except(conflicts).Where(field => !keepsWork || field.Path[0] != "work").ToList();
         var document = DocumentChanges.Apply(present, reverted.Select(field => field with { After = field.Before }));
-        foreach (var field in reverted.Where(field => field.Before is null)) RemoveEmptyParents(document, field.Path);
+        foreach (var field in reverted.Where(field => field.Before is null))
+            RemoveEmptyParents(document, field.Path);
         return (document, [.. conflicts.Select(field => field.Field)]);
     }
 
     // Documents omit empty objects, so without this split, adding the first label would count as changing all labels.
     private static IEnumerable<DocumentChange> SplitIntoLeafChanges(DocumentChange change) =>
-        change is { Before: null, After: JsonObject { Count: > 0 } } or { Before: JsonObject { Count: > 0 }, After: null }
-            ? DocumentChanges.Between(change.Before as JsonObject ?? [], change.After as JsonObject ?? [])
+        change
+            is { Before: null, After: JsonObject { Count: > 0 } }
+                or { Before: JsonObject { Count: > 0 }, After: null }
+            ? DocumentChanges
+                .Between(change.Before as JsonObject ?? [], change.After as JsonObject ?? [])
                 .SelectMany(member => SplitIntoLeafChanges(member with { Path = [.. change.Path, .. member.Path] }))
             : [change];
 
@@ -48,7 +62,8 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
     {
         foreach (var name in path)
         {
-            if (node is not (null or JsonObject)) return false;
+            if (node is not (null or JsonObject))
+                return false;
             node = node?[name];
         }
 
@@ -57,8 +72,10 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
 
     private static void RemoveEmptyParents(JsonObject parent, IReadOnlyList<string> path, int depth = 0)
     {
-        if (depth == path.Count - 1 || parent[path[depth]] is not JsonObject child) return;
+        if (depth == path.Count - 1 || parent[path[depth]] is not JsonObject child)
+            return;
         RemoveEmptyParents(child, path, depth + 1);
-        if (child.Count == 0) parent.Remove(path[depth]);
+        if (child.Count == 0)
+            parent.Remove(path[depth]);
     }
 }

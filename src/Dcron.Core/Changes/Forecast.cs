@@ -10,32 +10,49 @@ public sealed class Forecast
     public static readonly TimeSpan Span = TimeSpan.FromDays(1);
 
     private readonly SortedDictionary<ImpactKind, List<(ImpactedJob Job, double Runs)>> impacts = [];
-    private readonly Dictionary<(DateTimeOffset[], DateTimeOffset[]), (DateTimeOffset[] Gone, DateTimeOffset[] New)> differences = [];
+    private readonly Dictionary<
+        (DateTimeOffset[], DateTimeOffset[]),
+        (DateTimeOffset[] Gone, DateTimeOffset[] New)
+    > differences = [];
     private readonly Dictionary<(HashSet<string>, HashSet<string>), int> lostNodes = [];
     private readonly DateTimeOffset now;
     private readonly ForecastWindow before;
     private readonly ForecastWindow after;
 
     private Forecast(ForecastInput present, ForecastInput wanted, DateTimeOffset now, int maxDueTimes) =>
-        (this.now, before, after) = (now, new ForecastWindow(present, now, now + Span, maxDueTimes), new ForecastWindow(wanted, now, now + Span, maxDueTimes));
+        (this.now, before, after) = (
+            now,
+            new ForecastWindow(present, now, now + Span, maxDueTimes),
+            new ForecastWindow(wanted, now, now + Span, maxDueTimes)
+        );
 
     /// <summary>Returns the impacts, most severe first. Empty if no runs change.</summary>
-    /// <param name="maxDueTimes">The maximum number of due times to examine, applied separately before and after the change.</param>
+    /// <param name="maxDueTimes">The maximum number of due times to examine, applied separately before and after the
+    /// change.</param>
     /// <exception cref="OperationCanceledException">The caller cancelled the forecast.</exception>
     public static ImmutableArray<Impact> Compute(
-        ForecastInput present, Proposal proposal, DateTimeOffset now, int maxDueTimes = DuePlan.MaxDueTimes, CancellationToken cancel = default)
+        ForecastInput present,
+        Proposal proposal,
+        DateTimeOffset now,
+        int maxDueTimes = DuePlan.MaxDueTimes,
+        CancellationToken cancel = default
+    )
     {
         var wanted = present.WithStepsApplied(proposal.Steps);
         var forecast = new Forecast(present, wanted, now, maxDueTimes);
-        var dependents = wanted.Jobs
-            .SelectMany(job => (job.Value.Definition.Schedule as AfterSchedule)?.Jobs ?? [], (job, parent) => (Parent: parent, Dependent: job.Key))
+        var dependents = wanted
+            .Jobs.SelectMany(
+                job => (job.Value.Definition.Schedule as AfterSchedule)?.Jobs ?? [],
+                (job, parent) => (Parent: parent, Dependent: job.Key)
+            )
             .ToLookup(link => link.Parent, link => link.Dependent);
         var touched = present.Jobs.Keys.Union(wanted.Jobs.Keys).Where(forecast.IsAffected).ToHashSet();
-        for (var open = new Queue<JobId>(touched); open.TryDequeue(out var job);)
+        for (var open = new Queue<JobId>(touched); open.TryDequeue(out var job); )
         {
             cancel.ThrowIfCancellationRequested();
             forecast.CompareJob(job);
-            foreach (var dependent in dependents[job].Where(touched.Add)) open.Enqueue(dependent);
+            foreach (var dependent in dependents[job].Where(touched.Add))
+                open.Enqueue(dependent);
         }
 
         return
@@ -44,15 +61,19 @@ public sealed class Forecast
                 kind.Key,
                 kind.Value.Count,
                 (long)Math.Ceiling(Math.Round(kind.Value.Sum(one => one.Runs), 3)),
-                [.. kind.Value.Select(one => one.Job).OrderBy(job => job.Name).Take(Impact.MaxListedJobs)])),
+                [.. kind.Value.Select(one => one.Job).OrderBy(job => job.Name).Take(Impact.MaxListedJobs)]
+            )),
         ];
     }
 
     private bool IsAffected(JobId job)
     {
-        if (before.FindEntry(job) is not { } current || after.FindEntry(job) is not { } proposed) return true;
-        if (current.RunnableFrom != proposed.RunnableFrom || current.Nodes.Count != proposed.Nodes.Count) return true;
-        if (!current.Job.AppliedCalendars.SequenceEqual(proposed.Job.AppliedCalendars)) return true;
+        if (before.FindEntry(job) is not { } current || after.FindEntry(job) is not { } proposed)
+            return true;
+        if (current.RunnableFrom != proposed.RunnableFrom || current.Nodes.Count != proposed.Nodes.Count)
+            return true;
+        if (!current.Job.AppliedCalendars.SequenceEqual(proposed.Job.AppliedCalendars))
+            return true;
 
         return !ReferenceEquals(current.Job, proposed.Job) && !current.Job.Equals(proposed.Job);
     }
@@ -60,66 +81,114 @@ public sealed class Forecast
     private void CompareJob(JobId job)
     {
         var was = before.FindEntry(job);
-var will = after.FindEntry(job);
+        var will = after.FindEntry(job);
         var old = before.GetRuns(was);
-var runs = after.GetRuns(will);
-        if (was?.Nodes.Count > 0 && will?.Nodes.Count == 0) AddImpact(ImpactKind.LosesNode, old?.Length ?? 0, new(job, FirstOrNull(old), null));
-        else if (was?.Nodes.Count == 0 && will?.Nodes.Count > 0) AddImpact(ImpactKind.GainsNode, runs?.Length ?? 0, new(job, null, FirstOrNull(runs)));
-        else if (old is null || runs is null) AddImpact(ImpactKind.Uncounted, 0, new(job, null, null));
-        else if (old.Length + runs.Length > 0) CompareRuns(job, was, will, old, runs);
-        else if (NextRun(was) != NextRun(will)) AddImpact(ImpactKind.Later, 0, new(job, NextRun(was), NextRun(will)));
+        var runs = after.GetRuns(will);
+        if (was?.Nodes.Count > 0 && will?.Nodes.Count == 0)
+            AddImpact(ImpactKind.LosesNode, old?.Length ?? 0, new(job, FirstOrNull(old), null));
+        else if (was?.Nodes.Count == 0 && will?.Nodes.Count > 0)
+            AddImpact(ImpactKind.GainsNode, runs?.Length ?? 0, new(job, null, FirstOrNull(runs)));
+        else if (old is null || runs is null)
+            AddImpact(ImpactKind.Uncounted, 0, new(job, null, null));
+        else if (old.Length + runs.Length > 0)
+            CompareRuns(job, was, will, old, runs);
+        else if (NextRun(was) != NextRun(will))
+            AddImpact(ImpactKind.Later, 0, new(job, NextRun(was), NextRun(will)));
     }
 
-    private void CompareRuns(JobId job, ForecastWindow.ForecastEntry? was, ForecastWindow.ForecastEntry? will, DateTimeOffset[] old, DateTimeOffset[] runs)
+    private void CompareRuns(
+        JobId job,
+        ForecastWindow.ForecastEntry? was,
+        ForecastWindow.ForecastEntry? will,
+        DateTimeOffset[] old,
+        DateTimeOffset[] runs
+    )
     {
-        if (!differences.TryGetValue((old, runs), out var times)) differences[(old, runs)] = times = ([.. old.Except(runs)], [.. runs.Except(old)]);
+        if (!differences.TryGetValue((old, runs), out var times))
+            differences[(old, runs)] = times = ([.. old.Except(runs)], [.. runs.Except(old)]);
         var moved = Math.Min(times.Gone.Length, times.New.Length);
-        if (times.Gone.Length > moved) AddImpact(ImpactKind.Dropped, times.Gone.Length - moved, new(job, times.Gone[moved], null));
-        if (times.New.Length > moved) AddImpact(ImpactKind.Added, times.New.Length - moved, new(job, null, times.New[moved]));
-        if (was is null || will is null) return;
+        if (times.Gone.Length > moved)
+            AddImpact(ImpactKind.Dropped, times.Gone.Length - moved, new(job, times.Gone[moved], null));
+        if (times.New.Length > moved)
+            AddImpact(ImpactKind.Added, times.New.Length - moved, new(job, null, times.New[moved]));
+        if (was is null || will is null)
+            return;
 
         if (!was.Job.Schedule.Equals(will.Job.Schedule))
         {
-            if (FindEquivalentPastDueTime(was.Job, will.Job, FirstOrNull(runs)) is { } last) AddImpact(ImpactKind.Repeated, 1, new(job, last, runs[0]));
-            if (FindEquivalentPastDueTime(will.Job, was.Job, FirstOrNull(old)) is not null) AddImpact(ImpactKind.Missed, 1, new(job, old[0], NextRun(will)));
+            if (FindEquivalentPastDueTime(was.Job, will.Job, FirstOrNull(runs)) is { } last)
+                AddImpact(ImpactKind.Repeated, 1, new(job, last, runs[0]));
+            if (FindEquivalentPastDueTime(will.Job, was.Job, FirstOrNull(old)) is not null)
+                AddImpact(ImpactKind.Missed, 1, new(job, old[0], NextRun(will)));
         }
 
         var staying = Math.Min(old.Length, runs.Length);
-        if (staying == 0) return;
+        if (staying == 0)
+            return;
         var isJitterChanged = was.Job.Jitter != will.Job.Jitter || was.Job.HasNodeOffsets != will.Job.HasNodeOffsets;
-        if (isJitterChanged) AddImpact(ImpactKind.Moved, staying, new(job, was.Job.GetPlannedStart(old[0]), will.Job.GetPlannedStart(runs[0])));
-        else if (moved > 0) AddImpact(ImpactKind.Moved, moved, new(job, times.Gone[0], times.New[0]));
-        if (!JobFields.AlteringRuns.AreEqual(was.Job, will.Job)) AddImpact(ImpactKind.Altered, runs.Length, new(job, null, runs[0]));
+        if (isJitterChanged)
+            AddImpact(
+                ImpactKind.Moved,
+                staying,
+                new(job, was.Job.GetPlannedStart(old[0]), will.Job.GetPlannedStart(runs[0]))
+            );
+        else if (moved > 0)
+            AddImpact(ImpactKind.Moved, moved, new(job, times.Gone[0], times.New[0]));
+        if (!JobFields.AlteringRuns.AreEqual(was.Job, will.Job))
+            AddImpact(ImpactKind.Altered, runs.Length, new(job, null, runs[0]));
         ComparePlacement(new ImpactedJob(job, null, null), was, will, staying);
     }
 
-    private void ComparePlacement(ImpactedJob job, ForecastWindow.ForecastEntry was, ForecastWindow.ForecastEntry will, int runs)
+    private void ComparePlacement(
+        ImpactedJob job,
+        ForecastWindow.ForecastEntry was,
+        ForecastWindow.ForecastEntry will,
+        int runs
+    )
     {
-        if (!lostNodes.TryGetValue((was.Nodes, will.Nodes), out var lost)) lostNodes[(was.Nodes, will.Nodes)] = lost = was.Nodes.Except(will.Nodes).Count();
+        if (!lostNodes.TryGetValue((was.Nodes, will.Nodes), out var lost))
+            lostNodes[(was.Nodes, will.Nodes)] = lost = was.Nodes.Except(will.Nodes).Count();
         var gained = will.Nodes.Count - was.Nodes.Count + lost;
         // Estimate the share of runs that move. Nodes are chosen shortly before the start, with equal probability.
-        var share = Math.Min(1, UsedNodeCount(was) * Math.Max((double)lost / was.Nodes.Count, (double)gained / will.Nodes.Count));
-        if (UsedNodeCount(will) != UsedNodeCount(was)) AddImpact(UsedNodeCount(will) < UsedNodeCount(was) ? ImpactKind.FewerNodes : ImpactKind.MoreNodes, runs, job);
-        else if (share > 0) AddImpact(ImpactKind.OtherNode, runs * share, job);
+        var share = Math.Min(
+            1,
+            UsedNodeCount(was) * Math.Max((double)lost / was.Nodes.Count, (double)gained / will.Nodes.Count)
+        );
+        if (UsedNodeCount(will) != UsedNodeCount(was))
+            AddImpact(
+                UsedNodeCount(will) < UsedNodeCount(was) ? ImpactKind.FewerNodes : ImpactKind.MoreNodes,
+                runs,
+                job
+            );
+        else if (share > 0)
+            AddImpact(ImpactKind.OtherNode, runs * share, job);
 
-        static int UsedNodeCount(ForecastWindow.ForecastEntry one) => Math.Min(one.Job.Target.Nodes ?? int.MaxValue, one.Nodes.Count);
+        static int UsedNodeCount(ForecastWindow.ForecastEntry one) =>
+            Math.Min(one.Job.Target.Nodes ?? int.MaxValue, one.Nodes.Count);
     }
 
-    // Returns one schedule's last due time if the other's next is close enough to be the same run, such as 02:00 and 02:30 at 02:10.
+    // Returns one schedule's last due time if the other's next is close enough to be the same run, such as 02:00 and
+    // 02:30 at 02:10.
     private DateTimeOffset? FindEquivalentPastDueTime(JobDefinition one, JobDefinition other, DateTimeOffset? coming) =>
-        coming is { } next && DueTimes.LatestRunnable(one, now - Span, now, 1) is [var last]
-        && 2 * (next - last) < one.NextDue(last) - last && 2 * (next - last) < other.NextDue(next) - next
+        coming is { } next
+        && DueTimes.LatestRunnable(one, now - Span, now, 1) is [var last]
+        && 2 * (next - last) < one.NextDue(last) - last
+        && 2 * (next - last) < other.NextDue(next) - next
             ? last
             : null;
 
     private DateTimeOffset? NextRun(ForecastWindow.ForecastEntry? job) =>
-        job is null || job.RunnableFrom == DateTimeOffset.MaxValue ? null : FirstOrNull(DueTimes.Upcoming(job.Job, Instants.Later(now, job.RunnableFrom.AddTicks(-1)), 1).Run);
+        job is null || job.RunnableFrom == DateTimeOffset.MaxValue
+            ? null
+            : FirstOrNull(DueTimes.Upcoming(job.Job, Instants.Later(now, job.RunnableFrom.AddTicks(-1)), 1).Run);
 
     private void AddImpact(ImpactKind kind, double runs, ImpactedJob job)
     {
-        if (!impacts.TryGetValue(kind, out var jobs)) impacts[kind] = jobs = [];
+        if (!impacts.TryGetValue(kind, out var jobs))
+            impacts[kind] = jobs = [];
         jobs.Add((job, runs));
     }
 
-    private static DateTimeOffset? FirstOrNull(IReadOnlyList<DateTimeOffset>? times) => times is [var first, ..] ? first : null;
+    private static DateTimeOffset? FirstOrNull(IReadOnlyList<DateTimeOffset>? times) =>
+        times is [var first, ..] ? first : null;
 }

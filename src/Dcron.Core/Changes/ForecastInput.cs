@@ -7,39 +7,65 @@ namespace Dcron.Core.Changes;
 /// <summary>The cluster state that determines when and where jobs run.</summary>
 /// <param name="Jobs">Each job with its own pause. Pauses by rule come from <paramref name="Pauses"/>.</param>
 public sealed record ForecastInput(
-    IReadOnlyDictionary<JobId, (JobDefinition Definition, Pause? Pause)> Jobs, ImmutableArray<NodeView> Nodes, CalendarCatalogue Calendars, PauseRules Pauses)
+    IReadOnlyDictionary<JobId, (JobDefinition Definition, Pause? Pause)> Jobs,
+    ImmutableArray<NodeView> Nodes,
+    CalendarCatalogue Calendars,
+    PauseRules Pauses
+)
 {
     /// <summary>The end of each job's current cooldown.</summary>
-    public IReadOnlyDictionary<JobId, DateTimeOffset> Cooldowns { get; init; } = ImmutableDictionary<JobId, DateTimeOffset>.Empty;
+    public IReadOnlyDictionary<JobId, DateTimeOffset> Cooldowns { get; init; } =
+        ImmutableDictionary<JobId, DateTimeOffset>.Empty;
 
     public static ForecastInput FromViews(
-        IReadOnlyCollection<JobView> jobs, ImmutableArray<NodeView> nodes, CalendarCatalogue calendars, ImmutableArray<PauseRule> pauses) => new(
-        jobs.Where(job => job.Fault is null).ToDictionary(job => job.Definition.Name, job => (job.Definition, job.Pause is { Rule: null } ? job.Pause : null)),
-        nodes, calendars, new PauseRules(0, pauses))
-    {
-        Cooldowns = jobs.Where(job => job.CooldownUntil is not null).ToDictionary(job => job.Definition.Name, job => job.CooldownUntil!.Value),
-    };
+        IReadOnlyCollection<JobView> jobs,
+        ImmutableArray<NodeView> nodes,
+        CalendarCatalogue calendars,
+        ImmutableArray<PauseRule> pauses
+    ) =>
+        new(
+            jobs.Where(job => job.Fault is null)
+                .ToDictionary(
+                    job => job.Definition.Name,
+                    job => (job.Definition, job.Pause is { Rule: null } ? job.Pause : null)
+                ),
+            nodes,
+            calendars,
+            new PauseRules(0, pauses)
+        )
+        {
+            Cooldowns = jobs.Where(job => job.CooldownUntil is not null)
+                .ToDictionary(job => job.Definition.Name, job => job.CooldownUntil!.Value),
+        };
 
-    /// <summary>Simulates the steps. As in a real change, a step is skipped if its job has been modified since.</summary>
+    /// <summary>
+    /// Simulates the steps. As in a real change, a step is skipped if its job has been modified since.
+    /// </summary>
     public ForecastInput WithStepsApplied(IEnumerable<ChangeStep> steps)
     {
         var jobs = Jobs.ToDictionary();
-var nodes = Nodes;
-var calendars = Calendars;
-var pauses = Pauses;
+        var nodes = Nodes;
+        var calendars = Calendars;
+        var pauses = Pauses;
         foreach (var step in steps)
         {
             switch (step)
             {
-                case ChangeStep.Job x when jobs.GetValueOrDefault(x.Name) is var job && Equals(job.Definition, x.Before):
-                    if (x.After is null) jobs.Remove(x.Name);
-                    else jobs[x.Name] = (x.After, x.Before is null ? x.Paused : job.Pause);
+                case ChangeStep.Job x
+                    when jobs.GetValueOrDefault(x.Name) is var job && Equals(job.Definition, x.Before):
+                    if (x.After is null)
+                        jobs.Remove(x.Name);
+                    else
+                        jobs[x.Name] = (x.After, x.Before is null ? x.Paused : job.Pause);
                     break;
-                case ChangeStep.JobPause x when jobs.TryGetValue(x.Name, out var job) && (x.Before is null || x.MatchesBefore(job.Pause)):
+                case ChangeStep.JobPause x
+                    when jobs.TryGetValue(x.Name, out var job) && (x.Before is null || x.MatchesBefore(job.Pause)):
                     jobs[x.Name] = (job.Definition, x.After);
                     break;
                 case ChangeStep.LabelPause x:
-                    pauses = x.After is { } held ? pauses.With(new PauseRule(x.Label, held.Reason, held.By, held.At, held.Until)) : pauses.Without(x.Id);
+                    pauses = x.After is { } held
+                        ? pauses.With(new PauseRule(x.Label, held.Reason, held.By, held.At, held.Until))
+                        : pauses.Without(x.Id);
                     break;
                 case ChangeStep.Calendar x:
                     calendars = calendars.With(0, x.After is null ? [] : [x.After], [x.Name]);
@@ -51,6 +77,12 @@ var pauses = Pauses;
             }
         }
 
-        return this with { Jobs = jobs, Nodes = nodes, Calendars = calendars, Pauses = pauses };
+        return this with
+        {
+            Jobs = jobs,
+            Nodes = nodes,
+            Calendars = calendars,
+            Pauses = pauses,
+        };
     }
 }

@@ -6,12 +6,23 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>Computes when and where jobs run in a period, assuming that every run succeeds. Equal schedules and targets share cached results.</summary>
+/// <summary>
+/// Computes when and where jobs run in a period, assuming that every run succeeds. Equal schedules and targets share
+/// cached results.
+/// </summary>
 /// <param name="maxDueTimes">The maximum total number of due times to examine.</param>
-internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset after, DateTimeOffset through, int maxDueTimes)
+internal sealed class ForecastWindow(
+    ForecastInput situation,
+    DateTimeOffset after,
+    DateTimeOffset through,
+    int maxDueTimes
+)
 {
     private readonly Dictionary<string, HashSet<string>> nodesByTarget = [];
-    private readonly Dictionary<(Schedule, DateTimeOffset First, DateTimeOffset?, OnExcluded, string Calendars), DateTimeOffset[]?> scheduledRuns = [];
+    private readonly Dictionary<
+        (Schedule, DateTimeOffset First, DateTimeOffset?, OnExcluded, string Calendars),
+        DateTimeOffset[]?
+    > scheduledRuns = [];
     private readonly Dictionary<JobId, DateTimeOffset[]?> dependentRuns = [];
     private int examinedDueTimes;
 
@@ -23,46 +34,73 @@ internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset aft
     /// <summary>Null if the job does not exist.</summary>
     public ForecastEntry? FindEntry(JobId name)
     {
-        if (!situation.Jobs.TryGetValue(name, out var job)) return null;
+        if (!situation.Jobs.TryGetValue(name, out var job))
+            return null;
         var from = job.Pause is null ? after : job.Pause.Until ?? DateTimeOffset.MaxValue;
-        if (job.Definition.Cooldown > TimeSpan.Zero) from = Instants.Later(from, situation.Cooldowns.GetValueOrDefault(name));
+        if (job.Definition.Cooldown > TimeSpan.Zero)
+            from = Instants.Later(from, situation.Cooldowns.GetValueOrDefault(name));
         foreach (var rule in situation.Pauses.Rules)
-            if (rule.AppliesTo(job.Definition)) from = Instants.Later(from, rule.Until ?? DateTimeOffset.MaxValue);
-        return new ForecastEntry(job.Definition.BindCalendars(situation.Calendars), from, GetEligibleNodes(job.Definition.EffectiveTarget));
+            if (rule.AppliesTo(job.Definition))
+                from = Instants.Later(from, rule.Until ?? DateTimeOffset.MaxValue);
+        return new ForecastEntry(
+            job.Definition.BindCalendars(situation.Calendars),
+            from,
+            GetEligibleNodes(job.Definition.EffectiveTarget)
+        );
     }
 
     /// <summary>The job's due times in order, or null if there are too many to count.</summary>
     public DateTimeOffset[]? GetRuns(ForecastEntry? job)
     {
-        if (job is null || job.Nodes.Count == 0 || job.RunnableFrom > through) return [];
-        return job.Job.Schedule is AfterSchedule parents ? GetDependentRuns(job, parents) : GetScheduledRuns(job.Job, Instants.Later(after, job.RunnableFrom.AddTicks(-1)));
+        if (job is null || job.Nodes.Count == 0 || job.RunnableFrom > through)
+            return [];
+        return job.Job.Schedule is AfterSchedule parents
+            ? GetDependentRuns(job, parents)
+            : GetScheduledRuns(job.Job, Instants.Later(after, job.RunnableFrom.AddTicks(-1)));
     }
 
     private DateTimeOffset[]? GetScheduledRuns(JobDefinition job, DateTimeOffset since)
     {
-        if (job.NextDue(since) is not { } first || first > through) return [];
+        if (job.NextDue(since) is not { } first || first > through)
+            return [];
         // The key includes the first due time because 'H' resolves differently for each job.
-        var key = (job.Schedule, first, job.ExpiresAt, job.OnExcluded, string.Join(' ', job.AppliedCalendars.Select(calendar => calendar.Name)));
-        if (!scheduledRuns.TryGetValue(key, out var runs)) scheduledRuns[key] = runs = CollectWithinLimit(DueTimes.Scan(job, since, through));
+        var key = (
+            job.Schedule,
+            first,
+            job.ExpiresAt,
+            job.OnExcluded,
+            string.Join(' ', job.AppliedCalendars.Select(calendar => calendar.Name))
+        );
+        if (!scheduledRuns.TryGetValue(key, out var runs))
+            scheduledRuns[key] = runs = CollectWithinLimit(DueTimes.Scan(job, since, through));
         return runs;
     }
 
     private DateTimeOffset[]? GetDependentRuns(ForecastEntry job, AfterSchedule schedule)
     {
         // A draft may contain a dependency cycle, which is rejected only on save.
-        if (!dependentRuns.TryAdd(job.Job.Name, []) || schedule.On == AfterOn.Failure) return dependentRuns[job.Job.Name];
-        if (examinedDueTimes > maxDueTimes || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return dependentRuns[job.Job.Name] = null;
+        if (!dependentRuns.TryAdd(job.Job.Name, []) || schedule.On == AfterOn.Failure)
+            return dependentRuns[job.Job.Name];
+        if (examinedDueTimes > maxDueTimes || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+            return dependentRuns[job.Job.Name] = null;
         IEnumerable<DateTimeOffset>? joined = null;
         foreach (var parent in schedule.Jobs)
         {
-            if (GetRuns(FindEntry(parent)) is not { } runs) return dependentRuns[job.Job.Name] = null;
+            if (GetRuns(FindEntry(parent)) is not { } runs)
+                return dependentRuns[job.Job.Name] = null;
             examinedDueTimes += runs.Length;
-            joined = joined is null ? runs : schedule.Join == AfterJoin.All ? joined.Intersect(runs) : joined.Union(runs);
+            joined =
+                joined is null ? runs
+                : schedule.Join == AfterJoin.All ? joined.Intersect(runs)
+                : joined.Union(runs);
         }
 
         return dependentRuns[job.Job.Name] = [.. joined!.Where(IsAllowed).Order()];
 
-        bool IsAllowed(DateTimeOffset due) => due >= job.RunnableFrom && !(due < job.Job.StartsAt || due >= job.Job.ExpiresAt) && job.Job.WhyExcluded(due) is null;
+        bool IsAllowed(DateTimeOffset due) =>
+            due >= job.RunnableFrom
+            && !(due < job.Job.StartsAt || due >= job.Job.ExpiresAt)
+            && job.Job.WhyExcluded(due) is null;
     }
 
     private DateTimeOffset[]? CollectWithinLimit(IEnumerable<DateTimeOffset?> looks)
@@ -73,9 +111,17 @@ internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset aft
 
     private HashSet<string> GetEligibleNodes(Target target)
     {
-        var key = target.AllowedNodes is { } holders ? "\0" + string.Join('\n', holders) : target.Tags.IsEmpty ? "" : string.Join('\n', target.Tags);
-        if (nodesByTarget.TryGetValue(key, out var known)) return known;
-        var working = situation.Nodes.Where(node => node is { Drain: null, Status: "up" or "joining" } && node.Roles.Contains(NodeRoles.Executor));
-        return nodesByTarget[key] = [.. working.Where(node => Targeting.Matches(target, node.Name, node.Tags)).Select(node => node.Name)];
+        var key =
+            target.AllowedNodes is { } holders ? "\0" + string.Join('\n', holders)
+            : target.Tags.IsEmpty ? ""
+            : string.Join('\n', target.Tags);
+        if (nodesByTarget.TryGetValue(key, out var known))
+            return known;
+        var working = situation.Nodes.Where(node =>
+            node is { Drain: null, Status: "up" or "joining" } && node.Roles.Contains(NodeRoles.Executor)
+        );
+        return nodesByTarget[key] = [
+            .. working.Where(node => Targeting.Matches(target, node.Name, node.Tags)).Select(node => node.Name),
+        ];
     }
 }

@@ -6,10 +6,11 @@ namespace Dcron.Core.Changes;
 public static class OwnerText
 {
     /// <summary>Parses the line into the owner object of a job document.</summary>
-    public static JsonObject Parse(string line) => line.Split(['<', '>'], StringSplitOptions.TrimEntries) switch
-    {
-        ["none"] => new JsonObject(),
-        [var name, var email, ""] => new JsonObject { ["name"] = name, ["email"] = email },
-        _ => new JsonObject { [line.Contains('@') && !line.Contains(' ') ? "email" : "name"] = line },
-    };
+    public static JsonObject Parse(string line) =>
+        line.Split(['<', '>'], StringSplitOptions.TrimEntries) switch
+        {
+            ["none"] => new JsonObject(),
+            [var name, var email, ""] => new JsonObject { ["name"] = name, ["email"] = email },
+            _ => new JsonObject { [line.Contains('@') && !line.Contains(' ') ? "email" : "name"] = line },
+        };
 }

@@ -18,72 +18,101 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     public bool IsUndo { get; init; }
 
     /// <summary>A hash of the title, the affected resources, and the old and new job definitions.</summary>
-    public string Fingerprint() => Steps
-        .Select(step => step is ChangeStep.Job job ? ToJsonOrEmpty(job.Before) + ToJsonOrEmpty(job.After) : step.Subject)
-        .Aggregate(StableHash.Compute(Title), (sum, text) => unchecked(sum + StableHash.Compute(text)))
-        .ToString("x16", CultureInfo.InvariantCulture);
+    public string Fingerprint() =>
+        Steps
+            .Select(step =>
+                step is ChangeStep.Job job ? ToJsonOrEmpty(job.Before) + ToJsonOrEmpty(job.After) : step.Subject
+            )
+            .Aggregate(StableHash.Compute(Title), (sum, text) => unchecked(sum + StableHash.Compute(text)))
+            .ToString("x16", CultureInfo.InvariantCulture);
 
     public static Proposal Edit(JobView present, JobDefinition wanted) =>
-        new($"Edit {wanted.Name}", present.Definition.Equals(wanted) ? [] : [new ChangeStep.Job(wanted.Name, present.Definition, wanted)]);
+        new(
+            $"Edit {wanted.Name}",
+            present.Definition.Equals(wanted) ? [] : [new ChangeStep.Job(wanted.Name, present.Definition, wanted)]
+        );
 
     /// <summary>Jobs that already have the requested values get no step.</summary>
     public static Proposal Edit(IEnumerable<JobView> jobs, JobEdit edit)
     {
         var steps = new List<ChangeStep>();
-var left = new List<Remark>();
+        var left = new List<Remark>();
         foreach (var job in jobs.Select(view => view.Definition))
         {
-            if (WatchedJobs.WhyReadOnly(job) is { } watched) left.Add(new Remark(job.Name.Value, watched));
-            else if (!edit.TryApply(job, out var edited, out var whyNot)) left.Add(new Remark(job.Name.Value, whyNot));
-            else if (!edited.Equals(job)) steps.Add(new ChangeStep.Job(job.Name, job, edited));
+            if (WatchedJobs.WhyReadOnly(job) is { } watched)
+                left.Add(new Remark(job.Name.Value, watched));
+            else if (!edit.TryApply(job, out var edited, out var whyNot))
+                left.Add(new Remark(job.Name.Value, whyNot));
+            else if (!edited.Equals(job))
+                steps.Add(new ChangeStep.Job(job.Name, job, edited));
         }
 
-        return ForJobs($"Edit {edit.FieldNames} of", steps) with { LeftOut = [.. left] };
+        return ForJobs($"Edit {edit.FieldNames} of", steps) with
+        {
+            LeftOut = [.. left],
+        };
     }
 
     /// <summary>Jobs that are already paused for at least as long keep their pause and its reason.</summary>
     public static Proposal Pause(IEnumerable<JobView> jobs, string reason, string by, DateTimeOffset? until)
     {
         var steps = new List<ChangeStep>();
-var left = new List<Remark>();
+        var left = new List<Remark>();
         foreach (var job in jobs)
         {
-            if (Pauses.WhyKept(job.Pause, until) is { } kept) left.Add(new Remark(job.Definition.Name.Value, kept));
-            else steps.Add(new ChangeStep.JobPause(job.Definition.Name, CreatePause(reason, by, until)));
+            if (Pauses.WhyKept(job.Pause, until) is { } kept)
+                left.Add(new Remark(job.Definition.Name.Value, kept));
+            else
+                steps.Add(new ChangeStep.JobPause(job.Definition.Name, CreatePause(reason, by, until)));
         }
 
-        return ForJobs("Pause", steps) with { LeftOut = [.. left] };
+        return ForJobs("Pause", steps) with
+        {
+            LeftOut = [.. left],
+        };
     }
 
-    public static Proposal Resume(IEnumerable<JobView> jobs) => ForJobs("Resume", jobs.Select(job => new ChangeStep.JobPause(job.Definition.Name, null)));
+    public static Proposal Resume(IEnumerable<JobView> jobs) =>
+        ForJobs("Resume", jobs.Select(job => new ChangeStep.JobPause(job.Definition.Name, null)));
 
     /// <summary>Jobs of watched crontabs are left out, because no undo could restore them.</summary>
     public static Proposal Delete(IEnumerable<JobView> jobs)
     {
         var steps = new List<ChangeStep>();
-var left = new List<Remark>();
+        var left = new List<Remark>();
         foreach (var job in jobs.Select(view => view.Definition))
         {
-            if (WatchedJobs.WhyNoDelete(job) is { } watched) left.Add(new Remark(job.Name.Value, watched));
-            else steps.Add(new ChangeStep.Job(job.Name, job, null));
+            if (WatchedJobs.WhyNoDelete(job) is { } watched)
+                left.Add(new Remark(job.Name.Value, watched));
+            else
+                steps.Add(new ChangeStep.Job(job.Name, job, null));
         }
 
-        return ForJobs("Delete", steps) with { LeftOut = [.. left] };
+        return ForJobs("Delete", steps) with
+        {
+            LeftOut = [.. left],
+        };
     }
 
     /// <param name="label">Null to pause all jobs.</param>
     public static Proposal PauseAll(JobLabel? label, string reason, string by, DateTimeOffset? until) =>
         ForStep("Pause", new ChangeStep.LabelPause(label, CreatePause(reason, by, until)));
 
-    public static Proposal RemovePauseRule(PauseRule rule) => ForStep("Resume", new ChangeStep.LabelPause(rule.Label, null));
+    public static Proposal RemovePauseRule(PauseRule rule) =>
+        ForStep("Resume", new ChangeStep.LabelPause(rule.Label, null));
 
-    public static Proposal PutCalendar(CalendarDefinition calendar) => ForStep("Save", new ChangeStep.Calendar(calendar.Name, null, calendar));
+    public static Proposal PutCalendar(CalendarDefinition calendar) =>
+        ForStep("Save", new ChangeStep.Calendar(calendar.Name, null, calendar));
 
-    /// <summary>A conditional save. It is rejected if the calendar was created, changed or deleted since <paramref name="seen"/> was read.</summary>
+    /// <summary>
+    /// A conditional save. It is rejected if the calendar was created, changed or deleted since <paramref name="seen"/>
+    /// was read.
+    /// </summary>
     public static Proposal EditCalendar(CalendarDefinition? seen, CalendarDefinition wanted) =>
         ForStep("Save", new ChangeStep.Calendar(wanted.Name, seen, wanted) { IsConditional = true });
 
-    public static Proposal DeleteCalendar(CalendarId calendar) => ForStep("Delete", new ChangeStep.Calendar(calendar, null, null));
+    public static Proposal DeleteCalendar(CalendarId calendar) =>
+        ForStep("Delete", new ChangeStep.Calendar(calendar, null, null));
 
     public static Proposal Drain(string node, string reason, string by) =>
         new($"Drain {node}", [new ChangeStep.NodeDrain(node, CreatePause(reason, by, null))]);
@@ -100,7 +129,8 @@ var left = new List<Remark>();
 
     private static Proposal ForStep(string verb, ChangeStep step) => new($"{verb} {step.Subject}", [step]);
 
-    private static Pause CreatePause(string reason, string by, DateTimeOffset? until) => new(default, reason) { By = by, Until = until };
+    private static Pause CreatePause(string reason, string by, DateTimeOffset? until) =>
+        new(default, reason) { By = by, Until = until };
 }
 
 /// <summary>Explains why an item of a change was skipped or rejected.</summary>

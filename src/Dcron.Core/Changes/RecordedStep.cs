@@ -41,10 +41,13 @@ public enum StepState
 
 /// <summary>One command's effect as the change log stores it: only as much as an undo needs.</summary>
 /// <param name="Name">The job, calendar or node name, or the label of a pause. Empty for the pause of all jobs.</param>
-/// <param name="Data">A creation has a hash of the document, an edit its <see cref="FieldPatch"/>, and a deletion the document. It may hold secrets.</param>
+/// <param name="Data">A creation has a hash of the document, an edit its <see cref="FieldPatch"/>, and a deletion the
+/// document. It may hold secrets.</param>
 public sealed record RecordedStep(StepTarget Target, string Name, StepAction Action, string Data)
 {
-    /// <summary>A larger step is recorded as <see cref="StepAction.Unknown"/>, so that every step fits into a message.</summary>
+    /// <summary>
+    /// A larger step is recorded as <see cref="StepAction.Unknown"/>, so that every step fits into a message.
+    /// </summary>
     public const int MaxBytes = 3 * 1024 * 1024;
 
     private static readonly JsonSerializerOptions Compact = new() { Encoder = JobDocument.WriterOptions.Encoder };
@@ -61,7 +64,7 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
     public static IReadOnlyList<RecordedStep> PredictSteps(JobCommand command, JobView? present)
     {
         var name = command.Job.Value;
-var own = Holds.FromJob(present);
+        var own = Holds.FromJob(present);
         return (command, present) switch
         {
             (JobCommand.Put put, null) => [ForCreation(put)],
@@ -73,39 +76,68 @@ var own = Holds.FromJob(present);
                 .. ForHold(StepTarget.JobPause, name, null, present.Pause is null ? put.Paused : null),
             ],
             (JobCommand.Delete, _) => [ForDeletion(StepTarget.Job, name, JobDocument.ToJson(present.Definition), own)],
-            (JobCommand.Pause asked, _) => ForHold(StepTarget.JobPause, name, own, new Pause(default, asked.Reason) { By = asked.By, Until = asked.Until }),
+            (JobCommand.Pause asked, _) => ForHold(
+                StepTarget.JobPause,
+                name,
+                own,
+                new Pause(default, asked.Reason) { By = asked.By, Until = asked.Until }
+            ),
             (JobCommand.Resume, _) => ForHold(StepTarget.JobPause, name, own, null),
             _ => [],
         };
     }
 
-    /// <summary>The steps that the command caused. The reply's revision reveals any concurrent edit since <paramref name="present"/> was read.</summary>
-    public static IReadOnlyList<RecordedStep> GetActualSteps(JobCommand command, JobView? present, IReadOnlyList<RecordedStep> expected, JobReply reply)
+    /// <summary>
+    /// The steps that the command caused. The reply's revision reveals any concurrent edit since
+    /// <paramref name="present"/> was read.
+    /// </summary>
+    public static IReadOnlyList<RecordedStep> GetActualSteps(
+        JobCommand command,
+        JobView? present,
+        IReadOnlyList<RecordedStep> expected,
+        JobReply reply
+    )
     {
-        if (reply is not JobReply.Accepted { Change: not JobChange.None } accepted) return [];
+        if (reply is not JobReply.Accepted { Change: not JobChange.None } accepted)
+            return [];
         if (command is JobCommand.Put put && accepted.Change == JobChange.Created)
-            return expected is [{ Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored }] ? expected : [ForCreation(put)];
+            return expected is [{ Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored }]
+                ? expected
+                : [ForCreation(put)];
         var isDefinition = command is JobCommand.Put or JobCommand.Delete;
         var edits = command is JobCommand.Put ? expected.Count(step => step.Target == StepTarget.Job) : 0;
         return expected.Count > 0 && (!isDefinition || accepted.Revision == present?.Revision + edits)
             ? expected
-            : [new RecordedStep(isDefinition ? StepTarget.Job : StepTarget.JobPause, command.Job.Value, StepAction.Unknown, "")];
+            :
+            [
+                new RecordedStep(
+                    isDefinition ? StepTarget.Job : StepTarget.JobPause,
+                    command.Job.Value,
+                    StepAction.Unknown,
+                    ""
+                ),
+            ];
     }
 
-    public static IReadOnlyList<RecordedStep> ForCalendar(CalendarId name, CalendarDefinition? before, CalendarDefinition? after) =>
-        ForDocument(StepTarget.Calendar, name.Value, before, after, CalendarDocument.ToJson);
+    public static IReadOnlyList<RecordedStep> ForCalendar(
+        CalendarId name,
+        CalendarDefinition? before,
+        CalendarDefinition? after
+    ) => ForDocument(StepTarget.Calendar, name.Value, before, after, CalendarDocument.ToJson);
 
     /// <param name="label">Null for the pause of all jobs.</param>
     public static IReadOnlyList<RecordedStep> ForLabelPause(JobLabel? label, Pause? before, Pause? after) =>
         ForHold(StepTarget.LabelPause, label?.ToString() ?? "", before, after, label);
 
-    public static IReadOnlyList<RecordedStep> ForDrain(string node, Pause? before, Pause? after) => ForHold(StepTarget.NodeDrain, node, before, after);
+    public static IReadOnlyList<RecordedStep> ForDrain(string node, Pause? before, Pause? after) =>
+        ForHold(StepTarget.NodeDrain, node, before, after);
 
     internal static string HashDocument(string document) => $"{StableHash.Compute(document):x16}";
 
     internal static Pause? ReadPause(JsonNode? pause)
     {
-        if (pause is null) return null;
+        if (pause is null)
+            return null;
 
         return new Pause(default, (string)pause["reason"]!)
         {
@@ -115,39 +147,79 @@ var own = Holds.FromJob(present);
         };
     }
 
-    private static JsonObject? WritePause(Pause? pause) => pause is null ? null : new JsonObject
-    {
-        ["reason"] = pause.Reason,
-        ["by"] = pause.By,
-        ["until"] = pause.Until?.ToUnixTimeMilliseconds(),
-        ["byAdministrator"] = pause.ByAdministrator,
-    };
+    private static JsonObject? WritePause(Pause? pause) =>
+        pause is null
+            ? null
+            : new JsonObject
+            {
+                ["reason"] = pause.Reason,
+                ["by"] = pause.By,
+                ["until"] = pause.Until?.ToUnixTimeMilliseconds(),
+                ["byAdministrator"] = pause.ByAdministrator,
+            };
 
     private static RecordedStep ForCreation(JobCommand.Put put) =>
-        new(StepTarget.Job, put.Job.Value, put.Restores is null ? StepAction.Created : StepAction.Restored, HashDocument(JobDocument.ToJson(put.Definition)));
+        new(
+            StepTarget.Job,
+            put.Job.Value,
+            put.Restores is null ? StepAction.Created : StepAction.Restored,
+            HashDocument(JobDocument.ToJson(put.Definition))
+        );
 
     // Store the document, because the trash keeps no ephemeral jobs and only one job per name.
     private static RecordedStep ForDeletion(StepTarget target, string name, string document, Pause? pause) =>
-        CreateWithinSizeLimit(target, name, StepAction.Deleted, new JsonObject { ["document"] = JsonNode.Parse(document), ["pause"] = WritePause(pause) });
+        CreateWithinSizeLimit(
+            target,
+            name,
+            StepAction.Deleted,
+            new JsonObject { ["document"] = JsonNode.Parse(document), ["pause"] = WritePause(pause) }
+        );
 
-    private static IReadOnlyList<RecordedStep> ForDocument<T>(StepTarget target, string name, T? before, T? after, Func<T, string> write)
+    private static IReadOnlyList<RecordedStep> ForDocument<T>(
+        StepTarget target,
+        string name,
+        T? before,
+        T? after,
+        Func<T, string> write
+    )
         where T : class
     {
-        if (Equals(before, after)) return [];
-        if (before is null) return [new RecordedStep(target, name, StepAction.Created, HashDocument(write(after!)))];
-        if (after is null) return [ForDeletion(target, name, write(before), pause: null)];
-        var patch = FieldPatch.Between(JsonNode.Parse(write(before))!.AsObject(), JsonNode.Parse(write(after))!.AsObject());
+        if (Equals(before, after))
+            return [];
+        if (before is null)
+            return [new RecordedStep(target, name, StepAction.Created, HashDocument(write(after!)))];
+        if (after is null)
+            return [ForDeletion(target, name, write(before), pause: null)];
+        var patch = FieldPatch.Between(
+            JsonNode.Parse(write(before))!.AsObject(),
+            JsonNode.Parse(write(after))!.AsObject()
+        );
         return [CreateWithinSizeLimit(target, name, StepAction.Edited, patch.ToJson())];
     }
 
-    private static IReadOnlyList<RecordedStep> ForHold(StepTarget target, string name, Pause? before, Pause? after, JobLabel? label = null)
+    private static IReadOnlyList<RecordedStep> ForHold(
+        StepTarget target,
+        string name,
+        Pause? before,
+        Pause? after,
+        JobLabel? label = null
+    )
     {
-        if ((before?.Reason, before?.By, before?.Until) == (after?.Reason, after?.By, after?.Until)) return [];
+        if ((before?.Reason, before?.By, before?.Until) == (after?.Reason, after?.By, after?.Until))
+            return [];
         var data = new JsonObject { ["before"] = WritePause(before), ["after"] = WritePause(after) };
-        if (label is { } known) data["label"] = new JsonArray(known.Name, known.Value);
+        if (label is { } known)
+            data["label"] = new JsonArray(known.Name, known.Value);
         return [CreateWithinSizeLimit(target, name, after is null ? StepAction.Deleted : StepAction.Created, data)];
     }
 
-    private static RecordedStep CreateWithinSizeLimit(StepTarget target, string name, StepAction action, JsonNode data) =>
-        new RecordedStep(target, name, action, data.ToJsonString(Compact)) is { Bytes: <= MaxBytes } step ? step : new(target, name, StepAction.Unknown, "");
+    private static RecordedStep CreateWithinSizeLimit(
+        StepTarget target,
+        string name,
+        StepAction action,
+        JsonNode data
+    ) =>
+        new RecordedStep(target, name, action, data.ToJsonString(Compact)) is { Bytes: <= MaxBytes } step
+            ? step
+            : new(target, name, StepAction.Unknown, "");
 }

@@ -6,11 +6,23 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>Evens out a busy hour by moving its jobs, longest first, to the least loaded minutes. A job stays within its hour and never starts earlier, because its input may not be ready.</summary>
+/// <summary>
+/// Evens out a busy hour by moving its jobs, longest first, to the least loaded minutes. A job stays within its hour
+/// and never starts earlier, because its input may not be ready.
+/// </summary>
 /// <param name="Before">The number of running jobs in each minute of this hour and the next.</param>
-/// <param name="JobsWithoutDuration">The number of jobs in the hour without a recent success. Each is assumed to take one minute.</param>
-/// <param name="UncountedJobs">The number of jobs omitted from both curves because there were too many due times.</param>
-public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, ImmutableArray<int> After, Proposal Proposal, int JobsWithoutDuration, int UncountedJobs)
+/// <param name="JobsWithoutDuration">The number of jobs in the hour without a recent success. Each is assumed to take
+/// one minute.</param>
+/// <param name="UncountedJobs">The number of jobs omitted from both curves because there were too many due
+/// times.</param>
+public sealed record Spread(
+    DateTimeOffset From,
+    ImmutableArray<int> Before,
+    ImmutableArray<int> After,
+    Proposal Proposal,
+    int JobsWithoutDuration,
+    int UncountedJobs
+)
 {
     public const int MinutesPerHour = 60;
     public const int CurveMinutes = 2 * MinutesPerHour;
@@ -22,38 +34,66 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
 
     /// <param name="jobs">All jobs, because those that stay in place also add load.</param>
     /// <param name="mayMove">Selects the jobs that may be moved.</param>
-    public static Spread Compute(ForecastInput situation, IReadOnlyList<JobView> jobs, Func<JobDefinition, bool> mayMove, DateTimeOffset from, DateTimeOffset now)
+    public static Spread Compute(
+        ForecastInput situation,
+        IReadOnlyList<JobView> jobs,
+        Func<JobDefinition, bool> mayMove,
+        DateTimeOffset from,
+        DateTimeOffset now
+    )
     {
-        var outlook = new ForecastWindow(situation, from.AddMinutes(-MinutesPerHour).AddTicks(-1), from.AddMinutes(CurveMinutes).AddTicks(-1), DuePlan.MaxDueTimes);
+        var outlook = new ForecastWindow(
+            situation,
+            from.AddMinutes(-MinutesPerHour).AddTicks(-1),
+            from.AddMinutes(CurveMinutes).AddTicks(-1),
+            DuePlan.MaxDueTimes
+        );
         var load = new Load();
-var joined = FindJobsUpstreamOfJoins(situation);
+        var joined = FindJobsUpstreamOfJoins(situation);
         var movable = new List<(JobDefinition Job, int[] Busy, int Minute, int Room)>();
-var left = new List<Remark>();
+        var left = new List<Remark>();
         var unknown = 0;
-var uncounted = 0;
+        var uncounted = 0;
         foreach (var view in jobs.Where(view => view.Definition.Schedule is not AfterSchedule))
         {
             var job = view.Definition;
-var runs = outlook.GetRuns(outlook.FindEntry(view.Definition.Name));
-            if (runs is null) uncounted++;
-            if (runs is null or []) continue;
+            var runs = outlook.GetRuns(outlook.FindEntry(view.Definition.Name));
+            if (runs is null)
+                uncounted++;
+            if (runs is null or [])
+                continue;
             var length = MedianDuration(view);
-            var starts = FirstRunPerMinute(runs).Select(due => (int)Math.Floor((job.GetPlannedStart(due) - from).TotalMinutes)).Order().ToList();
+            var starts = FirstRunPerMinute(runs)
+                .Select(due => (int)Math.Floor((job.GetPlannedStart(due) - from).TotalMinutes))
+                .Order()
+                .ToList();
             var takes = Math.Max(1, (int)Math.Ceiling(length?.TotalMinutes ?? 0));
             var busy = Load.GetBusyMinutes(starts, takes);
             load.Add(busy, 0, 1);
-            if (starts.FindAll(start => start is >= 0 and < MinutesPerHour) is not [var first, ..]) continue;
-            if (length is null) unknown++;
-            if (!mayMove(job)) continue;
-            if (CronMinute.ParseNumber(CronMinute.FromSchedule(job.Schedule)) is not { } minute) left.Add(new Remark(job.Name.Value, CronMinute.NoSingleMinuteReason));
-            else if (WhyNotMovable(job, joined, now) is { } why) left.Add(new Remark(job.Name.Value, why));
-            else movable.Add((job, busy, minute, MaxDelayMinutes(minute, first, takes)));
+            if (starts.FindAll(start => start is >= 0 and < MinutesPerHour) is not [var first, ..])
+                continue;
+            if (length is null)
+                unknown++;
+            if (!mayMove(job))
+                continue;
+            if (CronMinute.ParseNumber(CronMinute.FromSchedule(job.Schedule)) is not { } minute)
+                left.Add(new Remark(job.Name.Value, CronMinute.NoSingleMinuteReason));
+            else if (WhyNotMovable(job, joined, now) is { } why)
+                left.Add(new Remark(job.Name.Value, why));
+            else
+                movable.Add((job, busy, minute, MaxDelayMinutes(minute, first, takes)));
         }
 
         var before = load.Curve;
-var steps = new List<ChangeStep>();
-        foreach (var one in movable) load.Add(one.Busy, 0, -1);
-        foreach (var (job, busy, minute, room) in movable.OrderByDescending(one => one.Busy.Length).ThenBy(one => one.Room).ThenBy(one => one.Job.Name))
+        var steps = new List<ChangeStep>();
+        foreach (var one in movable)
+            load.Add(one.Busy, 0, -1);
+        foreach (
+            var (job, busy, minute, room) in movable
+                .OrderByDescending(one => one.Busy.Length)
+                .ThenBy(one => one.Room)
+                .ThenBy(one => one.Job.Name)
+        )
         {
             var delay = load.FindBestDelay(busy, room);
             if (delay > 0 && new JobEdit { Minute = $"{minute + delay}" }.TryApply(job, out var moved, out _))
@@ -63,30 +103,43 @@ var steps = new List<ChangeStep>();
             load.Add(busy, delay, 1);
         }
 
-        var helps = load.Curve[..MinutesPerHour].Max() < before[..MinutesPerHour].Max() && load.Curve.Max() <= before.Max();
+        var helps =
+            load.Curve[..MinutesPerHour].Max() < before[..MinutesPerHour].Max() && load.Curve.Max() <= before.Max();
         var proposal = Proposal.ForJobs("Spread", helps ? steps : []) with { LeftOut = [.. left] };
         return new Spread(from, before, helps ? load.Curve : before, proposal, unknown, uncounted);
     }
 
     /// <summary>Why the proposal is too stale to apply, or null if it is still valid.</summary>
     public string? WhyStale(DateTimeOffset now) =>
-        Proposal.Steps.FirstOrDefault(step => step is ChangeStep.Job { Before: { } job } && HasJustBeenDue(job, now)) is { } late
+        Proposal.Steps.FirstOrDefault(step => step is ChangeStep.Job { Before: { } job } && HasJustBeenDue(job, now))
+            is { } late
             ? $"No changes were made: '{late.Subject}' was due since the preview and would run twice this hour. Cancel to get a new proposal."
             : null;
 
-    // A job must finish within the hour, or start in its first half if it is long. Otherwise the peak would only move to the next hour.
-    private static int MaxDelayMinutes(int minute, int start, int takes) => Math.Clamp(MinutesPerHour - Math.Min(takes, MinutesPerHour / 2) - start, 0, MinutesPerHour - 1 - minute);
+    // A job must finish within the hour, or start in its first half if it is long. Otherwise the peak would only move
+    // to the next hour.
+    private static int MaxDelayMinutes(int minute, int start, int takes) =>
+        Math.Clamp(MinutesPerHour - Math.Min(takes, MinutesPerHour / 2) - start, 0, MinutesPerHour - 1 - minute);
 
-    // Measured from the planned start, so it includes any wait for a slot. Backfills end days after their due time and are ignored.
+    // Measured from the planned start, so it includes any wait for a slot. Backfills end days after their due time and
+    // are ignored.
     private static TimeSpan? MedianDuration(JobView job)
     {
-        var durations = job.Last
-            .Where(last => last.Outcome == Outcome.Succeeded && !StoredReason.IsMark(last.Outcome, last.Reason))
-            .Select(last => last.At - (last.Execution.Suffix is "" ? job.Definition.GetPlannedStart(last.Execution.Due) : last.Execution.Due))
+        var durations = job
+            .Last.Where(last => last.Outcome == Outcome.Succeeded && !StoredReason.IsMark(last.Outcome, last.Reason))
+            .Select(last =>
+                last.At
+                - (
+                    last.Execution.Suffix is ""
+                        ? job.Definition.GetPlannedStart(last.Execution.Due)
+                        : last.Execution.Due
+                )
+            )
             .Where(duration => duration >= TimeSpan.Zero && duration < Forecast.Span)
             .Order()
             .ToList();
-        if (durations.Count == 0) return null;
+        if (durations.Count == 0)
+            return null;
 
         return durations[(durations.Count - 1) / 2];
     }
@@ -94,31 +147,50 @@ var steps = new List<ChangeStep>();
     // Uses binary search because thousands of jobs may share the same ten thousand due times.
     private static IEnumerable<DateTimeOffset> FirstRunPerMinute(DateTimeOffset[] runs)
     {
-        for (var i = 0; i < runs.Length; i = ~Array.BinarySearch(runs, runs[i].AddSeconds(60 - runs[i].Second).AddTicks(-1))) yield return runs[i];
+        for (
+            var i = 0;
+            i < runs.Length;
+            i = ~Array.BinarySearch(runs, runs[i].AddSeconds(60 - runs[i].Second).AddTicks(-1))
+        )
+            yield return runs[i];
     }
 
     private static string? WhyNotMovable(JobDefinition job, HashSet<JobId> joined, DateTimeOffset now)
     {
-        if (WatchedJobs.WhyReadOnly(job) is { } watched) return watched;
-        if (job.Jitter > TimeSpan.Zero) return "it is already spread by its jitter";
-        if (job.Expect.DoneBy is not null) return "it has an SLA deadline";
-        if (joined.Contains(job.Name)) return "it is one of several upstream jobs of a dependent job, which must all be due at the same time";
+        if (WatchedJobs.WhyReadOnly(job) is { } watched)
+            return watched;
+        if (job.Jitter > TimeSpan.Zero)
+            return "it is already spread by its jitter";
+        if (job.Expect.DoneBy is not null)
+            return "it has an SLA deadline";
+        if (joined.Contains(job.Name))
+            return "it is one of several upstream jobs of a dependent job, which must all be due at the same time";
         return HasJustBeenDue(job, now) ? "it was just due and would run twice this hour" : null;
     }
 
     // Jobs that run every hour are exempt. They have always just been due, so they could never be moved.
     private static bool HasJustBeenDue(JobDefinition job, DateTimeOffset now) =>
-        CronMinute.ParseNumber(CronMinute.FromSchedule(job.Schedule)) is { } minute && job.NextDue(now.AddMinutes(minute - MinutesPerHour)) is { } due && due <= now
-        && !Enumerable.Range(0, TimeSpan.HoursPerDay).All(hours => job.NextDue(due.AddHours(hours)) <= due.AddHours(hours + 1));
+        CronMinute.ParseNumber(CronMinute.FromSchedule(job.Schedule)) is { } minute
+        && job.NextDue(now.AddMinutes(minute - MinutesPerHour)) is { } due
+        && due <= now
+        && !Enumerable
+            .Range(0, TimeSpan.HoursPerDay)
+            .All(hours => job.NextDue(due.AddHours(hours)) <= due.AddHours(hours + 1));
 
     private static HashSet<JobId> FindJobsUpstreamOfJoins(ForecastInput situation)
     {
-        var joined = situation.Jobs.Keys.Select(Parents).Where(parents => parents.Length > 1).SelectMany(parents => parents).ToHashSet();
-        for (var open = new Queue<JobId>(joined); open.TryDequeue(out var job);)
-            foreach (var parent in Parents(job).Where(joined.Add)) open.Enqueue(parent);
+        var joined = situation
+            .Jobs.Keys.Select(Parents)
+            .Where(parents => parents.Length > 1)
+            .SelectMany(parents => parents)
+            .ToHashSet();
+        for (var open = new Queue<JobId>(joined); open.TryDequeue(out var job); )
+            foreach (var parent in Parents(job).Where(joined.Add))
+                open.Enqueue(parent);
         return joined;
 
-        ImmutableArray<JobId> Parents(JobId job) => (situation.Jobs.GetValueOrDefault(job).Definition?.Schedule as AfterSchedule)?.Jobs ?? [];
+        ImmutableArray<JobId> Parents(JobId job) =>
+            (situation.Jobs.GetValueOrDefault(job).Definition?.Schedule as AfterSchedule)?.Jobs ?? [];
     }
 
     /// <summary>The number of running jobs per minute, from an hour before the curve until an hour after it.</summary>
@@ -132,24 +204,28 @@ var steps = new List<ChangeStep>();
         public static int[] GetBusyMinutes(List<int> starts, int length)
         {
             var busy = new List<int>();
-var minute = -MinutesPerHour;
+            var minute = -MinutesPerHour;
             foreach (var start in starts)
-                for (minute = Math.Max(minute, start); minute < Math.Min(start + length, CurveMinutes); minute++) busy.Add(minute);
+                for (minute = Math.Max(minute, start); minute < Math.Min(start + length, CurveMinutes); minute++)
+                    busy.Add(minute);
             return [.. busy];
         }
 
         public void Add(int[] busy, int delay, int count)
         {
-            foreach (var minute in busy) jobs[MinutesPerHour + minute + delay] += count;
+            foreach (var minute in busy)
+                jobs[MinutesPerHour + minute + delay] += count;
         }
 
         /// <summary>The shortest delay that minimizes the overlap with other jobs.</summary>
-        public int FindBestDelay(int[] busy, int maxDelay) => Enumerable.Range(0, maxDelay + 1).MinBy(delay => CountOverlaps(busy, delay));
+        public int FindBestDelay(int[] busy, int maxDelay) =>
+            Enumerable.Range(0, maxDelay + 1).MinBy(delay => CountOverlaps(busy, delay));
 
         private long CountOverlaps(int[] busy, int delay)
         {
             var met = 0L;
-            foreach (var minute in busy) met += jobs[MinutesPerHour + minute + delay];
+            foreach (var minute in busy)
+                met += jobs[MinutesPerHour + minute + delay];
             return met;
         }
     }

@@ -11,14 +11,27 @@ public enum ChannelFieldKind
     Flag,
 }
 
-/// <summary>A field of a managed channel. A channel's values map <see cref="Name"/> to text, with one line per list item. The configuration file reader validates them.</summary>
+/// <summary>
+/// A field of a managed channel. A channel's values map <see cref="Name"/> to text, with one line per list item. The
+/// configuration file reader validates them.
+/// </summary>
 /// <param name="Name">The field's path in the API document, which is also its stored name.</param>
 /// <param name="Types">The channel types that have the field, or null for all types.</param>
-public sealed record ChannelField(string Name, ChannelFieldKind Kind = ChannelFieldKind.Text, ImmutableArray<string>? Types = null, bool IsCredential = false)
+public sealed record ChannelField(
+    string Name,
+    ChannelFieldKind Kind = ChannelFieldKind.Text,
+    ImmutableArray<string>? Types = null,
+    bool IsCredential = false
+)
 {
-    private static readonly ImmutableArray<string> Web = ["slack", "teams", "webhook", "http"], Http = ["http"], Email = ["email"];
+    private static readonly ImmutableArray<string> Web = ["slack", "teams", "webhook", "http"],
+        Http = ["http"],
+        Email = ["email"];
 
-    public static readonly ImmutableSortedDictionary<string, string> NoValues = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+    public static readonly ImmutableSortedDictionary<string, string> NoValues = ImmutableSortedDictionary.Create<
+        string,
+        string
+    >(StringComparer.Ordinal);
 
     // Some mail providers use the API token as the user name too.
     public static readonly ImmutableArray<ChannelField> All =
@@ -53,9 +66,11 @@ public sealed record ChannelField(string Name, ChannelFieldKind Kind = ChannelFi
     public string Key => JsonNamingPolicy.KebabCaseLower.ConvertName(Name);
 
     /// <summary>Finds a field by its name or configuration key.</summary>
-    public static ChannelField? Find(string name) => All.FirstOrDefault(field => field.Name == name || field.Key == name);
+    public static ChannelField? Find(string name) =>
+        All.FirstOrDefault(field => field.Name == name || field.Key == name);
 
-    public static ImmutableArray<string> SplitItems(string value) => [.. value.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)];
+    public static ImmutableArray<string> SplitItems(string value) =>
+        [.. value.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)];
 
     public bool AppliesTo(string type) => Types?.Contains(type) != false;
 }

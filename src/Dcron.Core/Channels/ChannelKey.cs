@@ -5,13 +5,17 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Core.Channels;
 
-/// <summary>A key that encrypts the credentials of managed channels. It is kept in files on the nodes, and never in the store.</summary>
+/// <summary>
+/// A key that encrypts the credentials of managed channels. It is kept in files on the nodes, and never in the store.
+/// </summary>
 /// <param name="Text">The content of the key file.</param>
 public sealed record ChannelKey(string Text)
 {
-    public const int MinLength = 32, MaxLength = 1024;
+    public const int MinLength = 32,
+        MaxLength = 1024;
 
-    // The ciphertext is bound to these settings, so that tampering with the store cannot move credentials to another channel or mail server.
+    // The ciphertext is bound to these settings, so that tampering with the store cannot move credentials to another
+    // channel or mail server.
     private static readonly string[] BoundSettings = ["type", "smtp.host", "smtp.port", "smtp.security"];
 
     public string Id => Convert.ToHexStringLower(HMACSHA256.HashData(Bytes, "id"u8))[..16];
@@ -21,21 +25,30 @@ public sealed record ChannelKey(string Text)
     public static ChannelKey Create() => new(RandomNumberGenerator.GetHexString(64, lowercase: true));
 
     /// <summary>Returns the channel with these credentials encrypted.</summary>
-    public ManagedChannel Seal(ManagedChannel channel, ImmutableSortedDictionary<string, string> credentials) => channel with
-    {
-        Credentials = [.. credentials.Keys],
-        KeyId = Id,
-        Ciphertext = Convert.ToBase64String(Envelope.Seal(Bytes, GetEncryptionPurpose(channel), JsonSerializer.SerializeToUtf8Bytes(credentials))),
-    };
+    public ManagedChannel Seal(ManagedChannel channel, ImmutableSortedDictionary<string, string> credentials) =>
+        channel with
+        {
+            Credentials = [.. credentials.Keys],
+            KeyId = Id,
+            Ciphertext = Convert.ToBase64String(
+                Envelope.Seal(Bytes, GetEncryptionPurpose(channel), JsonSerializer.SerializeToUtf8Bytes(credentials))
+            ),
+        };
 
     /// <summary>Decrypts the channel's credentials. Null if none of the keys works.</summary>
     public static ImmutableSortedDictionary<string, string>? Open(ManagedChannel channel, IEnumerable<ChannelKey> keys)
     {
-        if (channel.KeyId.Length == 0) return ChannelField.NoValues;
-        if (keys.FirstOrDefault(key => key.Id == channel.KeyId) is not { } found) return null;
+        if (channel.KeyId.Length == 0)
+            return ChannelField.NoValues;
+        if (keys.FirstOrDefault(key => key.Id == channel.KeyId) is not { } found)
+            return null;
         try
         {
-            var plaintext = Envelope.Open(found.Bytes, GetEncryptionPurpose(channel), Convert.FromBase64String(channel.Ciphertext));
+            var plaintext = Envelope.Open(
+                found.Bytes,
+                GetEncryptionPurpose(channel),
+                Convert.FromBase64String(channel.Ciphertext)
+            );
             return ChannelField.NoValues.AddRange(JsonSerializer.Deserialize<Dictionary<string, string>>(plaintext)!);
         }
         catch (Exception e) when (e is CryptographicException or FormatException)
@@ -47,5 +60,8 @@ public sealed record ChannelKey(string Text)
     public override string ToString() => $"key {Id}";
 
     private static string GetEncryptionPurpose(ManagedChannel channel) =>
-        string.Join('\n', ["channel", channel.Name, .. BoundSettings.Select(name => channel.Settings.GetValueOrDefault(name, ""))]);
+        string.Join(
+            '\n',
+            ["channel", channel.Name, .. BoundSettings.Select(name => channel.Settings.GetValueOrDefault(name, ""))]
+        );
 }

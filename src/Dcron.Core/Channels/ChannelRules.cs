@@ -7,27 +7,46 @@ namespace Dcron.Core.Channels;
 public static class ChannelRules
 {
     // These limits keep all channels within one message, even after Base64 encoding.
-    public const int MaxChannels = 200, MaxBytes = 8192;
+    public const int MaxChannels = 200,
+        MaxBytes = 8192;
 
     public const string NameRule = "1 to 64 letters, digits, '_' and '-'";
 
     private static readonly string[] DestinationFields = ["url", "smtp.host", "smtp.port", "smtp.security"];
 
-    public static bool IsValidName(string name) => name.Length is > 0 and <= 64 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+    public static bool IsValidName(string name) =>
+        name.Length is > 0 and <= 64 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 
-    /// <summary>The values of a channel after an update: the given ones, and the stored credentials that the update omits.</summary>
-    /// <param name="credentials">The credentials of <paramref name="stored"/>, or null if they cannot be decrypted.</param>
+    /// <summary>
+    /// The values of a channel after an update: the given ones, and the stored credentials that the update omits.
+    /// </summary>
+    /// <param name="credentials">The credentials of <paramref name="stored"/>, or null if they cannot be
+    /// decrypted.</param>
     /// <param name="given">An empty value removes a credential.</param>
     public static Values Merge(ManagedChannel? stored, Values? credentials, Values given, List<Problem> problems)
     {
         var type = given.GetValueOrDefault("type", "");
         var before = (stored?.Settings ?? ChannelField.NoValues).SetItems(credentials ?? ChannelField.NoValues);
-        var omitted = (stored?.Credentials ?? []).Where(name => !given.ContainsKey(name) && ChannelField.Find(name)?.AppliesTo(type) == true).ToList();
-        var after = given.RemoveRange(given.Keys.Where(name => given[name].Length == 0))
+        var omitted = (stored?.Credentials ?? [])
+            .Where(name => !given.ContainsKey(name) && ChannelField.Find(name)?.AppliesTo(type) == true)
+            .ToList();
+        var after = given
+            .RemoveRange(given.Keys.Where(name => given[name].Length == 0))
             .SetItems(before.Where(value => omitted.Contains(value.Key)));
-        var moved = Array.Find(DestinationFields, name => before.GetValueOrDefault(name) != after.GetValueOrDefault(name));
-        if ((credentials is null ? "the stored value cannot be decrypted" : moved is null ? null : $"{moved} has changed") is { } why)
-            problems.AddRange(omitted.Select(name => new Problem(name, $"must be entered again or removed, because {why}")));
+        var moved = Array.Find(DestinationFields, name =>
+            before.GetValueOrDefault(name) != after.GetValueOrDefault(name)
+        );
+        if (
+            (
+                credentials is null ? "the stored value cannot be decrypted"
+                : moved is null ? null
+                : $"{moved} has changed"
+            ) is
+            { } why
+        )
+            problems.AddRange(
+                omitted.Select(name => new Problem(name, $"must be entered again or removed, because {why}"))
+            );
 
         // A proxy routes by this header, so it would be a second way to change the destination.
         var headers = ChannelField.SplitItems(after.GetValueOrDefault("headers", ""));
@@ -45,11 +64,15 @@ public static class ChannelRules
         foreach (var field in ChannelField.All)
         {
             var value = after.GetValueOrDefault(field.Name);
-            if (value == before.GetValueOrDefault(field.Name)) continue;
+            if (value == before.GetValueOrDefault(field.Name))
+                continue;
 
-            if (value is null) changes.Add($"{field.Name} removed");
-            else if (field.IsCredential) changes.Add($"{field.Name} entered");
-            else changes.Add($"{field.Name} = {value.Replace("\n", ", ")}");
+            if (value is null)
+                changes.Add($"{field.Name} removed");
+            else if (field.IsCredential)
+                changes.Add($"{field.Name} entered");
+            else
+                changes.Add($"{field.Name} = {value.Replace("\n", ", ")}");
         }
 
         return string.Join("; ", changes);
@@ -57,7 +80,11 @@ public static class ChannelRules
 
     /// <param name="version">The version that the list has after the change.</param>
     /// <returns>The entry is empty if nothing changes. The refusal is empty if the command is accepted.</returns>
-    public static (ChannelEntry Entry, string Refusal) Decide(ImmutableArray<ManagedChannel> channels, ChannelCommand command, long version)
+    public static (ChannelEntry Entry, string Refusal) Decide(
+        ImmutableArray<ManagedChannel> channels,
+        ChannelCommand command,
+        long version
+    )
     {
         var none = new ChannelEntry([], []);
         if (command is ChannelCommand.Put { Channel: var asked } && (Find(asked.Name)?.Revision ?? 0) != asked.Revision)
@@ -66,7 +93,9 @@ public static class ChannelRules
         {
             ChannelCommand.Put put when !IsSame(Find(put.Channel.Name), put.Channel) => CreateSaveEntry([put.Channel]),
             ChannelCommand.Delete delete when Find(delete.Name) is not null => new ChannelEntry([], [delete.Name]),
-            ChannelCommand.Restore restore => CreateSaveEntry(restore.Channels.Where(channel => Find(channel.Name) is null)),
+            ChannelCommand.Restore restore => CreateSaveEntry(
+                restore.Channels.Where(channel => Find(channel.Name) is null)
+            ),
             _ => none,
         };
         return entry.ApplyTo(channels).Length <= MaxChannels
@@ -75,7 +104,8 @@ public static class ChannelRules
 
         ManagedChannel? Find(string name) => channels.FirstOrDefault(channel => channel.Name == name);
 
-        ChannelEntry CreateSaveEntry(IEnumerable<ManagedChannel> saved) => new([.. saved.Select(channel => channel with { Revision = version })], []);
+        ChannelEntry CreateSaveEntry(IEnumerable<ManagedChannel> saved) =>
+            new([.. saved.Select(channel => channel with { Revision = version })], []);
     }
 
     private static bool IsSame(ManagedChannel? stored, ManagedChannel asked) =>

@@ -29,14 +29,19 @@ public sealed record ChannelEntry(ImmutableArray<ManagedChannel> Saved, Immutabl
     public bool IsEmpty => Saved.IsEmpty && Deleted.IsEmpty;
 
     public ImmutableArray<ManagedChannel> ApplyTo(ImmutableArray<ManagedChannel> channels) =>
-        [.. Saved.UnionBy(channels.RemoveAll(old => Deleted.Contains(old.Name)), one => one.Name).OrderBy(one => one.Name, StringComparer.Ordinal)];
+        [
+            .. Saved
+                .UnionBy(channels.RemoveAll(old => Deleted.Contains(old.Name)), one => one.Name)
+                .OrderBy(one => one.Name, StringComparer.Ordinal),
+        ];
 }
 
 /// <summary>Client to scheduler; answered by a <see cref="ChannelAnswer"/>.</summary>
 public abstract record ChannelCommand
 {
     /// <param name="Channel">The channel, with the revision that the change is based on, or 0 if it is new.</param>
-    /// <param name="Keys">The encryption key for its credentials, which the scheduler forwards to the other nodes.</param>
+    /// <param name="Keys">The encryption key for its credentials, which the scheduler forwards to the other
+    /// nodes.</param>
     public sealed record Put(ManagedChannel Channel, ImmutableArray<ChannelKey> Keys) : ChannelCommand;
 
     public sealed record Delete(string Name) : ChannelCommand;
@@ -54,7 +59,13 @@ public sealed record ChannelAnswer(bool Changed, string Refusal)
 
 /// <summary>Scheduler to a scheduler or API node; answered by <see cref="ChannelsConfirmed"/>.</summary>
 /// <param name="Recipient">Identifies the process that it was sent to.</param>
-public sealed record ChannelsUpdate(long Recipient, long Term, long Version, ImmutableArray<ManagedChannel> Channels, ImmutableArray<ChannelKey> Keys);
+public sealed record ChannelsUpdate(
+    long Recipient,
+    long Term,
+    long Version,
+    ImmutableArray<ManagedChannel> Channels,
+    ImmutableArray<ChannelKey> Keys
+);
 
 /// <param name="Keys">All of the node's keys. A new scheduler learns the keys from this message.</param>
 public sealed record ChannelsConfirmed(long Recipient, long Version, ImmutableArray<ChannelKey> Keys);

@@ -4,35 +4,106 @@ namespace Dcron.Core.Connectors;
 /// <param name="Schemes">The allowed URL schemes. The first is the one without TLS.</param>
 public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, ImmutableArray<ConnectorField> Fields)
 {
-    public const string Grpc = "grpc", Nats = "nats", RabbitMq = "rabbitmq", Kafka = "kafka";
+    public const string Grpc = "grpc",
+        Nats = "nats",
+        RabbitMq = "rabbitmq",
+        Kafka = "kafka";
 
-    private static readonly ConnectorField Body = new("body") { Most = 256 * 1024, Content = true, Confidential = true };
-    private static readonly ConnectorField Base64 = Flag("base64"), User = Credential("user"), Password = Credential("password");
+    private static readonly ConnectorField Body = new("body")
+    {
+        Most = 256 * 1024,
+        Content = true,
+        Confidential = true,
+    };
+    private static readonly ConnectorField Base64 = Flag("base64"),
+        User = Credential("user"),
+        Password = Credential("password");
 
     public static ImmutableArray<ConnectorKind> All { get; } =
     [
-        new(Grpc, ["http", "https"],
-        [
-            Url("http://billing:9000/billing.Payroll/Close"), Body, new("expectedStatus") { Type = FieldType.Whole, Most = 16, Default = "0" },
-        ]),
-        new(Nats, ["nats", "tls", "ws", "wss"],
-        [
-            Url("nats://bus:4222"), User, Password, Credential("token"),
-            Credential("credentials") with { Content = true, Revision = 2 }, Credential("nkeySeed") with { Revision = 2 },
-            Flag("tlsHandshakeFirst") with { Revision = 2 }, new("subject", "payroll.close") { Most = 2048 }, Flag("jetstream") with { Revision = 2 },
-            Body, Base64,
-        ]),
-        new(RabbitMq, ["amqp", "amqps"],
-        [
-            Url("amqp://bus:5672/vhost"), User, Password, new("exchange"), new("routingKey", "payroll") { Empty = true }, Flag("mandatory", "true"),
-            Flag("declareQueue"), Flag("durable", "true"), Flag("autoDelete"), Flag("exclusive"),
-            new("contentType") { Default = "text/plain" }, new("messageId"), Flag("persistent", "true"), Body, Base64,
-        ]),
-        new(Kafka, ["kafka", "kafkas"],
-        [
-            Url("kafka://bus:9092"), User, Password, Choice("mechanism", "scram-sha-512", "scram-sha-256", "plain"),
-            new("topic", "payroll") { Most = 249 }, Body with { Name = "key" }, Choice("partitioner", "murmur2", "fnv1a"), Body, Base64,
-        ]),
+        new(
+            Grpc,
+            ["http", "https"],
+            [
+                Url("http://billing:9000/billing.Payroll/Close"),
+                Body,
+                new("expectedStatus")
+                {
+                    Type = FieldType.Whole,
+                    Most = 16,
+                    Default = "0",
+                },
+            ]
+        ),
+        new(
+            Nats,
+            ["nats", "tls", "ws", "wss"],
+            [
+                Url("nats://bus:4222"),
+                User,
+                Password,
+                Credential("token"),
+                Credential("credentials") with
+                {
+                    Content = true,
+                    Revision = 2,
+                },
+                Credential("nkeySeed") with
+                {
+                    Revision = 2,
+                },
+                Flag("tlsHandshakeFirst") with
+                {
+                    Revision = 2,
+                },
+                new("subject", "payroll.close") { Most = 2048 },
+                Flag("jetstream") with
+                {
+                    Revision = 2,
+                },
+                Body,
+                Base64,
+            ]
+        ),
+        new(
+            RabbitMq,
+            ["amqp", "amqps"],
+            [
+                Url("amqp://bus:5672/vhost"),
+                User,
+                Password,
+                new("exchange"),
+                new("routingKey", "payroll") { Empty = true },
+                Flag("mandatory", "true"),
+                Flag("declareQueue"),
+                Flag("durable", "true"),
+                Flag("autoDelete"),
+                Flag("exclusive"),
+                new("contentType") { Default = "text/plain" },
+                new("messageId"),
+                Flag("persistent", "true"),
+                Body,
+                Base64,
+            ]
+        ),
+        new(
+            Kafka,
+            ["kafka", "kafkas"],
+            [
+                Url("kafka://bus:9092"),
+                User,
+                Password,
+                Choice("mechanism", "scram-sha-512", "scram-sha-256", "plain"),
+                new("topic", "payroll") { Most = 249 },
+                Body with
+                {
+                    Name = "key",
+                },
+                Choice("partitioner", "murmur2", "fnv1a"),
+                Body,
+                Base64,
+            ]
+        ),
     ];
 
     public static IEnumerable<string> Names => All.Select(kind => kind.Name);
@@ -45,9 +116,11 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
 
     private static ConnectorField Credential(string name) => new(name) { Most = 8192, Confidential = true };
 
-    private static ConnectorField Flag(string name, string defaultValue = "false") => new(name) { Type = FieldType.Flag, Default = defaultValue };
+    private static ConnectorField Flag(string name, string defaultValue = "false") =>
+        new(name) { Type = FieldType.Flag, Default = defaultValue };
 
-    private static ConnectorField Choice(string name, params ImmutableArray<string> words) => new(name) { Words = words, Default = words[0] };
+    private static ConnectorField Choice(string name, params ImmutableArray<string> words) =>
+        new(name) { Words = words, Default = words[0] };
 }
 
 /// <param name="Example">An example value. A field that has one is required.</param>
@@ -71,7 +144,10 @@ public sealed record ConnectorField(string Name, string? Example = null)
 
     public bool Confidential { get; init; }
 
-    /// <summary>The connector revision that introduced the field: 1 is release 0.2.0, and 2 is 0.3.0. A node would ignore unknown fields, so it must not run work of a later revision.</summary>
+    /// <summary>
+    /// The connector revision that introduced the field: 1 is release 0.2.0, and 2 is 0.3.0. A node would ignore
+    /// unknown fields, so it must not run work of a later revision.
+    /// </summary>
     public int Revision { get; init; } = 1;
 }
 

@@ -3,13 +3,19 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Connectors;
 
-/// <summary>A gRPC call, or a message to a broker. Every node can validate it, but only a node with the connectors installed can run it.</summary>
+/// <summary>
+/// A gRPC call, or a message to a broker. Every node can validate it, but only a node with the connectors installed can
+/// run it.
+/// </summary>
 public sealed record ConnectorWork : WorkSpec
 {
     /// <summary>The prefix of header names in <see cref="Fields"/>.</summary>
     public const string Header = "headers.";
 
-    /// <summary>Connector work is stored and sent as foreign work with this executor prefix, so that older nodes can read and preserve it.</summary>
+    /// <summary>
+    /// Connector work is stored and sent as foreign work with this executor prefix, so that older nodes can read and
+    /// preserve it.
+    /// </summary>
     public const string ExecutorPrefix = "dcron-connector:";
 
     private const string FileContentSuffix = ":content";
@@ -20,17 +26,24 @@ public sealed record ConnectorWork : WorkSpec
 
     /// <summary>Field values by document path, such as <c>tls.caFile</c>. Default values are omitted.</summary>
     [JobField(Secrecy.Custom, OnEdit.Rearm, FastPath = true)]
-    public ImmutableSortedDictionary<string, string> Fields { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+    public ImmutableSortedDictionary<string, string> Fields { get; init; } =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
     public override string Kind => Connector;
 
     private ConnectorKind KindDefinition => ConnectorKind.Find(Connector)!;
 
     internal ConnectorField[] NewerFields =>
-        [.. KindDefinition.Fields.Where(one => one.Revision > 1 && Fields.ContainsKey(one.Name)).OrderByDescending(one => one.Revision)];
+        [
+            .. KindDefinition
+                .Fields.Where(one => one.Revision > 1 && Fields.ContainsKey(one.Name))
+                .OrderByDescending(one => one.Revision),
+        ];
 
-    // With the revision in the name, an older node keeps the work as foreign and fails it, instead of running it without the field.
-    private string ExecutorName => ExecutorPrefix + Connector + (NewerFields is [var newest, ..] ? $"/{newest.Revision}" : "");
+    // With the revision in the name, an older node keeps the work as foreign and fails it, instead of running it
+    // without the field.
+    private string ExecutorName =>
+        ExecutorPrefix + Connector + (NewerFields is [var newest, ..] ? $"/{newest.Revision}" : "");
 
     /// <summary>The field's value or default. Null if it has neither.</summary>
     public string? Text(string field) => Fields.GetValueOrDefault(field) ?? KindDefinition.Field(field)?.Default;
@@ -38,54 +51,87 @@ public sealed record ConnectorWork : WorkSpec
     public bool Flag(string field) => Text(field) == "true";
 
     public ConnectorWork With(string field, string? value) =>
-        this with { Fields = value is null || value == KindDefinition.Field(field)?.Default ? Fields.Remove(field) : Fields.SetItem(field, value) };
+        this with
+        {
+            Fields =
+                value is null || value == KindDefinition.Field(field)?.Default
+                    ? Fields.Remove(field)
+                    : Fields.SetItem(field, value),
+        };
 
     public ConnectorWork With(string field, bool value) => With(field, value ? "true" : "false");
 
     public IEnumerable<(string Name, string Value)> Headers() =>
-        from one in Fields where IsHeader(one.Key) select (one.Key[Header.Length..], one.Value);
+        from one in Fields
+        where IsHeader(one.Key)
+        select (one.Key[Header.Length..], one.Value);
 
     /// <summary>The fields that may refer to secrets. Only editors can see their values.</summary>
-    public IEnumerable<KeyValuePair<string, string>> Confidential() => Fields.Where(one => IsHeader(one.Key) || KindDefinition.Field(one.Key) is { Confidential: true });
+    public IEnumerable<KeyValuePair<string, string>> Confidential() =>
+        Fields.Where(one => IsHeader(one.Key) || KindDefinition.Field(one.Key) is { Confidential: true });
 
     public ConnectorWork WithConfidential(Func<string, string> change) =>
-        this with { Fields = Fields.SetItems(Confidential().Select(one => KeyValuePair.Create(one.Key, change(one.Value)))) };
+        this with
+        {
+            Fields = Fields.SetItems(Confidential().Select(one => KeyValuePair.Create(one.Key, change(one.Value)))),
+        };
 
     /// <summary>The given fields that name a file on the node: those whose names end in <c>File</c>.</summary>
-    public IEnumerable<string> FileFields() => Fields.Keys.Where(field => !IsHeader(field) && field.EndsWith("File", StringComparison.Ordinal));
+    public IEnumerable<string> FileFields() =>
+        Fields.Keys.Where(field => !IsHeader(field) && field.EndsWith("File", StringComparison.Ordinal));
 
-    /// <summary>The content of the file that a field names, or null if the field is not set. The node checks and reads the file, so connectors never open files.</summary>
+    /// <summary>
+    /// The content of the file that a field names, or null if the field is not set. The node checks and reads the file,
+    /// so connectors never open files.
+    /// </summary>
     public string? FileContent(string field) => Fields.ContainsKey(field) ? Fields[field + FileContentSuffix] : null;
 
-    public ConnectorWork WithFileContent(string field, string text) => this with { Fields = Fields.SetItem(field + FileContentSuffix, text) };
+    public ConnectorWork WithFileContent(string field, string text) =>
+        this with
+        {
+            Fields = Fields.SetItem(field + FileContentSuffix, text),
+        };
 
-    /// <summary>The servers in the URL, each with a port. Both the node's access check and the connection use this list.</summary>
+    /// <summary>
+    /// The servers in the URL, each with a port. Both the node's access check and the connection use this list.
+    /// </summary>
     public IReadOnlyList<Uri> Servers() => ServerUrls.Parse(Text("url") ?? "");
 
     /// <exception cref="ConnectorException">The body is not valid Base64 after secrets were substituted.</exception>
     public byte[] Body()
     {
         var body = Text("body") ?? "";
-        if (!Flag("base64")) return Encoding.UTF8.GetBytes(body);
-        return IsBase64(body) ? Convert.FromBase64String(body) : throw new ConnectorException("not sent: work.body is not base64");
+        if (!Flag("base64"))
+            return Encoding.UTF8.GetBytes(body);
+        return IsBase64(body)
+            ? Convert.FromBase64String(body)
+            : throw new ConnectorException("not sent: work.body is not base64");
     }
 
     public static bool IsBase64(string text) => Convert.TryFromBase64String(text, new byte[text.Length], out _);
 
-    public ForeignWork ToForeign() => new()
-    {
-        Executor = ExecutorName,
-        Config = Fields,
-        Reason = $"this node's release cannot run {Connector} work{(NewerFields is [var newer, ..] ? $" with {newer.Name}" : "")}: "
-            + "upgrade it, and install the connectors",
-    };
+    public ForeignWork ToForeign() =>
+        new()
+        {
+            Executor = ExecutorName,
+            Config = Fields,
+            Reason =
+                $"this node's release cannot run {Connector} work{(NewerFields is [var newer, ..] ? $" with {newer.Name}" : "")}: "
+                + "upgrade it, and install the connectors",
+        };
 
     /// <summary>Reverses <see cref="ToForeign"/>. Other foreign work is returned unchanged.</summary>
     public static WorkSpec From(ForeignWork work)
     {
-        if (!work.Executor.StartsWith(ExecutorPrefix, StringComparison.Ordinal)) return work;
-        if (ConnectorKind.Find(work.Executor[ExecutorPrefix.Length..].Split('/')[0]) is not { } kind) return work;
-        var known = new ConnectorWork { Connector = kind.Name, Fields = work.Config.WithComparers(StringComparer.Ordinal) };
+        if (!work.Executor.StartsWith(ExecutorPrefix, StringComparison.Ordinal))
+            return work;
+        if (ConnectorKind.Find(work.Executor[ExecutorPrefix.Length..].Split('/')[0]) is not { } kind)
+            return work;
+        var known = new ConnectorWork
+        {
+            Connector = kind.Name,
+            Fields = work.Config.WithComparers(StringComparer.Ordinal),
+        };
         return known.ExecutorName == work.Executor ? known : work;
     }
 

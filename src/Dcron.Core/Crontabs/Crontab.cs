@@ -3,14 +3,25 @@ using Dcron.Core.Definitions;
 namespace Dcron.Core.Crontabs;
 
 /// <summary>Options for importing a crontab.</summary>
-/// <param name="System">Whether each line names a user before its command, as in <c>/etc/crontab</c> and <c>/etc/cron.d</c>. Null to detect the format.</param>
+/// <param name="System">Whether each line names a user before its command, as in <c>/etc/crontab</c> and
+/// <c>/etc/cron.d</c>. Null to detect the format.</param>
 /// <param name="Prefix">A prefix for derived job names: at most 64 lower-case letters, digits, '_' and '-'.</param>
 /// <param name="TimeZone">The IANA zone for lines without a preceding CRON_TZ or TZ. Null for the default zone.</param>
 /// <param name="User">The user that the lines of a user crontab run as. Null for the node's own user.</param>
-/// <param name="MachineZone">The zone of the crontab's machine, used unless the file or <paramref name="TimeZone"/> sets one. Dcron's own exports are in UTC.</param>
-public sealed record CrontabOptions(bool? System = null, string Prefix = "", string? TimeZone = null, string? User = null, string? MachineZone = null)
+/// <param name="MachineZone">The zone of the crontab's machine, used unless the file or <paramref name="TimeZone"/>
+/// sets one. Dcron's own exports are in UTC.</param>
+public sealed record CrontabOptions(
+    bool? System = null,
+    string Prefix = "",
+    string? TimeZone = null,
+    string? User = null,
+    string? MachineZone = null
+)
 {
-    /// <summary>Checks whether a job exists, in which case its line keeps its <see cref="CrontabJob.FormerName"/>. If null, no job is assumed to exist.</summary>
+    /// <summary>
+    /// Checks whether a job exists, in which case its line keeps its <see cref="CrontabJob.FormerName"/>. If null, no
+    /// job is assumed to exist.
+    /// </summary>
     public Func<JobId, bool>? JobExists { get; init; }
 }
 
@@ -27,19 +38,26 @@ public enum CrontabFormat
     /// <summary>Each line names a user before its command, as in <c>/etc/crontab</c> and <c>/etc/cron.d</c>.</summary>
     System = 1,
 
-    /// <summary>The lines fit both formats. Ambiguous lines are errors, and the rest are read as a user crontab.</summary>
+    /// <summary>
+    /// The lines fit both formats. Ambiguous lines are errors, and the rest are read as a user crontab.
+    /// </summary>
     Unclear = 2,
 }
 
 /// <summary>An imported job with its line number.</summary>
 public sealed record CrontabJob(int Line, JobDefinition Definition)
 {
-    /// <summary>The name that release 0.2.0 gave the line, if it differs. Callers must look it up to avoid importing the line twice.</summary>
+    /// <summary>
+    /// The name that release 0.2.0 gave the line, if it differs. Callers must look it up to avoid importing the line
+    /// twice.
+    /// </summary>
     public JobId? FormerName { get; init; }
 
     public CrontabFlags Flags { get; init; }
 
-    /// <summary>Whether the file or an option specifies the time zone. Otherwise the definition has the default zone.</summary>
+    /// <summary>
+    /// Whether the file or an option specifies the time zone. Otherwise the definition has the default zone.
+    /// </summary>
     public bool HasTimeZone { get; init; }
 }
 
@@ -57,9 +75,12 @@ public enum CrontabSeverity
 /// <param name="Text">The text of the line or, in an export, the job's name.</param>
 public sealed record CrontabNote(int Line, CrontabSeverity Severity, string Message, string Text)
 {
-    public override string ToString() => $"line {Line}: {(Severity == CrontabSeverity.Error ? "error" : "warning")}: {Message}";
+    public override string ToString() =>
+        $"line {Line}: {(Severity == CrontabSeverity.Error ? "error" : "warning")}: {Message}";
 }
 
-/// <summary>Jobs exported as a crontab. Anything that would not survive a re-import gets a note and a comment in the text.</summary>
+/// <summary>
+/// Jobs exported as a crontab. Anything that would not survive a re-import gets a note and a comment in the text.
+/// </summary>
 /// <param name="Notes">An error means that the job appears only as a comment.</param>
 public sealed record CrontabExport(string Text, ImmutableArray<CrontabNote> Notes);

@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Encodes and decodes the command of a crontab line. The first <c>%</c> starts the standard input, each later one is a line break, and <c>\%</c> is a literal percent sign. The input always ends with a line break.</summary>
+/// <summary>
+/// Encodes and decodes the command of a crontab line. The first <c>%</c> starts the standard input, each later one is a
+/// line break, and <c>\%</c> is a literal percent sign. The input always ends with a line break.
+/// </summary>
 internal static partial class CrontabCommand
 {
     /// <param name="unescapesBackslash">Two backslashes become one, as in Debian's cron. Imports keep both.</param>
@@ -14,8 +17,10 @@ internal static partial class CrontabCommand
         for (var i = 0; i < raw.Length; i++)
         {
             var c = raw[i];
-            if (c == '%' && !escaped) return (command.ToString(), DecodeInput(raw[(i + 1)..]));
-            if (c == '%' || (c == '\\' && escaped && unescapesBackslash)) command.Length--;
+            if (c == '%' && !escaped)
+                return (command.ToString(), DecodeInput(raw[(i + 1)..]));
+            if (c == '%' || (c == '\\' && escaped && unescapesBackslash))
+                command.Length--;
             command.Append(c);
             escaped = c == '\\' && !escaped;
         }
@@ -27,28 +32,40 @@ internal static partial class CrontabCommand
     public static string Trim(string command, string? stdin) =>
         stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command;
 
-    /// <summary>Whether a percent sign ends the command, but probably belongs to it: in quotes, brackets, a date format, a URL or a percentage.</summary>
+    /// <summary>
+    /// Whether a percent sign ends the command, but probably belongs to it: in quotes, brackets, a date format, a URL
+    /// or a percentage.
+    /// </summary>
     public static bool IsTruncatedByPercent(string raw)
     {
         var (command, stdin) = Decode(raw);
         var endsWithSign = raw.EndsWith('%') && !command.EndsWith('%');
-        if (stdin is null && !endsWithSign) return false;
+        if (stdin is null && !endsWithSign)
+            return false;
         var isPercentage = command is [.., >= '0' and <= '9'] && stdin is null or [' ', ..];
-        return isPercentage || command.EndsWith('+') || HasUnclosedQuoteOrBracket(command) || (command.Contains("://", StringComparison.Ordinal) && UrlEscapePattern().IsMatch(raw));
+        return isPercentage
+            || command.EndsWith('+')
+            || HasUnclosedQuoteOrBracket(command)
+            || (command.Contains("://", StringComparison.Ordinal) && UrlEscapePattern().IsMatch(raw));
     }
 
     private static bool HasUnclosedQuoteOrBracket(string command)
     {
         var quote = '\0';
-var brackets = 0;
+        var brackets = 0;
         for (var i = 0; i < command.Length; i++)
         {
             var c = command[i];
-            if (c == '\\' && quote != '\'') i++;
-            else if (quote != '\0') quote = c == quote ? '\0' : quote;
-            else if (c is '"' or '\'' or '`') quote = c;
-            else if (c == '(') brackets++;
-            else if (c == ')') brackets--;
+            if (c == '\\' && quote != '\'')
+                i++;
+            else if (quote != '\0')
+                quote = c == quote ? '\0' : quote;
+            else if (c is '"' or '\'' or '`')
+                quote = c;
+            else if (c == '(')
+                brackets++;
+            else if (c == ')')
+                brackets--;
         }
 
         return quote != '\0' || brackets > 0;
@@ -70,19 +87,24 @@ var brackets = 0;
 
     private static string? DecodeInput(string raw)
     {
-        if (raw.Length == 0) return null;
+        if (raw.Length == 0)
+            return null;
         var input = new StringBuilder();
         var escaped = false;
         foreach (var c in raw)
         {
-            if (escaped && c != '%') input.Append('\\');
+            if (escaped && c != '%')
+                input.Append('\\');
             var shown = c == '%' && !escaped ? '\n' : c;
             escaped = c == '\\';
-            if (!escaped) input.Append(shown);
+            if (!escaped)
+                input.Append(shown);
         }
 
-        if (escaped) input.Append('\\');
-        if (input[^1] != '\n') input.Append('\n');
+        if (escaped)
+            input.Append('\\');
+        if (input[^1] != '\n')
+            input.Append('\n');
         return input.ToString();
     }
 

@@ -3,9 +3,13 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Reads the comments above the next line of a crontab. cron ignores comments, so a mistake in one never stops a watched line.</summary>
+/// <summary>
+/// Reads the comments above the next line of a crontab. cron ignores comments, so a mistake in one never stops a
+/// watched line.
+/// </summary>
 /// <param name="file">Null for an import, where an invalid directive is an error.</param>
-/// <param name="note">Receives each warning or error with its line number, which may be that of an earlier line.</param>
+/// <param name="note">Receives each warning or error with its line number, which may be that of an earlier
+/// line.</param>
 internal sealed partial class CrontabComments(WatchedFile? file, Action<int, CrontabSeverity, string> note)
 {
     private const string AnsiblePrefix = "#Ansible:";
@@ -24,10 +28,11 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
 
     public void Read(int line, string comment)
     {
-        if (line != lastCommentLine + 1) disabledLine = null;
+        if (line != lastCommentLine + 1)
+            disabledLine = null;
         lastCommentLine = line;
         var text = comment.TrimStart('#', ' ', '\t');
-var mark = DirectivePattern().Match(comment);
+        var mark = DirectivePattern().Match(comment);
         if (comment.StartsWith(AnsiblePrefix, StringComparison.Ordinal))
         {
             // Old Ansible releases write "None" for a task without a name.
@@ -36,20 +41,29 @@ var mark = DirectivePattern().Match(comment);
         else if (mark is { Success: true, Index: 0 })
         {
             pendingLine = line;
-disabledLine = null;
-            // Imports ignore other spellings for compatibility: reading a name from them would import existing jobs a second time.
-            if (file is null && !ExactDirectivePattern().IsMatch(comment)) Warn("the directive is ignored: an import needs the exact spelling '# dcron:'");
-            else ApplyDirectives(comment[mark.Length..]);
+            disabledLine = null;
+            // Imports ignore other spellings for compatibility: reading a name from them would import existing jobs a
+            // second time.
+            if (file is null && !ExactDirectivePattern().IsMatch(comment))
+                Warn("the directive is ignored: an import needs the exact spelling '# dcron:'");
+            else
+                ApplyDirectives(comment[mark.Length..]);
         }
         else if (file is not null && (pendingLine is not null || ansibleName is not null) && IsDisabledLine(text))
         {
             // Its name and "once" must not pass to the line below.
-            if (pendingLine is not null) disabledLine = line;
+            if (pendingLine is not null)
+                disabledLine = line;
             directives = CrontabDirectives.None;
-ansibleName = null;
-pendingLine = null;
+            ansibleName = null;
+            pendingLine = null;
         }
-        else if (mark.Success && mark.Index > comment.Length - text.Length && char.IsWhiteSpace(comment[mark.Index - 1]) && !IsDisabledLine(text))
+        else if (
+            mark.Success
+            && mark.Index > comment.Length - text.Length
+            && char.IsWhiteSpace(comment[mark.Index - 1])
+            && !IsDisabledLine(text)
+        )
         {
             Warn("a directive after a remark has no effect: put it on its own line");
         }
@@ -60,48 +74,69 @@ pendingLine = null;
     {
         if (disabledLine is { } disabled && line == lastCommentLine + 1)
         {
-            note(disabled, CrontabSeverity.Warning, "this comment looks like a commented-out job, so it takes the directives above it. "
-                + "If it is a remark, move the directives below it. Otherwise add an empty line after it");
+            note(
+                disabled,
+                CrontabSeverity.Warning,
+                "this comment looks like a commented-out job, so it takes the directives above it. "
+                    + "If it is a remark, move the directives below it. Otherwise add an empty line after it"
+            );
         }
 
         var taken = (directives, directives.Name ?? ansibleName);
         directives = CrontabDirectives.None;
-ansibleName = null;
-pendingLine = null;
-disabledLine = null;
+        ansibleName = null;
+        pendingLine = null;
+        disabledLine = null;
         return taken;
     }
 
     public void WarnAboutUnusedDirective()
     {
-        if (pendingLine is { } dangling) note(dangling, CrontabSeverity.Warning, "the directive has no effect: put it above its line");
+        if (pendingLine is { } dangling)
+            note(dangling, CrontabSeverity.Warning, "the directive has no effect: put it above its line");
     }
 
-    private static bool ResemblesOnce(string word) => word is "ocne" or "onec" or "noce"
-        || (word is not ("none" or "nice") && !word.Contains('=') && NearestWord.Find(word, [CrontabDirectives.Once]) is not null);
+    private static bool ResemblesOnce(string word) =>
+        word is "ocne" or "onec" or "noce"
+        || (
+            word is not ("none" or "nice")
+            && !word.Contains('=')
+            && NearestWord.Find(word, [CrontabDirectives.Once]) is not null
+        );
 
     private void ApplyDirectives(string text)
     {
         var all = CrontabDirectives.Split(text);
         var words = all.TakeWhile(word => !word.StartsWith('#')).ToList();
-        if (HasDirective(string.Join(' ', all[words.Count..]))) Warn("a second '#' starts a remark, so the directives after it have no effect");
-        if (words.Count == 0) Reject($"no directive follows; {CrontabDirectives.SyntaxHint}");
+        if (HasDirective(string.Join(' ', all[words.Count..])))
+            Warn("a second '#' starts a remark, so the directives after it have no effect");
+        if (words.Count == 0)
+            Reject($"no directive follows; {CrontabDirectives.SyntaxHint}");
 
         var unknown = new List<string>();
         for (var i = 0; i < words.Count; i++)
         {
             var word = words[i];
-            if (CrontabDirectives.NeedsValue(word) && i + 1 < words.Count && !words[i + 1].Contains('=') && words[i + 1] != CrontabDirectives.Once)
+            if (
+                CrontabDirectives.NeedsValue(word)
+                && i + 1 < words.Count
+                && !words[i + 1].Contains('=')
+                && words[i + 1] != CrontabDirectives.Once
+            )
             {
                 Reject($"write {word}=VALUE, with an equals sign");
                 i++;
             }
-            else if (word == CrontabDirectives.Once && IsProse(unknown, words.ElementAtOrDefault(i + 1))) unknown.Add(word);
+            else if (word == CrontabDirectives.Once && IsProse(unknown, words.ElementAtOrDefault(i + 1)))
+                unknown.Add(word);
             else if (file is { IsOwnedByRoot: false } && word.StartsWith("label=", StringComparison.Ordinal))
                 Warn("the label is ignored: only root's crontabs can set labels");
-            else if (directives.With(word, out var wrong) is { } applied) directives = applied;
-            else if (wrong is not null) Reject(wrong);
-            else unknown.Add(word);
+            else if (directives.With(word, out var wrong) is { } applied)
+                directives = applied;
+            else if (wrong is not null)
+                Reject(wrong);
+            else
+                unknown.Add(word);
         }
 
         ReportUnknown(unknown);
@@ -109,7 +144,8 @@ disabledLine = null;
 
     // Whether "once" is part of a phrase such as "runs once" or "once a day".
     private static bool IsProse(List<string> unknownBefore, string? next) =>
-        unknownBefore.Exists(word => !word.Contains('=')) || next is "a" or "an" or "per" or "each" or "every" or "daily" or "weekly" or "monthly";
+        unknownBefore.Exists(word => !word.Contains('='))
+        || next is "a" or "an" or "per" or "each" or "every" or "daily" or "weekly" or "monthly";
 
     private void ReportUnknown(List<string> unknown)
     {
@@ -125,29 +161,39 @@ disabledLine = null;
         }
         else if (unknown.Count > 0)
         {
-            Reject($"unknown directive '{TextRule.ToPrintable(unknown[0].Split('=')[0])}'; {CrontabDirectives.SyntaxHint}");
+            Reject(
+                $"unknown directive '{TextRule.ToPrintable(unknown[0].Split('=')[0])}'; {CrontabDirectives.SyntaxHint}"
+            );
         }
     }
 
     private bool IsDisabledLine(string text)
     {
-        if (text.Length == 0 || CrontabEntry.Split(text, system: false) is not { Command: not "" } entry) return false;
+        if (text.Length == 0 || CrontabEntry.Split(text, system: false) is not { Command: not "" } entry)
+            return false;
         var any = JobId.Of("job");
-        return entry.Fields is null ? ScheduleParser.TryParse(entry.Schedule, null, any, out _, out _)
-            : CrontabTimes.TranslateWatched(entry.Fields, any, file is not { IsStandalone: true }, (_, _) => { }) is not null;
+        return entry.Fields is null
+            ? ScheduleParser.TryParse(entry.Schedule, null, any, out _, out _)
+            : CrontabTimes.TranslateWatched(entry.Fields, any, file is not { IsStandalone: true }, (_, _) => { })
+                is not null;
     }
 
     private void Reject(string why)
     {
-        if (file is null) note(lastCommentLine, CrontabSeverity.Error, why);
-        else Warn($"the directive is ignored: {why}");
+        if (file is null)
+            note(lastCommentLine, CrontabSeverity.Error, why);
+        else
+            Warn($"the directive is ignored: {why}");
     }
 
     private void Warn(string message) => note(lastCommentLine, CrontabSeverity.Warning, message);
 
     // Also matches "# Dcron: once" and "# dcron once", which would otherwise be ignored silently.
     [GeneratedRegex(
-        @"#\s*dcron(\s*:|\s+(?=once\s*($|[,;#])|(once\s+)?[a-z]+=))", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, Timeout.Infinite)]
+        @"#\s*dcron(\s*:|\s+(?=once\s*($|[,;#])|(once\s+)?[a-z]+=))",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex DirectivePattern();
 
     [GeneratedRegex(@"^#[ \t]*dcron:", RegexOptions.None, Timeout.Infinite)]

@@ -16,40 +16,62 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     /// <summary>Everything after the schedule, as written: user, flags and command.</summary>
     public string AfterSchedule { get; private init; } = "";
 
-    /// <summary>Parses a line. Reports an error and returns null if it lacks a schedule, a command or a required user.</summary>
+    /// <summary>
+    /// Parses a line. Reports an error and returns null if it lacks a schedule, a command or a required user.
+    /// </summary>
     /// <param name="isFormatSpecified">Whether the format was specified rather than detected.</param>
-    public static CrontabEntry? Read(string line, CrontabFormat format, bool isFormatSpecified, Action<CrontabSeverity, string> note)
+    public static CrontabEntry? Read(
+        string line,
+        CrontabFormat format,
+        bool isFormatSpecified,
+        Action<CrontabSeverity, string> note
+    )
     {
         var rest = line;
         if (IsUnlogged(line))
         {
-            note(CrontabSeverity.Warning, "the '-' before the schedule, which turns off syslog logging in cron, is ignored");
+            note(
+                CrontabSeverity.Warning,
+                "the '-' before the schedule, which turns off syslog logging in cron, is ignored"
+            );
             rest = rest[1..];
         }
 
         if (IsAnacron(rest))
         {
-            note(CrontabSeverity.Error, "this is an anacron line (period, delay, name, command); rewrite it as a cron line, such as '@daily command'");
+            note(
+                CrontabSeverity.Error,
+                "this is an anacron line (period, delay, name, command); rewrite it as a cron line, such as '@daily command'"
+            );
             return null;
         }
 
         var schedule = TakeSchedule(ref rest);
         if (schedule is null)
         {
-            note(CrontabSeverity.Error, "too few fields: expected five time fields (or a macro such as @daily) followed by a command");
+            note(
+                CrontabSeverity.Error,
+                "too few fields: expected five time fields (or a macro such as @daily) followed by a command"
+            );
             return null;
         }
 
         if (!ScheduleStartPattern().IsMatch(schedule[0]))
         {
-            note(CrontabSeverity.Error, "not a valid crontab line: expected a schedule such as 0 3 * * *, or NAME=value; comments start with #");
+            note(
+                CrontabSeverity.Error,
+                "not a valid crontab line: expected a schedule such as 0 3 * * *, or NAME=value; comments start with #"
+            );
             return null;
         }
 
         if (BsdIntervalPattern().IsMatch(schedule[0]))
         {
-            note(CrontabSeverity.Error, $"{schedule[0]} (seconds after the previous run finishes) is not supported; "
-                + $"the closest equivalent is {EverySchedule.Keyword} {schedule[0][1..]}s");
+            note(
+                CrontabSeverity.Error,
+                $"{schedule[0]} (seconds after the previous run finishes) is not supported; "
+                    + $"the closest equivalent is {EverySchedule.Keyword} {schedule[0][1..]}s"
+            );
             return null;
         }
 
@@ -67,18 +89,29 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         var afterSchedule = rest;
         var user = system ? TakeWord(ref rest) : null;
         var flags = TakeFlags(ref rest);
-        return new CrontabEntry(CrontabTimes.MacroAliases.GetValueOrDefault(written, written), fields, user, rest) { Flags = flags, AfterSchedule = afterSchedule };
+        return new CrontabEntry(CrontabTimes.MacroAliases.GetValueOrDefault(written, written), fields, user, rest)
+        {
+            Flags = flags,
+            AfterSchedule = afterSchedule,
+        };
     }
 
     /// <summary>The text after a line's schedule, or null if there is none.</summary>
     public static string? FindTextAfterSchedule(string line)
     {
         var rest = IsUnlogged(line) ? line[1..] : line;
-        return !IsAnacron(rest) && TakeSchedule(ref rest) is { } schedule && ScheduleStartPattern().IsMatch(schedule[0]) && rest.Length > 0 ? rest : null;
+        return
+            !IsAnacron(rest)
+            && TakeSchedule(ref rest) is { } schedule
+            && ScheduleStartPattern().IsMatch(schedule[0])
+            && rest.Length > 0
+            ? rest
+            : null;
     }
 
     /// <summary>Whether the first word after five time fields looks like a sixth one.</summary>
-    public static bool IsTimeField(string word) => SixthFieldPattern().IsMatch(word) && !(word.Length == 3 && word.All(char.IsAsciiLetterLower));
+    public static bool IsTimeField(string word) =>
+        SixthFieldPattern().IsMatch(word) && !(word.Length == 3 && word.All(char.IsAsciiLetterLower));
 
     public static string TakeWord(ref string rest)
     {
@@ -92,26 +125,40 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     public static CrontabFlags TakeFlags(ref string rest)
     {
         var flags = CrontabFlags.None;
-        for (var after = rest; TakeWord(ref after) is ['-', _, ..] word && word.AsSpan(1).IndexOfAnyExcept("nqs") < 0; rest = after)
+        for (
+            var after = rest;
+            TakeWord(ref after) is ['-', _, ..] word && word.AsSpan(1).IndexOfAnyExcept("nqs") < 0;
+            rest = after
+        )
         {
-            if (word.Contains('n')) flags |= CrontabFlags.MailOnlyOnFailure;
-            if (word.Contains('q')) flags |= CrontabFlags.Quiet;
-            if (word.Contains('s')) flags |= CrontabFlags.SingleInstance;
+            if (word.Contains('n'))
+                flags |= CrontabFlags.MailOnlyOnFailure;
+            if (word.Contains('q'))
+                flags |= CrontabFlags.Quiet;
+            if (word.Contains('s'))
+                flags |= CrontabFlags.SingleInstance;
         }
 
         return flags;
     }
 
-    private static bool IsUnlogged(string line) => line.Length > 1 && line[0] == '-' && line[1] is '*' or '@' or (>= '0' and <= '9');
+    private static bool IsUnlogged(string line) =>
+        line.Length > 1 && line[0] == '-' && line[1] is '*' or '@' or (>= '0' and <= '9');
 
     private static List<string>? TakeSchedule(ref string rest)
     {
         var words = rest[0] == '@' ? 1 : 5;
         var schedule = new List<string> { TakeWord(ref rest) };
-        if (MacrosWithArgument.Contains(schedule[0].ToLowerInvariant())) words = 2;
-        while (schedule.Count < words && rest.Length > 0) schedule.Add(TakeWord(ref rest));
-        if (schedule.Count < words) return null;
-        if (schedule[0].Equals(EverySchedule.Keyword, StringComparison.OrdinalIgnoreCase) && StartDatePattern().Match(rest) is { Success: true } start)
+        if (MacrosWithArgument.Contains(schedule[0].ToLowerInvariant()))
+            words = 2;
+        while (schedule.Count < words && rest.Length > 0)
+            schedule.Add(TakeWord(ref rest));
+        if (schedule.Count < words)
+            return null;
+        if (
+            schedule[0].Equals(EverySchedule.Keyword, StringComparison.OrdinalIgnoreCase)
+            && StartDatePattern().Match(rest) is { Success: true } start
+        )
         {
             schedule[1] += ' ' + string.Join(' ', CronFields.Split(start.Value));
             rest = rest[start.Length..];
@@ -121,23 +168,38 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     }
 
     // The date distinguishes '@every 2w from DATE' from a command or user named 'from'.
-    [GeneratedRegex(@"^from[ \t]+[0-9]{4}-[^ \t]*([ \t]+[0-9]{2}:[^ \t]*)?[ \t]*", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"^from[ \t]+[0-9]{4}-[^ \t]*([ \t]+[0-9]{2}:[^ \t]*)?[ \t]*",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex StartDatePattern();
 
-    private static CrontabEntry? ReadUserAndCommand(List<string> schedule, string rest, CrontabFormat format, bool isFormatSpecified, Action<CrontabSeverity, string> note)
+    private static CrontabEntry? ReadUserAndCommand(
+        List<string> schedule,
+        string rest,
+        CrontabFormat format,
+        bool isFormatSpecified,
+        Action<CrontabSeverity, string> note
+    )
     {
         var system = format == CrontabFormat.System;
         if (schedule.Count == 5 && CrontabMistakes.CheckExtraFields(schedule, rest) is { } extra)
         {
             // In a user crontab, cron treats the extra fields as part of the command.
             note(system ? CrontabSeverity.Error : CrontabSeverity.Warning, extra);
-            if (system) return null;
+            if (system)
+                return null;
         }
 
-        if (rest.AsSpan().TrimEnd(" \t").IndexOfAny(' ', '\t') > 0 && CrontabFormats.FindMismatch(rest, format, isFormatSpecified) is var (severity, doubt))
+        if (
+            rest.AsSpan().TrimEnd(" \t").IndexOfAny(' ', '\t') > 0
+            && CrontabFormats.FindMismatch(rest, format, isFormatSpecified) is var (severity, doubt)
+        )
         {
             note(severity, doubt);
-            if (severity == CrontabSeverity.Error) return null;
+            if (severity == CrontabSeverity.Error)
+                return null;
         }
 
         var afterSchedule = rest;
@@ -145,58 +207,93 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         var flags = TakeFlags(ref rest);
         if (rest.Length == 0)
         {
-            note(CrontabSeverity.Error, system ? "missing command: a system crontab line needs a user and a command after the schedule"
-                : "missing command after the schedule");
+            note(
+                CrontabSeverity.Error,
+                system
+                    ? "missing command: a system crontab line needs a user and a command after the schedule"
+                    : "missing command after the schedule"
+            );
             return null;
         }
 
         WarnAboutFlags(flags, rest, note);
         var written = string.Join(' ', schedule);
-        var entry = schedule.Count == 5
-            ? new CrontabEntry(written, [.. schedule], user, rest)
-            : new CrontabEntry(CrontabTimes.MacroAliases.GetValueOrDefault(written.ToLowerInvariant(), written), null, user, rest);
+        var entry =
+            schedule.Count == 5
+                ? new CrontabEntry(written, [.. schedule], user, rest)
+                : new CrontabEntry(
+                    CrontabTimes.MacroAliases.GetValueOrDefault(written.ToLowerInvariant(), written),
+                    null,
+                    user,
+                    rest
+                );
         return entry with { Flags = flags, AfterSchedule = afterSchedule };
     }
 
     private static void WarnAboutFlags(CrontabFlags flags, string command, Action<CrontabSeverity, string> note)
     {
         if (flags.HasFlag(CrontabFlags.MailOnlyOnFailure))
-            note(CrontabSeverity.Warning, "the flag -n (mail the output only after a failure) is ignored, because job output is not mailed");
+            note(
+                CrontabSeverity.Warning,
+                "the flag -n (mail the output only after a failure) is ignored, because job output is not mailed"
+            );
         if (flags.HasFlag(CrontabFlags.Quiet))
-            note(CrontabSeverity.Warning, "the flag -q (do not log the run) is ignored: every run is recorded in the history");
+            note(
+                CrontabSeverity.Warning,
+                "the flag -q (do not log the run) is ignored: every run is recorded in the history"
+            );
         if (command[0] == '-')
-            note(CrontabSeverity.Warning, $"'{TakeWord(ref command)}' is not one of the flags -n, -q and -s, so it is passed to the shell, which will reject it");
+            note(
+                CrontabSeverity.Warning,
+                $"'{TakeWord(ref command)}' is not one of the flags -n, -q and -s, so it is passed to the shell, which will reject it"
+            );
     }
 
     // BSD allows user, user:group and user/class.
     private static string ParseUser(string word, Action<CrontabSeverity, string> note)
     {
         var end = word.IndexOfAny([':', '/']);
-        if (end <= 0) return word;
+        if (end <= 0)
+            return word;
         note(CrontabSeverity.Warning, $"only the user in '{word}' is imported, not the group or login class");
         return word[..end];
     }
 
-    private static bool IsAnacron(string line) => AnacronPattern().Match(line) is { Success: true } shape && !DayOfMonthExtensionPattern().IsMatch(shape.Groups["name"].Value);
+    private static bool IsAnacron(string line) =>
+        AnacronPattern().Match(line) is { Success: true } shape
+        && !DayOfMonthExtensionPattern().IsMatch(shape.Groups["name"].Value);
 
     // A line that starts with anything else is treated as prose.
-    [GeneratedRegex(@"^([0-9*?~@]|[Hh]([/(]|$))", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"^([0-9*?~@]|[Hh]([/(]|$))",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex ScheduleStartPattern();
 
-    private const string DayAndMonthNames = "mon|tue|wed|thu|fri|sat|sun|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec";
+    private const string DayAndMonthNames =
+        "mon|tue|wed|thu|fri|sat|sun|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec";
 
     [GeneratedRegex(
         $@"^([*?]|[0-9]{{1,2}}|{DayAndMonthNames})([-/,#]([0-9]{{1,4}}|\*|{DayAndMonthNames}))*[LW]?$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase,
+        Timeout.Infinite
+    )]
     private static partial Regex SixthFieldPattern();
 
     [GeneratedRegex(
         @"^([0-9]+|@(daily|weekly|monthly|yearly|annually))[ \t]+[0-9]+[ \t]+(?<name>[A-Za-z][^ \t]*)([ \t]|$)",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex AnacronPattern();
 
     // Dcron's day-of-month extensions, which could be mistaken for an anacron job name.
-    [GeneratedRegex(@"^(H(/[0-9]+)?|L(-[0-9]+)?W?)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"^(H(/[0-9]+)?|L(-[0-9]+)?W?)$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex DayOfMonthExtensionPattern();
 
     [GeneratedRegex("^@[0-9]+$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]

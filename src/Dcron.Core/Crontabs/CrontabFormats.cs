@@ -20,66 +20,263 @@ internal static partial class CrontabFormats
     /// <summary>Standard system accounts that do not share a name with a common command.</summary>
     private static readonly HashSet<string> Accounts =
     [
-        "root", "daemon", "nobody", "www-data", "www", "apache", "httpd", "nginx", "postgres", "bin", "sys", "adm", "lp", "uucp", "irc", "gnats", "debian-exim", "exim",
-        "smmsp", "amavis", "clamav", "munin", "nagios", "icinga", "zabbix", "tomcat", "jenkins", "gitlab", "mailman", "vmail", "dovecot", "logcheck", "ubuntu", "ec2-user", "centos", "vagrant",
+        "root",
+        "daemon",
+        "nobody",
+        "www-data",
+        "www",
+        "apache",
+        "httpd",
+        "nginx",
+        "postgres",
+        "bin",
+        "sys",
+        "adm",
+        "lp",
+        "uucp",
+        "irc",
+        "gnats",
+        "debian-exim",
+        "exim",
+        "smmsp",
+        "amavis",
+        "clamav",
+        "munin",
+        "nagios",
+        "icinga",
+        "zabbix",
+        "tomcat",
+        "jenkins",
+        "gitlab",
+        "mailman",
+        "vmail",
+        "dovecot",
+        "logcheck",
+        "ubuntu",
+        "ec2-user",
+        "centos",
+        "vagrant",
     ];
 
-    /// <summary>Accounts that indicate a user column even before a flag. Others may be daemons with options, as in <c>nginx -s reload</c>.</summary>
-    private static readonly HashSet<string> AccountsBeforeFlags = ["root", "nobody", "www-data", "www", "ubuntu", "ec2-user", "centos"];
+    /// <summary>
+    /// Accounts that indicate a user column even before a flag. Others may be daemons with options, as in <c>nginx -s
+    /// reload</c>.
+    /// </summary>
+    private static readonly HashSet<string> AccountsBeforeFlags =
+    [
+        "root",
+        "nobody",
+        "www-data",
+        "www",
+        "ubuntu",
+        "ec2-user",
+        "centos",
+    ];
 
     private static readonly HashSet<string> Programs =
     [
-        "sh", "bash", "dash", "zsh", "ksh", "fish", "cd", "test", "[", "[[", "echo", "printf", "true", "false", ":", "exec", "command", "if", "for", "while", "case", "source", ".", "export", "set",
-        "umask", "ulimit", "trap", "wait", "env", "nice", "ionice", "chrt", "nohup", "timeout", "flock", "time", "setsid", "sudo", "su", "runuser", "chronic", "run-parts", "run-one", "sleep", "date",
-        "touch", "rm", "cp", "mv", "ln", "mkdir", "find", "xargs", "tar", "gzip", "zip", "rsync", "scp", "ssh", "sftp", "curl", "wget", "mail", "mailx", "sendmail", "logger", "cat", "grep", "awk",
-        "sed", "sort", "tee", "kill", "pkill", "killall", "service", "systemctl", "docker", "podman", "kubectl", "mysql", "mysqldump", "mariadb-dump", "psql", "pg_dump", "pg_dumpall", "vacuumdb",
-        "mongodump", "redis-cli", "sqlite3", "git", "svn", "make", "java", "npm", "npx", "yarn", "composer", "certbot", "apt", "apt-get", "yum", "dnf", "reboot", "shutdown", "ntpdate", "chown",
-        "chmod", "df", "du", "ps", "aws", "rclone", "restic", "borg", "duplicity", "logrotate", "updatedb", "freshclam", "openssl", "jq", "screen", "tmux", "notify-send", "wp", "drush",
+        "sh",
+        "bash",
+        "dash",
+        "zsh",
+        "ksh",
+        "fish",
+        "cd",
+        "test",
+        "[",
+        "[[",
+        "echo",
+        "printf",
+        "true",
+        "false",
+        ":",
+        "exec",
+        "command",
+        "if",
+        "for",
+        "while",
+        "case",
+        "source",
+        ".",
+        "export",
+        "set",
+        "umask",
+        "ulimit",
+        "trap",
+        "wait",
+        "env",
+        "nice",
+        "ionice",
+        "chrt",
+        "nohup",
+        "timeout",
+        "flock",
+        "time",
+        "setsid",
+        "sudo",
+        "su",
+        "runuser",
+        "chronic",
+        "run-parts",
+        "run-one",
+        "sleep",
+        "date",
+        "touch",
+        "rm",
+        "cp",
+        "mv",
+        "ln",
+        "mkdir",
+        "find",
+        "xargs",
+        "tar",
+        "gzip",
+        "zip",
+        "rsync",
+        "scp",
+        "ssh",
+        "sftp",
+        "curl",
+        "wget",
+        "mail",
+        "mailx",
+        "sendmail",
+        "logger",
+        "cat",
+        "grep",
+        "awk",
+        "sed",
+        "sort",
+        "tee",
+        "kill",
+        "pkill",
+        "killall",
+        "service",
+        "systemctl",
+        "docker",
+        "podman",
+        "kubectl",
+        "mysql",
+        "mysqldump",
+        "mariadb-dump",
+        "psql",
+        "pg_dump",
+        "pg_dumpall",
+        "vacuumdb",
+        "mongodump",
+        "redis-cli",
+        "sqlite3",
+        "git",
+        "svn",
+        "make",
+        "java",
+        "npm",
+        "npx",
+        "yarn",
+        "composer",
+        "certbot",
+        "apt",
+        "apt-get",
+        "yum",
+        "dnf",
+        "reboot",
+        "shutdown",
+        "ntpdate",
+        "chown",
+        "chmod",
+        "df",
+        "du",
+        "ps",
+        "aws",
+        "rclone",
+        "restic",
+        "borg",
+        "duplicity",
+        "logrotate",
+        "updatedb",
+        "freshclam",
+        "openssl",
+        "jq",
+        "screen",
+        "tmux",
+        "notify-send",
+        "wp",
+        "drush",
     ];
 
-    /// <param name="readsFlags">False to detect the format like release 0.2.0, which read <c>root -n command</c> as a command.</param>
+    /// <param name="readsFlags">False to detect the format like release 0.2.0, which read <c>root -n command</c> as a
+    /// command.</param>
     public static CrontabFormat Detect(IEnumerable<string> lines, bool readsFlags = true)
     {
         var count = new int[4];
         CrontabFormat? headed = null;
         foreach (var line in lines.Select(line => line.Trim(' ', '\t')))
         {
-            if (line.StartsWith('#')) headed ??= DetectFromHeader(line);
-            else if (line.Length > 0 && !CrontabVariables.TryRead(line, out _, out _, out _) && CrontabEntry.FindTextAfterSchedule(line) is { } rest)
-                count[(int)(readsFlags && IsAccountWithFlags(SkipSixthField(rest)) ? FormatEvidence.Account : Classify(SkipSixthField(rest)))]++;
+            if (line.StartsWith('#'))
+                headed ??= DetectFromHeader(line);
+            else if (
+                line.Length > 0
+                && !CrontabVariables.TryRead(line, out _, out _, out _)
+                && CrontabEntry.FindTextAfterSchedule(line) is { } rest
+            )
+                count[
+                    (int)(
+                        readsFlags && IsAccountWithFlags(SkipSixthField(rest))
+                            ? FormatEvidence.Account
+                            : Classify(SkipSixthField(rest))
+                    )
+                ]++;
         }
 
         var commands = count[(int)FormatEvidence.Command];
-var accounts = count[(int)FormatEvidence.Account];
-var either = count[(int)FormatEvidence.Either];
-        if (commands + accounts > 0) return accounts >= commands ? CrontabFormat.System : CrontabFormat.User;
+        var accounts = count[(int)FormatEvidence.Account];
+        var either = count[(int)FormatEvidence.Either];
+        if (commands + accounts > 0)
+            return accounts >= commands ? CrontabFormat.System : CrontabFormat.User;
         return headed ?? (either > 0 ? CrontabFormat.Unclear : CrontabFormat.User);
     }
 
     /// <summary>A warning or error if the line does not fit the format. Null if it fits.</summary>
     /// <param name="rest">The text after the schedule, at least two words.</param>
-    /// <param name="isFormatSpecified">Whether the format was specified. If it was detected from the other lines, a mismatch is an error.</param>
-    public static (CrontabSeverity Severity, string Message)? FindMismatch(string rest, CrontabFormat format, bool isFormatSpecified)
+    /// <param name="isFormatSpecified">Whether the format was specified. If it was detected from the other lines, a
+    /// mismatch is an error.</param>
+    public static (CrontabSeverity Severity, string Message)? FindMismatch(
+        string rest,
+        CrontabFormat format,
+        bool isFormatSpecified
+    )
     {
         var says = IsAccountWithFlags(rest) ? FormatEvidence.Account : Classify(rest);
         var word = CrontabEntry.TakeWord(ref rest);
         var hasFlags = CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None;
         // A system line that ends with its flags is reported for its missing command.
-        if (hasFlags && rest.Length == 0) return null;
+        if (hasFlags && rest.Length == 0)
+            return null;
         var withoutFlags = hasFlags ? Classify($"{word} {rest}") : says;
         var severity = isFormatSpecified ? CrontabSeverity.Warning : CrontabSeverity.Error;
         return (format, format == CrontabFormat.System ? withoutFlags : says) switch
         {
-            (CrontabFormat.System, FormatEvidence.Command) when !CanBeAccount(word, rest) =>
-                (CrontabSeverity.Error, $"'{word}' is not a valid user name, which a system crontab requires before the command; is this a user crontab?"),
-            (CrontabFormat.System, FormatEvidence.Command) =>
-                (severity, $"'{word}' is in the user column of a system crontab but looks like a command; is this line from a user crontab?"),
-            (CrontabFormat.User, FormatEvidence.Account) =>
-                (severity, $"the command starts with the user name '{word}'; is this a system crontab, with a user on each line?"),
-            (CrontabFormat.Unclear, FormatEvidence.Either) =>
-                (CrontabSeverity.Error, $"'{word}' could be a user name (system crontab) or the command (user crontab); specify the format"),
-            (CrontabFormat.User, FormatEvidence.Command) when !isFormatSpecified && withoutFlags == FormatEvidence.Either =>
-                (CrontabSeverity.Warning, $"'{word}' is read as the command; if it is a user name followed by a flag, import this as a system crontab"),
+            (CrontabFormat.System, FormatEvidence.Command) when !CanBeAccount(word, rest) => (
+                CrontabSeverity.Error,
+                $"'{word}' is not a valid user name, which a system crontab requires before the command; is this a user crontab?"
+            ),
+            (CrontabFormat.System, FormatEvidence.Command) => (
+                severity,
+                $"'{word}' is in the user column of a system crontab but looks like a command; is this line from a user crontab?"
+            ),
+            (CrontabFormat.User, FormatEvidence.Account) => (
+                severity,
+                $"the command starts with the user name '{word}'; is this a system crontab, with a user on each line?"
+            ),
+            (CrontabFormat.Unclear, FormatEvidence.Either) => (
+                CrontabSeverity.Error,
+                $"'{word}' could be a user name (system crontab) or the command (user crontab); specify the format"
+            ),
+            (CrontabFormat.User, FormatEvidence.Command)
+                when !isFormatSpecified && withoutFlags == FormatEvidence.Either => (
+                CrontabSeverity.Warning,
+                $"'{word}' is read as the command; if it is a user name followed by a flag, import this as a system crontab"
+            ),
             _ => null,
         };
     }
@@ -88,7 +285,9 @@ var either = count[(int)FormatEvidence.Either];
     public static bool BeginsWithAccount(string rest) => Classify(rest) == FormatEvidence.Account;
 
     private static bool IsAccountWithFlags(string rest) =>
-        AccountsBeforeFlags.Contains(CrontabEntry.TakeWord(ref rest).Split(':')[0]) && CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None && rest.Length > 0;
+        AccountsBeforeFlags.Contains(CrontabEntry.TakeWord(ref rest).Split(':')[0])
+        && CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None
+        && rest.Length > 0;
 
     // The text after a sixth time field still shows whether the line names a user.
     private static string SkipSixthField(string rest)
@@ -100,45 +299,63 @@ var either = count[(int)FormatEvidence.Either];
     private static FormatEvidence Classify(string rest)
     {
         var first = CrontabEntry.TakeWord(ref rest);
-        if (CrontabEntry.IsTimeField(first)) return FormatEvidence.Little;
-        if (rest.Length == 0 || !CanBeAccount(first, rest)) return FormatEvidence.Command;
-        if (Accounts.Contains(first.Split(':')[0].ToLowerInvariant())) return FormatEvidence.Account;
-        if (IsProgram(first) || first.Contains('/')) return FormatEvidence.Command;
+        if (CrontabEntry.IsTimeField(first))
+            return FormatEvidence.Little;
+        if (rest.Length == 0 || !CanBeAccount(first, rest))
+            return FormatEvidence.Command;
+        if (Accounts.Contains(first.Split(':')[0].ToLowerInvariant()))
+            return FormatEvidence.Account;
+        if (IsProgram(first) || first.Contains('/'))
+            return FormatEvidence.Command;
         return BeginsCommand(CrontabEntry.TakeWord(ref rest)) ? FormatEvidence.Either : FormatEvidence.Little;
     }
 
-    private static bool CanBeAccount(string word, string rest) => AccountPattern().IsMatch(word) && rest[0] is not ('-' or '>' or '<' or '|' or '&' or ';' or '=');
+    private static bool CanBeAccount(string word, string rest) =>
+        AccountPattern().IsMatch(word) && rest[0] is not ('-' or '>' or '<' or '|' or '&' or ';' or '=');
 
     private static bool IsProgram(string word) => Programs.Contains(word) || ScriptPattern().IsMatch(word);
 
-    private static bool BeginsCommand(string word) => word[0] is '/' or '(' or '{' || IsProgram(word) || CommandStartPattern().IsMatch(word);
+    private static bool BeginsCommand(string word) =>
+        word[0] is '/' or '(' or '{' || IsProgram(word) || CommandStartPattern().IsMatch(word);
 
     // Debian's header is "m h dom mon dow user command". Other systems use "* * * * * user-name command".
     private static CrontabFormat? DetectFromHeader(string comment)
     {
         var columns = ColumnHeaderPattern().Match(comment);
-        if (!columns.Success) return null;
+        if (!columns.Success)
+            return null;
 
         return columns.Groups["user"].Success ? CrontabFormat.System : CrontabFormat.User;
     }
 
     [GeneratedRegex(
         @"(\bdow|\*)[ \t]+(?<user>user(-?name)?[ \t]+)?command\b",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase,
+        Timeout.Infinite
+    )]
     private static partial Regex ColumnHeaderPattern();
 
     // Also matches a user with a domain, and BSD's user:group and user/class.
     [GeneratedRegex(
-        @"^[A-Za-z_][A-Za-z0-9_.@\\-]*\$?([:/][A-Za-z0-9_.-]+){0,2}$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+        @"^[A-Za-z_][A-Za-z0-9_.@\\-]*\$?([:/][A-Za-z0-9_.-]+){0,2}$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex AccountPattern();
 
     // Matches interpreters of any version, and file names with a script extension.
     [GeneratedRegex(
         @"^(php|python|perl|ruby|node|lua|Rscript)[0-9.]*$|\.(sh|bash|py|pl|rb|php|js|jar|R)$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex ScriptPattern();
 
     // ./x, ~/x, NAME=value
-    [GeneratedRegex(@"^([.~]/|[A-Za-z_][A-Za-z0-9_]*=)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"^([.~]/|[A-Za-z_][A-Za-z0-9_]*=)",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex CommandStartPattern();
 }

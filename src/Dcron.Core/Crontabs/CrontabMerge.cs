@@ -4,7 +4,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Decides what an import stores for a line, by a three-way merge. Fields that the crontab sets win, fields that only the previous import set are reset, and all others keep their existing values.</summary>
+/// <summary>
+/// Decides what an import stores for a line, by a three-way merge. Fields that the crontab sets win, fields that only
+/// the previous import set are reset, and all others keep their existing values.
+/// </summary>
 public static class CrontabMerge
 {
     private const string VariableFieldPrefix = "work.environment.";
@@ -14,16 +17,20 @@ public static class CrontabMerge
     private const string TimeoutField = "timeout";
     private const string AttemptsField = "retry.attempts";
 
-    /// <param name="line">Labels in its definition are added to the job's. Target tags, if it has any, replace the job's.</param>
+    /// <param name="line">Labels in its definition are added to the job's. Target tags, if it has any, replace the
+    /// job's.</param>
     /// <param name="existing">The job with the same name and unmasked values, or null if there is none.</param>
     /// <param name="source">The source to record, or null to keep the job's current source.</param>
     public static JobDefinition Apply(CrontabJob line, JobDefinition? existing, string? source = null)
     {
         var imported = line.Definition;
-        var fields = GetWorkFields(imported).Concat(imported.Overlap == OverlapPolicy.Allow ? [] : [OverlapField])
-            .Concat(imported.Timeout is null ? [] : [TimeoutField]).Concat(imported.Retry.Attempts == 1 ? [] : [AttemptsField])
+        var fields = GetWorkFields(imported)
+            .Concat(imported.Overlap == OverlapPolicy.Allow ? [] : [OverlapField])
+            .Concat(imported.Timeout is null ? [] : [TimeoutField])
+            .Concat(imported.Retry.Attempts == 1 ? [] : [AttemptsField])
             .Concat(imported.Work is ShellWork { SuccessExitCodes.IsEmpty: false } ? [SuccessField] : []);
-        if (existing is null) return ImportRecord.Write(imported, fields, source);
+        if (existing is null)
+            return ImportRecord.Write(imported, fields, source);
 
         // Without a record, as after an import by release 0.2.0, all variables are taken to be the crontab's.
         var recorded = ImportRecord.FindImportedFields(existing);
@@ -38,27 +45,46 @@ public static class CrontabMerge
         var work = (ShellWork)imported.Work;
         var old = existing.Work as ShellWork ?? work;
         var removed = old.Environment.Keys.Where(WasSet);
-        var setsZone = line.HasTimeZone || WasSet(CrontabLineEnvironment.ZoneVariable) || existing.Schedule is AfterSchedule;
+        var setsZone =
+            line.HasTimeZone || WasSet(CrontabLineEnvironment.ZoneVariable) || existing.Schedule is AfterSchedule;
         // A cooldown requires the policy that -s has set.
         var resetsOverlap = previous.Contains(OverlapField) && existing.Cooldown == TimeSpan.Zero;
         var setsAttempts = imported.Retry.Attempts > 1 || previous.Contains(AttemptsField);
         return existing with
         {
             Schedule = setsZone ? imported.Schedule : GetScheduleInZone(imported, existing.Schedule.TimeZone),
-            Owner = imported.Owner.Email.Length > 0 || WasSet(CrontabLineEnvironment.MailVariable) ? existing.Owner with { Email = imported.Owner.Email } : existing.Owner,
+            Owner =
+                imported.Owner.Email.Length > 0 || WasSet(CrontabLineEnvironment.MailVariable)
+                    ? existing.Owner with
+                    {
+                        Email = imported.Owner.Email,
+                    }
+                    : existing.Owner,
             Labels = existing.Labels.SetItems(imported.Labels),
-            Target = imported.Target.Tags.IsEmpty ? existing.Target : existing.Target with { Tags = imported.Target.Tags },
+            Target = imported.Target.Tags.IsEmpty
+                ? existing.Target
+                : existing.Target with
+                {
+                    Tags = imported.Target.Tags,
+                },
             Overlap = imported.Overlap != OverlapPolicy.Allow || resetsOverlap ? imported.Overlap : existing.Overlap,
-            Timeout = imported.Timeout is not null || previous.Contains(TimeoutField) ? imported.Timeout : existing.Timeout,
+            Timeout =
+                imported.Timeout is not null || previous.Contains(TimeoutField) ? imported.Timeout : existing.Timeout,
             Retry = setsAttempts ? existing.Retry with { Attempts = imported.Retry.Attempts } : existing.Retry,
             Work = old with
             {
                 Command = work.Command,
                 Arguments = [],
                 Stdin = work.Stdin is not null || previous.Contains(StdinField) ? work.Stdin : old.Stdin,
-                SuccessExitCodes = !work.SuccessExitCodes.IsEmpty || previous.Contains(SuccessField) ? work.SuccessExitCodes : old.SuccessExitCodes,
+                SuccessExitCodes =
+                    !work.SuccessExitCodes.IsEmpty || previous.Contains(SuccessField)
+                        ? work.SuccessExitCodes
+                        : old.SuccessExitCodes,
                 Shell = work.Shell is not null || WasSet(CrontabLineEnvironment.ShellVariable) ? work.Shell : old.Shell,
-                WorkingDirectory = work.Environment.ContainsKey("HOME") || WasSet("HOME") ? work.WorkingDirectory : old.WorkingDirectory,
+                WorkingDirectory =
+                    work.Environment.ContainsKey("HOME") || WasSet("HOME")
+                        ? work.WorkingDirectory
+                        : old.WorkingDirectory,
                 Environment = old.Environment.RemoveRange(removed).SetItems(work.Environment),
                 // Never reset: the node's own user is usually root.
                 User = work.User ?? old.User,
@@ -73,7 +99,8 @@ public static class CrontabMerge
 
     private static ImmutableArray<string> GetWorkFields(JobDefinition job)
     {
-        if (job.Work is not ShellWork work) return [];
+        if (job.Work is not ShellWork work)
+            return [];
 
         var fields = work.Environment.Keys.Select(name => VariableFieldPrefix + name).ToImmutableArray();
         return work.Stdin is null ? fields : fields.Add(StdinField);

@@ -3,13 +3,20 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Finds lines that cron accepts but probably runs differently than intended. The watcher, the <c>crontab</c> command and the import share these warnings. Viewers see them, so they never quote a value or a command.</summary>
+/// <summary>
+/// Finds lines that cron accepts but probably runs differently than intended. The watcher, the <c>crontab</c> command
+/// and the import share these warnings. Viewers see them, so they never quote a value or a command.
+/// </summary>
 internal static partial class CrontabMistakes
 {
     public static IEnumerable<string> CheckVariable(string name, string value)
     {
-        if (ExpansionPattern().IsMatch(value)) yield return "neither cron nor Dcron expands '$' in a value, so commands get the literal text; write the value out";
-        if (name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailVariable && value.Contains(" #", StringComparison.Ordinal))
+        if (ExpansionPattern().IsMatch(value))
+            yield return "neither cron nor Dcron expands '$' in a value, so commands get the literal text; write the value out";
+        if (
+            name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailVariable
+            && value.Contains(" #", StringComparison.Ordinal)
+        )
             yield return $"inline comments are not supported, so the comment is part of {name}; move it to its own line";
     }
 
@@ -18,31 +25,46 @@ internal static partial class CrontabMistakes
     public static IEnumerable<string> CheckCommand(string raw, string? shell)
     {
         var command = CrontabCommand.Decode(raw).Command;
-        if (CrontabCommand.IsTruncatedByPercent(raw)) yield return "the first % ends the command, and the rest becomes its standard input; write \\% for a literal %";
-        var unquotedShText = shell?.Split('/')[^1] is null or "sh" or "dash" ? QuoteOrCommentPattern().Replace(command, "") : "";
-        if (SourceCommandPattern().IsMatch(unquotedShText)) yield return "'source' needs bash, and /bin/sh may not have it; write '. FILE', or set SHELL=/bin/bash";
+        if (CrontabCommand.IsTruncatedByPercent(raw))
+            yield return "the first % ends the command, and the rest becomes its standard input; write \\% for a literal %";
+        var unquotedShText = shell?.Split('/')[^1] is null or "sh" or "dash"
+            ? QuoteOrCommentPattern().Replace(command, "")
+            : "";
+        if (SourceCommandPattern().IsMatch(unquotedShText))
+            yield return "'source' needs bash, and /bin/sh may not have it; write '. FILE', or set SHELL=/bin/bash";
         if (unquotedShText.Contains("&>", StringComparison.Ordinal))
             yield return "'&>' needs bash: /bin/sh may run the command in the background and lose its exit code; write '> FILE 2>&1', or set SHELL=/bin/bash";
     }
 
-    /// <summary>Detects the six or seven time fields of other schedulers and suggests a cron equivalent. Null if there are only five.</summary>
+    /// <summary>
+    /// Detects the six or seven time fields of other schedulers and suggests a cron equivalent. Null if there are only
+    /// five.
+    /// </summary>
     /// <param name="rest">The text after the first five fields.</param>
     public static string? CheckExtraFields(IReadOnlyList<string> five, string rest)
     {
         var sixth = CrontabEntry.TakeWord(ref rest);
         var afterSeventh = rest;
         var seventh = CrontabEntry.TakeWord(ref afterSeventh);
-        var hasSeven = afterSeventh.Length > 0 && YearPattern().IsMatch(seventh) && CrontabEntry.IsTimeField(sixth.ToUpperInvariant());
-        if (!hasSeven && (rest.Length == 0 || !CrontabEntry.IsTimeField(sixth))) return null;
+        var hasSeven =
+            afterSeventh.Length > 0
+            && YearPattern().IsMatch(seventh)
+            && CrontabEntry.IsTimeField(sixth.ToUpperInvariant());
+        if (!hasSeven && (rest.Length == 0 || !CrontabEntry.IsTimeField(sixth)))
+            return null;
         string[] fields = hasSeven ? [.. five, sixth, seventh] : [.. five, sixth];
         return $"a crontab line has five time fields, but this one seems to have {(hasSeven ? "seven" : "six")}; {SuggestCronEquivalent(fields)}";
     }
 
-    // Just dropping the first field would be wrong for AWS, whose last field is the year, and for Quartz's weekday numbers.
+    // Just dropping the first field would be wrong for AWS, whose last field is the year, and for Quartz's weekday
+    // numbers.
     private static string SuggestCronEquivalent(string[] fields)
     {
-        if (fields.Any(field => field is [',', ..] or [.., ','])) return "remove the space beside the comma";
-        var (dialect, translation) = QuartzCron.FromAws(fields) is { } aws ? ("an AWS", aws) : ("a Quartz", QuartzCron.FromQuartz(fields));
+        if (fields.Any(field => field is [',', ..] or [.., ',']))
+            return "remove the space beside the comma";
+        var (dialect, translation) = QuartzCron.FromAws(fields) is { } aws
+            ? ("an AWS", aws)
+            : ("a Quartz", QuartzCron.FromQuartz(fields));
         // A weekday 0 has no translation: it is from a dialect with cron's numbers, such as Spring's.
         if (translation?.Text is { } text)
         {
@@ -57,7 +79,8 @@ internal static partial class CrontabMistakes
         return fields switch
         {
             [_, _, _, _, _, _, _] => $"without its seconds and year, it is '{withoutSeconds}'",
-            [.. var first, "*"] => $"write '{withoutSeconds}' if the first is the seconds, or '{string.Join(' ', first)}' if the last is the year",
+            [.. var first, "*"] =>
+                $"write '{withoutSeconds}' if the first is the seconds, or '{string.Join(' ', first)}' if the last is the year",
             _ => $"without its seconds, it is '{withoutSeconds}'",
         };
     }

@@ -1,6 +1,10 @@
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Derives job names for unnamed lines. A name does not depend on the file, position or variables, so re-importing an edited file updates its jobs. Names must never change: an existing job keeps its name even if the naming scheme improves.</summary>
+/// <summary>
+/// Derives job names for unnamed lines. A name does not depend on the file, position or variables, so re-importing an
+/// edited file updates its jobs. Names must never change: an existing job keeps its name even if the naming scheme
+/// improves.
+/// </summary>
 internal static class CrontabNames
 {
     public const int MaxPrefixLength = 64;
@@ -9,22 +13,42 @@ internal static class CrontabNames
 
     // These words start many commands without identifying them.
     private static readonly HashSet<string> ShellWords =
-        ["if", "while", "cd", "test", "[", "[[", "command", "export", "set", "ulimit", "umask", "sleep", "true", ":"];
+    [
+        "if",
+        "while",
+        "cd",
+        "test",
+        "[",
+        "[[",
+        "command",
+        "export",
+        "set",
+        "ulimit",
+        "umask",
+        "sleep",
+        "true",
+        ":",
+    ];
 
     private static readonly HashSet<string> Shells = ["sh", "bash", "dash", "zsh", "ksh"];
 
-    /// <returns>The name, and the one that release 0.2.0 gave. That release named <c>bash -c 'rake db:clean'</c> after the shell.</returns>
+    /// <returns>The name, and the one that release 0.2.0 gave. That release named <c>bash -c 'rake db:clean'</c> after
+    /// the shell.</returns>
     public static (string Name, string Former) Derive(string prefix, string schedule, string user, string command)
     {
         var hash = StableHash.Compute($"{schedule.ToLowerInvariant()}\n{user}\n{command.Trim()}") >> 32;
         var slug = GetProgramSlug(command);
-        return ($"{prefix}{(Shells.Contains(slug) ? WatchedSlugs.FromCommand(command) : slug)}-{hash:x8}", $"{prefix}{slug}-{hash:x8}");
+        return (
+            $"{prefix}{(Shells.Contains(slug) ? WatchedSlugs.FromCommand(command) : slug)}-{hash:x8}",
+            $"{prefix}{slug}-{hash:x8}"
+        );
     }
 
     /// <summary>The name of a command's first program, for use in a job name.</summary>
     internal static string GetProgramSlug(string command)
     {
-        var program = command.Split(["&&", "||", ";", "|", "{", "}"], StringSplitOptions.TrimEntries)
+        var program = command
+            .Split(["&&", "||", ";", "|", "{", "}"], StringSplitOptions.TrimEntries)
             .Select(GetProgramName)
             .FirstOrDefault(word => word.Length > 0, "");
         return ToSlug(program);
@@ -34,18 +58,25 @@ internal static class CrontabNames
     {
         var letters = text.ToLowerInvariant().Select(c => char.IsAsciiLetterOrDigit(c) || c == '_' ? c : '-').ToArray();
         var slug = string.Join('-', new string(letters).Split('-', StringSplitOptions.RemoveEmptyEntries));
-        if (slug.Length > MaxSlugLength) slug = slug[..MaxSlugLength].Trim('-');
+        if (slug.Length > MaxSlugLength)
+            slug = slug[..MaxSlugLength].Trim('-');
         return slug.Length == 0 ? "job" : slug;
     }
 
     // Returns "e2scrub_all" for "SERVICE_MODE=1 /sbin/e2scrub_all -A". Empty for a setup command such as cd.
     private static string GetProgramName(string part)
     {
-        foreach (var word in part.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Select(word => word.Trim('"', '\'', '(', ')')))
+        foreach (
+            var word in part.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)
+                .Select(word => word.Trim('"', '\'', '(', ')'))
+        )
         {
-            if (word is "then" or "do" or "else" or "exec" or "!") continue;
-            if (ShellWords.Contains(word)) return "";
-            if (!IsAssignment(word)) return word[(word.LastIndexOf('/') + 1)..];
+            if (word is "then" or "do" or "else" or "exec" or "!")
+                continue;
+            if (ShellWords.Contains(word))
+                return "";
+            if (!IsAssignment(word))
+                return word[(word.LastIndexOf('/') + 1)..];
         }
 
         return "";
@@ -54,6 +85,8 @@ internal static class CrontabNames
     private static bool IsAssignment(string word)
     {
         var equals = word.IndexOf('=');
-        return equals > 0 && word.AsSpan(0, equals).IndexOfAnyExcept("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_") < 0;
+        return equals > 0
+            && word.AsSpan(0, equals)
+                .IndexOfAnyExcept("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_") < 0;
     }
 }

@@ -6,21 +6,29 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Reads crontabs like Debian's cron, with the extensions of cronie, SUSE and BSD. The same text always gives the same jobs. Anything that cannot be imported gets a note.</summary>
+/// <summary>
+/// Reads crontabs like Debian's cron, with the extensions of cronie, SUSE and BSD. The same text always gives the same
+/// jobs. Anything that cannot be imported gets a note.
+/// </summary>
 public static class CrontabReader
 {
     /// <summary>Why a file that fails <see cref="IsCronFileName"/> does not run.</summary>
-    public const string IgnoredFileNameReason = "cron reads only files whose names consist of letters, digits, '_' and '-'";
+    public const string IgnoredFileNameReason =
+        "cron reads only files whose names consist of letters, digits, '_' and '-'";
 
     /// <exception cref="ArgumentException">The prefix or time zone in the options is invalid.</exception>
     public static Crontab Read(string text, CrontabOptions options)
     {
         CheckOptions(options);
         var lines = FileText.WithLineFeeds(text.TrimStart('\uFEFF')).Split('\n');
-        var format = options.System == true ? CrontabFormat.System
+        var format =
+            options.System == true ? CrontabFormat.System
             : options.System == false || options.User is not null ? CrontabFormat.User
             : CrontabFormats.Detect(lines);
-        var isSystemByFlags = options.System is null && format == CrontabFormat.System && CrontabFormats.Detect(lines, readsFlags: false) != format;
+        var isSystemByFlags =
+            options.System is null
+            && format == CrontabFormat.System
+            && CrontabFormats.Detect(lines, readsFlags: false) != format;
         var reading = new CrontabImportPass(lines, options, format, isSystemByFlags);
         return reading.Read();
     }
@@ -28,26 +36,47 @@ public static class CrontabReader
     /// <summary>Reads a watched crontab. It takes bytes, because cron accepts comments in any encoding.</summary>
     /// <param name="memory">The state from the previous read of this file.</param>
     /// <param name="accountExists">Called for the users of a system crontab.</param>
-    public static WatchedParseResult ReadWatched(ReadOnlySpan<byte> content, WatchedFile file, WatchedFileState memory, Func<string, bool> accountExists) =>
-        new WatchedCrontabParser(file, memory, accountExists).Read(file.IsStandalone ? Normalize(content) : content);
+    public static WatchedParseResult ReadWatched(
+        ReadOnlySpan<byte> content,
+        WatchedFile file,
+        WatchedFileState memory,
+        Func<string, bool> accountExists
+    ) => new WatchedCrontabParser(file, memory, accountExists).Read(file.IsStandalone ? Normalize(content) : content);
 
-    /// <summary>The notes that a node would report for this crontab. Errors that cron also reports use its wording up to the first colon.</summary>
+    /// <summary>
+    /// The notes that a node would report for this crontab. Errors that cron also reports use its wording up to the
+    /// first colon.
+    /// </summary>
     /// <param name="isStandalone">As in <see cref="WatchedFile.IsStandalone"/>.</param>
-    public static ImmutableArray<CrontabNote> Check(ReadOnlySpan<byte> content, bool isRoots, bool isSystem = false, bool isStandalone = false)
+    public static ImmutableArray<CrontabNote> Check(
+        ReadOnlySpan<byte> content,
+        bool isRoots,
+        bool isSystem = false,
+        bool isStandalone = false
+    )
     {
-        var file = new WatchedFile("/crontab", "node") { Account = isSystem ? null : "user", IsOwnedByRoot = isRoots, IsStandalone = isStandalone };
+        var file = new WatchedFile("/crontab", "node")
+        {
+            Account = isSystem ? null : "user",
+            IsOwnedByRoot = isRoots,
+            IsStandalone = isStandalone,
+        };
         var reading = ReadWatched(content, file, WatchedFileState.None, user => !user.Contains('/'));
         return [.. reading.Notes.Concat(reading.Hints).OrderBy(note => note.Line)];
     }
 
-    public static bool LooksLikeSystem(string text) => CrontabFormats.Detect(FileText.WithLineFeeds(text).Split('\n')) == CrontabFormat.System;
+    public static bool LooksLikeSystem(string text) =>
+        CrontabFormats.Detect(FileText.WithLineFeeds(text).Split('\n')) == CrontabFormat.System;
 
     /// <summary>Whether Debian's cron reads a file of this name in <c>/etc/cron.d</c>.</summary>
-    public static bool IsCronFileName(string name) => name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
+    public static bool IsCronFileName(string name) =>
+        name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
 
-    public static bool IsCronFileName(string name, CronFlavor flavor) => flavor.ReadsAnyFileName
-        ? name is not (['#' or '.', ..] or [.., '~']) && Path.GetExtension(name) is not (".rpmsave" or ".rpmorig" or ".rpmnew")
-        : IsCronFileName(name);
+    public static bool IsCronFileName(string name, CronFlavor flavor) =>
+        flavor.ReadsAnyFileName
+            ? name is not (['#' or '.', ..] or [.., '~'])
+                && Path.GetExtension(name) is not (".rpmsave" or ".rpmorig" or ".rpmnew")
+            : IsCronFileName(name);
 
     private static byte[] Normalize(ReadOnlySpan<byte> content)
     {
@@ -64,19 +93,31 @@ public static class CrontabReader
 
     private static void CheckOptions(CrontabOptions options)
     {
-        if (options.Prefix.Length > CrontabNames.MaxPrefixLength || (options.Prefix.Length > 0 && !JobId.TryOf(options.Prefix, out _)))
-            throw new ArgumentException($"'{options.Prefix}' is not a valid job name prefix: "
-                + $"expected at most {CrontabNames.MaxPrefixLength} lower-case letters, digits, '_' or '-'.", nameof(options));
+        if (
+            options.Prefix.Length > CrontabNames.MaxPrefixLength
+            || (options.Prefix.Length > 0 && !JobId.TryOf(options.Prefix, out _))
+        )
+            throw new ArgumentException(
+                $"'{options.Prefix}' is not a valid job name prefix: "
+                    + $"expected at most {CrontabNames.MaxPrefixLength} lower-case letters, digits, '_' or '-'.",
+                nameof(options)
+            );
 
         var problems = new List<Problem>();
         ZoneClock.Resolve(options.TimeZone ?? options.MachineZone, problems);
-        if (problems.Count > 0) throw new ArgumentException(string.Join("; ", problems), nameof(options));
+        if (problems.Count > 0)
+            throw new ArgumentException(string.Join("; ", problems), nameof(options));
     }
 }
 
 /// <summary>The state of one crontab import: the variables, jobs and notes so far.</summary>
 /// <param name="isSystemByFlags">Only lines such as <c>root -n command</c> show that it is a system crontab.</param>
-internal sealed class CrontabImportPass(string[] lines, CrontabOptions options, CrontabFormat format, bool isSystemByFlags)
+internal sealed class CrontabImportPass(
+    string[] lines,
+    CrontabOptions options,
+    CrontabFormat format,
+    bool isSystemByFlags
+)
 {
     private readonly ImmutableArray<CrontabJob>.Builder jobs = ImmutableArray.CreateBuilder<CrontabJob>();
     private readonly ImmutableArray<CrontabNote>.Builder notes = ImmutableArray.CreateBuilder<CrontabNote>();
@@ -101,7 +142,8 @@ internal sealed class CrontabImportPass(string[] lines, CrontabOptions options, 
 
     public Crontab Read()
     {
-        for (var i = 0; i < lines.Length; i++) ReadLine(i + 1, lines[i]);
+        for (var i = 0; i < lines.Length; i++)
+            ReadLine(i + 1, lines[i]);
         Comments.WarnAboutUnusedDirective();
         return new(jobs.ToImmutable(), notes.ToImmutable(), format);
     }
@@ -115,7 +157,8 @@ internal sealed class CrontabImportPass(string[] lines, CrontabOptions options, 
         void Note(CrontabSeverity severity, string message) => AddNote(number, severity, message);
 
         isDcronExport |= text.StartsWith(CrontabExportPass.HeaderPrefix, StringComparison.Ordinal);
-        if (text.Length == 0) return;
+        if (text.Length == 0)
+            return;
         if (text[0] == '#')
             Comments.Read(number, text);
         else if (!CrontabVariables.TryRead(text, out var name, out var value, out var wrong))
@@ -130,7 +173,16 @@ internal sealed class CrontabImportPass(string[] lines, CrontabOptions options, 
     {
         var directives = Comments.ConsumeDirectives(number).Directives;
         var pinned = directives.Name;
-        if (CrontabEntry.Read(line, format, isFormatSpecified: options.System is not null || options.User is not null, note) is not { } entry) return;
+        if (
+            CrontabEntry.Read(
+                line,
+                format,
+                isFormatSpecified: options.System is not null || options.User is not null,
+                note
+            )
+            is not { } entry
+        )
+            return;
         if (variables.InvalidZoneLine is { } zoneLine)
         {
             note(CrontabSeverity.Error, $"not imported because the time zone on line {zoneLine} is unknown");
@@ -145,48 +197,82 @@ internal sealed class CrontabImportPass(string[] lines, CrontabOptions options, 
             return;
         }
 
-        if (BuildDefinition(JobId.Of(name), entry, user, directives.IsBare, note) is not { } definition) return;
+        if (BuildDefinition(JobId.Of(name), entry, user, directives.IsBare, note) is not { } definition)
+            return;
         definition = directives.ApplyTo(definition, entry.Flags);
         if (documents.FirstProblem(definition) is { } problem)
-            note(CrontabSeverity.Warning, $"the API rejects this job, so it cannot be edited or restored; later lines may have the same problem: {problem}");
+            note(
+                CrontabSeverity.Warning,
+                $"the API rejects this job, so it cannot be edited or restored; later lines may have the same problem: {problem}"
+            );
         names.UnionWith([name, former]);
         var hasZone = isDcronExport || (variables.TimeZone ?? options.TimeZone) is not null;
         JobId? formerName = former == name ? null : JobId.Of(former);
-        jobs.Add(new CrontabJob(number, definition) { Flags = entry.Flags, HasTimeZone = hasZone, FormerName = formerName });
+        jobs.Add(
+            new CrontabJob(number, definition)
+            {
+                Flags = entry.Flags,
+                HasTimeZone = hasZone,
+                FormerName = formerName,
+            }
+        );
     }
 
     private (string Name, string Former) DeriveUniqueName(CrontabEntry entry)
     {
         var (name, former) = DeriveName(entry);
         var unused = MakeUnique(former);
-        return name == former || options.JobExists?.Invoke(JobId.Of(unused)) == true ? (unused, unused) : (MakeUnique(name + unused[former.Length..]), unused);
+        return name == former || options.JobExists?.Invoke(JobId.Of(unused)) == true
+            ? (unused, unused)
+            : (MakeUnique(name + unused[former.Length..]), unused);
     }
 
     // Names must stay stable. Release 0.2.0 treated flags, and a user name before them, as part of the command.
     private (string Name, string Former) DeriveName(CrontabEntry entry)
     {
-        var wasOneCommand = entry.Flags != CrontabFlags.None || (isSystemByFlags && !CrontabFormats.BeginsWithAccount(entry.AfterSchedule));
+        var wasOneCommand =
+            entry.Flags != CrontabFlags.None
+            || (isSystemByFlags && !CrontabFormats.BeginsWithAccount(entry.AfterSchedule));
         return entry.User is { } user && !wasOneCommand
             ? CrontabNames.Derive(options.Prefix, entry.Schedule, user, entry.Command)
             : CrontabNames.Derive(options.Prefix, entry.Schedule, options.User ?? "", entry.AfterSchedule);
     }
 
-    private JobDefinition? BuildDefinition(JobId name, CrontabEntry entry, string? user, bool isBare, Action<CrontabSeverity, string> note)
+    private JobDefinition? BuildDefinition(
+        JobId name,
+        CrontabEntry entry,
+        string? user,
+        bool isBare,
+        Action<CrontabSeverity, string> note
+    )
     {
         var text = entry.Fields is null ? entry.Schedule : CrontabTimes.Translate(entry.Fields, name, note);
-        if (text is null) return null;
-        if (!ScheduleParser.TryParse(text, variables.TimeZone ?? DefaultTimeZone, name, out var schedule, out var problems))
+        if (text is null)
+            return null;
+        if (
+            !ScheduleParser.TryParse(
+                text,
+                variables.TimeZone ?? DefaultTimeZone,
+                name,
+                out var schedule,
+                out var problems
+            )
+        )
         {
             note(CrontabSeverity.Error, string.Join("; ", problems.Select(problem => problem.Message).Distinct()));
             return null;
         }
 
         if (schedule is ClusterStartSchedule)
-            note(CrontabSeverity.Warning, "@reboot runs when Dcron starts, not when a machine boots: on a single node, at every restart or upgrade of "
-                + "dcrond; in a cluster, on one node, and only after all nodes were stopped");
+            note(
+                CrontabSeverity.Warning,
+                "@reboot runs when Dcron starts, not when a machine boots: on a single node, at every restart or upgrade of "
+                    + "dcrond; in a cluster, on one node, and only after all nodes were stopped"
+            );
 
         var (command, stdin) = CrontabCommand.Decode(entry.Command);
-        foreach (var mistake in CrontabMistakes.CheckCommand(entry.Command, variables.Shell)) note(CrontabSeverity.Warning, mistake);
+        foreach (var mistake in CrontabMistakes.CheckCommand(entry.Command, variables.Shell))
+            note(CrontabSeverity.Warning, mistake);
         return new JobDefinition
         {
             Name = name,
@@ -197,8 +283,14 @@ internal sealed class CrontabImportPass(string[] lines, CrontabOptions options, 
                 Command = CrontabCommand.Trim(command, stdin),
                 Stdin = stdin,
                 Shell = variables.Shell,
-                WorkingDirectory = isBare ? variables.Home : CrontabLineEnvironment.GetWorkingDirectory(variables.Home, user),
-                Environment = isBare ? variables.Environment.RemoveRange(variables.Environment.Keys.Where(CrontabLineEnvironment.IsControlVariable)) : variables.Environment,
+                WorkingDirectory = isBare
+                    ? variables.Home
+                    : CrontabLineEnvironment.GetWorkingDirectory(variables.Home, user),
+                Environment = isBare
+                    ? variables.Environment.RemoveRange(
+                        variables.Environment.Keys.Where(CrontabLineEnvironment.IsControlVariable)
+                    )
+                    : variables.Environment,
                 User = user,
             },
         };
@@ -207,9 +299,11 @@ internal sealed class CrontabImportPass(string[] lines, CrontabOptions options, 
     // A duplicate line is a separate job, as in cron.
     private string MakeUnique(string name)
     {
-        if (!names.Contains(name)) return name;
+        if (!names.Contains(name))
+            return name;
         var number = nextNumbers.GetValueOrDefault(name, 2);
-        while (names.Contains($"{name}-{number}")) number++;
+        while (names.Contains($"{name}-{number}"))
+            number++;
         nextNumbers[name] = number;
         return $"{name}-{number}";
     }

@@ -4,65 +4,112 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-// An import translates what the author probably meant. A watched line must keep the times at which Debian's cron ran it.
+// An import translates what the author probably meant. A watched line must keep the times at which Debian's cron ran
+// it.
 internal static partial class CrontabTimes
 {
-    /// <summary>Like <see cref="Translate"/>. A line that cron accepts but never runs becomes <c>@manually</c>. No note quotes the line.</summary>
-    /// <param name="isStrict">False if no cron has read this file, so that <c>L</c>, <c>W</c>, <c>#</c> and <c>?</c> have Dcron's meaning.</param>
-    public static string? TranslateWatched(string[] fields, JobId job, bool isStrict, Action<CrontabSeverity, string> notes, Action<string>? hints = null)
+    /// <summary>
+    /// Like <see cref="Translate"/>. A line that cron accepts but never runs becomes <c>@manually</c>. No note quotes
+    /// the line.
+    /// </summary>
+    /// <param name="isStrict">False if no cron has read this file, so that <c>L</c>, <c>W</c>, <c>#</c> and <c>?</c>
+    /// have Dcron's meaning.</param>
+    public static string? TranslateWatched(
+        string[] fields,
+        JobId job,
+        bool isStrict,
+        Action<CrontabSeverity, string> notes,
+        Action<string>? hints = null
+    )
     {
         var plain = new string[5];
         for (var i = 0; i < 5; i++)
         {
-            var isExtension = fields[i] is [var first, ..] && (!isStrict || first == 'H' || fields[i].Contains('~')) && IsValidField(fields[i], i, job);
+            var isExtension =
+                fields[i] is [var first, ..]
+                && (!isStrict || first == 'H' || fields[i].Contains('~'))
+                && IsValidField(fields[i], i, job);
             if ((isExtension ? fields[i] : NormalizeLikeCron(fields[i], i, notes)) is not { } field)
             {
                 var (name, low, high) = Fields[i];
-                notes(CrontabSeverity.Error, $"bad {name.Replace(' ', '-')}: expected *, numbers from {low} to {high}, ranges, or a step after * or a range");
+                notes(
+                    CrontabSeverity.Error,
+                    $"bad {name.Replace(' ', '-')}: expected *, numbers from {low} to {high}, ranges, or a step after * or a range"
+                );
                 return null;
             }
 
             plain[i] = field;
         }
 
-        if (plain[2].Length > 0 && plain[3].Length > 0 && !DayOccursInMonth(plain[2], plain[3])) plain[2] = "";
+        if (plain[2].Length > 0 && plain[3].Length > 0 && !DayOccursInMonth(plain[2], plain[3]))
+            plain[2] = "";
         // When both day fields are restricted, either may match. If one matches nothing, only the other applies.
-        if (fields[2][0] is not ('*' or '?') && fields[4][0] is not ('*' or '?') && (plain[2].Length == 0) != (plain[4].Length == 0))
+        if (
+            fields[2][0] is not ('*' or '?')
+            && fields[4][0] is not ('*' or '?')
+            && (plain[2].Length == 0) != (plain[4].Length == 0)
+        )
             plain[plain[2].Length == 0 ? 2 : 4] = "*";
-        return plain.Contains("") ? ManualSchedule.Keyword : Translate(plain, job, (_, warning) => hints?.Invoke(warning));
+        return plain.Contains("")
+            ? ManualSchedule.Keyword
+            : Translate(plain, job, (_, warning) => hints?.Invoke(warning));
     }
 
     private static bool IsValidField(string field, int index, JobId job)
     {
         string[] alone = ["*", "*", "*", "*", "*"];
         alone[index] = field;
-        return !field.Contains(UnionSchedule.Separator) && ScheduleParser.TryParse(Translate(alone, job, (_, _) => { }), null, job, out _, out _);
+        return !field.Contains(UnionSchedule.Separator)
+            && ScheduleParser.TryParse(Translate(alone, job, (_, _) => { }), null, job, out _, out _);
     }
 
-    /// <summary>Removes the parts of a field that cron ignores. Empty if it matches nothing, and null if cron rejects it.</summary>
+    /// <summary>
+    /// Removes the parts of a field that cron ignores. Empty if it matches nothing, and null if cron rejects it.
+    /// </summary>
     private static string? NormalizeLikeCron(string field, int index, Action<CrontabSeverity, string> notes)
     {
         var (name, low, high) = Fields[index];
         var items = new List<string>();
         foreach (var item in field.Split(','))
         {
-            if (CronItemPattern().Match(item) is not { Success: true } shape) return null;
+            if (CronItemPattern().Match(item) is not { Success: true } shape)
+                return null;
             var first = shape.Groups["from"];
-var last = shape.Groups["to"];
-var step = shape.Groups["step"];
+            var last = shape.Groups["to"];
+            var step = shape.Groups["step"];
             var from = first.Success ? ParseValue(first.Value, index) : low;
-            var to = last.Success ? ParseValue(last.Value, index) : first.Success ? from : high;
-            if (!(from >= low && from <= high && to >= low && to <= high)) return null;
+            var to =
+                last.Success ? ParseValue(last.Value, index)
+                : first.Success ? from
+                : high;
+            if (!(from >= low && from <= high && to >= low && to <= high))
+                return null;
             var stride = 1;
-            if (step.Success && !int.TryParse(step.Value, NumberStyles.None, CultureInfo.InvariantCulture, out stride)) return null;
-            if (stride == 0 || (step.Success && first.Success && !last.Success)) return null;
+            if (step.Success && !int.TryParse(step.Value, NumberStyles.None, CultureInfo.InvariantCulture, out stride))
+                return null;
+            if (stride == 0 || (step.Success && first.Success && !last.Success))
+                return null;
 
-            var range = first.Success ? TrimZeroPadding(first.Value, from) + (last.Success ? $"-{TrimZeroPadding(last.Value, to)}" : "") : field[0] == '*' ? "*" : $"{low}-{high}";
-            if (from <= to) items.Add(step.Success ? $"{range}/{stride}" : range);
-            else notes(CrontabSeverity.Warning, $"the {name} range {from}-{to} is reversed and matches nothing, as in cron; write {from}-{high},{low}-{to}");
+            var range =
+                first.Success
+                    ? TrimZeroPadding(first.Value, from) + (last.Success ? $"-{TrimZeroPadding(last.Value, to)}" : "")
+                : field[0] == '*' ? "*"
+                : $"{low}-{high}";
+            if (from <= to)
+                items.Add(step.Success ? $"{range}/{stride}" : range);
+            else
+                notes(
+                    CrontabSeverity.Warning,
+                    $"the {name} range {from}-{to} is reversed and matches nothing, as in cron; write {from}-{high},{low}-{to}"
+                );
 
-            if (shape.Length == item.Length) continue;
-            notes(CrontabSeverity.Warning, $"the end of the {name} field is not cron syntax and is ignored, as in cron; remove it");
+            if (shape.Length == item.Length)
+                continue;
+            notes(
+                CrontabSeverity.Warning,
+                $"the end of the {name} field is not cron syntax and is ignored, as in cron; remove it"
+            );
             break;
         }
 
@@ -72,6 +119,10 @@ var step = shape.Groups["step"];
         static string TrimZeroPadding(string text, int? value) => text is ['0', _, _, ..] ? $"{value}" : text;
     }
 
-    [GeneratedRegex(@"^(\*|(?<from>[0-9A-Za-z]+)(-(?<to>[0-9A-Za-z]*))?)(/(?<step>[0-9A-Za-z]*))?", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"^(\*|(?<from>[0-9A-Za-z]+)(-(?<to>[0-9A-Za-z]*))?)(/(?<step>[0-9A-Za-z]*))?",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex CronItemPattern();
 }

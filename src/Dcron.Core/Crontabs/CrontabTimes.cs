@@ -8,15 +8,42 @@ namespace Dcron.Core.Crontabs;
 internal static partial class CrontabTimes
 {
     private static readonly (string Name, int Low, int High)[] Fields =
-        [("minute", 0, 59), ("hour", 0, 23), ("day of month", 1, 31), ("month", 1, 12), ("day of week", 0, 7)];
+    [
+        ("minute", 0, 59),
+        ("hour", 0, 23),
+        ("day of month", 1, 31),
+        ("month", 1, 12),
+        ("day of week", 0, 7),
+    ];
 
-    private static readonly string[] Months = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+    private static readonly string[] Months =
+    [
+        "jan",
+        "feb",
+        "mar",
+        "apr",
+        "may",
+        "jun",
+        "jul",
+        "aug",
+        "sep",
+        "oct",
+        "nov",
+        "dec",
+    ];
     private static readonly string[] Days = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
     /// <summary>Maps the macros of other crons to their Dcron equivalents.</summary>
-    public static readonly Dictionary<string, string> MacroAliases = new() { ["@every_minute"] = "@minutely", ["@every_second"] = "* * * * * *" };
+    public static readonly Dictionary<string, string> MacroAliases = new()
+    {
+        ["@every_minute"] = "@minutely",
+        ["@every_second"] = "* * * * * *",
+    };
 
-    /// <summary>If neither day field starts with a star, cron runs a line when <em>either</em> matches. Dcron requires both to match, so such a line becomes two schedules joined by <c>|</c>.</summary>
+    /// <summary>
+    /// If neither day field starts with a star, cron runs a line when <em>either</em> matches. Dcron requires both to
+    /// match, so such a line becomes two schedules joined by <c>|</c>.
+    /// </summary>
     /// <param name="job">The job's name, which determines the value of a random range.</param>
     /// <param name="notes">Receives the differences from cron. After an error, the method returns null.</param>
     public static string? Translate(string[] fields, JobId job, Action<CrontabSeverity, string> notes)
@@ -32,15 +59,21 @@ internal static partial class CrontabTimes
 
             var index = i;
             var items = fields[i].Split(',').Select(item => TranslateItem(item, index, job, notes)).ToArray();
-            if (items.Contains(null)) return null;
+            if (items.Contains(null))
+                return null;
             translated[i] = string.Join(',', items);
         }
 
         // A star with a step counts as a star, as in cron.
         var eitherDay = fields[2][0] is not ('*' or '?') && fields[4][0] is not ('*' or '?');
-        if (!eitherDay) return string.Join(' ', translated);
-        if (DayOccursInMonth(translated[2], translated[3])) return JoinEitherDay(translated);
-        notes(CrontabSeverity.Warning, $"day '{fields[2]}' never occurs in month '{fields[3]}', so only the day-of-week field applies");
+        if (!eitherDay)
+            return string.Join(' ', translated);
+        if (DayOccursInMonth(translated[2], translated[3]))
+            return JoinEitherDay(translated);
+        notes(
+            CrontabSeverity.Warning,
+            $"day '{fields[2]}' never occurs in month '{fields[3]}', so only the day-of-week field applies"
+        );
         return $"{translated[0]} {translated[1]} * {translated[3]} {translated[4]}";
     }
 
@@ -49,77 +82,107 @@ internal static partial class CrontabTimes
     {
         var parts = text.Split(UnionSchedule.Separator, StringSplitOptions.TrimEntries);
         var first = parts[0].Split(' ');
-        if (parts.Length > 2 || first.Length != 5) return null;
+        if (parts.Length > 2 || first.Length != 5)
+            return null;
 
         // Rejoin the two halves of a line that restricts both day fields.
         var fields = parts.Length == 1 ? first : [.. first[..4], parts[1].Split(' ')[^1]];
-        var same = fields.All(each => StandardFieldPattern().IsMatch(each)) && Translate(fields, default, (_, _) => { }) == text;
+        var same =
+            fields.All(each => StandardFieldPattern().IsMatch(each))
+            && Translate(fields, default, (_, _) => { }) == text;
         return same ? fields : null;
     }
 
     private static bool DayOccursInMonth(string day, string month) =>
-        !CronValues.TryRead(day, 1, 31, out var days) || !CronValues.TryRead(month, 1, 12, out var months)
-        || months.Any(m => m is < 1 or > 12) || days[0] <= months.Max(m => DateTime.DaysInMonth(2000, m));
+        !CronValues.TryRead(day, 1, 31, out var days)
+        || !CronValues.TryRead(month, 1, 12, out var months)
+        || months.Any(m => m is < 1 or > 12)
+        || days[0] <= months.Max(m => DateTime.DaysInMonth(2000, m));
 
     private static string JoinEitherDay(string[] fields)
     {
         var minute = fields[0];
-var hour = fields[1];
-var day = fields[2];
-var month = fields[3];
-var weekday = fields[4];
+        var hour = fields[1];
+        var day = fields[2];
+        var month = fields[3];
+        var weekday = fields[4];
         return $"{minute} {hour} {day} {month} * {UnionSchedule.Separator} {minute} {hour} * {month} {weekday}";
     }
 
     private static string? TranslateItem(string item, int index, JobId job, Action<CrontabSeverity, string> notes)
     {
         var (name, low, high) = Fields[index];
-        if (RandomRangePattern().Match(item) is { Success: true } random) return ResolveRandomRange(item, random, index, job, notes);
+        if (RandomRangePattern().Match(item) is { Success: true } random)
+            return ResolveRandomRange(item, random, index, job, notes);
 
         var shape = RangeWithStepPattern().Match(item);
-        if (!shape.Success) return item;
+        if (!shape.Success)
+            return item;
 
         var from = shape.Groups["from"].Success ? ParseValue(shape.Groups["from"].Value, index) : low;
         var to = shape.Groups["to"].Success ? ParseValue(shape.Groups["to"].Value, index) : high;
-        if (from is null || to is null) return item;
+        if (from is null || to is null)
+            return item;
         if (shape.Groups["from"].Success && shape.Groups["to"].Success && from > to)
-            notes(CrontabSeverity.Warning, $"the range {item} is reversed; Dcron wraps it around, but some cron implementations never run such a line");
+            notes(
+                CrontabSeverity.Warning,
+                $"the range {item} is reversed; Dcron wraps it around, but some cron implementations never run such a line"
+            );
 
-        if (!shape.Groups["step"].Success) return item;
+        if (!shape.Groups["step"].Success)
+            return item;
         if (shape.Groups["from"].Success && !shape.Groups["to"].Success)
         {
-            notes(CrontabSeverity.Error,
-                $"'{item}' is not a valid {name}: cron allows a step only after * or a range; write {from}-{high}/{shape.Groups["step"].Value}");
+            notes(
+                CrontabSeverity.Error,
+                $"'{item}' is not a valid {name}: cron allows a step only after * or a range; write {from}-{high}/{shape.Groups["step"].Value}"
+            );
             return null;
         }
 
         // Cron allows a step larger than the range, which then matches only its first value.
-        var beyond = !int.TryParse(shape.Groups["step"].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var step) || step > high;
-        if (!beyond || from > to) return item;
+        var beyond =
+            !int.TryParse(shape.Groups["step"].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var step)
+            || step > high;
+        if (!beyond || from > to)
+            return item;
         notes(CrontabSeverity.Warning, $"the step of '{item}' exceeds the {name} range, so it matches only {from}");
         return from.Value.ToString(CultureInfo.InvariantCulture);
     }
 
     // Cron picks a new value whenever it reads the file. Dcron derives a fixed one from the job's name.
-    private static string? ResolveRandomRange(string item, Match random, int index, JobId job, Action<CrontabSeverity, string> notes)
+    private static string? ResolveRandomRange(
+        string item,
+        Match random,
+        int index,
+        JobId job,
+        Action<CrontabSeverity, string> notes
+    )
     {
         var (name, low, high) = Fields[index];
         var from = random.Groups["from"].Length > 0 ? ParseValue(random.Groups["from"].Value, index) : low;
         var to = random.Groups["to"].Length > 0 ? ParseValue(random.Groups["to"].Value, index) : high;
         if (from is null || to is null || from < low || to > high || from > to)
         {
-            notes(CrontabSeverity.Error, $"'{item}' is not a valid {name}: a random range must be within {low} to {high}, such as {low}~{high}");
+            notes(
+                CrontabSeverity.Error,
+                $"'{item}' is not a valid {name}: a random range must be within {low} to {high}, such as {low}~{high}"
+            );
             return null;
         }
 
         var slot = from.Value + (int)(StableHash.Compute($"{job}/{index}") % (ulong)(to.Value - from.Value + 1));
-        notes(CrontabSeverity.Warning, $"the random {name} {item} is fixed at {slot}; cron picks a new value each time it starts");
+        notes(
+            CrontabSeverity.Warning,
+            $"the random {name} {item} is fixed at {slot}; cron picks a new value each time it starts"
+        );
         return slot.ToString(CultureInfo.InvariantCulture);
     }
 
     private static int? ParseValue(string text, int index)
     {
-        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return number;
+        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+            return number;
         var named = index switch
         {
             3 => Array.IndexOf(Months, text.ToLowerInvariant()) + 1,
@@ -129,18 +192,29 @@ var weekday = fields[4];
         return named < 0 || (index == 3 && named == 0) ? null : named;
     }
 
-    [GeneratedRegex(@"^(?<from>\w*)~(?<to>\w*)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"^(?<from>\w*)~(?<to>\w*)$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex RandomRangePattern();
 
     [GeneratedRegex(
         @"^(\*|(?<from>[0-9A-Za-z]+)(-(?<to>[0-9A-Za-z]+))?)(/(?<step>[0-9]+))?$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex RangeWithStepPattern();
 
     private const string PlainValue = "([0-9]+|[A-Za-z]{3})";
     private const string PlainItem = @"((\*|" + PlainValue + "-" + PlainValue + ")(/[0-9]+)?|" + PlainValue + ")";
 
-    // Matches numbers, three-letter names, ranges, and steps after a star or range. Extensions such as H, L, W and # do not match.
-    [GeneratedRegex("^" + PlainItem + "(," + PlainItem + ")*$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    // Matches numbers, three-letter names, ranges, and steps after a star or range. Extensions such as H, L, W and # do
+    // not match.
+    [GeneratedRegex(
+        "^" + PlainItem + "(," + PlainItem + ")*$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex StandardFieldPattern();
 }

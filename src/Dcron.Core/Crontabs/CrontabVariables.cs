@@ -25,7 +25,8 @@ internal sealed partial class CrontabVariables
     private int? invalidZoneLine;
 
     /// <summary>The variables that commands receive, including cron's control variables.</summary>
-    public ImmutableSortedDictionary<string, string> Environment { get; private set; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Environment { get; private set; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
     public string? Shell => GetNonEmpty(CrontabLineEnvironment.ShellVariable);
 
@@ -45,14 +46,22 @@ internal sealed partial class CrontabVariables
     /// <summary>Parses an assignment. Returns false if the line is not one.</summary>
     /// <param name="error">The error, if the assignment is malformed.</param>
     /// <param name="acceptsAnyName">As in cron, the name may be empty, or contain quotes and <c>#</c>.</param>
-    public static bool TryRead(string line, out string name, out string value, out string? error, bool acceptsAnyName = false)
+    public static bool TryRead(
+        string line,
+        out string name,
+        out string value,
+        out string? error,
+        bool acceptsAnyName = false
+    )
     {
         var shape = AssignmentPattern().Match(line);
-        if (!shape.Success && acceptsAnyName) shape = LenientAssignmentPattern().Match(line);
+        if (!shape.Success && acceptsAnyName)
+            shape = LenientAssignmentPattern().Match(line);
         name = shape.Groups["quoted"].Success ? shape.Groups["quoted"].Value : shape.Groups["name"].Value;
         value = "";
         error = null;
-        if (!shape.Success) return false;
+        if (!shape.Success)
+            return false;
 
         var text = shape.Groups["value"].Value.Trim(' ', '\t');
         if (text.Length == 0 || text[0] is not ('"' or '\''))
@@ -62,9 +71,12 @@ internal sealed partial class CrontabVariables
         }
 
         var close = text.IndexOf(text[0], 1);
-        if (close < 0) error = $"missing closing quote {text[0]}";
-        else if (close < text.Length - 1) error = "unexpected text after the closing quote; quote the whole value or none of it";
-        else value = text[1..^1];
+        if (close < 0)
+            error = $"missing closing quote {text[0]}";
+        else if (close < text.Length - 1)
+            error = "unexpected text after the closing quote; quote the whole value or none of it";
+        else
+            value = text[1..^1];
         return true;
     }
 
@@ -75,7 +87,12 @@ internal sealed partial class CrontabVariables
         {
             var line = $"{name}={quote}{value}{quote}";
             var readable = (value.Length > 0 || quote.Length > 0) && line.AsSpan().IndexOfAny('\n', '\r') < 0;
-            if (readable && TryRead(line, out var readName, out var readValue, out var wrong) && (readName, readValue, wrong) == (name, value, null)) return line;
+            if (
+                readable
+                && TryRead(line, out var readName, out var readValue, out var wrong)
+                && (readName, readValue, wrong) == (name, value, null)
+            )
+                return line;
         }
 
         return null;
@@ -85,38 +102,60 @@ internal sealed partial class CrontabVariables
     {
         if (UnsupportedVariables.TryGetValue(name, out var instead))
             notes(CrontabSeverity.Warning, $"{name} is passed to commands but has no other effect: {instead}");
-        foreach (var mistake in CrontabMistakes.CheckVariable(name, value)) notes(CrontabSeverity.Warning, mistake);
-        if (name is MailVariable && value.Length > 0) notes(CrontabSeverity.Warning, MailWarning(value));
+        foreach (var mistake in CrontabMistakes.CheckVariable(name, value))
+            notes(CrontabSeverity.Warning, mistake);
+        if (name is MailVariable && value.Length > 0)
+            notes(CrontabSeverity.Warning, MailWarning(value));
         values[name] = value;
-        if (name is ZoneVariable or "TZ") CheckZone(name, line, notes);
-        Environment = value.Length == 0 && CrontabLineEnvironment.IsControlVariable(name) ? Environment.Remove(name) : Environment.SetItem(name, value);
+        if (name is ZoneVariable or "TZ")
+            CheckZone(name, line, notes);
+        Environment =
+            value.Length == 0 && CrontabLineEnvironment.IsControlVariable(name)
+                ? Environment.Remove(name)
+                : Environment.SetItem(name, value);
         // TZ sets the schedule's zone when CRON_TZ is absent, so an equivalent crontab needs both.
         Environment = TimeZone is { } zone ? Environment.SetItem(ZoneVariable, zone) : Environment.Remove(ZoneVariable);
     }
 
-    private static string MailWarning(string recipients) => "job output will not be mailed; Dcron keeps it in the history. "
-        + (recipients.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).FirstOrDefault(to => !to.Contains('@')) is { } local
-            ? $"Failure alerts cannot reach '{local}' either, because it has no domain"
-            : "MAILTO sets the job's owner, who gets failure alerts only if you configure them");
+    private static string MailWarning(string recipients) =>
+        "job output will not be mailed; Dcron keeps it in the history. "
+        + (
+            recipients
+                .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .FirstOrDefault(to => !to.Contains('@'))
+                is { } local
+                ? $"Failure alerts cannot reach '{local}' either, because it has no domain"
+                : "MAILTO sets the job's owner, who gets failure alerts only if you configure them"
+        );
 
     private void CheckZone(string name, int line, Action<CrontabSeverity, string> notes)
     {
         var problems = new List<Problem>();
         ZoneClock.Resolve(TimeZone, problems);
-        foreach (var problem in problems) notes(CrontabSeverity.Error, problem.Message + "; the following lines are not imported");
+        foreach (var problem in problems)
+            notes(CrontabSeverity.Error, problem.Message + "; the following lines are not imported");
         invalidZoneLine = problems.Count > 0 ? line : null;
         if (name == "TZ" && problems.Count == 0 && GetNonEmpty(ZoneVariable) is null && TimeZone is not null)
-            notes(CrontabSeverity.Warning,
-                $"the following lines are scheduled in {TimeZone}; cron itself uses the machine's time zone and only passes TZ to commands");
+            notes(
+                CrontabSeverity.Warning,
+                $"the following lines are scheduled in {TimeZone}; cron itself uses the machine's time zone and only passes TZ to commands"
+            );
     }
 
-    private string? GetNonEmpty(string name) => values.TryGetValue(name, out var value) && value.Length > 0 ? value : null;
+    private string? GetNonEmpty(string name) =>
+        values.TryGetValue(name, out var value) && value.Length > 0 ? value : null;
 
     [GeneratedRegex(
         """^[ \t]*("(?<quoted>[^"]+)"|'(?<quoted>[^']+)'|(?<name>[^ \t="'#]+))[ \t]*=(?<value>.*)$""",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex AssignmentPattern();
 
-    [GeneratedRegex("""^(""|''|(?!["'])(?<name>[^\s=]*))\s*=(?<value>.*)$""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    [GeneratedRegex(
+        """^(""|''|(?!["'])(?<name>[^\s=]*))\s*=(?<value>.*)$""",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex LenientAssignmentPattern();
 }

@@ -4,24 +4,28 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Exports jobs as a crontab that any cron can read. A job without a note survives a re-import unchanged. Unsupported settings are omitted with a note, and a job that cannot be exported appears as a comment.</summary>
+/// <summary>
+/// Exports jobs as a crontab that any cron can read. A job without a note survives a re-import unchanged. Unsupported
+/// settings are omitted with a note, and a job that cannot be exported appears as a comment.
+/// </summary>
 public static class CrontabWriter
 {
     /// <param name="system">Whether to write a user on each line.</param>
-    /// <param name="paused">The paused jobs, if any. Their lines are commented out, because cron would run them.</param>
+    /// <param name="paused">The paused jobs, if any. Their lines are commented out, because cron would run
+    /// them.</param>
     public static CrontabExport Write(IEnumerable<JobDefinition> jobs, bool system, IReadOnlySet<JobId>? paused = null)
     {
         var writing = new CrontabExportPass(system, paused);
 
-        // A crontab can set variables but not unset them: jobs with fewer come first. Those that are commented out come last, so that
-        // no active line depends on their variables or is affected when they are restored.
-        var ordered = jobs
-            .Select(job => (Job: job, Variables: CrontabExportPass.GetRequiredVariables(job)))
+        // A crontab can set variables but not unset them: jobs with fewer come first. Those that are commented out come
+        // last, so that no active line depends on their variables or is affected when they are restored.
+        var ordered = jobs.Select(job => (Job: job, Variables: CrontabExportPass.GetRequiredVariables(job)))
             .OrderBy(each => writing.IsCommentedOut(each.Job))
             .ThenBy(each => each.Job.Schedule.TimeZone is not null)
             .ThenBy(each => each.Variables.Keys.Count(name => name is not ("MAILTO" or "CRON_TZ")))
             .ThenBy(each => each.Job.Name);
-        foreach (var (job, variables) in ordered) writing.WriteJob(job, variables);
+        foreach (var (job, variables) in ordered)
+            writing.WriteJob(job, variables);
         return writing.ToExport();
     }
 }
@@ -45,7 +49,8 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
     public CrontabExport ToExport() => new(string.Join('\n', lines) + "\n", notes.ToImmutable());
 
     /// <summary>Cron cannot pause jobs, and would use a mask as the literal value.</summary>
-    public bool IsCommentedOut(JobDefinition job) => paused?.Contains(job.Name) == true || CrontabLimits.HasMaskedValues(job);
+    public bool IsCommentedOut(JobDefinition job) =>
+        paused?.Contains(job.Name) == true || CrontabLimits.HasMaskedValues(job);
 
     /// <summary>The variables that must be set above a job's line.</summary>
     public static SortedDictionary<string, string> GetRequiredVariables(JobDefinition job)
@@ -53,12 +58,16 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
         var variables = new SortedDictionary<string, string>(StringComparer.Ordinal);
         if (job.Work is ShellWork shell)
         {
-            foreach (var (name, value) in shell.Environment) variables[name] = value;
-            if (shell.WorkingDirectory is not (null or ShellWork.HomeDirectory)) variables["HOME"] = shell.WorkingDirectory;
+            foreach (var (name, value) in shell.Environment)
+                variables[name] = value;
+            if (shell.WorkingDirectory is not (null or ShellWork.HomeDirectory))
+                variables["HOME"] = shell.WorkingDirectory;
         }
 
-        foreach (var (name, value) in CrontabLineEnvironment.GetControlVariables(job)) variables[name] = value;
-        if (job.Schedule.TimeZone is null && variables.ContainsKey("TZ")) variables["CRON_TZ"] = "UTC";
+        foreach (var (name, value) in CrontabLineEnvironment.GetControlVariables(job))
+            variables[name] = value;
+        if (job.Schedule.TimeZone is null && variables.ContainsKey("TZ"))
+            variables["CRON_TZ"] = "UTC";
         return variables;
     }
 
@@ -72,13 +81,17 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
             return;
         }
 
-        foreach (var left in CrontabLimits.GetExportWarnings(job, system)) WriteWarning(left, job);
+        foreach (var left in CrontabLimits.GetExportWarnings(job, system))
+            WriteWarning(left, job);
         var commentPrefix = IsCommentedOut(job) ? "#" : "";
-        if (paused?.Contains(job.Name) == true) WriteWarning("it is paused, so its line is commented out to keep cron from running it", job);
-        if (CrontabLimits.HasMaskedValues(job)) WriteWarning("its values are masked, so its line is commented out; export it with the editor role", job);
+        if (paused?.Contains(job.Name) == true)
+            WriteWarning("it is paused, so its line is commented out to keep cron from running it", job);
+        if (CrontabLimits.HasMaskedValues(job))
+            WriteWarning("its values are masked, so its line is commented out; export it with the editor role", job);
         WriteVariables(job, variables, commentPrefix);
         var work = (ShellWork)job.Work;
-        if (!CrontabLineEnvironment.IsFullyPresent(job, work) && CrontabLineEnvironment.IsAbsent(work)) lines.Add($"{commentPrefix}# dcron: {CrontabLineEnvironment.BareDirective}");
+        if (!CrontabLineEnvironment.IsFullyPresent(job, work) && CrontabLineEnvironment.IsAbsent(work))
+            lines.Add($"{commentPrefix}# dcron: {CrontabLineEnvironment.BareDirective}");
         lines.Add($"{commentPrefix}# dcron: name={job.Name}");
         lines.Add(commentPrefix + FormatLine(job));
     }
@@ -87,28 +100,39 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
     {
         var work = (ShellWork)job.Work;
         var line = new StringBuilder(CrontabLimits.FormatSchedule(job.Schedule)).Append(' ');
-        if (system) line.Append(work.User ?? "root").Append(' ');
+        if (system)
+            line.Append(work.User ?? "root").Append(' ');
         return line.Append(CrontabCommand.Encode(work.Command!, work.Stdin)).ToString();
     }
 
     private void WriteVariables(JobDefinition job, SortedDictionary<string, string> wanted, string commentPrefix)
     {
-        foreach (var name in currentVariables.Keys.Where(name => !wanted.ContainsKey(name)).Order(StringComparer.Ordinal).ToArray())
+        foreach (
+            var name in currentVariables
+                .Keys.Where(name => !wanted.ContainsKey(name))
+                .Order(StringComparer.Ordinal)
+                .ToArray()
+        )
         {
-            if (name is "MAILTO") WriteVariable(name, "", commentPrefix);
-            else if (name is "CRON_TZ") WriteVariable(name, "UTC", commentPrefix);
-            if (name is not "MAILTO") WriteWarning($"a crontab cannot unset {name}, which an earlier line sets", job);
+            if (name is "MAILTO")
+                WriteVariable(name, "", commentPrefix);
+            else if (name is "CRON_TZ")
+                WriteVariable(name, "UTC", commentPrefix);
+            if (name is not "MAILTO")
+                WriteWarning($"a crontab cannot unset {name}, which an earlier line sets", job);
         }
 
         foreach (var (name, value) in wanted)
         {
-            if (!currentVariables.TryGetValue(name, out var current) || current != value) WriteVariable(name, value, commentPrefix);
+            if (!currentVariables.TryGetValue(name, out var current) || current != value)
+                WriteVariable(name, value, commentPrefix);
         }
     }
 
     private void WriteVariable(string name, string value, string commentPrefix)
     {
-        if (currentVariables.TryGetValue(name, out var current) && current == value) return;
+        if (currentVariables.TryGetValue(name, out var current) && current == value)
+            return;
         lines.Add(commentPrefix + CrontabVariables.Write(name, value));
         currentVariables[name] = value;
     }

@@ -4,7 +4,11 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>The import metadata of a job. The source is a label, so that jobs can be filtered by it. <c>foreign.crontab</c> lists the fields that the crontab set. It also holds the job's name, so that a copy under another name does not count as imported.</summary>
+/// <summary>
+/// The import metadata of a job. The source is a label, so that jobs can be filtered by it. <c>foreign.crontab</c>
+/// lists the fields that the crontab set. It also holds the job's name, so that a copy under another name does not
+/// count as imported.
+/// </summary>
 public static class ImportRecord
 {
     public const string SourceLabel = "crontab-source";
@@ -13,7 +17,8 @@ public static class ImportRecord
 
     /// <summary>The import source that may prune the job, or null if there is none.</summary>
     public static string? FindSource(JobDefinition job) =>
-        job.Labels.TryGetValue(SourceLabel, out var source) && ReadProperty(job, "job") is { ValueKind: JsonValueKind.String } name
+        job.Labels.TryGetValue(SourceLabel, out var source)
+        && ReadProperty(job, "job") is { ValueKind: JsonValueKind.String } name
         && name.ValueEquals(job.Name.Value)
             ? source
             : null;
@@ -22,15 +27,26 @@ public static class ImportRecord
     public static bool IsMasked(JobDefinition job) => job.Foreign.GetValueOrDefault(Key) == SecretNames.Mask;
 
     /// <summary>Returns the job without its import metadata.</summary>
-    internal static JobDefinition Remove(JobDefinition job) => job with { Labels = job.Labels.Remove(SourceLabel), Foreign = job.Foreign.Remove(Key) };
+    internal static JobDefinition Remove(JobDefinition job) =>
+        job with
+        {
+            Labels = job.Labels.Remove(SourceLabel),
+            Foreign = job.Foreign.Remove(Key),
+        };
 
     /// <summary>The fields that the previous import set, or null if the job has no readable record.</summary>
     internal static IEnumerable<string>? FindImportedFields(JobDefinition job) =>
-        ReadProperty(job, "fields") is { ValueKind: JsonValueKind.Array } fields ? fields.EnumerateArray().Select(field => field.ToString()) : null;
+        ReadProperty(job, "fields") is { ValueKind: JsonValueKind.Array } fields
+            ? fields.EnumerateArray().Select(field => field.ToString())
+            : null;
 
     internal static JobDefinition Write(JobDefinition job, IEnumerable<string> fields, string? source)
     {
-        var record = new JsonObject { ["job"] = job.Name.Value, ["fields"] = new JsonArray([.. fields.Select(field => (JsonNode)field)]) };
+        var record = new JsonObject
+        {
+            ["job"] = job.Name.Value,
+            ["fields"] = new JsonArray([.. fields.Select(field => (JsonNode)field)]),
+        };
         return job with
         {
             Labels = source is null ? job.Labels.Remove(SourceLabel) : job.Labels.SetItem(SourceLabel, source),
@@ -41,10 +57,15 @@ public static class ImportRecord
     // The record is untrusted: any editor of the job can change it.
     private static JsonElement? ReadProperty(JobDefinition job, string name)
     {
-        if (!job.Foreign.TryGetValue(Key, out var text)) return null;
+        if (!job.Foreign.TryGetValue(Key, out var text))
+            return null;
         try
         {
-            return JsonElement.Parse(text) is { ValueKind: JsonValueKind.Object } record && record.TryGetProperty(name, out var member) ? member : null;
+            return
+                JsonElement.Parse(text) is { ValueKind: JsonValueKind.Object } record
+                && record.TryGetProperty(name, out var member)
+                ? member
+                : null;
         }
         catch (JsonException)
         {

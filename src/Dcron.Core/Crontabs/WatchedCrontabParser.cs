@@ -8,7 +8,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Parses a watched crontab once. It shares the import's parsers, but never guesses: each line is interpreted as Debian's cron would.</summary>
+/// <summary>
+/// Parses a watched crontab once. It shares the import's parsers, but never guesses: each line is interpreted as
+/// Debian's cron would.
+/// </summary>
 internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState memory, Func<string, bool> accountExists)
 {
     // Debian's limits. The line limit includes the header that the crontab command writes.
@@ -43,9 +46,10 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
         foreach (var range in content.Split((byte)'\n'))
         {
             lineNumber = lineNumber + 1;
-extraFieldsHint = null;
+            extraFieldsHint = null;
             var bytes = content[range].TrimStart(" \t"u8);
-            if (bytes.IsEmpty) continue;
+            if (bytes.IsEmpty)
+                continue;
             if (lineNumber > MaxFileLines)
             {
                 Reject("too many lines: a crontab can have at most 10000");
@@ -53,9 +57,12 @@ extraFieldsHint = null;
             }
 
             var line = Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaxLineBytes)]);
-            if (line[0] == '#' && line.TrimEnd().Contains('\r')) Warn("a carriage return does not end this comment; convert the file with mac2unix");
-            if (line[0] == '#') Comments.Read(lineNumber, line);
-            else if (!ReadLine(line, bytes, isTerminated: range.End.Value < content.Length)) brokenLines.Add(line);
+            if (line[0] == '#' && line.TrimEnd().Contains('\r'))
+                Warn("a carriage return does not end this comment; convert the file with mac2unix");
+            if (line[0] == '#')
+                Comments.Read(lineNumber, line);
+            else if (!ReadLine(line, bytes, isTerminated: range.End.Value < content.Length))
+                brokenLines.Add(line);
         }
 
         Comments.WarnAboutUnusedDirective();
@@ -64,28 +71,53 @@ extraFieldsHint = null;
 
     private bool ReadLine(string line, ReadOnlySpan<byte> bytes, bool isTerminated)
     {
-        if (IsStrict && !isTerminated) return Reject("missing newline before EOF: end the last line with a line break");
-        if (line[0] == '\uFEFF') return Reject("bad minute: the line starts with a byte order mark; save the file as UTF-8 without one");
-        if (line == "\r") return Reject("bad minute: the file has Windows line endings; convert it with dos2unix");
-        if (bytes.Contains((byte)0)) return Reject("bad minute: the line contains NUL characters; save the file as UTF-8");
-        if (CrontabVariables.TryRead(line.TrimEnd(' ', '\t', '\r'), out var variable, out var value, out var wrong, acceptsAnyName: true))
+        if (IsStrict && !isTerminated)
+            return Reject("missing newline before EOF: end the last line with a line break");
+        if (line[0] == '\uFEFF')
+            return Reject("bad minute: the line starts with a byte order mark; save the file as UTF-8 without one");
+        if (line == "\r")
+            return Reject("bad minute: the file has Windows line endings; convert it with dos2unix");
+        if (bytes.Contains((byte)0))
+            return Reject("bad minute: the line contains NUL characters; save the file as UTF-8");
+        if (
+            CrontabVariables.TryRead(
+                line.TrimEnd(' ', '\t', '\r'),
+                out var variable,
+                out var value,
+                out var wrong,
+                acceptsAnyName: true
+            )
+        )
         {
-            if (!Utf8.IsValid(bytes)) Warn("the value is not valid UTF-8, so commands get replacement characters; convert the file with iconv");
-            if (bytes.Length > MaxLineBytes) Warn($"the value is cut off, because the line is longer than {MaxLineBytes} bytes");
+            if (!Utf8.IsValid(bytes))
+                Warn(
+                    "the value is not valid UTF-8, so commands get replacement characters; convert the file with iconv"
+                );
+            if (bytes.Length > MaxLineBytes)
+                Warn($"the value is cut off, because the line is longer than {MaxLineBytes} bytes");
             SetVariable(variable, value, written: line[(line.IndexOf('=') + 1)..].Trim(), wrong);
             return true;
         }
 
         var (directives, name) = Comments.ConsumeDirectives(lineNumber);
-        if (bytes.Length > MaxLineBytes) return Reject($"command too long: a line can have at most {MaxLineBytes} bytes; move it to a script");
+        if (bytes.Length > MaxLineBytes)
+            return Reject($"command too long: a line can have at most {MaxLineBytes} bytes; move it to a script");
         var entry = CrontabEntry.Split(line, system: file.Account is null);
-        if (entry.Fields is { } five) extraFieldsHint = CrontabMistakes.CheckExtraFields(five, entry.AfterSchedule);
-        if (!CheckSchedule(entry) || !CheckCommand(entry, line)) return false;
-        if (!Utf8.IsValid(bytes)) return Skip("the command is not valid UTF-8; convert the file with iconv, or move the command to a script");
-        if (entries.Count >= MaxJobs) return Skip($"this crontab can have at most {MaxJobs} jobs");
-        if (directives.IsOnce && entry.Schedule.Equals(ClusterStartSchedule.Keyword, StringComparison.OrdinalIgnoreCase))
+        if (entry.Fields is { } five)
+            extraFieldsHint = CrontabMistakes.CheckExtraFields(five, entry.AfterSchedule);
+        if (!CheckSchedule(entry) || !CheckCommand(entry, line))
+            return false;
+        if (!Utf8.IsValid(bytes))
+            return Skip("the command is not valid UTF-8; convert the file with iconv, or move the command to a script");
+        if (entries.Count >= MaxJobs)
+            return Skip($"this crontab can have at most {MaxJobs} jobs");
+        if (
+            directives.IsOnce && entry.Schedule.Equals(ClusterStartSchedule.Keyword, StringComparison.OrdinalIgnoreCase)
+        )
         {
-            Warn("'once' cannot be used with @reboot, so the line runs on every machine that has it; remove the directive");
+            Warn(
+                "'once' cannot be used with @reboot, so the line runs on every machine that has it; remove the directive"
+            );
             directives = directives with { IsOnce = false };
         }
 
@@ -95,8 +127,10 @@ extraFieldsHint = null;
 
     private void SetVariable(string name, string value, string written, string? wrong)
     {
-        if (wrong is not null) Reject($"bad minute: invalid variable: {wrong}");
-        else if (IsStrict && written.Length == 0) Reject("bad minute: an empty value needs quotes, as in MAILTO=\"\"");
+        if (wrong is not null)
+            Reject($"bad minute: invalid variable: {wrong}");
+        else if (IsStrict && written.Length == 0)
+            Reject("bad minute: an empty value needs quotes, as in MAILTO=\"\"");
         if (name.Contains('='))
         {
             Reject("bad minute: a variable name cannot contain '='");
@@ -105,41 +139,68 @@ extraFieldsHint = null;
 
         // cron also trims inside the quotes, and then removes a second pair.
         value = value.TrimEnd(' ', '\t');
-        if (value is ['"', .., '"'] or ['\'', .., '\'']) value = value[1..^1];
+        if (value is ['"', .., '"'] or ['\'', .., '\''])
+            value = value[1..^1];
         // Keep a malformed value as written: without the variable, "rm -r $DIR/*" would do more harm.
-        if (name.Length > 0) variables = variables.SetItem(name, wrong is null ? value : written);
+        if (name.Length > 0)
+            variables = variables.SetItem(name, wrong is null ? value : written);
         if (!file.IsOwnedByRoot && value.Contains(SecretReferences.Prefix, StringComparison.Ordinal))
             Warn("the secret reference is passed as plain text: only root's crontabs can use secrets");
-        foreach (var mistake in CrontabMistakes.CheckVariable(name, value)) AddHint(lineNumber, mistake);
-        if (name == "MAILFROM" && value.Length > 0 && !file.IsStandalone && !CrontabLineEnvironment.IsMailAddress(value))
-            AddHint(lineNumber, "MAILFROM must be a plain address without a name or brackets, so mail is sent from root");
-        if (name == "TZ") zoneVariableLine = lineNumber;
-        if (name != CrontabLineEnvironment.ZoneVariable) return;
+        foreach (var mistake in CrontabMistakes.CheckVariable(name, value))
+            AddHint(lineNumber, mistake);
+        if (
+            name == "MAILFROM"
+            && value.Length > 0
+            && !file.IsStandalone
+            && !CrontabLineEnvironment.IsMailAddress(value)
+        )
+            AddHint(
+                lineNumber,
+                "MAILFROM must be a plain address without a name or brackets, so mail is sent from root"
+            );
+        if (name == "TZ")
+            zoneVariableLine = lineNumber;
+        if (name != CrontabLineEnvironment.ZoneVariable)
+            return;
 
         var isKnown = ZoneNames.IsIana(value) && TimeZones.OffsetsOf(value) is not null;
-        if (!isKnown && value.Length > 0) Warn("CRON_TZ is not an IANA time zone such as Europe/Berlin, so the following lines use the machine's zone");
-        zone = !isKnown ? file.TimeZone : value is "UTC" or "Etc/UTC" ? null : value;
+        if (!isKnown && value.Length > 0)
+            Warn(
+                "CRON_TZ is not an IANA time zone such as Europe/Berlin, so the following lines use the machine's zone"
+            );
+        zone =
+            !isKnown ? file.TimeZone
+            : value is "UTC" or "Etc/UTC" ? null
+            : value;
     }
 
     private bool CheckSchedule(CrontabEntry entry)
     {
-        if (entry.Schedule.Length > ScheduleParser.MaxLength) return Skip($"the schedule is longer than {ScheduleParser.MaxLength} characters");
-        if (entry.Fields is { } fields) return CrontabTimes.TranslateWatched(fields, AnyName, IsStrict, Report, AddScheduleHint) is not null;
+        if (entry.Schedule.Length > ScheduleParser.MaxLength)
+            return Skip($"the schedule is longer than {ScheduleParser.MaxLength} characters");
+        if (entry.Fields is { } fields)
+            return CrontabTimes.TranslateWatched(fields, AnyName, IsStrict, Report, AddScheduleHint) is not null;
         var word = entry.Schedule.Split(' ')[0];
         var isCronSpelling = !word.Any(char.IsAsciiLetterUpper) && !word.Contains(UnionSchedule.Separator);
         return ((isCronSpelling || !IsStrict) && ScheduleParser.TryParse(entry.Schedule, zone, AnyName, out _, out _))
-            || Reject("bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s");
+            || Reject(
+                "bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s"
+            );
 
-        // Only a hint, because "*/60" runs hourly as intended. Random ranges are skipped, since their value depends on the job's name.
+        // Only a hint, because "*/60" runs hourly as intended. Random ranges are skipped, since their value depends on
+        // the job's name.
         void AddScheduleHint(string message)
         {
-            if (!entry.Schedule.Contains('~')) hints.Add(new CrontabNote(lineNumber, CrontabSeverity.Warning, message, ""));
+            if (!entry.Schedule.Contains('~'))
+                hints.Add(new CrontabNote(lineNumber, CrontabSeverity.Warning, message, ""));
         }
 
         void Report(CrontabSeverity severity, string message)
         {
-            if (severity == CrontabSeverity.Error) Reject(message);
-            else Warn(message);
+            if (severity == CrontabSeverity.Error)
+                Reject(message);
+            else
+                Warn(message);
         }
     }
 
@@ -147,14 +208,17 @@ extraFieldsHint = null;
     {
         if (entry.User is "" || (entry is { User: not null, Command: "" } && line[^1] is not (' ' or '\t')))
             return Reject("bad command: a system crontab needs a user and a command after the schedule");
-        if (entry is { User: null, Command: ['*', ..] }) return Reject("bad command: a command cannot start with *");
+        if (entry is { User: null, Command: ['*', ..] })
+            return Reject("bad command: a command cannot start with *");
         if (IsStrict && Encoding.UTF8.GetByteCount(entry.Command) > MaxCommandBytes)
             return Reject($"command too long: cron allows {MaxCommandBytes} bytes; move it to a script");
         if (entry.User is { } user && !accountExists(user))
         {
             Reject("bad username: the user after the schedule does not exist, or the lookup failed");
-            // An unreachable directory server also fails the lookup, so keep known users. Each launch looks the user up again.
-            if (!memory.Lines.Any(known => known.Account == user)) return false;
+            // An unreachable directory server also fails the lookup, so keep known users. Each launch looks the user up
+            // again.
+            if (!memory.Lines.Any(known => known.Account == user))
+                return false;
         }
 
         if (entry.Command is "" or ['%', ..])
@@ -163,23 +227,46 @@ extraFieldsHint = null;
             return false;
         }
 
-        if (line[^1] == '\r') Warn("the command ends with a carriage return, which the shell receives, as under cron; convert the file with dos2unix");
-        if (CrontabComments.HasDirective(entry.Command)) Warn("a directive after the command has no effect: put it on its own line above");
+        if (line[^1] == '\r')
+            Warn(
+                "the command ends with a carriage return, which the shell receives, as under cron; convert the file with dos2unix"
+            );
+        if (CrontabComments.HasDirective(entry.Command))
+            Warn("a directive after the command has no effect: put it on its own line above");
         HintAtMistakes(entry);
         return true;
     }
 
     private void HintAtMistakes(CrontabEntry entry)
     {
-        foreach (var mistake in CrontabMistakes.CheckCommand(entry.Command, GetVariable(CrontabLineEnvironment.ShellVariable))) AddHint(lineNumber, mistake);
+        foreach (
+            var mistake in CrontabMistakes.CheckCommand(
+                entry.Command,
+                GetVariable(CrontabLineEnvironment.ShellVariable)
+            )
+        )
+            AddHint(lineNumber, mistake);
         if (entry.User is null && CrontabFormats.BeginsWithAccount(entry.Command))
-            AddHint(lineNumber, "the command starts with a user name, but only system crontabs have a user column; remove it");
-        if (extraFieldsHint is not null) AddHint(lineNumber, extraFieldsHint);
-        if (zoneVariableLine is { } line && GetVariable(CrontabLineEnvironment.ZoneVariable) is null && GetVariable("TZ") is { } given && given != (zone ?? "UTC"))
-            AddHint(line, "as in cron, TZ applies only to the commands; set CRON_TZ too, to choose the time zone of the schedules");
+            AddHint(
+                lineNumber,
+                "the command starts with a user name, but only system crontabs have a user column; remove it"
+            );
+        if (extraFieldsHint is not null)
+            AddHint(lineNumber, extraFieldsHint);
+        if (
+            zoneVariableLine is { } line
+            && GetVariable(CrontabLineEnvironment.ZoneVariable) is null
+            && GetVariable("TZ") is { } given
+            && given != (zone ?? "UTC")
+        )
+            AddHint(
+                line,
+                "as in cron, TZ applies only to the commands; set CRON_TZ too, to choose the time zone of the schedules"
+            );
     }
 
-    private string? GetVariable(string name) => variables.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
+    private string? GetVariable(string name) =>
+        variables.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
 
     private ShellWork BuildWork(CrontabEntry entry)
     {
@@ -203,8 +290,8 @@ extraFieldsHint = null;
 
         var joined = WatchedIdentity.MergeOnceLines(entries);
         var lines = new List<WatchedLine>();
-var known = new List<KnownLine>();
-var names = new HashSet<(string, string)>();
+        var known = new List<KnownLine>();
+        var names = new HashSet<(string, string)>();
         foreach (var (entry, identity) in joined.Zip(WatchedIdentity.Assign(joined, file, memory.Lines)))
         {
             lineNumber = entry.Line;
@@ -225,21 +312,39 @@ var names = new HashSet<(string, string)>();
         // If an edit both breaks a line and removes a job, that job is probably the broken line.
         var broken = brokenLines.Count == 0 ? "" : WatchedEntry.Hash([.. brokenLines]);
         var present = known.Select(line => (line.Account, line.Key)).ToHashSet();
-        var kept = memory.Lines.Where(old => broken.Length > 0 && (old.IsBroken || broken != memory.BrokenLines) && !present.Contains((old.Account, old.Key)));
+        var kept = memory.Lines.Where(old =>
+            broken.Length > 0
+            && (old.IsBroken || broken != memory.BrokenLines)
+            && !present.Contains((old.Account, old.Key))
+        );
         known.AddRange(kept.Take(MaxJobs - known.Count).Select(old => old with { IsBroken = true }));
         var next = new WatchedFileState(memory.WasValid || lines.Count > 0, broken, known);
-        return new WatchedParseResult([.. lines], [.. notes.Distinct().OrderBy(note => note.Line)], next, IsIgnored: false) { Hints = [.. hints.Distinct()] };
+        return new WatchedParseResult(
+            [.. lines],
+            [.. notes.Distinct().OrderBy(note => note.Line)],
+            next,
+            IsIgnored: false
+        )
+        {
+            Hints = [.. hints.Distinct()],
+        };
     }
 
     // The job must be a valid document, because the trash and earlier revisions are read from documents.
     private static string? FindInvalidField(JobDefinition job) =>
-        JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out var problems) ? null : problems[0].Field;
+        JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out var problems)
+            ? null
+            : problems[0].Field;
 
     /// <summary>Reports an error for which cron ignores the whole file.</summary>
     private bool Reject(string message)
     {
         cronRejects = true;
-        AddNote(lineNumber, CrontabSeverity.Error, extraFieldsHint is null ? message : $"{message.Split(':')[0]}: {extraFieldsHint}");
+        AddNote(
+            lineNumber,
+            CrontabSeverity.Error,
+            extraFieldsHint is null ? message : $"{message.Split(':')[0]}: {extraFieldsHint}"
+        );
         return false;
     }
 
@@ -250,10 +355,13 @@ var names = new HashSet<(string, string)>();
         return false;
     }
 
-    // Lines that cron has run for years must not keep a node in a warning state. A standalone file never ran under cron, so it gets warnings.
-    private void AddHint(int line, string message) => (file.IsStandalone ? notes : hints).Add(new CrontabNote(line, CrontabSeverity.Warning, message, ""));
+    // Lines that cron has run for years must not keep a node in a warning state. A standalone file never ran under
+    // cron, so it gets warnings.
+    private void AddHint(int line, string message) =>
+        (file.IsStandalone ? notes : hints).Add(new CrontabNote(line, CrontabSeverity.Warning, message, ""));
 
     private void Warn(string message) => AddNote(lineNumber, CrontabSeverity.Warning, message);
 
-    private void AddNote(int line, CrontabSeverity severity, string message) => notes.Add(new CrontabNote(line, severity, message, ""));
+    private void AddNote(int line, CrontabSeverity severity, string message) =>
+        notes.Add(new CrontabNote(line, severity, message, ""));
 }

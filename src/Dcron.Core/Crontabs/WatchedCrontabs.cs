@@ -6,10 +6,13 @@ namespace Dcron.Core.Crontabs;
 
 /// <summary>A snapshot of everything that a node's watched crontabs define.</summary>
 /// <param name="Lines">The lines, each with a distinct job name.</param>
-/// <param name="Problems">Messages for the log and <c>dcron doctor</c>. Each starts with its file and line, if known.</param>
+/// <param name="Problems">Messages for the log and <c>dcron doctor</c>. Each starts with its file and line, if
+/// known.</param>
 public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, ImmutableArray<string> Problems)
 {
-    /// <summary>The line limit per node. With <see cref="MaxBytes"/>, it keeps a node's declaration within one message.</summary>
+    /// <summary>
+    /// The line limit per node. With <see cref="MaxBytes"/>, it keeps a node's declaration within one message.
+    /// </summary>
     public const int MaxLines = 2000;
 
     /// <summary>The limit per node for the total UTF-8 size of paths, schedules, commands and labels.</summary>
@@ -25,18 +28,25 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 
     public ImmutableArray<InactiveLine> Inactive { get; init; } = [];
 
-    /// <summary>The <c>@reboot</c> lines to start now. The boot marker is already written, so later scans omit them.</summary>
+    /// <summary>
+    /// The <c>@reboot</c> lines to start now. The boot marker is already written, so later scans omit them.
+    /// </summary>
     public ImmutableArray<JobId> RebootLines { get; init; } = [];
 
-    /// <summary>A cron daemon has run since this node last held cron's lock, so it may have started recent due times.</summary>
+    /// <summary>
+    /// A cron daemon has run since this node last held cron's lock, so it may have started recent due times.
+    /// </summary>
     public bool CronHasRun { get; init; }
 }
 
 /// <summary>One line of a watched crontab.</summary>
-/// <param name="Job">A shell job with a user and a <see cref="JobDefinition.Crontab"/> that names only this node.</param>
+/// <param name="Job">A shell job with a user and a <see cref="JobDefinition.Crontab"/> that names only this
+/// node.</param>
 public sealed record WatchedLine(JobDefinition Job, CronLaunch Launch)
 {
-    /// <summary>The job as it is stored and sent. Variables and standard input may hold passwords, so they stay in the file.</summary>
+    /// <summary>
+    /// The job as it is stored and sent. Variables and standard input may hold passwords, so they stay in the file.
+    /// </summary>
     public JobDefinition DeclaredJob => Job with { Work = SanitizeWork((ShellWork)Job.Work) };
 
     // cron runs commands with control characters, which a job document cannot hold.
@@ -46,7 +56,12 @@ public sealed record WatchedLine(JobDefinition Job, CronLaunch Launch)
         if (command is not null && command.Any(char.IsControl))
             command = string.Concat(command.Select(c => char.IsControl(c) && c != '\t' ? '\uFFFD' : c));
 
-        return work with { Command = command, Environment = ImmutableSortedDictionary<string, string>.Empty, Stdin = null };
+        return work with
+        {
+            Command = command,
+            Environment = ImmutableSortedDictionary<string, string>.Empty,
+            Stdin = null,
+        };
     }
 }
 

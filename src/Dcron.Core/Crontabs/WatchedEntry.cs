@@ -7,10 +7,17 @@ using Dcron.Core.Work;
 namespace Dcron.Core.Crontabs;
 
 /// <summary>A valid line of a watched crontab, before it has a job name.</summary>
-/// <param name="Entries">The source lines. There are several if <c>once</c> lines differ only in their schedule.</param>
+/// <param name="Entries">The source lines. There are several if <c>once</c> lines differ only in their
+/// schedule.</param>
 /// <param name="Name">The name from <c># dcron: name=</c>, or else from <c>#Ansible:</c>.</param>
 internal sealed record WatchedEntry(
-    int Line, ImmutableArray<CrontabEntry> Entries, ShellWork Work, string? TimeZone, CrontabDirectives Directives, string? Name)
+    int Line,
+    ImmutableArray<CrontabEntry> Entries,
+    ShellWork Work,
+    string? TimeZone,
+    CrontabDirectives Directives,
+    string? Name
+)
 {
     private static readonly MisfirePolicy SkipMisfires = MisfirePolicy.Default with { Policy = CatchUp.Skip };
 
@@ -21,20 +28,29 @@ internal sealed record WatchedEntry(
     public string Schedule => string.Join(UnionSchedule.Separator, OrderedEntries.Select(entry => entry.Schedule));
 
     /// <summary>A hash of everything that the digest covers, except the schedule.</summary>
-    public string OptionsHash => Hash(
-    [
-        TimeZone, Account, Command, $"{Directives.Timeout?.Ticks}", $"{Directives.Retries}", $"{(int)Directives.GetOverlapPolicy(Flags)}",
-        MailsOnlyFailures ? "n" : "", .. Directives.Labels.Select(label => $"{label.Key}={label.Value}").Order(StringComparer.Ordinal),
-        .. Directives.SuccessExitCodes.Select(code => $"{code}"),
-    ]);
+    public string OptionsHash =>
+        Hash([
+            TimeZone,
+            Account,
+            Command,
+            $"{Directives.Timeout?.Ticks}",
+            $"{Directives.Retries}",
+            $"{(int)Directives.GetOverlapPolicy(Flags)}",
+            MailsOnlyFailures ? "n" : "",
+            .. Directives.Labels.Select(label => $"{label.Key}={label.Value}").Order(StringComparer.Ordinal),
+            .. Directives.SuccessExitCodes.Select(code => $"{code}"),
+        ]);
 
     private CrontabFlags Flags => Entries[0].Flags;
 
     private bool MailsOnlyFailures => Flags.HasFlag(CrontabFlags.MailOnlyOnFailure);
 
-    private IEnumerable<CrontabEntry> OrderedEntries => Entries.DistinctBy(entry => entry.Schedule).OrderBy(entry => entry.Schedule, StringComparer.Ordinal);
+    private IEnumerable<CrontabEntry> OrderedEntries =>
+        Entries.DistinctBy(entry => entry.Schedule).OrderBy(entry => entry.Schedule, StringComparer.Ordinal);
 
-    /// <summary>Keys and digests are compared between releases, so neither this hash nor its inputs may change.</summary>
+    /// <summary>
+    /// Keys and digests are compared between releases, so neither this hash nor its inputs may change.
+    /// </summary>
     public static string Hash(params string?[] parts) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))).AsSpan(0, 16));
 
@@ -44,9 +60,23 @@ internal sealed record WatchedEntry(
         // H and ~ depend on the job name, which is equal on all nodes for a once line.
         var name = identity.GetJobName(file);
         var parts = OrderedEntries
-            .Select(entry => entry.Fields is null ? entry.Schedule : CrontabTimes.TranslateWatched(entry.Fields, name, !file.IsStandalone, (_, _) => { }))
-            .Where(part => part != ManualSchedule.Keyword).DefaultIfEmpty(ManualSchedule.Keyword);
-        if (!ScheduleParser.TryParse(string.Join($" {UnionSchedule.Separator} ", parts), TimeZone, name, out var schedule, out _)) return null;
+            .Select(entry =>
+                entry.Fields is null
+                    ? entry.Schedule
+                    : CrontabTimes.TranslateWatched(entry.Fields, name, !file.IsStandalone, (_, _) => { })
+            )
+            .Where(part => part != ManualSchedule.Keyword)
+            .DefaultIfEmpty(ManualSchedule.Keyword);
+        if (
+            !ScheduleParser.TryParse(
+                string.Join($" {UnionSchedule.Separator} ", parts),
+                TimeZone,
+                name,
+                out var schedule,
+                out _
+            )
+        )
+            return null;
 
         var job = new JobDefinition
         {
@@ -57,17 +87,25 @@ internal sealed record WatchedEntry(
             CopyOutput = file.IsStandalone ? [new OutputCopy(OutputPlace.Log)] : [],
             Crontab = new CrontabSource
             {
-                File = file.Path, Line = Line, Key = identity.Key, Digest = Hash(Schedule, OptionsHash), Nodes = [file.Node], IsLocal = !Directives.IsOnce,
+                File = file.Path,
+                Line = Line,
+                Key = identity.Key,
+                Digest = Hash(Schedule, OptionsHash),
+                Nodes = [file.Node],
+                IsLocal = !Directives.IsOnce,
             },
         };
-        return new WatchedLine(Directives.ApplyTo(job, Flags), new CronLaunch
-        {
-            Flavor = file.Flavor,
-            LogLocation = file.IsStandalone ? (file.Path, Line) : null,
-            Sendmail = file.IsStandalone ? null : file.Sendmail,
-            MailsOnlyFailures = MailsOnlyFailures,
-            MayUseSecrets = file.IsOwnedByRoot,
-            InheritsEnvironment = file.IsStandalone,
-        });
+        return new WatchedLine(
+            Directives.ApplyTo(job, Flags),
+            new CronLaunch
+            {
+                Flavor = file.Flavor,
+                LogLocation = file.IsStandalone ? (file.Path, Line) : null,
+                Sendmail = file.IsStandalone ? null : file.Sendmail,
+                MailsOnlyFailures = MailsOnlyFailures,
+                MayUseSecrets = file.IsOwnedByRoot,
+                InheritsEnvironment = file.IsStandalone,
+            }
+        );
     }
 }

@@ -16,7 +16,10 @@ public sealed record WatchedFile(string Path, string Node)
     /// <summary>Whether the crontab belongs to root, and may therefore set labels and refer to secrets.</summary>
     public bool IsOwnedByRoot { get; init; }
 
-    /// <summary>Whether this is the file of <c>dcrond --crontab</c>. No cron daemon has read it, so cron's reasons to ignore a file do not apply.</summary>
+    /// <summary>
+    /// Whether this is the file of <c>dcrond --crontab</c>. No cron daemon has read it, so cron's reasons to ignore a
+    /// file do not apply.
+    /// </summary>
     public bool IsStandalone { get; init; }
 
     /// <summary>The machine's time zone, or null for UTC.</summary>
@@ -32,12 +35,21 @@ public sealed record WatchedFile(string Path, string Node)
 }
 
 /// <summary>The result of parsing a watched crontab.</summary>
-/// <param name="Notes">Errors and warnings. Viewers see them, so they quote no variables or commands, and their <c>Text</c> is empty.</param>
+/// <param name="Notes">Errors and warnings. Viewers see them, so they quote no variables or commands, and their
+/// <c>Text</c> is empty.</param>
 /// <param name="Memory">The state to pass to the next read of the same file.</param>
-/// <param name="IsIgnored">Whether the result has no lines because cron would ignore the file and it was never valid.</param>
-public sealed record WatchedParseResult(ImmutableArray<WatchedLine> Lines, ImmutableArray<CrontabNote> Notes, WatchedFileState Memory, bool IsIgnored)
+/// <param name="IsIgnored">Whether the result has no lines because cron would ignore the file and it was never
+/// valid.</param>
+public sealed record WatchedParseResult(
+    ImmutableArray<WatchedLine> Lines,
+    ImmutableArray<CrontabNote> Notes,
+    WatchedFileState Memory,
+    bool IsIgnored
+)
 {
-    /// <summary>Probable mistakes in lines that run exactly as under cron. They are logged, but do not count as node problems.</summary>
+    /// <summary>
+    /// Probable mistakes in lines that run exactly as under cron. They are logged, but do not count as node problems.
+    /// </summary>
     public ImmutableArray<CrontabNote> Hints { get; init; } = [];
 }
 
@@ -48,10 +60,35 @@ public sealed record WatchedFileState(bool WasValid, string BrokenLines, IReadOn
     public static readonly WatchedFileState None = new(false, "", []);
 }
 
-/// <summary>A job from the previous read. Schedule, command and program are hashes, which are empty if the line alone determines the key.</summary>
-/// <param name="IsBroken">Whether the job's line probably contains an error. The job does not run, but is not deleted.</param>
-public sealed record KnownLine(string Account, string Key, string Slug, bool IsOnce, string Schedule, string Command, string Program, bool IsBroken)
+/// <summary>
+/// A job from the previous read. Schedule, command and program are hashes, which are empty if the line alone determines
+/// the key.
+/// </summary>
+/// <param name="IsBroken">Whether the job's line probably contains an error. The job does not run, but is not
+/// deleted.</param>
+public sealed record KnownLine(
+    string Account,
+    string Key,
+    string Slug,
+    bool IsOnce,
+    string Schedule,
+    string Command,
+    string Program,
+    bool IsBroken
+)
 {
-    public JobId GetJobName(WatchedFile file) => WatchedNames.Create(
-        Slug, new() { File = file.Path, Line = 1, Key = Key, Digest = "", Nodes = [file.Node], IsLocal = !IsOnce }, Account);
+    public JobId GetJobName(WatchedFile file) =>
+        WatchedNames.Create(
+            Slug,
+            new()
+            {
+                File = file.Path,
+                Line = 1,
+                Key = Key,
+                Digest = "",
+                Nodes = [file.Node],
+                IsLocal = !IsOnce,
+            },
+            Account
+        );
 }

@@ -7,10 +7,15 @@ internal static class WatchedIdentity
 {
     /// <summary>Joins the <c>once</c> lines that differ only in their schedule.</summary>
     public static List<WatchedEntry> MergeOnceLines(List<WatchedEntry> entries) =>
-    [
-        .. entries.GroupBy(entry => entry.Directives.IsOnce ? (0, entry.Name, entry.OptionsHash, entry.Work) : (entry.Line, null, "", entry.Work))
-            .Select(equal => equal.First() with { Entries = [.. equal.SelectMany(entry => entry.Entries)] }),
-    ];
+        [
+            .. entries
+                .GroupBy(entry =>
+                    entry.Directives.IsOnce
+                        ? (0, entry.Name, entry.OptionsHash, entry.Work)
+                        : (entry.Line, null, "", entry.Work)
+                )
+                .Select(equal => equal.First() with { Entries = [.. equal.SelectMany(entry => entry.Entries)] }),
+        ];
 
     /// <summary>One identity for each entry, with distinct keys within an account.</summary>
     public static KnownLine[] Assign(List<WatchedEntry> entries, WatchedFile file, IReadOnlyList<KnownLine> before)
@@ -25,11 +30,13 @@ internal static class WatchedIdentity
         var counters = new Dictionary<(string, string), int>();
         for (var i = 0; i < lines.Length; i++)
         {
-            if (lines[i].Key.Length > 0) continue;
+            if (lines[i].Key.Length > 0)
+                continue;
             var account = entries[i].Account;
-var basis = GetKeyBasis(entries[i], file);
+            var basis = GetKeyBasis(entries[i], file);
             var counter = counters.GetValueOrDefault((account, basis));
-            while (!taken.Add((account, Hash(basis, $"{counter}")))) counter++;
+            while (!taken.Add((account, Hash(basis, $"{counter}"))))
+                counter++;
             counters[(account, basis)] = counter;
             lines[i] = lines[i] with { Key = Hash(basis, $"{counter}") };
         }
@@ -37,7 +44,8 @@ var basis = GetKeyBasis(entries[i], file);
         return lines;
     }
 
-    // The owner is part of the key. Otherwise alice's own crontab could join a once line that root wrote for her in /etc/cron.d/alice.
+    // The owner is part of the key. Otherwise alice's own crontab could join a once line that root wrote for her in
+    // /etc/cron.d/alice.
     private static string GetKeyBasis(WatchedEntry entry, WatchedFile file)
     {
         var owner = file.IsOwnedByRoot ? "root" : "user";
@@ -50,19 +58,29 @@ var basis = GetKeyBasis(entries[i], file);
     {
         var slug = entry.Name is { } name ? WatchedSlugs.FromName(name) : WatchedSlugs.FromCommand(entry.Command);
         var line = new KnownLine(entry.Account, "", slug, entry.Directives.IsOnce, "", "", "", IsBroken: false);
-        if (line.IsOnce || entry.Name is not null) return line;
+        if (line.IsOnce || entry.Name is not null)
+            return line;
         return line with { Schedule = Hash(entry.Schedule), Command = Hash(entry.Command), Program = Hash(slug) };
     }
 
     // Equal lines are paired in file order.
-    private static void ReuseMatchingKeys(KnownLine[] lines, List<KnownLine> free, Func<KnownLine, string> by, bool mustBeUnique)
+    private static void ReuseMatchingKeys(
+        KnownLine[] lines,
+        List<KnownLine> free,
+        Func<KnownLine, string> by,
+        bool mustBeUnique
+    )
     {
         var candidates = free.ToLookup(line => (line.Account, by(line)));
-        var open = Enumerable.Range(0, lines.Length).Where(i => lines[i] is { Key: "", Command: not "" }).ToLookup(i => (lines[i].Account, by(lines[i])));
+        var open = Enumerable
+            .Range(0, lines.Length)
+            .Where(i => lines[i] is { Key: "", Command: not "" })
+            .ToLookup(i => (lines[i].Account, by(lines[i])));
         var used = new HashSet<KnownLine>();
         foreach (var equal in open)
         {
-            if (mustBeUnique && (equal.Skip(1).Any() || candidates[equal.Key].Skip(1).Any())) continue;
+            if (mustBeUnique && (equal.Skip(1).Any() || candidates[equal.Key].Skip(1).Any()))
+                continue;
             foreach (var (i, old) in equal.Zip(candidates[equal.Key]))
             {
                 lines[i] = lines[i] with { Key = old.Key, Slug = old.Slug };

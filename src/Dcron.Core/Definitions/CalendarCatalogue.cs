@@ -10,14 +10,17 @@ public sealed class CalendarCatalogue
     /// <summary>The limit on dates across all calendars, because every partition keeps them all.</summary>
     public const int MaxDates = 50_000;
 
-    public static readonly CalendarCatalogue Empty = new(0, ImmutableSortedDictionary<CalendarId, CalendarDefinition>.Empty);
+    public static readonly CalendarCatalogue Empty = new(
+        0,
+        ImmutableSortedDictionary<CalendarId, CalendarDefinition>.Empty
+    );
 
     private readonly ImmutableArray<CalendarDefinition> blackouts;
 
     private CalendarCatalogue(long version, ImmutableSortedDictionary<CalendarId, CalendarDefinition> all)
     {
         Version = version;
-All = all;
+        All = all;
         blackouts = [.. all.Values.Where(c => c.Blackout is not null)];
     }
 
@@ -35,18 +38,28 @@ All = all;
     public CalendarCatalogue With(long version, IEnumerable<CalendarDefinition> put, IEnumerable<CalendarId> deleted) =>
         new(version, All.RemoveRange(deleted).SetItems(put.Select(c => KeyValuePair.Create(c.Name, c))));
 
-    /// <summary>The calendars that apply to a job: those that it names, then blackouts. Unknown names are ignored.</summary>
+    /// <summary>
+    /// The calendars that apply to a job: those that it names, then blackouts. Unknown names are ignored.
+    /// </summary>
     public ImmutableArray<CalendarDefinition> GetApplicable(JobDefinition job)
     {
-        if (job.Calendars.IsEmpty && (blackouts.IsEmpty || job.IgnoreBlackouts || job.IsLocal)) return [];
+        if (job.Calendars.IsEmpty && (blackouts.IsEmpty || job.IgnoreBlackouts || job.IsLocal))
+            return [];
         var applied = ImmutableArray.CreateBuilder<CalendarDefinition>();
         foreach (var name in job.Calendars)
-            if (Find(name) is { } calendar) applied.Add(calendar);
+            if (Find(name) is { } calendar)
+                applied.Add(calendar);
         foreach (var blackout in blackouts)
-            if (!job.IgnoreBlackouts && !job.Calendars.Contains(blackout.Name) && blackout.Blackout!.AppliesTo(job.Labels)) applied.Add(blackout);
+            if (
+                !job.IgnoreBlackouts
+                && !job.Calendars.Contains(blackout.Name)
+                && blackout.Blackout!.AppliesTo(job.Labels)
+            )
+                applied.Add(blackout);
         return applied.DrainToImmutable();
     }
 
     /// <summary>The calendars that a job names but that do not exist.</summary>
-    public IEnumerable<CalendarId> FindMissing(JobDefinition job) => job.Calendars.Where(name => !All.ContainsKey(name));
+    public IEnumerable<CalendarId> FindMissing(JobDefinition job) =>
+        job.Calendars.Where(name => !All.ContainsKey(name));
 }

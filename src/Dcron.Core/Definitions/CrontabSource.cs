@@ -15,7 +15,9 @@ public sealed record CrontabSource
     [JobField(Secrecy.Public, OnEdit.Keep, AltersRuns = false, Format = 3)]
     public required string Key { get; init; }
 
-    /// <summary>A hash of schedule, zone, account, command and options. Equal lines have the same digest on all machines.</summary>
+    /// <summary>
+    /// A hash of schedule, zone, account, command and options. Equal lines have the same digest on all machines.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, Format = 3)]
     public required string Digest { get; init; }
 
@@ -23,7 +25,9 @@ public sealed record CrontabSource
     [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, Format = 3)]
     public required ImmutableArray<string> Nodes { get; init; }
 
-    /// <summary>True for a per-node line, which its node plans and the scheduler only mirrors. False for <c># dcron: once</c>.</summary>
+    /// <summary>
+    /// True for a per-node line, which its node plans and the scheduler only mirrors. False for <c># dcron: once</c>.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, Format = 3)]
     public bool IsLocal { get; init; }
 

@@ -3,8 +3,16 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>Computes the times that a job's calendars exclude, and where its due times move. It has no side effects. Days are in the job's time zone. Windows, and the days of a calendar in another zone, count as partial days.</summary>
-/// <remarks>With <see cref="OnExcluded.Next"/>, the due times of an excluded day move to the same time on the next allowed day. If there is none within <see cref="MaxMoveDays"/> days, they are skipped. As with cron expressions, a time in a daylight saving gap becomes the first instant after it, and a repeated time uses its first occurrence. Due times in partial days are skipped, never moved.</remarks>
+/// <summary>
+/// Computes the times that a job's calendars exclude, and where its due times move. It has no side effects. Days are in
+/// the job's time zone. Windows, and the days of a calendar in another zone, count as partial days.
+/// </summary>
+/// <remarks>
+/// With <see cref="OnExcluded.Next"/>, the due times of an excluded day move to the same time on the next allowed day.
+/// If there is none within <see cref="MaxMoveDays"/> days, they are skipped. As with cron expressions, a time in a
+/// daylight saving gap becomes the first instant after it, and a repeated time uses its first occurrence. Due times in
+/// partial days are skipped, never moved.
+/// </remarks>
 public sealed class Exclusions
 {
     public const int MaxMoveDays = 366;
@@ -23,8 +31,8 @@ public sealed class Exclusions
     internal Exclusions(JobDefinition job, ImmutableArray<CalendarDefinition> calendars)
     {
         jobZone = job.Schedule.TimeZone;
-movesDueTimes = job.OnExcluded == OnExcluded.Next;
-Calendars = calendars;
+        movesDueTimes = job.OnExcluded == OnExcluded.Next;
+        Calendars = calendars;
         zone = GetZoneClock(jobZone);
         sameZoneCalendars = [.. calendars.Where(UsesJobZone)];
         otherZoneCalendars = [.. calendars.Where(c => !UsesJobZone(c)).Select(c => (c, GetZoneClock(c.TimeZone)))];
@@ -34,9 +42,13 @@ Calendars = calendars;
 
     /// <summary>Whether this instance was built for the same job settings and calendars.</summary>
     internal bool Matches(JobDefinition job, ImmutableArray<CalendarDefinition> calendars) =>
-        jobZone == job.Schedule.TimeZone && movesDueTimes == (job.OnExcluded == OnExcluded.Next) && Calendars.SequenceEqual(calendars);
+        jobZone == job.Schedule.TimeZone
+        && movesDueTimes == (job.OnExcluded == OnExcluded.Next)
+        && Calendars.SequenceEqual(calendars);
 
-    /// <summary>Why this instant is excluded (null if it is not), and the earliest time at which that can change.</summary>
+    /// <summary>
+    /// Why this instant is excluded (null if it is not), and the earliest time at which that can change.
+    /// </summary>
     public (string? Reason, DateTimeOffset Until) GetExclusionAt(DateTimeOffset instant)
     {
         string? reason = null;
@@ -49,7 +61,8 @@ Calendars = calendars;
 
         foreach (var (calendar, itsZone) in otherZoneCalendars)
         {
-            if (calendar.WhyExcluded(DayAt(itsZone, instant)) is { } why) reason ??= $"{calendar.Title}: {why} in {calendar.TimeZone}";
+            if (calendar.WhyExcluded(DayAt(itsZone, instant)) is { } why)
+                reason ??= $"{calendar.Title}: {why} in {calendar.TimeZone}";
             until = Instants.Earlier(until, EndOfDay(itsZone, instant));
         }
 
@@ -58,22 +71,31 @@ Calendars = calendars;
             foreach (var window in calendar.Windows)
             {
                 var start = window.FindStartContaining(instant);
-                if (start is { } from) reason ??= $"{calendar.Title}: its window from {Instants.Text(from)}, {DurationText.Format(window.Duration)} long";
-                until = Instants.Earlier(until, start + window.Duration ?? window.Start.Next(instant) ?? DateTimeOffset.MaxValue);
+                if (start is { } from)
+                    reason ??=
+                        $"{calendar.Title}: its window from {Instants.Text(from)}, {DurationText.Format(window.Duration)} long";
+                until = Instants.Earlier(
+                    until,
+                    start + window.Duration ?? window.Start.Next(instant) ?? DateTimeOffset.MaxValue
+                );
             }
         }
 
         return (reason, until);
     }
 
-    /// <summary>Why this instant is excluded (null if it is not), and the last whole second of that state, capped at <paramref name="through"/>.</summary>
+    /// <summary>
+    /// Why this instant is excluded (null if it is not), and the last whole second of that state, capped at
+    /// <paramref name="through"/>.
+    /// </summary>
     internal (string? Reason, DateTimeOffset Through) GetExclusionSpan(DateTimeOffset instant, DateTimeOffset through)
     {
         var (reason, until) = GetExclusionAt(instant);
         while (until <= through)
         {
             var (then, end) = GetExclusionAt(until);
-            if (then != reason) return (reason, until.AddSeconds(-1));
+            if (then != reason)
+                return (reason, until.AddSeconds(-1));
             until = end;
         }
 
@@ -83,15 +105,19 @@ Calendars = calendars;
     /// <summary>The schedule's first due time after an instant, taking moved due times into account.</summary>
     internal DateTimeOffset? NextDue(Schedule schedule, DateTimeOffset after)
     {
-        if (!movesDueTimes || sameZoneCalendars.IsEmpty || after >= Latest) return schedule.Next(after);
+        if (!movesDueTimes || sameZoneCalendars.IsEmpty || after >= Latest)
+            return schedule.Next(after);
         after = Instants.Later(after, Earliest);
         var day = DayAt(zone, after);
         while (true)
         {
             var on = WhyDayExcluded(day) is null ? day : FindNextAllowedDay(day) ?? day;
-            if (FirstDueOn(on, schedule, after) is { } due) return due;
-            if (schedule.Next(StartOfDay(on.AddDays(1)).AddTicks(-1)) is not { } next) return null;
-            if (next >= Latest) return next;
+            if (FirstDueOn(on, schedule, after) is { } due)
+                return due;
+            if (schedule.Next(StartOfDay(on.AddDays(1)).AddTicks(-1)) is not { } next)
+                return null;
+            if (next >= Latest)
+                return next;
             var following = DayAt(zone, next);
             day = following > on ? following : on.AddDays(1);
         }
@@ -101,17 +127,23 @@ Calendars = calendars;
     private DateTimeOffset? FirstDueOn(DateOnly day, Schedule schedule, DateTimeOffset after)
     {
         var start = StartOfDay(day);
-var end = StartOfDay(day.AddDays(1));
+        var end = StartOfDay(day.AddDays(1));
         var own = schedule.Next(after < start ? start.AddTicks(-1) : after);
         var first = own < end ? own : null;
-        if (WhyDayExcluded(day) is not null) return first;
+        if (WhyDayExcluded(day) is not null)
+            return first;
         var least = after < start ? 0 : EarliestTimeOfDayAfter(day, after);
-        for (var excluded = day.AddDays(-1); day.DayNumber - excluded.DayNumber <= MaxMoveDays && IsExcludedOrSkipped(excluded); excluded = excluded.AddDays(-1))
+        for (
+            var excluded = day.AddDays(-1);
+            day.DayNumber - excluded.DayNumber <= MaxMoveDays && IsExcludedOrSkipped(excluded);
+            excluded = excluded.AddDays(-1)
+        )
         {
             foreach (var time in FirstDueTimesOfDay(excluded, schedule, least))
             {
                 var moved = FromUtcTicks(zone.ToUtcTicks(MidnightTicks(day) + time));
-                if (first is null || moved < first) first = moved;
+                if (first is null || moved < first)
+                    first = moved;
             }
         }
 
@@ -122,15 +154,20 @@ var end = StartOfDay(day.AddDays(1));
     private IEnumerable<long> FirstDueTimesOfDay(DateOnly day, Schedule schedule, long least)
     {
         var midnight = MidnightTicks(day);
-var next = MidnightTicks(day.AddDays(1));
+        var next = MidnightTicks(day.AddDays(1));
         var stretch = zone.GetPeriodAt(zone.ToUtcTicks(midnight));
         while (true)
         {
             var from = Math.Max(stretch.Start + stretch.Offset, midnight + least);
             var end = Math.Min(stretch.End + stretch.Offset, next);
-            if (from < end && schedule.Next(FromUtcTicks(from - stretch.Offset - 1)) is { } due && due.UtcTicks + stretch.Offset < end)
+            if (
+                from < end
+                && schedule.Next(FromUtcTicks(from - stretch.Offset - 1)) is { } due
+                && due.UtcTicks + stretch.Offset < end
+            )
                 yield return due.UtcTicks + stretch.Offset - midnight;
-            if (stretch.End + stretch.Offset >= next) yield break;
+            if (stretch.End + stretch.Offset >= next)
+                yield break;
             stretch = zone.GetPeriodAt(stretch.End);
         }
     }
@@ -146,17 +183,20 @@ var next = MidnightTicks(day.AddDays(1));
     private DateOnly? FindNextAllowedDay(DateOnly day)
     {
         for (var later = 1; later <= MaxMoveDays; later++)
-            if (!IsExcludedOrSkipped(day.AddDays(later))) return day.AddDays(later);
+            if (!IsExcludedOrSkipped(day.AddDays(later)))
+                return day.AddDays(later);
         return null;
     }
 
     // Due times cannot move to an excluded day, or to one that the zone skipped by crossing the date line.
-    private bool IsExcludedOrSkipped(DateOnly day) => WhyDayExcluded(day) is not null || DayAt(zone, StartOfDay(day)) != day;
+    private bool IsExcludedOrSkipped(DateOnly day) =>
+        WhyDayExcluded(day) is not null || DayAt(zone, StartOfDay(day)) != day;
 
     private string? WhyDayExcluded(DateOnly day)
     {
         foreach (var calendar in sameZoneCalendars)
-            if (calendar.WhyExcluded(day) is { } why) return $"{calendar.Title}: {why}";
+            if (calendar.WhyExcluded(day) is { } why)
+                return $"{calendar.Title}: {why}";
         return null;
     }
 
@@ -171,14 +211,21 @@ var next = MidnightTicks(day.AddDays(1));
     }
 
     private static DateOnly DayAt(ZoneClock zone, DateTimeOffset instant) =>
-        DateOnly.FromDayNumber((int)(Math.Clamp(instant.UtcTicks + zone.GetPeriodAt(instant.UtcTicks).Offset, 0, DateTime.MaxValue.Ticks) / TimeSpan.TicksPerDay));
+        DateOnly.FromDayNumber(
+            (int)(
+                Math.Clamp(instant.UtcTicks + zone.GetPeriodAt(instant.UtcTicks).Offset, 0, DateTime.MaxValue.Ticks)
+                / TimeSpan.TicksPerDay
+            )
+        );
 
     private static long MidnightTicks(DateOnly day) => day.DayNumber * TimeSpan.TicksPerDay;
 
     private static DateTimeOffset FromUtcTicks(long ticks) => new(ticks, TimeSpan.Zero);
 
-    private bool UsesJobZone(CalendarDefinition calendar) => calendar.TimeZone is null || calendar.TimeZone == (jobZone ?? "UTC");
+    private bool UsesJobZone(CalendarDefinition calendar) =>
+        calendar.TimeZone is null || calendar.TimeZone == (jobZone ?? "UTC");
 
-    private static ZoneClock GetZoneClock(string? id) => ZoneClock.Resolve(id, [])
+    private static ZoneClock GetZoneClock(string? id) =>
+        ZoneClock.Resolve(id, [])
         ?? throw new InvalidOperationException($"Time zone '{id}' was not found on this node.");
 }

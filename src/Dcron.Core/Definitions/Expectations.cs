@@ -46,14 +46,23 @@ public static class DayTime
 
     public static string Format(TimeOnly time) => time.ToString("HH:mm", CultureInfo.InvariantCulture);
 
-    /// <summary>The latest instant up to and including now at which the zone's clock reached or skipped this time.</summary>
-    public static DateTimeOffset LastOccurrence(TimeOnly time, string? zone, DateTimeOffset now) => OccurrencesAround(time, zone, now).Last(at => at <= now);
+    /// <summary>
+    /// The latest instant up to and including now at which the zone's clock reached or skipped this time.
+    /// </summary>
+    public static DateTimeOffset LastOccurrence(TimeOnly time, string? zone, DateTimeOffset now) =>
+        OccurrencesAround(time, zone, now).Last(at => at <= now);
 
-    public static DateTimeOffset NextOccurrence(TimeOnly time, string? zone, DateTimeOffset now) => OccurrencesAround(time, zone, now).First(at => at > now);
+    public static DateTimeOffset NextOccurrence(TimeOnly time, string? zone, DateTimeOffset now) =>
+        OccurrencesAround(time, zone, now).First(at => at > now);
 
     private static IEnumerable<DateTimeOffset> OccurrencesAround(TimeOnly time, string? zone, DateTimeOffset now)
     {
         var clock = ZoneClock.Resolve(zone, []) ?? ZoneClock.Utc;
-        return Enumerable.Range(-2, 5).Select(day => new DateTimeOffset(clock.ToUtcTicks(now.UtcDateTime.Date.AddDays(day).Ticks + time.Ticks), default));
+        return Enumerable
+            .Range(-2, 5)
+            .Select(day => new DateTimeOffset(
+                clock.ToUtcTicks(now.UtcDateTime.Date.AddDays(day).Ticks + time.Ticks),
+                default
+            ));
     }
 }

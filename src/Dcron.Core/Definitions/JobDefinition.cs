@@ -5,7 +5,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>The user-supplied definition of a job: its work, schedule, target and failure handling. It never holds runtime state.</summary>
+/// <summary>
+/// The user-supplied definition of a job: its work, schedule, target and failure handling. It never holds runtime
+/// state.
+/// </summary>
 public sealed partial record JobDefinition
 {
     public static readonly TimeSpan DefaultKillGrace = TimeSpan.FromSeconds(10);
@@ -17,7 +20,8 @@ public sealed partial record JobDefinition
     public string Description { get; init; } = "";
 
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)]
-    public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
     public Owner Owner { get; init; } = Owner.None;
 
@@ -37,18 +41,24 @@ public sealed partial record JobDefinition
     /// <summary>The work as sent to executors, with the input defaults applied.</summary>
     public WorkSpec WorkToRun => Inputs.IsEmpty ? Work : InputRules.WithDefaults(Inputs, Work);
 
-    /// <summary>The target used for node selection, narrowed to the nodes that have the job's crontab line or connector.</summary>
+    /// <summary>
+    /// The target used for node selection, narrowed to the nodes that have the job's crontab line or connector.
+    /// </summary>
     public Target EffectiveTarget
     {
         get
         {
-            if (Crontab is { } source) return Target with { AllowedNodes = source.Nodes };
+            if (Crontab is { } source)
+                return Target with { AllowedNodes = source.Nodes };
 
             return Work is ConnectorWork ? ConnectorTag.AddTo(Target) : Target;
         }
     }
 
-    /// <summary>Null unless a watched crontab defines the job. Its schedule then follows <see cref="Schedule.WithCronDaylightSaving"/>.</summary>
+    /// <summary>
+    /// Null unless a watched crontab defines the job. Its schedule then follows
+    /// <see cref="Schedule.WithCronDaylightSaving"/>.
+    /// </summary>
     public CrontabSource? Crontab { get; init; }
 
     /// <inheritdoc cref="CrontabSource.IsLocal"/>
@@ -59,7 +69,10 @@ public sealed partial record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Allow;
 
-    /// <summary>Due times within this period after the previous run ends are skipped. Zero disables it. It requires the overlap policy <c>skip</c>.</summary>
+    /// <summary>
+    /// Due times within this period after the previous run ends are skipped. Zero disables it. It requires the overlap
+    /// policy <c>skip</c>.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, Format = 3)]
     public TimeSpan Cooldown { get; init; }
 
@@ -98,7 +111,9 @@ public sealed partial record JobDefinition
     /// <summary>Where the output of each attempt goes besides the history.</summary>
     public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
 
-    /// <summary>From -100 to 100. Under a concurrency limit, the job with the higher priority gets a slot first.</summary>
+    /// <summary>
+    /// From -100 to 100. Under a concurrency limit, the job with the higher priority gets a slot first.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public int Priority { get; init; }
 
@@ -106,21 +121,33 @@ public sealed partial record JobDefinition
 
     public AlertOptions Alerts { get; init; } = AlertOptions.None;
 
-    /// <summary>Data from other schedulers that Dcron has no field for, keyed by scheduler name. Their clients can read it back, and it does not affect runs.</summary>
+    /// <summary>
+    /// Data from other schedulers that Dcron has no field for, keyed by scheduler name. Their clients can read it back,
+    /// and it does not affect runs.
+    /// </summary>
     [JobField(Secrecy.Secret, OnEdit.Keep, FastPath = true)]
-    public ImmutableSortedDictionary<string, string> Foreign { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Foreign { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>The first due time strictly after <paramref name="after"/>, within <see cref="StartsAt"/> and <see cref="ExpiresAt"/>. Due times that a calendar moves are returned at their new time. Those that it skips are still returned.</summary>
+    /// <summary>
+    /// The first due time strictly after <paramref name="after"/>, within <see cref="StartsAt"/> and
+    /// <see cref="ExpiresAt"/>. Due times that a calendar moves are returned at their new time. Those that it skips are
+    /// still returned.
+    /// </summary>
     public DateTimeOffset? NextDue(DateTimeOffset after)
     {
-        if (StartsAt is { } starts && after < starts) after = starts.AddTicks(-1);
+        if (StartsAt is { } starts && after < starts)
+            after = starts.AddTicks(-1);
         var next = Exclusions is null ? Schedule.Next(after) : Exclusions.NextDue(Schedule, after);
         return next is { } due && ExpiresAt is { } expires && due >= expires ? null : next;
     }
 
-    /// <summary>Whether both definitions launch the same work at the same times, so that an edit need not revoke armed attempts.</summary>
+    /// <summary>
+    /// Whether both definitions launch the same work at the same times, so that an edit need not revoke armed attempts.
+    /// </summary>
     /// <remarks>Inputs reach a launch only through <see cref="WorkToRun"/>.</remarks>
-    public bool HasSameLaunches(JobDefinition other) => JobFields.Rearming.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
+    public bool HasSameLaunches(JobDefinition other) =>
+        JobFields.Rearming.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
 
     public bool Equals(JobDefinition? other) => JobFields.All.AreEqual(this, other);
 
@@ -131,7 +158,8 @@ public sealed partial record JobDefinition
 [JobPart]
 public sealed record Owner(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)] string Name,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)] string Email)
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)] string Email
+)
 {
     public static readonly Owner None = new("", "");
 }
@@ -174,16 +202,22 @@ public enum CatchUp
     All = 2,
 }
 
-/// <summary>How missed due times are handled. A due time that is late by less than <see cref="Threshold"/> is not a misfire and always runs.</summary>
+/// <summary>
+/// How missed due times are handled. A due time that is late by less than <see cref="Threshold"/> is not a misfire and
+/// always runs.
+/// </summary>
 [JobPart]
 public sealed record MisfirePolicy(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] CatchUp Policy,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan Window)
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan Window
+)
 {
     /// <summary>A due time that is missed by more than this is a misfire.</summary>
     public static readonly TimeSpan Threshold = TimeSpan.FromSeconds(60);
 
-    /// <summary>At most this many misfires of one job are run in one catch-up; older ones are skipped with that reason.</summary>
+    /// <summary>
+    /// At most this many misfires of one job are run in one catch-up; older ones are skipped with that reason.
+    /// </summary>
     public const int MaxCatchUp = 1000;
 
     public static readonly MisfirePolicy Default = new(CatchUp.Latest, TimeSpan.FromHours(1));
@@ -199,11 +233,14 @@ public sealed record RetryPolicy(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] int Attempts,
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan Delay,
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] double Backoff,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan MaxDelay)
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan MaxDelay
+)
 {
     public static readonly RetryPolicy None = new(1, TimeSpan.FromSeconds(10), 2.0, TimeSpan.FromHours(1));
 
-    /// <summary>The fraction (0 to 1) by which each delay may vary, so that jobs that fail together do not retry together.</summary>
+    /// <summary>
+    /// The fraction (0 to 1) by which each delay may vary, so that jobs that fail together do not retry together.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public double Jitter { get; init; }
 
@@ -211,18 +248,24 @@ public sealed record RetryPolicy(
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public bool OtherNode { get; init; }
 
-    /// <summary>The delay after <paramref name="attempt"/> (1, 2, ...) failed, or null when that was the last.</summary>
+    /// <summary>
+    /// The delay after <paramref name="attempt"/> (1, 2, ...) failed, or null when that was the last.
+    /// </summary>
     public TimeSpan? DelayAfter(int attempt)
     {
-        if (attempt >= Attempts) return null;
+        if (attempt >= Attempts)
+            return null;
         var seconds = Delay.TotalSeconds * Math.Pow(Backoff, attempt - 1);
         return seconds >= MaxDelay.TotalSeconds ? MaxDelay : TimeSpan.FromSeconds(seconds);
     }
 
-    /// <summary>The delay after this attempt failed, with deterministic jitter. Null if it was the last attempt.</summary>
+    /// <summary>
+    /// The delay after this attempt failed, with deterministic jitter. Null if it was the last attempt.
+    /// </summary>
     public TimeSpan? DelayAfter(AttemptId attempt)
     {
-        if (DelayAfter(attempt.Number) is not { } delay || Jitter <= 0) return DelayAfter(attempt.Number);
+        if (DelayAfter(attempt.Number) is not { } delay || Jitter <= 0)
+            return DelayAfter(attempt.Number);
         var place = StableHash.Compute(attempt.ToString()) / (double)ulong.MaxValue;
         var jittered = delay * (1 + Jitter * (2 * place - 1));
         return jittered < MaxDelay ? jittered : MaxDelay;
@@ -235,7 +278,8 @@ public sealed record RetryPolicy(
 [JobPart]
 public sealed record HistoryPolicy(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] int Keep,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan? MaxAge)
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan? MaxAge
+)
 {
     public static readonly HistoryPolicy Default = new(1000, TimeSpan.FromDays(30));
 }

@@ -2,13 +2,19 @@ using System.Globalization;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>A value that a job prompts for on a manual run. The work receives it only as an environment variable.</summary>
+/// <summary>
+/// A value that a job prompts for on a manual run. The work receives it only as an environment variable.
+/// </summary>
 [JobPart]
 public sealed record JobInput(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] string Name,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] InputKind Kind)
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] InputKind Kind
+)
 {
-    /// <summary>Operators may set variables with this prefix because, unlike <c>LD_PRELOAD</c>, they do not alter how other programs behave.</summary>
+    /// <summary>
+    /// Operators may set variables with this prefix because, unlike <c>LD_PRELOAD</c>, they do not alter how other
+    /// programs behave.
+    /// </summary>
     public const string VariablePrefix = "DCRON_INPUT_";
 
     internal static readonly TextRule ValueRule = new(1024, "eu", Empty: true);
@@ -33,30 +39,41 @@ public sealed record JobInput(
     public static string ToInputName(string variable) => variable[VariablePrefix.Length..].ToLowerInvariant();
 
     internal static string? WhyInvalidName(string name) =>
-        name is { Length: <= 64 } and [>= 'a' and <= 'z', ..] && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '_')
+        name is { Length: <= 64 } and [>= 'a' and <= 'z', ..]
+        && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '_')
             ? null
             : "is not a valid input name: expected 1 to 64 lower-case letters, digits or '_', starting with a letter";
 
     /// <summary>Why a value is invalid, or null. The message never quotes the value, which may be a password.</summary>
-    public string? WhyInvalid(string value) => ValueRule.Validate(value) ?? Kind switch
-    {
-        // The executor would resolve the reference, exposing the secret to users who may only run the job.
-        _ when value.Contains(SecretReferences.Prefix, StringComparison.Ordinal) => "must not name a secret",
-        InputKind.Number when !IsNumber(value) => "must be a number, such as 12 or -0.5",
-        InputKind.Boolean when value is not ("true" or "false") => "must be true or false",
-        InputKind.Date when !DateOnly.TryParseExact(value, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _) =>
-            "must be a date, such as 2027-01-31",
-        InputKind.Choice when !Choices.Contains(value) => $"must be one of {NameList.Summarize(Choices)}",
-        InputKind.Text or InputKind.Secret when value.Length == 0 && Default is not "" => "must not be empty",
-        _ => null,
-    };
+    public string? WhyInvalid(string value) =>
+        ValueRule.Validate(value)
+        ?? Kind switch
+        {
+            // The executor would resolve the reference, exposing the secret to users who may only run the job.
+            _ when value.Contains(SecretReferences.Prefix, StringComparison.Ordinal) => "must not name a secret",
+            InputKind.Number when !IsNumber(value) => "must be a number, such as 12 or -0.5",
+            InputKind.Boolean when value is not ("true" or "false") => "must be true or false",
+            InputKind.Date
+                when !DateOnly.TryParseExact(
+                    value,
+                    "yyyy-MM-dd",
+                    CultureInfo.InvariantCulture,
+                    DateTimeStyles.None,
+                    out _
+                ) => "must be a date, such as 2027-01-31",
+            InputKind.Choice when !Choices.Contains(value) => $"must be one of {NameList.Summarize(Choices)}",
+            InputKind.Text or InputKind.Secret when value.Length == 0 && Default is not "" => "must not be empty",
+            _ => null,
+        };
 
     public bool Equals(JobInput? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Name, Kind);
 
     private static bool IsNumber(string text) =>
-        (text.StartsWith('-') ? text[1..] : text).Split('.', 2).All(digits => digits.Length > 0 && digits.All(char.IsAsciiDigit));
+        (text.StartsWith('-') ? text[1..] : text)
+            .Split('.', 2)
+            .All(digits => digits.Length > 0 && digits.All(char.IsAsciiDigit));
 }
 
 /// <summary>The values are a wire contract, so only append new ones.</summary>

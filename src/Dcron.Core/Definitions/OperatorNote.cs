@@ -1,21 +1,27 @@
 namespace Dcron.Core.Definitions;
 
-/// <summary>The optional reason, author and pause expiry that an operator gives with a command. Omitted values are empty or null.</summary>
+/// <summary>
+/// The optional reason, author and pause expiry that an operator gives with a command. Omitted values are empty or
+/// null.
+/// </summary>
 public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Until = null)
 {
     public const int MaxReasonLength = 500;
     public const int MaxAuthorLength = 100;
 
     /// <summary>The reason and author, formatted for a log.</summary>
-    public string LogText => (By, Reason) switch
-    {
-        ("", "") => "requested by an operator",
-        ("", _) => Reason,
-        (_, "") => $"requested by {By}",
-        _ => $"{Reason} ({By})",
-    };
+    public string LogText =>
+        (By, Reason) switch
+        {
+            ("", "") => "requested by an operator",
+            ("", _) => Reason,
+            (_, "") => $"requested by {By}",
+            _ => $"{Reason} ({By})",
+        };
 
-    /// <summary>Makes stored text valid. Imports and earlier releases accept more than <see cref="Validate"/> does.</summary>
+    /// <summary>
+    /// Makes stored text valid. Imports and earlier releases accept more than <see cref="Validate"/> does.
+    /// </summary>
     public static string Sanitize(string text, int longest)
     {
         var truncated = text.Length > longest ? Excerpt.Head(text, longest - 1) : text;
@@ -23,11 +29,18 @@ public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Unti
     }
 
     public static IEnumerable<Problem> ValidateLine(string field, string text, int longest, string example) =>
-        text.Length > longest || text.Any(IsForbidden) ? [new Problem(field, $"must be one line of at most {longest} characters", example)] : [];
+        text.Length > longest || text.Any(IsForbidden)
+            ? [new Problem(field, $"must be one line of at most {longest} characters", example)]
+            : [];
 
-    public IEnumerable<Problem> Validate(DateTimeOffset now) => ValidateLine("reason", Reason, MaxReasonLength, "disk replacement")
-        .Concat(ValidateLine("by", By, MaxAuthorLength, "ada@example.org"))
-        .Concat(Until <= now ? [new Problem("until", $"must be in the future; the current time is {Instants.Text(now)}")] : []);
+    public IEnumerable<Problem> Validate(DateTimeOffset now) =>
+        ValidateLine("reason", Reason, MaxReasonLength, "disk replacement")
+            .Concat(ValidateLine("by", By, MaxAuthorLength, "ada@example.org"))
+            .Concat(
+                Until <= now
+                    ? [new Problem("until", $"must be in the future; the current time is {Instants.Text(now)}")]
+                    : []
+            );
 
     // Tabs are allowed, as in job documents, because they neither break the line nor control a terminal.
     private static bool IsForbidden(char c) => char.IsControl(c) && c != '\t';

@@ -4,7 +4,8 @@ namespace Dcron.Core.Definitions;
 public sealed record Pause(DateTimeOffset At, string Reason)
 {
     /// <summary>The authors of the pauses that the scheduler sets. They are stored, so they never change.</summary>
-    public const string ByRunawayGuard = "runaway guard", ByFailureGuard = "failure guard";
+    public const string ByRunawayGuard = "runaway guard",
+        ByFailureGuard = "failure guard";
 
     /// <summary>The self-reported name of the author, or empty if none was given.</summary>
     public string By { get; init; } = "";
@@ -18,9 +19,15 @@ public sealed record Pause(DateTimeOffset At, string Reason)
     /// <summary>Whether an authenticated administrator set the pause. Recorded only for a job's own pause.</summary>
     public bool ByAdministrator { get; init; }
 
-    /// <summary>Whether the scheduler set the pause because of a fault. Such a pause is unintended, so the job counts as unhealthy.</summary>
+    /// <summary>
+    /// Whether the scheduler set the pause because of a fault. Such a pause is unintended, so the job counts as
+    /// unhealthy.
+    /// </summary>
     public bool IsAutomatic => Rule is null && By is ByRunawayGuard or ByFailureGuard;
 
-    /// <summary>Whether this is the job's own pause and lasts at least until <paramref name="until"/>, where null means indefinitely.</summary>
+    /// <summary>
+    /// Whether this is the job's own pause and lasts at least until <paramref name="until"/>, where null means
+    /// indefinitely.
+    /// </summary>
     public bool Outlasts(DateTimeOffset? until) => Rule is null && (Until is null || Until >= until);
 }

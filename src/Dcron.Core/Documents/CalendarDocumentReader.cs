@@ -5,12 +5,20 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads a calendar document. It continues after a problem, so that all problems are reported at once.</summary>
+/// <summary>
+/// Reads a calendar document. It continues after a problem, so that all problems are reported at once.
+/// </summary>
 internal static class CalendarDocumentReader
 {
     public static readonly JobDocumentWords<DayOfWeek> Weekdays = new(
-        ("mon", DayOfWeek.Monday), ("tue", DayOfWeek.Tuesday), ("wed", DayOfWeek.Wednesday), ("thu", DayOfWeek.Thursday),
-        ("fri", DayOfWeek.Friday), ("sat", DayOfWeek.Saturday), ("sun", DayOfWeek.Sunday));
+        ("mon", DayOfWeek.Monday),
+        ("tue", DayOfWeek.Tuesday),
+        ("wed", DayOfWeek.Wednesday),
+        ("thu", DayOfWeek.Thursday),
+        ("fri", DayOfWeek.Friday),
+        ("sat", DayOfWeek.Saturday),
+        ("sun", DayOfWeek.Sunday)
+    );
 
     private const string Example = """{"dates": ["2026-12-25", "01-01"], "weekly": ["sat", "sun"]}""";
     private const string DateFormat = "yyyy-MM-dd";
@@ -26,7 +34,8 @@ internal static class CalendarDocumentReader
 
     public static CalendarDefinition? Read(JsonElement root, CalendarId? nameFromUrl, JobDocumentProblems problems)
     {
-        if (JobDocumentObject.Open(root, "", problems, Example) is not { } document) return null;
+        if (JobDocumentObject.Open(root, "", problems, Example) is not { } document)
+            return null;
 
         var name = ReadName(document, nameFromUrl);
         var description = document.ReadString("description", DescriptionRule) ?? "";
@@ -51,39 +60,79 @@ internal static class CalendarDocumentReader
     {
         if (!document.Has("name"))
         {
-            if (nameFromUrl is null) document.AddProblem("name", "is missing", "holidays");
+            if (nameFromUrl is null)
+                document.AddProblem("name", "is missing", "holidays");
             return nameFromUrl;
         }
 
-        if (document.ReadString("name", new TextRule(4 * CalendarId.MaxLength, "holidays")) is not { } text) return null;
-        if (!CalendarId.TryOf(text, out var name)) document.AddProblem("name", $"is not a valid calendar name: expected {CalendarId.WhyNot(text)}", "holidays");
+        if (document.ReadString("name", new TextRule(4 * CalendarId.MaxLength, "holidays")) is not { } text)
+            return null;
+        if (!CalendarId.TryOf(text, out var name))
+            document.AddProblem(
+                "name",
+                $"is not a valid calendar name: expected {CalendarId.WhyNot(text)}",
+                "holidays"
+            );
         else if (nameFromUrl is { } url && url != name)
-            document.AddProblem("name", $"does not match the name in the URL, '{url}'; omit it or use the same name", url.Value);
-        else return name;
+            document.AddProblem(
+                "name",
+                $"does not match the name in the URL, '{url}'; omit it or use the same name",
+                url.Value
+            );
+        else
+            return name;
         return null;
     }
 
     private static string? ReadZone(JobDocumentObject from)
     {
-        if (from.ReadString("timezone", ZoneRule) is not { } zone) return null;
+        if (from.ReadString("timezone", ZoneRule) is not { } zone)
+            return null;
         var wrong = new List<Problem>();
-        if (ZoneClock.Resolve(zone, wrong) is not null) return zone.Trim();
-        foreach (var problem in wrong) from.AddProblem("timezone", problem.Message, problem.Example);
+        if (ZoneClock.Resolve(zone, wrong) is not null)
+            return zone.Trim();
+        foreach (var problem in wrong)
+            from.AddProblem("timezone", problem.Message, problem.Example);
         return null;
     }
 
-    private static (ImmutableSortedSet<DateOnly> Dates, ImmutableSortedSet<YearlyDate> Yearly) ReadDates(JobDocumentObject document)
+    private static (ImmutableSortedSet<DateOnly> Dates, ImmutableSortedSet<YearlyDate> Yearly) ReadDates(
+        JobDocumentObject document
+    )
     {
         var dates = ImmutableSortedSet.CreateBuilder<DateOnly>();
         var yearly = ImmutableSortedSet.CreateBuilder<YearlyDate>();
-        var texts = document.ReadStrings("dates", CalendarDefinition.MaxDates, DateRule, """["2026-12-25", "01-01"]""") ?? [];
+        var texts = document.ReadStrings("dates", CalendarDefinition.MaxDates, DateRule, """["2026-12-25", "01-01"]""")
+            ?? [];
         foreach (var text in texts)
         {
-            if (DateOnly.TryParseExact(text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)) dates.Add(date);
+            if (
+                DateOnly.TryParseExact(
+                    text,
+                    DateFormat,
+                    CultureInfo.InvariantCulture,
+                    DateTimeStyles.None,
+                    out var date
+                )
+            )
+                dates.Add(date);
             // 2000 is a leap year, so 29 February is accepted.
-            else if (DateOnly.TryParseExact("2000-" + text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day)) yearly.Add(new YearlyDate(day.Month, day.Day));
-            else document.AddProblem("dates", $"contains '{TextRule.ToPrintable(text)}', which is not a valid date (YYYY-MM-DD) or annual date (MM-DD)",
-                "2026-12-25");
+            else if (
+                DateOnly.TryParseExact(
+                    "2000-" + text,
+                    DateFormat,
+                    CultureInfo.InvariantCulture,
+                    DateTimeStyles.None,
+                    out var day
+                )
+            )
+                yearly.Add(new YearlyDate(day.Month, day.Day));
+            else
+                document.AddProblem(
+                    "dates",
+                    $"contains '{TextRule.ToPrintable(text)}', which is not a valid date (YYYY-MM-DD) or annual date (MM-DD)",
+                    "2026-12-25"
+                );
         }
 
         return (dates.ToImmutable(), yearly.ToImmutable());
@@ -95,33 +144,58 @@ internal static class CalendarDocumentReader
         foreach (var text in document.ReadStrings("weekly", 7, DayRule, """["sat", "sun"]""") ?? [])
         {
             if (Weekdays.Parse(text) is not { } day)
-                document.AddProblem("weekly", $"must contain only {string.Join(", ", Weekdays.All)}, not '{TextRule.ToPrintable(text)}'",
-                    "sat");
-            else if (!days.Add(day)) document.AddProblem("weekly", $"lists {text} twice; remove one");
+                document.AddProblem(
+                    "weekly",
+                    $"must contain only {string.Join(", ", Weekdays.All)}, not '{TextRule.ToPrintable(text)}'",
+                    "sat"
+                );
+            else if (!days.Add(day))
+                document.AddProblem("weekly", $"lists {text} twice; remove one");
         }
 
         return days.ToImmutable();
     }
 
-    private static ImmutableArray<CalendarWindow> ReadWindows(JobDocumentObject document, CalendarId? name, string? zone)
+    private static ImmutableArray<CalendarWindow> ReadWindows(
+        JobDocumentObject document,
+        CalendarId? name,
+        string? zone
+    )
     {
         var windows = ImmutableArray.CreateBuilder<CalendarWindow>();
-        // 'H' in a window's start is derived from the calendar's name, as it is from the job's name in a job's schedule.
+        // 'H' in a window's start is derived from the calendar's name, as it is from the job's name in a job's
+        // schedule.
         var hashSeed = JobId.Of(name?.Value ?? "calendar");
-        foreach (var item in document.ReadObjects("windows", CalendarDefinition.MaxWindows, """[{"start": "0 22 * * FRI", "duration": "8h"}]"""))
-            if (ReadWindow(item, hashSeed, zone) is { } window) windows.Add(window);
+        foreach (
+            var item in document.ReadObjects(
+                "windows",
+                CalendarDefinition.MaxWindows,
+                """[{"start": "0 22 * * FRI", "duration": "8h"}]"""
+            )
+        )
+            if (ReadWindow(item, hashSeed, zone) is { } window)
+                windows.Add(window);
         return windows.ToImmutable();
     }
 
     private static CalendarWindow? ReadWindow(JobDocumentObject item, JobId hashSeed, string? zone)
     {
         foreach (var member in (ReadOnlySpan<string>)["start", "duration"])
-            if (!item.Has(member)) item.AddProblem(member, "is missing", member == "start" ? StartRule.Example : "8h");
+            if (!item.Has(member))
+                item.AddProblem(member, "is missing", member == "start" ? StartRule.Example : "8h");
 
         var own = ReadZone(item);
-        var duration = item.ReadDuration("duration", TimeSpan.FromSeconds(1), CalendarDefinition.MaxWindowDuration, "8h");
-        if (duration?.Ticks % TimeSpan.TicksPerSecond > 0) item.AddProblem("duration", "must be a whole number of seconds", "8h");
-        var start = item.ReadString("start", StartRule) is { } text ? ReadStart(item, text, own ?? zone, hashSeed) : null;
+        var duration = item.ReadDuration(
+            "duration",
+            TimeSpan.FromSeconds(1),
+            CalendarDefinition.MaxWindowDuration,
+            "8h"
+        );
+        if (duration?.Ticks % TimeSpan.TicksPerSecond > 0)
+            item.AddProblem("duration", "must be a whole number of seconds", "8h");
+        var start = item.ReadString("start", StartRule) is { } text
+            ? ReadStart(item, text, own ?? zone, hashSeed)
+            : null;
         item.ReportUnknownMembers();
         return start is null || duration is null ? null : new CalendarWindow(start, duration.Value);
     }
@@ -130,28 +204,47 @@ internal static class CalendarDocumentReader
     {
         if (ScheduleParser.TryParse(text, zone, hashSeed, out var start, out var wrong))
         {
-            if (start is not (ManualSchedule or ClusterStartSchedule)) return start;
-            item.AddProblem("start", $"{start.Text} is not a time-based schedule, so no window would ever start", StartRule.Example);
+            if (start is not (ManualSchedule or ClusterStartSchedule))
+                return start;
+            item.AddProblem(
+                "start",
+                $"{start.Text} is not a time-based schedule, so no window would ever start",
+                StartRule.Example
+            );
         }
 
-        foreach (var problem in wrong) item.AddProblem("start", problem.Message, problem.Example);
+        foreach (var problem in wrong)
+            item.AddProblem("start", problem.Message, problem.Example);
         return null;
     }
 
     private static Blackout? ReadBlackout(JobDocumentObject document)
     {
         var blackout = document.ReadBoolean("blackout") ?? false;
-        if (document.ReadObject("appliesTo", """{"labels": {"team": "billing"}}""") is not { } to) return blackout ? Blackout.AllJobs : null;
-        var labels = to.ReadMap("labels", 20, LabelValueRule, """{"team": "billing"}""", name => new TextRule(128).Validate(name));
-        if (labels is null or { Count: 0 }) to.AddProblem("labels", "is missing; a blackout without appliesTo applies to every job", """{"team": "billing"}""");
+        if (document.ReadObject("appliesTo", """{"labels": {"team": "billing"}}""") is not { } to)
+            return blackout ? Blackout.AllJobs : null;
+        var labels = to.ReadMap("labels", 20, LabelValueRule, """{"team": "billing"}""", name =>
+            new TextRule(128).Validate(name)
+        );
+        if (labels is null or { Count: 0 })
+            to.AddProblem(
+                "labels",
+                "is missing; a blackout without appliesTo applies to every job",
+                """{"team": "billing"}"""
+            );
         to.ReportUnknownMembers();
-        if (!blackout) document.AddProblem("appliesTo", "requires blackout: true; other calendars apply to the jobs that reference them");
+        if (!blackout)
+            document.AddProblem(
+                "appliesTo",
+                "requires blackout: true; other calendars apply to the jobs that reference them"
+            );
         return new Blackout(labels ?? ImmutableSortedDictionary<string, string>.Empty);
     }
 
-    private static string? HintForReadOnlyField(string name) => name switch
-    {
-        "version" or "jobs" or "change" or "unreached" => "it is read-only and set by the server, so omit it",
-        _ => null,
-    };
+    private static string? HintForReadOnlyField(string name) =>
+        name switch
+        {
+            "version" or "jobs" or "change" or "unreached" => "it is read-only and set by the server, so omit it",
+            _ => null,
+        };
 }

@@ -3,7 +3,10 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads and replaces the minute of a single-minute schedule, such as <c>30 2 * * *</c> or <c>@daily</c>, without changing its frequency.</summary>
+/// <summary>
+/// Reads and replaces the minute of a single-minute schedule, such as <c>30 2 * * *</c> or <c>@daily</c>, without
+/// changing its frequency.
+/// </summary>
 internal static class CronMinute
 {
     public const string NoSingleMinuteReason = "its schedule does not specify a single minute of the hour";
@@ -12,16 +15,22 @@ internal static class CronMinute
     private static readonly Index MinuteField = ^5;
 
     /// <summary>The schedule's minute as a number or <c>H</c>. Null if it has no single minute.</summary>
-    public static string? FromSchedule(Schedule schedule) => Parts(schedule).Select(GetMinuteField).Distinct().ToList() is [var one] && IsSingleMinute(one) ? one : null;
+    public static string? FromSchedule(Schedule schedule) =>
+        Parts(schedule).Select(GetMinuteField).Distinct().ToList() is [var one] && IsSingleMinute(one) ? one : null;
 
     public static bool IsSingleMinute(string text) => text == "H" || ParseNumber(text) is not null;
 
-    public static int? ParseNumber(string? text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n < 60 ? n : null;
+    public static int? ParseNumber(string? text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n < 60 ? n : null;
 
-    /// <summary>The schedule's text with only the minute replaced. <see cref="FromSchedule"/> must return a minute for the schedule.</summary>
+    /// <summary>
+    /// The schedule's text with only the minute replaced. <see cref="FromSchedule"/> must return a minute for the
+    /// schedule.
+    /// </summary>
     public static string ReplaceMinute(Schedule schedule, string minute)
     {
-        if (FromSchedule(schedule) == minute) return schedule.Text;
+        if (FromSchedule(schedule) == minute)
+            return schedule.Text;
 
         var parts = new List<string>();
         foreach (var cron in Parts(schedule).Cast<CronSchedule>())
@@ -37,9 +46,11 @@ internal static class CronMinute
 
     // H(0-7) resolves to a number but is excluded, because another minute could be outside its range.
     private static string GetMinuteField(Schedule part) =>
-        part is CronSchedule cron && (cron.Text.StartsWith('@') || !HashRanges.OccurIn(CronFields.Split(cron.Text)[MinuteField]))
+        part is CronSchedule cron
+        && (cron.Text.StartsWith('@') || !HashRanges.OccurIn(CronFields.Split(cron.Text)[MinuteField]))
             ? cron.Expression.Split(' ')[MinuteField]
             : "";
 
-    private static IEnumerable<Schedule> Parts(Schedule schedule) => schedule is UnionSchedule union ? union.Parts : [schedule];
+    private static IEnumerable<Schedule> Parts(Schedule schedule) =>
+        schedule is UnionSchedule union ? union.Parts : [schedule];
 }

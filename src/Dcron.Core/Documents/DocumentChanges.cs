@@ -29,25 +29,35 @@ public static class DocumentChanges
             var parent = changed;
             foreach (var name in change.Path.SkipLast(1))
             {
-                if (parent[name] is not JsonObject child) parent[name] = child = [];
+                if (parent[name] is not JsonObject child)
+                    parent[name] = child = [];
                 parent = child;
             }
 
-            if (change.After is null) parent.Remove(change.Path[^1]);
-            else parent[change.Path[^1]] = change.After.DeepClone();
+            if (change.After is null)
+                parent.Remove(change.Path[^1]);
+            else
+                parent[change.Path[^1]] = change.After.DeepClone();
         }
 
         return changed;
     }
 
-    private static void Compare(IReadOnlyList<string> path, JsonObject before, JsonObject after, List<DocumentChange> found)
+    private static void Compare(
+        IReadOnlyList<string> path,
+        JsonObject before,
+        JsonObject after,
+        List<DocumentChange> found
+    )
     {
         foreach (var name in before.Select(m => m.Key).Union(after.Select(m => m.Key)))
         {
             var was = before[name];
-var isNow = after[name];
-            if (was is JsonObject one && isNow is JsonObject other) Compare([.. path, name], one, other, found);
-            else if (!JsonNode.DeepEquals(was, isNow)) found.Add(new DocumentChange([.. path, name], was, isNow));
+            var isNow = after[name];
+            if (was is JsonObject one && isNow is JsonObject other)
+                Compare([.. path, name], one, other, found);
+            else if (!JsonNode.DeepEquals(was, isNow))
+                found.Add(new DocumentChange([.. path, name], was, isNow));
         }
     }
 }

@@ -7,35 +7,61 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads and writes job definitions as JSON. Names are camelCase, durations are text such as <c>90s</c>, times are RFC 3339, and <c>null</c> is equivalent to an absent member.</summary>
+/// <summary>
+/// Reads and writes job definitions as JSON. Names are camelCase, durations are text such as <c>90s</c>, times are RFC
+/// 3339, and <c>null</c> is equivalent to an absent member.
+/// </summary>
 public static class JobDocument
 {
-    /// <summary>The options for writing any job document. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c> readable, so the output is not safe to embed in HTML.</summary>
-    public static readonly JsonWriterOptions WriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    /// <summary>
+    /// The options for writing any job document. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c> readable, so
+    /// the output is not safe to embed in HTML.
+    /// </summary>
+    public static readonly JsonWriterOptions WriterOptions = new()
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
-    /// <summary>The members of a document in the order in which they are written. It has either <c>schedule</c> or <c>after</c>.</summary>
+    /// <summary>
+    /// The members of a document in the order in which they are written. It has either <c>schedule</c> or <c>after</c>.
+    /// </summary>
     public static ImmutableArray<string> Members => JobDocumentFields.Members;
 
-    /// <summary>Reads a document and reports all of its problems at once. After the first 100, they are only counted.</summary>
-    /// <param name="nameFromUrl">The job's name from the request URL. If null, the document must contain a name.</param>
+    /// <summary>
+    /// Reads a document and reports all of its problems at once. After the first 100, they are only counted.
+    /// </summary>
+    /// <param name="nameFromUrl">The job's name from the request URL. If null, the document must contain a
+    /// name.</param>
     /// <returns>True if the document is valid.</returns>
-    public static bool TryRead(JsonElement root, JobId? nameFromUrl, [NotNullWhen(true)] out JobDefinition? definition, out IReadOnlyList<Problem> problems)
+    public static bool TryRead(
+        JsonElement root,
+        JobId? nameFromUrl,
+        [NotNullWhen(true)] out JobDefinition? definition,
+        out IReadOnlyList<Problem> problems
+    )
     {
         var found = new JobDocumentProblems();
         definition = JobDocumentReader.Read(root, nameFromUrl, found);
         problems = found.ToList();
-        if (problems.Count > 0) definition = null;
+        if (problems.Count > 0)
+            definition = null;
         return definition is not null;
     }
 
     /// <summary>Reads an exported document, which may include the job's pause.</summary>
     /// <param name="paused">Null if the document has no pause.</param>
-    public static bool TryReadExported(JsonElement root, [NotNullWhen(true)] out JobDefinition? definition, out Pause? paused, out IReadOnlyList<Problem> problems)
+    public static bool TryReadExported(
+        JsonElement root,
+        [NotNullWhen(true)] out JobDefinition? definition,
+        out Pause? paused,
+        out IReadOnlyList<Problem> problems
+    )
     {
         var found = new JobDocumentProblems();
         definition = JobDocumentReader.Read(root, null, found, out paused);
         problems = found.ToList();
-        if (problems.Count > 0) definition = null;
+        if (problems.Count > 0)
+            definition = null;
         return definition is not null;
     }
 
@@ -44,15 +70,24 @@ public static class JobDocument
     {
         writer.WriteStartObject("paused");
         // Earlier releases stored reasons that an import refuses.
-        var reason = JobDocumentReader.PauseTextRule.Validate(pause.Reason) is null ? pause.Reason : OperatorNote.Sanitize(pause.Reason, OperatorNote.MaxReasonLength);
-        if (reason.Length > 0) writer.WriteString("reason", reason);
-        if (pause.By.Length > 0) writer.WriteString("by", pause.By);
-        if (pause.Until is { } until) writer.WriteString("until", Instants.ExactText(until));
+        var reason = JobDocumentReader.PauseTextRule.Validate(pause.Reason) is null
+            ? pause.Reason
+            : OperatorNote.Sanitize(pause.Reason, OperatorNote.MaxReasonLength);
+        if (reason.Length > 0)
+            writer.WriteString("reason", reason);
+        if (pause.By.Length > 0)
+            writer.WriteString("by", pause.By);
+        if (pause.Until is { } until)
+            writer.WriteString("until", Instants.ExactText(until));
         writer.WriteEndObject();
     }
 
-    /// <summary>Writes the document's members into the open object of <paramref name="writer"/>, so that callers can add their own. Default values are omitted, and equal definitions produce identical text.</summary>
-    public static void Write(Utf8JsonWriter writer, JobDefinition definition) => JobDocumentFields.Write(writer, definition);
+    /// <summary>
+    /// Writes the document's members into the open object of <paramref name="writer"/>, so that callers can add their
+    /// own. Default values are omitted, and equal definitions produce identical text.
+    /// </summary>
+    public static void Write(Utf8JsonWriter writer, JobDefinition definition) =>
+        JobDocumentFields.Write(writer, definition);
 
     /// <summary>The whole document, on one line.</summary>
     public static string ToJson(JobDefinition definition)

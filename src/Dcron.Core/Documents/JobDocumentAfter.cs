@@ -11,12 +11,27 @@ internal static class JobDocumentAfter
     /// <summary>Reports a problem and returns null if the member is invalid.</summary>
     public static AfterSchedule? Read(JobDocumentObject document, JobId? own)
     {
-        if (document.Has("schedule")) document.AddProblem("after", "cannot be combined with schedule; a job runs either on a schedule or after upstream jobs");
-        if (document.Has("timezone")) document.AddProblem("timezone", "has no effect with after, because due times come from the upstream jobs; omit it");
-        if (document.ReadObject("after", Example) is not { } after) return null;
+        if (document.Has("schedule"))
+            document.AddProblem(
+                "after",
+                "cannot be combined with schedule; a job runs either on a schedule or after upstream jobs"
+            );
+        if (document.Has("timezone"))
+            document.AddProblem(
+                "timezone",
+                "has no effect with after, because due times come from the upstream jobs; omit it"
+            );
+        if (document.ReadObject("after", Example) is not { } after)
+            return null;
 
-        if (!after.Has("jobs")) after.AddProblem("jobs", "is missing", """["extract"]""");
-        var named = after.ReadStrings("jobs", AfterSchedule.MaxJobs, new TextRule(4 * JobId.MaxLength, "extract"), """["extract"]""");
+        if (!after.Has("jobs"))
+            after.AddProblem("jobs", "is missing", """["extract"]""");
+        var named = after.ReadStrings(
+            "jobs",
+            AfterSchedule.MaxJobs,
+            new TextRule(4 * JobId.MaxLength, "extract"),
+            """["extract"]"""
+        );
         var jobs = named is { } texts ? ReadJobs(after, texts, own) : null;
         var on = after.ReadEnum("on", JobDocumentWords.AfterOn) ?? AfterOn.Success;
         var join = after.ReadEnum("join", JobDocumentWords.AfterJoin) ?? AfterJoin.All;
@@ -28,10 +43,13 @@ internal static class JobDocumentAfter
     {
         writer.WriteStartObject("after");
         writer.WriteStartArray("jobs");
-        foreach (var job in after.Jobs) writer.WriteStringValue(job.Value);
+        foreach (var job in after.Jobs)
+            writer.WriteStringValue(job.Value);
         writer.WriteEndArray();
-        if (after.On != AfterOn.Success) writer.WriteString("on", JobDocumentWords.AfterOn.Format(after.On));
-        if (after.Join != AfterJoin.All) writer.WriteString("join", JobDocumentWords.AfterJoin.Format(after.Join));
+        if (after.On != AfterOn.Success)
+            writer.WriteString("on", JobDocumentWords.AfterOn.Format(after.On));
+        if (after.Join != AfterJoin.All)
+            writer.WriteString("join", JobDocumentWords.AfterJoin.Format(after.Join));
         writer.WriteEndObject();
     }
 
@@ -40,10 +58,18 @@ internal static class JobDocumentAfter
         var jobs = ImmutableArray.CreateBuilder<JobId>(names.Length);
         foreach (var (i, name) in names.Index())
         {
-            if (!JobId.TryOf(name, out var job)) after.AddProblem($"jobs[{i}]", $"is not a valid job name: expected {JobId.WhyInvalid(name)}", "extract");
-            else if (job == own) after.AddProblem($"jobs[{i}]", "is the job itself; a job cannot depend on itself");
-            else if (jobs.Contains(job)) after.AddProblem($"jobs[{i}]", $"lists '{job}' twice; remove one");
-            else jobs.Add(job);
+            if (!JobId.TryOf(name, out var job))
+                after.AddProblem(
+                    $"jobs[{i}]",
+                    $"is not a valid job name: expected {JobId.WhyInvalid(name)}",
+                    "extract"
+                );
+            else if (job == own)
+                after.AddProblem($"jobs[{i}]", "is the job itself; a job cannot depend on itself");
+            else if (jobs.Contains(job))
+                after.AddProblem($"jobs[{i}]", $"lists '{job}' twice; remove one");
+            else
+                jobs.Add(job);
         }
 
         return jobs.Count == names.Length && jobs.Count > 0 ? jobs.ToImmutable() : null;

@@ -11,17 +11,26 @@ internal static class JobDocumentConnectors
 
     public static ConnectorWork Read(JobDocumentObject document, ConnectorKind kind)
     {
-        var work = kind.Fields.Aggregate(new ConnectorWork { Connector = kind.Name }, (before, field) => before.With(field.Name, Read(document, field)));
+        var work = kind.Fields.Aggregate(new ConnectorWork { Connector = kind.Name }, (before, field) =>
+            before.With(field.Name, Read(document, field))
+        );
         if (document.ReadMap("headers", 100, HeaderValueRule, """{"region": "eu"}""", _ => null) is { } headers)
-            work = headers.Aggregate(work, (before, header) => before.With(ConnectorWork.Header + header.Key, header.Value));
+            work = headers.Aggregate(work, (before, header) =>
+                before.With(ConnectorWork.Header + header.Key, header.Value)
+            );
         if (document.ReadObject("tls", """{"caFile": "/etc/ssl/ours.pem"}""") is { } tls)
         {
-            work = work.With("tls.skipVerify", tls.ReadBoolean("skipVerify") == true ? "true" : null).With("tls.caFile", tls.ReadString("caFile", CaFileRule));
+            work = work.With("tls.skipVerify", tls.ReadBoolean("skipVerify") == true ? "true" : null)
+                .With("tls.caFile", tls.ReadString("caFile", CaFileRule));
             tls.ReportUnknownMembers();
         }
 
         // A field that is present but unreadable has already been reported, so do not also report it as missing.
-        foreach (var problem in ConnectorRules.Check(work).Where(problem => problem.Message != ConnectorRules.MissingMessage || !document.Has(problem.Field)))
+        foreach (
+            var problem in ConnectorRules
+                .Check(work)
+                .Where(problem => problem.Message != ConnectorRules.MissingMessage || !document.Has(problem.Field))
+        )
             document.AddProblem(problem.Field, problem.Message, problem.Example);
         return work;
     }
@@ -30,33 +39,49 @@ internal static class JobDocumentConnectors
     {
         foreach (var field in ConnectorKind.Find(work.Connector)!.Fields)
         {
-            if (!work.Fields.TryGetValue(field.Name, out var value)) continue;
-            if (field.Type == FieldType.Flag) writer.WriteBoolean(field.Name, work.Flag(field.Name));
-            else if (field.Type == FieldType.Whole && int.TryParse(value, out var number)) writer.WriteNumber(field.Name, number);
-            else writer.WriteString(field.Name, value);
+            if (!work.Fields.TryGetValue(field.Name, out var value))
+                continue;
+            if (field.Type == FieldType.Flag)
+                writer.WriteBoolean(field.Name, work.Flag(field.Name));
+            else if (field.Type == FieldType.Whole && int.TryParse(value, out var number))
+                writer.WriteNumber(field.Name, number);
+            else
+                writer.WriteString(field.Name, value);
         }
 
         if (work.Headers().Any())
         {
             writer.WriteStartObject("headers");
-            foreach (var (name, value) in work.Headers()) writer.WriteString(name, value);
+            foreach (var (name, value) in work.Headers())
+                writer.WriteString(name, value);
             writer.WriteEndObject();
         }
 
         var skips = work.Flag("tls.skipVerify");
-var file = work.Text("tls.caFile");
-        if (!skips && file is null) return;
+        var file = work.Text("tls.caFile");
+        if (!skips && file is null)
+            return;
         writer.WriteStartObject("tls");
-        if (skips) writer.WriteBoolean("skipVerify", true);
-        if (file is not null) writer.WriteString("caFile", file);
+        if (skips)
+            writer.WriteBoolean("skipVerify", true);
+        if (file is not null)
+            writer.WriteString("caFile", file);
         writer.WriteEndObject();
     }
 
-    private static string? Read(JobDocumentObject document, ConnectorField field) => field.Type switch
-    {
-        FieldType.Flag => document.ReadBoolean(field.Name)?.ToString().ToLowerInvariant(),
-        FieldType.Whole => document.ReadInteger(field.Name, 0, field.Most, 0)?.ToString(),
-        _ => document.ReadString(
-            field.Name, new TextRule(field.Most, field.Example ?? field.Default, Lines: field.Content, Empty: field.Content || field.Empty)),
-    };
+    private static string? Read(JobDocumentObject document, ConnectorField field) =>
+        field.Type switch
+        {
+            FieldType.Flag => document.ReadBoolean(field.Name)?.ToString().ToLowerInvariant(),
+            FieldType.Whole => document.ReadInteger(field.Name, 0, field.Most, 0)?.ToString(),
+            _ => document.ReadString(
+                field.Name,
+                new TextRule(
+                    field.Most,
+                    field.Example ?? field.Default,
+                    Lines: field.Content,
+                    Empty: field.Content || field.Empty
+                )
+            ),
+        };
 }

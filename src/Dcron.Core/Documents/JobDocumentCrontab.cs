@@ -3,7 +3,9 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>The member <c>crontab</c>. Clients cannot set it, but the trash and earlier revisions are read from documents.</summary>
+/// <summary>
+/// The member <c>crontab</c>. Clients cannot set it, but the trash and earlier revisions are read from documents.
+/// </summary>
 internal static class JobDocumentCrontab
 {
     private const int MaxNodes = 100_000;
@@ -13,7 +15,8 @@ internal static class JobDocumentCrontab
 
     public static CrontabSource? Read(JobDocumentObject document)
     {
-        if (document.ReadObject("crontab", """{"file": "/etc/cron.d/backup", "line": 3}""") is not { } crontab) return null;
+        if (document.ReadObject("crontab", """{"file": "/etc/cron.d/backup", "line": 3}""") is not { } crontab)
+            return null;
         var source = new CrontabSource
         {
             File = crontab.ReadString("file", PathRule) ?? "",
@@ -31,12 +34,14 @@ internal static class JobDocumentCrontab
 
     public static void Write(Utf8JsonWriter writer, CrontabSource? source)
     {
-        if (source is null) return;
+        if (source is null)
+            return;
         writer.WriteStartObject("crontab");
         writer.WriteString("file", source.File);
         writer.WriteNumber("line", source.Line);
         JobDocumentWriter.WriteTexts(writer, "nodes", source.Nodes);
-        if (!source.IsLocal) writer.WriteBoolean("once", true);
+        if (!source.IsLocal)
+            writer.WriteBoolean("once", true);
         writer.WriteString("key", source.Key);
         writer.WriteString("digest", source.Digest);
         writer.WriteEndObject();

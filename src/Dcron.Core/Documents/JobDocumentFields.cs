@@ -12,9 +12,40 @@ internal static class JobDocumentFields
 {
     public static readonly ImmutableArray<string> Members =
     [
-        "name", "description", "labels", "owner", "runbook", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter",
-        "jitterPerNode", "work", "inputs", "target", "overlap", "cooldown", "misfire", "retry", "timeout", "killGrace", "onLost", "pauseAfterFailures",
-        "startsAt", "expiresAt", "ephemeral", "history", "copyOutput", "priority", "expect", "alerts", "foreign", "crontab",
+        "name",
+        "description",
+        "labels",
+        "owner",
+        "runbook",
+        "schedule",
+        "after",
+        "timezone",
+        "calendars",
+        "onExcluded",
+        "ignoreBlackouts",
+        "jitter",
+        "jitterPerNode",
+        "work",
+        "inputs",
+        "target",
+        "overlap",
+        "cooldown",
+        "misfire",
+        "retry",
+        "timeout",
+        "killGrace",
+        "onLost",
+        "pauseAfterFailures",
+        "startsAt",
+        "expiresAt",
+        "ephemeral",
+        "history",
+        "copyOutput",
+        "priority",
+        "expect",
+        "alerts",
+        "foreign",
+        "crontab",
     ];
 
     private const int MaxCalendars = 20;
@@ -32,10 +63,13 @@ internal static class JobDocumentFields
     {
         var name = ReadName(document, nameFromUrl);
         var (starts, expires) = ReadStartAndExpiry(document);
-        Schedule? schedule = document.Has("after") ? JobDocumentAfter.Read(document, name) : ReadSchedule(document, name, problems);
+        Schedule? schedule = document.Has("after")
+            ? JobDocumentAfter.Read(document, name)
+            : ReadSchedule(document, name, problems);
         var work = JobDocumentWork.Read(document);
         var crontab = JobDocumentCrontab.Read(document);
-        if (crontab is not null) schedule = schedule?.WithCronDaylightSaving();
+        if (crontab is not null)
+            schedule = schedule?.WithCronDaylightSaving();
         var definition = new JobDefinition
         {
             Name = name ?? default,
@@ -43,7 +77,8 @@ internal static class JobDocumentFields
             Work = work!,
             Inputs = JobDocumentInputs.Read(document, schedule, work),
             Description = document.ReadString("description", DescriptionRule) ?? "",
-            Labels = document.ReadMap("labels", 200, JobLabel.ValueRule, """{"team": "billing"}""", WhyInvalidLabelName) ?? ImmutableSortedDictionary<string, string>.Empty,
+            Labels = document.ReadMap("labels", 200, JobLabel.ValueRule, """{"team": "billing"}""", WhyInvalidLabelName)
+                ?? ImmutableSortedDictionary<string, string>.Empty,
             Owner = ReadOwner(document),
             Runbook = JobDocumentAlerts.ReadRunbook(document),
             Target = ReadTarget(document),
@@ -63,7 +98,8 @@ internal static class JobDocumentFields
             Priority = document.ReadInteger("priority", -100, 100, 10) ?? 0,
             Expect = JobDocumentExpect.Read(document),
             Alerts = JobDocumentAlerts.Read(document),
-            Foreign = document.ReadMap("foreign", 20, ForeignValueRule, """{"dkron": "{}"}""", WhyInvalidLabelName) ?? ImmutableSortedDictionary<string, string>.Empty,
+            Foreign = document.ReadMap("foreign", 20, ForeignValueRule, """{"dkron": "{}"}""", WhyInvalidLabelName)
+                ?? ImmutableSortedDictionary<string, string>.Empty,
             Calendars = ReadCalendars(document),
             OnExcluded = document.ReadEnum("onExcluded", JobDocumentWords.OnExcluded) ?? OnExcluded.Skip,
             IgnoreBlackouts = document.ReadBoolean("ignoreBlackouts") ?? false,
@@ -83,31 +119,44 @@ internal static class JobDocumentFields
         WriteMap(writer, "labels", job.Labels);
         WriteOwner(writer, job.Owner);
         WriteText(writer, "runbook", job.Runbook, "");
-        if (job.Schedule is AfterSchedule after) JobDocumentAfter.Write(writer, after);
-        else writer.WriteString("schedule", job.Schedule.Text);
+        if (job.Schedule is AfterSchedule after)
+            JobDocumentAfter.Write(writer, after);
+        else
+            writer.WriteString("schedule", job.Schedule.Text);
         WriteText(writer, "timezone", job.Schedule.TimeZone);
         WriteTexts(writer, "calendars", job.Calendars.Select(name => name.Value));
-        if (job.OnExcluded != OnExcluded.Skip) writer.WriteString("onExcluded", JobDocumentWords.OnExcluded.Format(job.OnExcluded));
-        if (job.IgnoreBlackouts) writer.WriteBoolean("ignoreBlackouts", true);
+        if (job.OnExcluded != OnExcluded.Skip)
+            writer.WriteString("onExcluded", JobDocumentWords.OnExcluded.Format(job.OnExcluded));
+        if (job.IgnoreBlackouts)
+            writer.WriteBoolean("ignoreBlackouts", true);
         WriteDuration(writer, "jitter", job.Jitter, TimeSpan.Zero);
-        if (job.JitterPerNode) writer.WriteBoolean("jitterPerNode", true);
+        if (job.JitterPerNode)
+            writer.WriteBoolean("jitterPerNode", true);
         JobDocumentWork.Write(writer, job.Work);
         JobDocumentInputs.Write(writer, job.Inputs);
         WriteTarget(writer, job.Target);
-        if (job.Overlap != OverlapPolicy.Allow) writer.WriteString("overlap", JobDocumentWords.Overlap.Format(job.Overlap));
+        if (job.Overlap != OverlapPolicy.Allow)
+            writer.WriteString("overlap", JobDocumentWords.Overlap.Format(job.Overlap));
         WriteDuration(writer, "cooldown", job.Cooldown, TimeSpan.Zero);
         WriteMisfire(writer, job.Misfire);
         WriteRetry(writer, job.Retry);
-        if (job.Timeout is { } timeout) writer.WriteString("timeout", DurationText.Format(timeout));
+        if (job.Timeout is { } timeout)
+            writer.WriteString("timeout", DurationText.Format(timeout));
         WriteDuration(writer, "killGrace", job.KillGrace, JobDefinition.DefaultKillGrace);
-        if (job.OnLost != OnLost.Mark) writer.WriteString("onLost", JobDocumentWords.OnLost.Format(job.OnLost));
-        if (job.PauseAfterFailures > 0) writer.WriteNumber("pauseAfterFailures", job.PauseAfterFailures);
-        if (job.StartsAt is { } starts) writer.WriteString("startsAt", Instants.ExactText(starts));
-        if (job.ExpiresAt is { } expires) writer.WriteString("expiresAt", Instants.ExactText(expires));
-        if (job.Ephemeral) writer.WriteBoolean("ephemeral", true);
+        if (job.OnLost != OnLost.Mark)
+            writer.WriteString("onLost", JobDocumentWords.OnLost.Format(job.OnLost));
+        if (job.PauseAfterFailures > 0)
+            writer.WriteNumber("pauseAfterFailures", job.PauseAfterFailures);
+        if (job.StartsAt is { } starts)
+            writer.WriteString("startsAt", Instants.ExactText(starts));
+        if (job.ExpiresAt is { } expires)
+            writer.WriteString("expiresAt", Instants.ExactText(expires));
+        if (job.Ephemeral)
+            writer.WriteBoolean("ephemeral", true);
         WriteHistory(writer, job.History);
         JobDocumentOutput.Write(writer, job.CopyOutput);
-        if (job.Priority != 0) writer.WriteNumber("priority", job.Priority);
+        if (job.Priority != 0)
+            writer.WriteNumber("priority", job.Priority);
         JobDocumentExpect.Write(writer, job.Expect);
         JobDocumentAlerts.Write(writer, job.Alerts);
         WriteMap(writer, "foreign", job.Foreign);
@@ -118,15 +167,27 @@ internal static class JobDocumentFields
     {
         if (!document.Has("name"))
         {
-            if (nameFromUrl is null) document.AddProblem("name", "is missing", "nightly-backup");
+            if (nameFromUrl is null)
+                document.AddProblem("name", "is missing", "nightly-backup");
             return nameFromUrl;
         }
 
-        if (document.ReadString("name", new TextRule(4 * JobId.MaxLength, "nightly-backup")) is not { } text) return null;
-        if (!JobId.TryOf(text, out var name)) document.AddProblem("name", $"is not a valid job name: expected {JobId.WhyInvalid(text)}", "nightly-backup");
-        else if (nameFromUrl is { } url
-            && url != name) document.AddProblem("name", $"does not match the name in the URL, '{url}'; omit it or use the same name", url.Value);
-        else return name;
+        if (document.ReadString("name", new TextRule(4 * JobId.MaxLength, "nightly-backup")) is not { } text)
+            return null;
+        if (!JobId.TryOf(text, out var name))
+            document.AddProblem(
+                "name",
+                $"is not a valid job name: expected {JobId.WhyInvalid(text)}",
+                "nightly-backup"
+            );
+        else if (nameFromUrl is { } url && url != name)
+            document.AddProblem(
+                "name",
+                $"does not match the name in the URL, '{url}'; omit it or use the same name",
+                url.Value
+            );
+        else
+            return name;
         return null;
     }
 
@@ -134,42 +195,60 @@ internal static class JobDocumentFields
     {
         var hasZone = document.Has("timezone");
         var zone = document.ReadString("timezone", ZoneRule);
-        if (!document.Has("schedule")) document.AddProblem("schedule", "is missing", ScheduleRule.Example);
-        if (document.ReadString("schedule", ScheduleRule) is not { } text) return null;
+        if (!document.Has("schedule"))
+            document.AddProblem("schedule", "is missing", ScheduleRule.Example);
+        if (document.ReadString("schedule", ScheduleRule) is not { } text)
+            return null;
 
         // An invalid name has already been reported. Validate the schedule anyway, with a placeholder name.
         var read = ScheduleParser.TryParse(text, zone, name ?? JobId.Of("job"), out var schedule, out var wrong);
-        foreach (var problem in wrong) problems.Add(problem);
+        foreach (var problem in wrong)
+            problems.Add(problem);
         return read && hasZone == zone is not null ? schedule : null;
     }
 
     private static (DateTimeOffset? Starts, DateTimeOffset? Expires) ReadStartAndExpiry(JobDocumentObject document)
     {
         var starts = document.ReadInstant("startsAt");
-var expires = document.ReadInstant("expiresAt");
-        if (starts >= expires) document.AddProblem("expiresAt", "must be later than startsAt; otherwise the job would never run");
+        var expires = document.ReadInstant("expiresAt");
+        if (starts >= expires)
+            document.AddProblem("expiresAt", "must be later than startsAt; otherwise the job would never run");
         return (starts, expires);
     }
 
     private static void CheckCooldown(JobDocumentObject document, JobDefinition job, Schedule? schedule)
     {
-        if (job.Cooldown == TimeSpan.Zero) return;
+        if (job.Cooldown == TimeSpan.Zero)
+            return;
         if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
-            document.AddProblem("cooldown", "applies only to timed schedules, not to 'after', '@manually' or '@reboot'; remove it");
+            document.AddProblem(
+                "cooldown",
+                "applies only to timed schedules, not to 'after', '@manually' or '@reboot'; remove it"
+            );
         else if (job.Overlap != OverlapPolicy.Skip)
-            document.AddProblem("cooldown", "requires the overlap policy 'skip'; set 'overlap: skip', or remove the cooldown");
+            document.AddProblem(
+                "cooldown",
+                "requires the overlap policy 'skip'; set 'overlap: skip', or remove the cooldown"
+            );
     }
 
     private static ImmutableArray<CalendarId> ReadCalendars(JobDocumentObject document)
     {
         var names = ImmutableArray.CreateBuilder<CalendarId>();
-        foreach (var text in document.ReadStrings("calendars", MaxCalendars, CalendarNameRule, """["holidays"]""") ?? [])
+        foreach (
+            var text in document.ReadStrings("calendars", MaxCalendars, CalendarNameRule, """["holidays"]""") ?? []
+        )
         {
             if (!CalendarId.TryOf(text, out var name))
-                document.AddProblem("calendars", $"contains '{TextRule.ToPrintable(text)}', which is not a valid calendar name: expected {CalendarId.WhyNot(text)}",
-                    """["holidays"]""");
-            else if (names.Contains(name)) document.AddProblem("calendars", $"lists '{name}' twice; remove one");
-            else names.Add(name);
+                document.AddProblem(
+                    "calendars",
+                    $"contains '{TextRule.ToPrintable(text)}', which is not a valid calendar name: expected {CalendarId.WhyNot(text)}",
+                    """["holidays"]"""
+                );
+            else if (names.Contains(name))
+                document.AddProblem("calendars", $"lists '{name}' twice; remove one");
+            else
+                names.Add(name);
         }
 
         return names.ToImmutable();
@@ -178,7 +257,8 @@ var expires = document.ReadInstant("expiresAt");
     public static TimeSpan ReadJitter(JobDocumentObject document)
     {
         var jitter = document.ReadDuration("jitter", 2 * Second, Day, "5m") ?? TimeSpan.Zero;
-        if (jitter.Ticks % TimeSpan.TicksPerSecond != 0) document.AddProblem("jitter", "must be a whole number of seconds", "5m");
+        if (jitter.Ticks % TimeSpan.TicksPerSecond != 0)
+            document.AddProblem("jitter", "must be a whole number of seconds", "5m");
         return jitter;
     }
 

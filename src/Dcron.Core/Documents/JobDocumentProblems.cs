@@ -1,6 +1,8 @@
 namespace Dcron.Core.Documents;
 
-/// <summary>Collects a document's problems, up to a limit, so that a hostile request cannot cause an even larger response.</summary>
+/// <summary>
+/// Collects a document's problems, up to a limit, so that a hostile request cannot cause an even larger response.
+/// </summary>
 internal sealed class JobDocumentProblems
 {
     private const int MaxListed = 100;
@@ -12,8 +14,10 @@ internal sealed class JobDocumentProblems
 
     public void Add(Problem problem)
     {
-        if (listed.Count < MaxListed) listed.Add(problem);
-        else omittedCount++;
+        if (listed.Count < MaxListed)
+            listed.Add(problem);
+        else
+            omittedCount++;
     }
 
     public IReadOnlyList<Problem> ToList() =>

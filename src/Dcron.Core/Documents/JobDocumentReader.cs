@@ -6,7 +6,9 @@ using static Dcron.Core.Documents.JobDocumentPolicies;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads a job document or a bulk edit. It continues after a problem, so that all problems are reported at once.</summary>
+/// <summary>
+/// Reads a job document or a bulk edit. It continues after a problem, so that all problems are reported at once.
+/// </summary>
 internal static class JobDocumentReader
 {
     private const string Example = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
@@ -15,13 +17,22 @@ internal static class JobDocumentReader
     internal static readonly TextRule PauseTextRule = new(2048, Empty: true);
 
     public static JobDefinition? Read(JsonElement root, JobId? nameFromUrl, JobDocumentProblems problems) =>
-        JobDocumentObject.Open(root, "", problems, Example) is { } document ? Read(document, nameFromUrl, problems) : null;
+        JobDocumentObject.Open(root, "", problems, Example) is { } document
+            ? Read(document, nameFromUrl, problems)
+            : null;
 
-    /// <param name="paused">The job's pause, which only exports contain. See <see cref="JobDocument.WritePause"/>.</param>
-    public static JobDefinition? Read(JsonElement root, JobId? nameFromUrl, JobDocumentProblems problems, out Pause? paused)
+    /// <param name="paused">The job's pause, which only exports contain. See
+    /// <see cref="JobDocument.WritePause"/>.</param>
+    public static JobDefinition? Read(
+        JsonElement root,
+        JobId? nameFromUrl,
+        JobDocumentProblems problems,
+        out Pause? paused
+    )
     {
         paused = null;
-        if (JobDocumentObject.Open(root, "", problems, Example) is not { } document) return null;
+        if (JobDocumentObject.Open(root, "", problems, Example) is not { } document)
+            return null;
         paused = ReadPaused(document);
         return Read(document, nameFromUrl, problems);
     }
@@ -30,17 +41,29 @@ internal static class JobDocumentReader
     public static JobEdit ReadEdit(JobDocumentObject document)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty;
-var name = new TextRule(128);
+        var name = new TextRule(128);
         var edit = new JobEdit
         {
-            Tags = document.ReadMap("tags", JobEdit.MaxTags, TagValueRule, """{"dc": "eu"}""", WhyInvalidTagName) ?? none,
+            Tags = document.ReadMap("tags", JobEdit.MaxTags, TagValueRule, """{"dc": "eu"}""", WhyInvalidTagName)
+                ?? none,
             RemoveTags = ReadNames("removeTags", JobEdit.MaxTags),
-            Labels = document.ReadMap("labels", JobEdit.MaxLabels, JobLabel.ValueRule, """{"team": "billing"}""", WhyInvalidLabelName) ?? none,
+            Labels = document.ReadMap(
+                "labels",
+                JobEdit.MaxLabels,
+                JobLabel.ValueRule,
+                """{"team": "billing"}""",
+                WhyInvalidLabelName
+            ) ?? none,
             RemoveLabels = ReadNames("removeLabels", JobEdit.MaxLabels),
             Zone = document.ReadString("timezone", ZoneRule),
-            Minute = document.ReadRaw("minute") is { ValueKind: JsonValueKind.Number } number ? number.GetRawText() : document.ReadString("minute", name),
+            Minute = document.ReadRaw("minute") is { ValueKind: JsonValueKind.Number } number
+                ? number.GetRawText()
+                : document.ReadString("minute", name),
             Timeout = IsNone("timeout") ? TimeSpan.Zero : document.ReadDuration("timeout", Second, 30 * Day, "10m"),
-            Jitter = IsNone("jitter") ? TimeSpan.Zero : document.Has("jitter") ? ReadJitter(document) : null,
+            Jitter =
+                IsNone("jitter") ? TimeSpan.Zero
+                : document.Has("jitter") ? ReadJitter(document)
+                : null,
             Retries = document.ReadInteger("retries", 0, 99, 2),
             Owner = document.Has("owner") ? ReadOwner(document) : null,
         };
@@ -48,7 +71,8 @@ var name = new TextRule(128);
             document.AddProblem("minute", "must be from 0 to 59, or H to derive the minute from each job's name", "15");
         var zoneProblems = new List<Problem>();
         ZoneClock.Resolve(edit.Zone, zoneProblems);
-        foreach (var problem in zoneProblems) document.AddProblem("timezone", problem.Message, problem.Example);
+        foreach (var problem in zoneProblems)
+            document.AddProblem("timezone", problem.Message, problem.Example);
         document.ReportUnknownMembers();
         return edit;
 
@@ -57,7 +81,8 @@ var name = new TextRule(128);
                 ? []
                 : document.ReadStrings(member, most, name, """["old"]""") ?? [];
 
-        bool IsNone(string member) => document.ReadRaw(member) is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.NoLimit);
+        bool IsNone(string member) =>
+            document.ReadRaw(member) is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.NoLimit);
     }
 
     private static JobDefinition? Read(JobDocumentObject document, JobId? nameFromUrl, JobDocumentProblems problems)
@@ -69,20 +94,39 @@ var name = new TextRule(128);
 
     private static Pause? ReadPaused(JobDocumentObject document)
     {
-        if (document.ReadObject("paused", """{"reason": "disk replacement"}""") is not { } pause) return null;
-        var read = new Pause(default, pause.ReadString("reason", PauseTextRule) ?? "") { By = pause.ReadString("by", PauseTextRule) ?? "", Until = pause.ReadInstant("until") };
+        if (document.ReadObject("paused", """{"reason": "disk replacement"}""") is not { } pause)
+            return null;
+        var read = new Pause(default, pause.ReadString("reason", PauseTextRule) ?? "")
+        {
+            By = pause.ReadString("by", PauseTextRule) ?? "",
+            Until = pause.ReadInstant("until"),
+        };
         pause.ReportUnknownMembers();
         return read;
     }
 
-    private static string? HintForUnknownField(string name) => name switch
-    {
-        "enabled" or "disabled" or "paused" => "use the pause and resume operations instead of the job document",
-        "revision" or "createdAt" or "updatedAt" or "state" or "next" or "open" or "last" or "recent" or "change" or "unreached"
-            or "followers" or "waiting" or "backfill" or "warnings" or "fault" => "it is read-only and set by the server, so omit it",
-        // The names that Kubernetes and Dkron use.
-        "retries" or "backoffLimit" => "did you mean 'retry'? Its 'attempts' includes the first attempt",
-        "concurrencyPolicy" or "concurrency" => "did you mean 'overlap'?",
-        _ => null,
-    };
+    private static string? HintForUnknownField(string name) =>
+        name switch
+        {
+            "enabled" or "disabled" or "paused" => "use the pause and resume operations instead of the job document",
+            "revision"
+            or "createdAt"
+            or "updatedAt"
+            or "state"
+            or "next"
+            or "open"
+            or "last"
+            or "recent"
+            or "change"
+            or "unreached"
+            or "followers"
+            or "waiting"
+            or "backfill"
+            or "warnings"
+            or "fault" => "it is read-only and set by the server, so omit it",
+            // The names that Kubernetes and Dkron use.
+            "retries" or "backoffLimit" => "did you mean 'retry'? Its 'attempts' includes the first attempt",
+            "concurrencyPolicy" or "concurrency" => "did you mean 'overlap'?",
+            _ => null,
+        };
 }

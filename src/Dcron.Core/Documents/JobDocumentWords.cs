@@ -14,15 +14,21 @@ internal sealed class JobDocumentWords<T>(params (string Word, T Value)[] words)
     public string Format(T value)
     {
         foreach (var w in words)
-            if (EqualityComparer<T>.Default.Equals(w.Value, value)) return w.Word;
+            if (EqualityComparer<T>.Default.Equals(w.Value, value))
+                return w.Word;
 
-        throw new ArgumentOutOfRangeException(nameof(value), value, $"{typeof(T).Name} {value} cannot be represented in a job document.");
+        throw new ArgumentOutOfRangeException(
+            nameof(value),
+            value,
+            $"{typeof(T).Name} {value} cannot be represented in a job document."
+        );
     }
 
     public T? Parse(string word)
     {
         foreach (var w in words)
-            if (w.Word == word) return w.Value;
+            if (w.Word == word)
+                return w.Value;
 
         return null;
     }
@@ -31,22 +37,50 @@ internal sealed class JobDocumentWords<T>(params (string Word, T Value)[] words)
 internal static class JobDocumentWords
 {
     public static readonly JobDocumentWords<OverlapPolicy> Overlap = new(
-        ("allow", OverlapPolicy.Allow), ("skip", OverlapPolicy.Skip), ("queue", OverlapPolicy.Queue), ("replace", OverlapPolicy.Replace));
-    public static readonly JobDocumentWords<CatchUp> CatchUp = new(("skip", Dcron.Core.Definitions.CatchUp.Skip),
-        ("latest", Dcron.Core.Definitions.CatchUp.Latest), ("all", Dcron.Core.Definitions.CatchUp.All));
-    public static readonly JobDocumentWords<OnLost> OnLost = new(("mark", Dcron.Core.Definitions.OnLost.Mark), ("rerun", Dcron.Core.Definitions.OnLost.Rerun));
-    public static readonly JobDocumentWords<OnExcluded> OnExcluded = new(("skip", Dcron.Core.Definitions.OnExcluded.Skip),
-        ("next", Dcron.Core.Definitions.OnExcluded.Next));
+        ("allow", OverlapPolicy.Allow),
+        ("skip", OverlapPolicy.Skip),
+        ("queue", OverlapPolicy.Queue),
+        ("replace", OverlapPolicy.Replace)
+    );
+    public static readonly JobDocumentWords<CatchUp> CatchUp = new(
+        ("skip", Dcron.Core.Definitions.CatchUp.Skip),
+        ("latest", Dcron.Core.Definitions.CatchUp.Latest),
+        ("all", Dcron.Core.Definitions.CatchUp.All)
+    );
+    public static readonly JobDocumentWords<OnLost> OnLost = new(
+        ("mark", Dcron.Core.Definitions.OnLost.Mark),
+        ("rerun", Dcron.Core.Definitions.OnLost.Rerun)
+    );
+    public static readonly JobDocumentWords<OnExcluded> OnExcluded = new(
+        ("skip", Dcron.Core.Definitions.OnExcluded.Skip),
+        ("next", Dcron.Core.Definitions.OnExcluded.Next)
+    );
 
-    public static readonly JobDocumentWords<PlacementPolicy> Place =
-        new(("random", PlacementPolicy.Random), ("round-robin", PlacementPolicy.RoundRobin), ("least-running", PlacementPolicy.LeastRunning));
+    public static readonly JobDocumentWords<PlacementPolicy> Place = new(
+        ("random", PlacementPolicy.Random),
+        ("round-robin", PlacementPolicy.RoundRobin),
+        ("least-running", PlacementPolicy.LeastRunning)
+    );
 
-    public static readonly JobDocumentWords<AfterOn> AfterOn = new(("success", Schedules.AfterOn.Success), ("failure", Schedules.AfterOn.Failure), ("done", Schedules.AfterOn.Done));
-    public static readonly JobDocumentWords<AfterJoin> AfterJoin = new(("all", Schedules.AfterJoin.All), ("any", Schedules.AfterJoin.Any));
+    public static readonly JobDocumentWords<AfterOn> AfterOn = new(
+        ("success", Schedules.AfterOn.Success),
+        ("failure", Schedules.AfterOn.Failure),
+        ("done", Schedules.AfterOn.Done)
+    );
+    public static readonly JobDocumentWords<AfterJoin> AfterJoin = new(
+        ("all", Schedules.AfterJoin.All),
+        ("any", Schedules.AfterJoin.Any)
+    );
 
-    public static readonly JobDocumentWords<OutputPlace> OutputPlace = new(("log", Work.OutputPlace.Log), ("file", Work.OutputPlace.File), ("syslog", Work.OutputPlace.Syslog));
+    public static readonly JobDocumentWords<OutputPlace> OutputPlace = new(
+        ("log", Work.OutputPlace.Log),
+        ("file", Work.OutputPlace.File),
+        ("syslog", Work.OutputPlace.Syslog)
+    );
 
-    /// <summary>Disables <c>history.maxAge</c>. A keyword is needed because omitting the field applies the default limit.</summary>
+    /// <summary>
+    /// Disables <c>history.maxAge</c>. A keyword is needed because omitting the field applies the default limit.
+    /// </summary>
     public const string NoLimit = "none";
 
     /// <summary>For <c>target.nodes</c>: every node that matches.</summary>

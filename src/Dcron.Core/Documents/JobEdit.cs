@@ -11,9 +11,11 @@ public sealed record JobEdit
     internal const int MaxLabels = 200;
     internal const int MaxTags = 50;
 
-    public ImmutableSortedDictionary<string, string> Tags { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Tags { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
     public ImmutableArray<string> RemoveTags { get; init; } = [];
-    public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
     public ImmutableArray<string> RemoveLabels { get; init; } = [];
     public string? Zone { get; init; }
 
@@ -31,18 +33,38 @@ public sealed record JobEdit
 
     public Owner? Owner { get; init; }
 
-    /// <summary>The names of the fields that the edit sets, such as <c>timeout, labels</c>. Empty if it sets none.</summary>
-    public string FieldNames => string.Join(", ", new (string Name, bool IsSet)[]
-    {
-        ("tags", Tags.Count + RemoveTags.Length > 0), ("zone", Zone is not null), ("timeout", Timeout is not null), ("retries", Retries is not null),
-        ("jitter", Jitter is not null), ("minute", Minute is not null), ("labels", Labels.Count + RemoveLabels.Length > 0), ("owner", Owner is not null),
-    }.Where(one => one.IsSet).Select(one => one.Name));
+    /// <summary>
+    /// The names of the fields that the edit sets, such as <c>timeout, labels</c>. Empty if it sets none.
+    /// </summary>
+    public string FieldNames =>
+        string.Join(
+            ", ",
+            new (string Name, bool IsSet)[]
+            {
+                ("tags", Tags.Count + RemoveTags.Length > 0),
+                ("zone", Zone is not null),
+                ("timeout", Timeout is not null),
+                ("retries", Retries is not null),
+                ("jitter", Jitter is not null),
+                ("minute", Minute is not null),
+                ("labels", Labels.Count + RemoveLabels.Length > 0),
+                ("owner", Owner is not null),
+            }
+                .Where(one => one.IsSet)
+                .Select(one => one.Name)
+        );
 
     /// <summary>Reads an edit from JSON, and reports all of its problems.</summary>
-    public static bool TryRead(JsonElement root, [NotNullWhen(true)] out JobEdit? edit, out IReadOnlyList<Problem> problems)
+    public static bool TryRead(
+        JsonElement root,
+        [NotNullWhen(true)] out JobEdit? edit,
+        out IReadOnlyList<Problem> problems
+    )
     {
         var found = new JobDocumentProblems();
-        var read = JobDocumentObject.Open(root, "", found, JobDocumentReader.EditExample) is { } document ? JobDocumentReader.ReadEdit(document) : null;
+        var read = JobDocumentObject.Open(root, "", found, JobDocumentReader.EditExample) is { } document
+            ? JobDocumentReader.ReadEdit(document)
+            : null;
         problems = found.ToList();
         edit = problems.Count == 0 ? read : null;
         return edit is not null;
@@ -62,18 +84,25 @@ public sealed record JobEdit
             Retry = Retries is { } retries ? job.Retry with { Attempts = retries + 1 } : job.Retry,
             Owner = Owner ?? job.Owner,
         };
-        if (edited.Labels.Count > MaxLabels) whyNot = $"it would have more than {MaxLabels} labels";
-        if (edited.Target.Tags.Count > MaxTags) whyNot = $"it would have more than {MaxTags} tags";
+        if (edited.Labels.Count > MaxLabels)
+            whyNot = $"it would have more than {MaxLabels} labels";
+        if (edited.Target.Tags.Count > MaxTags)
+            whyNot = $"it would have more than {MaxTags} tags";
         return whyNot is null;
     }
 
     private string? ApplyZoneAndMinute(JobDefinition job, out Schedule? schedule)
     {
         schedule = null;
-        if (Zone is null && Minute is null) return null;
-        if (job.Schedule is AfterSchedule) return "it is a dependent job, so it has no time zone or minute to change";
-        if (Minute is not null && CronMinute.FromSchedule(job.Schedule) is null) return CronMinute.NoSingleMinuteReason;
+        if (Zone is null && Minute is null)
+            return null;
+        if (job.Schedule is AfterSchedule)
+            return "it is a dependent job, so it has no time zone or minute to change";
+        if (Minute is not null && CronMinute.FromSchedule(job.Schedule) is null)
+            return CronMinute.NoSingleMinuteReason;
         var text = Minute is null ? job.Schedule.Text : CronMinute.ReplaceMinute(job.Schedule, Minute);
-        return ScheduleParser.TryParse(text, Zone ?? job.Schedule.TimeZone, job.Name, out schedule, out var problems) ? null : string.Join("; ", problems);
+        return ScheduleParser.TryParse(text, Zone ?? job.Schedule.TimeZone, job.Name, out schedule, out var problems)
+            ? null
+            : string.Join("; ", problems);
     }
 }

@@ -21,19 +21,31 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
 
     public static readonly RunDocument Default = new(false, RunOverrides.None);
 
-    /// <summary>Reads the request and reports all of its problems at once. Do not use the result if there are any.</summary>
+    /// <summary>
+    /// Reads the request and reports all of its problems at once. Do not use the result if there are any.
+    /// </summary>
     public static RunDocument Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
         var found = new JobDocumentProblems();
         var read = Default;
         if (JobDocumentObject.Open(root, "", found, """{"force": true}""") is { } document)
         {
-            var environment = document.ReadMap("environment", 200, JobDocumentWork.VariableValueRule, """{"LEVEL": "debug"}""", JobDocumentWork.WhyInvalidVariableName);
+            var environment = document.ReadMap(
+                "environment",
+                200,
+                JobDocumentWork.VariableValueRule,
+                """{"LEVEL": "debug"}""",
+                JobDocumentWork.WhyInvalidVariableName
+            );
             // Accept an empty list, which API clients commonly send.
-            var arguments = document.ReadRaw("arguments") is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0
-                ? []
-                : document.ReadStrings("arguments", 1000, JobDocumentWork.ArgumentRule, """["--full"]""") ?? [];
-            var variables = WithInputs(document, environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
+            var arguments =
+                document.ReadRaw("arguments") is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0
+                    ? []
+                    : document.ReadStrings("arguments", 1000, JobDocumentWork.ArgumentRule, """["--full"]""") ?? [];
+            var variables = WithInputs(
+                document,
+                environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
+            );
             read = new RunDocument(document.ReadBoolean("force") ?? false, new RunOverrides(variables, arguments))
             {
                 InPlaceOf = ReadExecution(document, "inPlaceOf"),
@@ -47,15 +59,30 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
     }
 
     // Only the job's partition knows the current definition, so it checks whether the job accepts these inputs.
-    private static ImmutableSortedDictionary<string, string> WithInputs(JobDocumentObject document, ImmutableSortedDictionary<string, string> variables) =>
-        document.ReadMap("inputs", JobDocumentInputs.MaxInputs, JobInput.ValueRule, """{"region": "eu"}""", JobInput.WhyInvalidName, acceptsScalars: true) is { } inputs
-            ? variables.SetItems(inputs.Select(input => KeyValuePair.Create(JobInput.ToVariableName(input.Key), input.Value)))
+    private static ImmutableSortedDictionary<string, string> WithInputs(
+        JobDocumentObject document,
+        ImmutableSortedDictionary<string, string> variables
+    ) =>
+        document.ReadMap(
+            "inputs",
+            JobDocumentInputs.MaxInputs,
+            JobInput.ValueRule,
+            """{"region": "eu"}""",
+            JobInput.WhyInvalidName,
+            acceptsScalars: true
+        )
+            is { } inputs
+            ? variables.SetItems(
+                inputs.Select(input => KeyValuePair.Create(JobInput.ToVariableName(input.Key), input.Value))
+            )
             : variables;
 
     private static ExecutionId? ReadExecution(JobDocumentObject document, string name)
     {
-        if (document.ReadString(name, ExecutionIdRule) is not { } text) return null;
-        if (ExecutionId.TryParse(text, out var id)) return id;
+        if (document.ReadString(name, ExecutionIdRule) is not { } text)
+            return null;
+        if (ExecutionId.TryParse(text, out var id))
+            return id;
         document.AddProblem(name, "is not a valid execution id", ExecutionIdRule.Example);
         return null;
     }

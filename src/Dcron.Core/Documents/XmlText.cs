@@ -3,7 +3,17 @@ namespace Dcron.Core.Documents;
 /// <summary>Text for XML documents.</summary>
 public static class XmlText
 {
-    /// <summary>Replaces the characters that XML 1.0 forbids even when escaped: most control characters, unpaired surrogates, U+FFFE and U+FFFF.</summary>
-    public static string ReplaceInvalid(string text) => string.Concat(text.EnumerateRunes().Select(rune =>
-        rune.Value is '\t' or '\n' or '\r' or (>= ' ' and not (0xFFFE or 0xFFFF)) ? rune.ToString() : "\uFFFD"));
+    /// <summary>
+    /// Replaces the characters that XML 1.0 forbids even when escaped: most control characters, unpaired surrogates,
+    /// U+FFFE and U+FFFF.
+    /// </summary>
+    public static string ReplaceInvalid(string text) =>
+        string.Concat(
+            text.EnumerateRunes()
+                .Select(rune =>
+                    rune.Value is '\t' or '\n' or '\r' or (>= ' ' and not (0xFFFE or 0xFFFF))
+                        ? rune.ToString()
+                        : "\uFFFD"
+                )
+        );
 }

@@ -23,29 +23,33 @@ public enum AttemptState
     Ended,
 }
 
-/// <summary>Maps <see cref="AttemptState"/> to its names in the API and between nodes. Released names must not change.</summary>
+/// <summary>
+/// Maps <see cref="AttemptState"/> to its names in the API and between nodes. Released names must not change.
+/// </summary>
 public static class AttemptStates
 {
     private static readonly AttemptState[] All = Enum.GetValues<AttemptState>();
 
     /// <exception cref="ArgumentOutOfRangeException">The state is not a defined value.</exception>
-    public static string ToWireName(this AttemptState state) => state switch
-    {
-        AttemptState.Armed => "armed",
-        AttemptState.Queued => "queued",
-        AttemptState.Running => "running",
-        AttemptState.Waiting => "waiting",
-        AttemptState.Revoking => "revoking",
-        AttemptState.Unplaced => "unplaced",
-        AttemptState.Ended => "ended",
-        _ => throw new ArgumentOutOfRangeException(nameof(state), state, "This state has no word."),
-    };
+    public static string ToWireName(this AttemptState state) =>
+        state switch
+        {
+            AttemptState.Armed => "armed",
+            AttemptState.Queued => "queued",
+            AttemptState.Running => "running",
+            AttemptState.Waiting => "waiting",
+            AttemptState.Revoking => "revoking",
+            AttemptState.Unplaced => "unplaced",
+            AttemptState.Ended => "ended",
+            _ => throw new ArgumentOutOfRangeException(nameof(state), state, "This state has no word."),
+        };
 
     /// <summary>Null if the name is unknown.</summary>
     public static AttemptState? Parse(string word)
     {
         foreach (var state in All)
-            if (state.ToWireName() == word) return state;
+            if (state.ToWireName() == word)
+                return state;
         return null;
     }
 }

@@ -4,11 +4,20 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Executions;
 
-/// <summary>The result of an attempt, as reported by its executor. The scheduler supplies it when no executor can.</summary>
+/// <summary>
+/// The result of an attempt, as reported by its executor. The scheduler supplies it when no executor can.
+/// </summary>
 /// <param name="ExitCode">The process exit code or HTTP status code, or null if there is none.</param>
 /// <param name="Reason">A one-sentence explanation. Empty for an ordinary success.</param>
-/// <param name="StartedAt">The start time by the executor's clock. Null if the attempt never started or the time is unknown.</param>
-public sealed record AttemptResult(Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset? StartedAt, DateTimeOffset FinishedAt)
+/// <param name="StartedAt">The start time by the executor's clock. Null if the attempt never started or the time is
+/// unknown.</param>
+public sealed record AttemptResult(
+    Outcome Outcome,
+    int? ExitCode,
+    string Reason,
+    DateTimeOffset? StartedAt,
+    DateTimeOffset FinishedAt
+)
 {
     /// <summary>Null if the work was not a process, or its exit was not observed.</summary>
     public ResourceUsage? Usage { get; init; }
@@ -24,30 +33,55 @@ public sealed record ArmedAttempt(
     WorkSpec Work,
     TimeSpan? Timeout,
     TimeSpan KillGrace,
-    HistoryPolicy History)
+    HistoryPolicy History
+)
 {
-    private readonly CompactInstant startBy, turnAt, plannedAt;
+    private readonly CompactInstant startBy,
+        turnAt,
+        plannedAt;
 
-    /// <summary>The overlap policy for the executor to enforce. It is <c>Allow</c> if the scheduler has already enforced the job's policy.</summary>
+    /// <summary>
+    /// The overlap policy for the executor to enforce. It is <c>Allow</c> if the scheduler has already enforced the
+    /// job's policy.
+    /// </summary>
     public OverlapPolicy Overlap { get; init; }
 
-    /// <summary>Whether the job forbids overlap, regardless of whether the executor or the scheduler enforces it.</summary>
+    /// <summary>
+    /// Whether the job forbids overlap, regardless of whether the executor or the scheduler enforces it.
+    /// </summary>
     public bool Exclusive { get; init; }
 
-    /// <summary>Whether the scheduler would retry a failure. If so, the execution counts as unfinished until the scheduler responds.</summary>
+    /// <summary>
+    /// Whether the scheduler would retry a failure. If so, the execution counts as unfinished until the scheduler
+    /// responds.
+    /// </summary>
     public bool RetryPossible { get; init; }
 
-    /// <summary>The deadline after which the misfire policy skips the attempt. Null if it may start however late.</summary>
-    public DateTimeOffset? StartBy { get => startBy.Value; init => startBy = new(value); }
+    /// <summary>
+    /// The deadline after which the misfire policy skips the attempt. Null if it may start however late.
+    /// </summary>
+    public DateTimeOffset? StartBy
+    {
+        get => startBy.Value;
+        init => startBy = new(value);
+    }
 
     /// <summary>When its wait for another execution or a concurrency limit ended. Null if it did not wait.</summary>
-    public DateTimeOffset? TurnAt { get => turnAt.Value; init => turnAt = new(value); }
+    public DateTimeOffset? TurnAt
+    {
+        get => turnAt.Value;
+        init => turnAt = new(value);
+    }
 
     /// <summary>The expected start time, from which lateness is measured.</summary>
     public DateTimeOffset ToStartAt => TurnAt > StartAt ? TurnAt.Value : StartAt;
 
     /// <summary>When the scheduler chose this node, or null if unknown.</summary>
-    public DateTimeOffset? PlannedAt { get => plannedAt.Value; init => plannedAt = new(value); }
+    public DateTimeOffset? PlannedAt
+    {
+        get => plannedAt.Value;
+        init => plannedAt = new(value);
+    }
 
     /// <summary>The options of a manual run. Null for other runs, or if no options were given.</summary>
     public RunRequest? Request { get; init; }
@@ -55,14 +89,19 @@ public sealed record ArmedAttempt(
     /// <summary>Where its output goes besides the history.</summary>
     public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
 
-    /// <summary>For a watched crontab line: the executor takes the command from its own line with this digest. Otherwise null.</summary>
+    /// <summary>
+    /// For a watched crontab line: the executor takes the command from its own line with this digest. Otherwise null.
+    /// </summary>
     public string? LineDigest { get; init; }
 
     /// <summary>The job's labels, by which a node may reject the attempt or deny it a secret.</summary>
-    public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 }
 
-/// <summary>The phase of an attempt in its executor's ledger. The values are a wire contract, so only append new ones.</summary>
+/// <summary>
+/// The phase of an attempt in its executor's ledger. The values are a wire contract, so only append new ones.
+/// </summary>
 public enum LedgerPhase
 {
     Armed = 1,
@@ -78,7 +117,10 @@ public sealed record LedgerEntry(AttemptId Id, LedgerPhase Phase, DateTimeOffset
     public bool Adopted { get; init; }
 }
 
-/// <summary>An attempt as stored in the history. A later record of the same attempt replaces an earlier one, unless that has more information.</summary>
+/// <summary>
+/// An attempt as stored in the history. A later record of the same attempt replaces an earlier one, unless that has
+/// more information.
+/// </summary>
 /// <param name="Output">The work's output. Only its head and tail are kept if it exceeded the limit.</param>
 /// <param name="OutputCut">The number of bytes omitted between head and tail.</param>
 public sealed record AttemptRecord(
@@ -88,15 +130,25 @@ public sealed record AttemptRecord(
     AttemptResult Result,
     string Output,
     long OutputCut,
-    HistoryPolicy Keep)
+    HistoryPolicy Keep
+)
 {
-    private readonly CompactInstant toStartAt, plannedAt;
+    private readonly CompactInstant toStartAt,
+        plannedAt;
 
     /// <summary>The expected start time (<see cref="ArmedAttempt.ToStartAt"/>), or null if unknown.</summary>
-    public DateTimeOffset? ToStartAt { get => toStartAt.Value; init => toStartAt = new(value); }
+    public DateTimeOffset? ToStartAt
+    {
+        get => toStartAt.Value;
+        init => toStartAt = new(value);
+    }
 
     /// <summary>When the scheduler chose the node, or null if unknown.</summary>
-    public DateTimeOffset? PlannedAt { get => plannedAt.Value; init => plannedAt = new(value); }
+    public DateTimeOffset? PlannedAt
+    {
+        get => plannedAt.Value;
+        init => plannedAt = new(value);
+    }
 
     /// <summary>The options of a manual run. Null if there were none or they are unknown.</summary>
     public RunRequest? Request { get; init; }
@@ -104,14 +156,24 @@ public sealed record AttemptRecord(
     /// <param name="why">Appended to the result's reason if the record had output.</param>
     public AttemptRecord WithoutOutput(string why)
     {
-        if (Output.Length == 0) return this;
+        if (Output.Length == 0)
+            return this;
 
         var reason = Result.Reason.Length > 0 ? $"{Result.Reason}; {why}" : why;
-        return this with { Result = Result with { Reason = reason }, Output = "", OutputCut = OutputCut + Encoding.UTF8.GetByteCount(Output) };
+        return this with
+        {
+            Result = Result with { Reason = reason },
+            Output = "",
+            OutputCut = OutputCut + Encoding.UTF8.GetByteCount(Output),
+        };
     }
 }
 
-/// <summary>A range of due times that were skipped for one reason: all that <paramref name="Schedule"/> yields after <paramref name="After"/>, up to and including <paramref name="Through"/>. The schedule is stored because the job's may change later.</summary>
+/// <summary>
+/// A range of due times that were skipped for one reason: all that <paramref name="Schedule"/> yields after
+/// <paramref name="After"/>, up to and including <paramref name="Through"/>. The schedule is stored because the job's
+/// may change later.
+/// </summary>
 public sealed record SkipRecord(
     JobId Job,
     DateTimeOffset After,
@@ -119,7 +181,8 @@ public sealed record SkipRecord(
     string Reason,
     string Schedule,
     string? TimeZone,
-    DateTimeOffset At)
+    DateTimeOffset At
+)
 {
     /// <summary>As in <see cref="AccountingEntry.Suffix"/>.</summary>
     public string Suffix { get; init; } = "";

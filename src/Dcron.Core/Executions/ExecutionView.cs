@@ -1,10 +1,16 @@
 namespace Dcron.Core.Executions;
 
-/// <summary>An execution as shown to users. The scheduler supplies the current state, and <see cref="ExecutionFacts"/> adds the history.</summary>
+/// <summary>
+/// An execution as shown to users. The scheduler supplies the current state, and <see cref="ExecutionFacts"/> adds the
+/// history.
+/// </summary>
 /// <param name="Revision">The revision of the definition that it was planned with.</param>
 public sealed record ExecutionView(ExecutionId Id, Trigger Trigger, long Revision, ImmutableArray<AttemptView> Attempts)
 {
-    /// <summary>Null while the execution is unfinished. It is never set from the scheduler's data alone, because the history may be more accurate.</summary>
+    /// <summary>
+    /// Null while the execution is unfinished. It is never set from the scheduler's data alone, because the history may
+    /// be more accurate.
+    /// </summary>
     public Outcome? Outcome { get; init; }
 
     /// <summary>Why the execution ended or is being stopped. May be empty.</summary>
@@ -13,28 +19,49 @@ public sealed record ExecutionView(ExecutionId Id, Trigger Trigger, long Revisio
     /// <summary>The options of a manual run.</summary>
     public RunRequest Request { get; init; } = RunRequest.None;
 
-    /// <summary>The execution that this one replaces for dependent jobs. Null if there is none, or while this one is unfinished.</summary>
+    /// <summary>
+    /// The execution that this one replaces for dependent jobs. Null if there is none, or while this one is unfinished.
+    /// </summary>
     public ExecutionId? InPlaceOf => Request.InPlaceOf is { } place ? Id with { Suffix = place } : null;
 
-    /// <summary>Whether the execution belongs to the job created at this time, rather than an earlier job with the same name. The planning time decides, because a backfill can be due before its job existed, and an earlier job's run may start or end afterwards.</summary>
-    public bool BelongsToJobCreatedAt(DateTimeOffset createdAt) => Attempts.Max(attempt => attempt.PlannedAt) is { } planned
-        ? planned.ToUnixTimeMilliseconds() >= createdAt.ToUnixTimeMilliseconds()
-        : Id.Due.ToUnixTimeSeconds() >= createdAt.ToUnixTimeSeconds() || Attempts.Any(attempt => attempt.Since >= createdAt);
+    /// <summary>
+    /// Whether the execution belongs to the job created at this time, rather than an earlier job with the same name.
+    /// The planning time decides, because a backfill can be due before its job existed, and an earlier job's run may
+    /// start or end afterwards.
+    /// </summary>
+    public bool BelongsToJobCreatedAt(DateTimeOffset createdAt) =>
+        Attempts.Max(attempt => attempt.PlannedAt) is { } planned
+            ? planned.ToUnixTimeMilliseconds() >= createdAt.ToUnixTimeMilliseconds()
+            : Id.Due.ToUnixTimeSeconds() >= createdAt.ToUnixTimeSeconds()
+                || Attempts.Any(attempt => attempt.Since >= createdAt);
 }
 
 /// <summary>An attempt as shown to users.</summary>
 /// <param name="StartAt">The planned start time, or null if unknown.</param>
 /// <param name="StartedAt">Null if no start has been reported.</param>
 /// <param name="Result">Null if the attempt has not ended, or was revoked before it started.</param>
-public sealed record AttemptView(AttemptId Id, AttemptState State, DateTimeOffset? StartAt, DateTimeOffset? StartedAt, AttemptResult? Result)
+public sealed record AttemptView(
+    AttemptId Id,
+    AttemptState State,
+    DateTimeOffset? StartAt,
+    DateTimeOffset? StartedAt,
+    AttemptResult? Result
+)
 {
     /// <summary>When its node was chosen, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt { get; init; }
 
     /// <summary>Why the attempt ended or has not started. May be empty.</summary>
-    public string Reason { get => Result?.Reason ?? field; init; } = "";
+    public string Reason
+    {
+        get => Result?.Reason ?? field;
+        init;
+    } = "";
 
-    /// <summary>Set while its node is away and the command may still be running. The attempt is lost unless the node returns by this time.</summary>
+    /// <summary>
+    /// Set while its node is away and the command may still be running. The attempt is lost unless the node returns by
+    /// this time.
+    /// </summary>
     public DateTimeOffset? AwaitedUntil { get; init; }
 
     /// <summary>Null if the output is not known yet or is omitted, as in lists.</summary>

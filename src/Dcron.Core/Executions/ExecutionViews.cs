@@ -10,7 +10,12 @@ public static class ExecutionViews
     {
         var decisive = GetDecidingAttempt(recorded);
         var attempts = GetRelevantAttempts(recorded).Select(a => ToAttemptView(a, withOutput));
-        return new ExecutionView(recorded.Id, decisive.Trigger, recorded.Attempts.Max(a => a.Revision), SortByNodeAndNumber(attempts))
+        return new ExecutionView(
+            recorded.Id,
+            decisive.Trigger,
+            recorded.Attempts.Max(a => a.Revision),
+            SortByNodeAndNumber(attempts)
+        )
         {
             Outcome = decisive.Result.Outcome,
             Reason = decisive.Result.Reason,
@@ -22,33 +27,53 @@ public static class ExecutionViews
     public static ExecutionView MergeWithRecord(ExecutionView open, RecordedExecution? recorded, bool withOutput = true)
     {
         var ended = (recorded?.Attempts ?? []).Where(a => !IsSkipWithoutNode(a)).ToDictionary(a => a.Id);
-        var attempts = open.Attempts.Select(a => ended.Remove(a.Id, out var record) ? ToAttemptView(record, withOutput) with { StartAt = a.StartAt } : a).ToList();
-        return open with { Attempts = SortByNodeAndNumber(attempts.Concat(ended.Values.Select(a => ToAttemptView(a, withOutput)))) };
+        var attempts = open
+            .Attempts.Select(a =>
+                ended.Remove(a.Id, out var record) ? ToAttemptView(record, withOutput) with { StartAt = a.StartAt } : a
+            )
+            .ToList();
+        return open with
+        {
+            Attempts = SortByNodeAndNumber(attempts.Concat(ended.Values.Select(a => ToAttemptView(a, withOutput)))),
+        };
     }
 
     /// <summary>Adds the nodes' explanations to attempts that should have started by now.</summary>
-    /// <param name="waitReasons">Why the job gets no slot, by node. For other nodes, the reason is derived from their load.</param>
+    /// <param name="waitReasons">Why the job gets no slot, by node. For other nodes, the reason is derived from their
+    /// load.</param>
     public static ExecutionView WithWaitReasons(
-        ExecutionView open, IReadOnlyList<NodeView> nodes, DateTimeOffset now, IReadOnlyDictionary<string, string>? waitReasons = null)
+        ExecutionView open,
+        IReadOnlyList<NodeView> nodes,
+        DateTimeOffset now,
+        IReadOnlyDictionary<string, string>? waitReasons = null
+    )
     {
         return open with { Attempts = [.. open.Attempts.Select(a => IsLate(a, now) ? WithWaitReason(a) : a)] };
 
         AttemptView WithWaitReason(AttemptView attempt) =>
-            waitReasons?.GetValueOrDefault(attempt.Id.Node) is { } reason ? attempt with { State = AttemptState.Queued, Reason = reason }
+            waitReasons?.GetValueOrDefault(attempt.Id.Node) is { } reason
+                ? attempt with
+                {
+                    State = AttemptState.Queued,
+                    Reason = reason,
+                }
             : nodes.FirstOrDefault(n => n.Name == attempt.Id.Node) is { } node ? WithReasonFromNode(attempt, node)
             : attempt;
     }
 
     /// <summary>Whether an attempt is armed though it should have started.</summary>
     public static bool IsLate(AttemptView attempt, DateTimeOffset now) =>
-        attempt is { State: AttemptState.Armed, StartedAt: null, AwaitedUntil: null } && attempt.StartAt < now - StartReportGrace;
+        attempt is { State: AttemptState.Armed, StartedAt: null, AwaitedUntil: null }
+        && attempt.StartAt < now - StartReportGrace;
 
     private static readonly TimeSpan StartReportGrace = TimeSpan.FromSeconds(1);
 
     private static AttemptView WithReasonFromNode(AttemptView attempt, NodeView node)
     {
-        if (node.Status != "up") return attempt with { Reason = $"node {node.Name} is {node.Status}" };
-        if (node is not { Queued: > 0 and var queued, Running: { } running }) return attempt;
+        if (node.Status != "up")
+            return attempt with { Reason = $"node {node.Name} is {node.Status}" };
+        if (node is not { Queued: > 0 and var queued, Running: { } running })
+            return attempt;
         var reason = $"waiting for a free slot on {node.Name}, {node.SlotUsage(running)} in use, {queued} queued";
         return attempt with { State = AttemptState.Queued, Reason = reason };
     }
@@ -61,19 +86,23 @@ public static class ExecutionViews
 
     // Drop an initial skip if the due time was run later.
     private static IEnumerable<AttemptRecord> GetRelevantAttempts(RecordedExecution recorded) =>
-        recorded.Attempts.All(IsSkipWithoutNode) ? recorded.Attempts : recorded.Attempts.Where(a => !IsSkipWithoutNode(a));
+        recorded.Attempts.All(IsSkipWithoutNode)
+            ? recorded.Attempts
+            : recorded.Attempts.Where(a => !IsSkipWithoutNode(a));
 
-    private static bool IsSkipWithoutNode(AttemptRecord attempt) => attempt is { Id.Node: "", Result.Outcome: Outcome.Skipped };
+    private static bool IsSkipWithoutNode(AttemptRecord attempt) =>
+        attempt is { Id.Node: "", Result.Outcome: Outcome.Skipped };
 
     private static IEnumerable<(string, int, Outcome)> GetOutcomes(RecordedExecution recorded) =>
         recorded.Attempts.Select(a => (a.Id.Node, a.Id.Number, a.Result.Outcome));
 
-    private static AttemptView ToAttemptView(AttemptRecord a, bool withOutput) => new(a.Id, AttemptState.Ended, a.ToStartAt, a.Result.StartedAt, a.Result)
-    {
-        PlannedAt = a.PlannedAt,
-        Output = withOutput ? a.Output : null,
-        OutputCut = a.OutputCut,
-    };
+    private static AttemptView ToAttemptView(AttemptRecord a, bool withOutput) =>
+        new(a.Id, AttemptState.Ended, a.ToStartAt, a.Result.StartedAt, a.Result)
+        {
+            PlannedAt = a.PlannedAt,
+            Output = withOutput ? a.Output : null,
+            OutputCut = a.OutputCut,
+        };
 
     private static ImmutableArray<AttemptView> SortByNodeAndNumber(IEnumerable<AttemptView> attempts) =>
         [.. attempts.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)];

@@ -7,8 +7,10 @@ public sealed record RecordedExecution(ExecutionId Id, ImmutableArray<AttemptRec
 /// <summary>A job's history for a range of due times.</summary>
 /// <param name="Executions">Oldest first.</param>
 /// <param name="Skips">Every skip that touches the range, oldest first.</param>
-/// <param name="TrimmedThrough">History retention has deleted the records up to this due time. Null if none were deleted.</param>
+/// <param name="TrimmedThrough">History retention has deleted the records up to this due time. Null if none were
+/// deleted.</param>
 public sealed record RecordedRange(
     ImmutableArray<RecordedExecution> Executions,
     ImmutableArray<SkipRecord> Skips,
-    DateTimeOffset? TrimmedThrough = null);
+    DateTimeOffset? TrimmedThrough = null
+);

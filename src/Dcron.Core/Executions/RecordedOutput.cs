@@ -7,7 +7,8 @@ namespace Dcron.Core.Executions;
 public static class RecordedOutput
 {
     /// <summary>The marker line that replaces the omitted bytes between head and tail.</summary>
-    public static string FormatTruncationMarker(long bytes) => string.Create(CultureInfo.InvariantCulture, $"\n{OutputNotes.Truncated}{bytes} bytes cut ...]\n");
+    public static string FormatTruncationMarker(long bytes) =>
+        string.Create(CultureInfo.InvariantCulture, $"\n{OutputNotes.Truncated}{bytes} bytes cut ...]\n");
 
     /// <summary>The recorded output from an offset on: nothing, one part, or head and tail.</summary>
     /// <param name="cut">The number of bytes omitted from the recorded text.</param>
@@ -17,12 +18,15 @@ public static class RecordedOutput
         var at = cut > 0 ? text.IndexOf(line, StringComparison.Ordinal) : -1;
         var head = at < 0 ? text : text[..at];
         var headEnd = OriginalByteCount(head);
-        if (offset < headEnd) yield return SliceFromOffset(head, 0, offset, skipped: 0);
-        if (at < 0) yield break;
+        if (offset < headEnd)
+            yield return SliceFromOffset(head, 0, offset, skipped: 0);
+        if (at < 0)
+            yield break;
         var tail = text[(at + line.Length)..];
-var tailStart = headEnd + cut;
+        var tailStart = headEnd + cut;
         var wanted = Math.Max(offset, tailStart);
-        if (wanted < tailStart + OriginalByteCount(tail)) yield return SliceFromOffset(tail, tailStart, wanted, wanted - Math.Max(offset, headEnd));
+        if (wanted < tailStart + OriginalByteCount(tail))
+            yield return SliceFromOffset(tail, tailStart, wanted, wanted - Math.Max(offset, headEnd));
     }
 
     private static OutputPart SliceFromOffset(string text, long start, long offset, long skipped)
@@ -31,7 +35,8 @@ var tailStart = headEnd + cut;
         var place = start;
         foreach (var rune in text.EnumerateRunes())
         {
-            if (place >= offset) break;
+            if (place >= offset)
+                break;
             place += OriginalByteCount(rune);
             index += rune.Utf16SequenceLength;
         }
@@ -42,10 +47,12 @@ var tailStart = headEnd + cut;
     private static long OriginalByteCount(string text)
     {
         var length = 0L;
-        foreach (var rune in text.EnumerateRunes()) length += OriginalByteCount(rune);
+        foreach (var rune in text.EnumerateRunes())
+            length += OriginalByteCount(rune);
         return length;
     }
 
     // A Unicode control picture replaces a single control byte of the original output.
-    private static int OriginalByteCount(Rune rune) => rune.Value is (>= 0x2400 and < 0x2420) or 0x2421 ? 1 : rune.Utf8SequenceLength;
+    private static int OriginalByteCount(Rune rune) =>
+        rune.Value is (>= 0x2400 and < 0x2420) or 0x2421 ? 1 : rune.Utf8SequenceLength;
 }

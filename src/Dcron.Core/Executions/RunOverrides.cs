@@ -3,7 +3,9 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Executions;
 
-/// <summary>The details of a manual run as shown to users: its requester and its overrides, with secret values masked.</summary>
+/// <summary>
+/// The details of a manual run as shown to users: its requester and its overrides, with secret values masked.
+/// </summary>
 /// <param name="Forced">Whether the run ignores the overlap policy.</param>
 public sealed record RunRequest(bool Forced, RunOverrides Overrides)
 {
@@ -16,48 +18,85 @@ public sealed record RunRequest(bool Forced, RunOverrides Overrides)
     public string? InPlaceOf { get; init; }
 }
 
-/// <summary>A manual run's changes to the job's work. They are stored with the execution for retries and moves to another node.</summary>
+/// <summary>
+/// A manual run's changes to the job's work. They are stored with the execution for retries and moves to another node.
+/// </summary>
 /// <param name="Environment">Variables that are added to the job's own and take precedence.</param>
-/// <param name="Arguments">Appended to the job's arguments. A shell command receives them as positional parameters.</param>
-public sealed record RunOverrides(ImmutableSortedDictionary<string, string> Environment, ImmutableArray<string> Arguments)
+/// <param name="Arguments">Appended to the job's arguments. A shell command receives them as positional
+/// parameters.</param>
+public sealed record RunOverrides(
+    ImmutableSortedDictionary<string, string> Environment,
+    ImmutableArray<string> Arguments
+)
 {
     public static readonly RunOverrides None = new(ImmutableSortedDictionary<string, string>.Empty, []);
 
     /// <summary>A placeholder for overrides that are too large for a job's view.</summary>
     public static readonly RunOverrides Omitted = None with { Arguments = ["(too long to be shown here)"] };
 
-    /// <summary>The variables that were inputs of the kind secret when the run was accepted. Editing or deleting the job does not reveal them.</summary>
+    /// <summary>
+    /// The variables that were inputs of the kind secret when the run was accepted. Editing or deleting the job does
+    /// not reveal them.
+    /// </summary>
     public ImmutableArray<string> SecretInputs { get; init; } = [];
 
     public bool IsEmpty => Environment.IsEmpty && Arguments.IsEmpty;
 
     /// <summary>Drops the arguments, and all variables except inputs.</summary>
     public RunOverrides OnlyInputs() =>
-        this with { Environment = Environment.RemoveRange(Environment.Keys.Where(name => !JobInput.IsVariable(name))), Arguments = [] };
+        this with
+        {
+            Environment = Environment.RemoveRange(Environment.Keys.Where(name => !JobInput.IsVariable(name))),
+            Arguments = [],
+        };
 
     /// <summary>Sets <see cref="SecretInputs"/> from the inputs that the job declares.</summary>
-    public RunOverrides WithSecretsOf(JobDefinition job) => this with
-    {
-        SecretInputs = [.. job.Inputs.Where(input => input.Kind == InputKind.Secret).Select(input => input.Variable).Where(Environment.ContainsKey)],
-    };
+    public RunOverrides WithSecretsOf(JobDefinition job) =>
+        this with
+        {
+            SecretInputs =
+            [
+                .. job
+                    .Inputs.Where(input => input.Kind == InputKind.Secret)
+                    .Select(input => input.Variable)
+                    .Where(Environment.ContainsKey),
+            ],
+        };
 
     /// <summary>Why these overrides cannot be applied to the work, or null if they can.</summary>
-    public string? WhyNotApplicable(WorkSpec work) => IsEmpty || work is ShellWork
-        ? null
-        : $"only shell jobs accept environment variables and arguments, and this job's type is {work.Kind}; run it without them";
+    public string? WhyNotApplicable(WorkSpec work) =>
+        IsEmpty || work is ShellWork
+            ? null
+            : $"only shell jobs accept environment variables and arguments, and this job's type is {work.Kind}; run it without them";
 
-    /// <summary>Applies the overrides to shell work. Other work is returned unchanged, because the job's type may have been edited since.</summary>
-    public WorkSpec Apply(WorkSpec work) => IsEmpty || work is not ShellWork shell
-        ? work
-        : shell with { Environment = shell.Environment.SetItems(Environment), Arguments = shell.Arguments.AddRange(Arguments) };
+    /// <summary>
+    /// Applies the overrides to shell work. Other work is returned unchanged, because the job's type may have been
+    /// edited since.
+    /// </summary>
+    public WorkSpec Apply(WorkSpec work) =>
+        IsEmpty || work is not ShellWork shell
+            ? work
+            : shell with
+            {
+                Environment = shell.Environment.SetItems(Environment),
+                Arguments = shell.Arguments.AddRange(Arguments),
+            };
 
     /// <summary>A copy for display, which masks secret inputs and variables whose names suggest a secret.</summary>
-    public RunOverrides Masked() => Environment.Keys.Any(IsSecret)
-        ? this with { Environment = Environment.SetItems(Environment.Keys.Where(IsSecret).Select(name => KeyValuePair.Create(name, SecretNames.Mask))) }
-        : this;
+    public RunOverrides Masked() =>
+        Environment.Keys.Any(IsSecret)
+            ? this with
+            {
+                Environment = Environment.SetItems(
+                    Environment.Keys.Where(IsSecret).Select(name => KeyValuePair.Create(name, SecretNames.Mask))
+                ),
+            }
+            : this;
 
     public bool Equals(RunOverrides? other) =>
-        other is not null && Environment.SequenceEqual(other.Environment) && Arguments.SequenceEqual(other.Arguments)
+        other is not null
+        && Environment.SequenceEqual(other.Environment)
+        && Arguments.SequenceEqual(other.Arguments)
         && SecretInputs.SequenceEqual(other.SecretInputs);
 
     public override int GetHashCode() => HashCode.Combine(Environment.Count, Arguments.Length);

@@ -2,10 +2,15 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>The attempts of one job that wait for a slot on one executor, oldest first, and the rules that keep them bounded.</summary>
+/// <summary>
+/// The attempts of one job that wait for a slot on one executor, oldest first, and the rules that keep them bounded.
+/// </summary>
 internal sealed class Backlog
 {
-    /// <summary>The time between two starts from a backlog. No schedule is faster than once a second, so a backlog always drains.</summary>
+    /// <summary>
+    /// The time between two starts from a backlog. No schedule is faster than once a second, so a backlog always
+    /// drains.
+    /// </summary>
     public static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A shorter wait is an ordinary burst, which starts as fast as slots allow.</summary>
@@ -23,7 +28,10 @@ internal sealed class Backlog
 
     public void Remove(LedgerItem item) => items.Remove(item);
 
-    /// <summary>Removes the oldest attempt so that it can start. Returns true if the next one must wait for <see cref="StartInterval"/>.</summary>
+    /// <summary>
+    /// Removes the oldest attempt so that it can start. Returns true if the next one must wait for
+    /// <see cref="StartInterval"/>.
+    /// </summary>
     public bool TakeFirst(DateTimeOffset now, out LedgerItem item)
     {
         item = items[0];
@@ -31,26 +39,45 @@ internal sealed class Backlog
         return items.Count > 0 && CanAccumulate(item) && now - item.Attempt.ToStartAt > PacingThreshold;
     }
 
-    /// <summary>The attempts to skip while the job is blocked. The latest misfire is kept, so that the scheduler can see how long the job has not started.</summary>
+    /// <summary>
+    /// The attempts to skip while the job is blocked. The latest misfire is kept, so that the scheduler can see how
+    /// long the job has not started.
+    /// </summary>
     public List<(LedgerItem Item, string Why)> FindOverflow(DateTimeOffset now)
     {
-        var skipped = items.Where(item => IsMisfire(item, now)).SkipLast(1).Select(item => (item, TooLateReason)).ToList();
+        var skipped = items
+            .Where(item => IsMisfire(item, now))
+            .SkipLast(1)
+            .Select(item => (item, TooLateReason))
+            .ToList();
         var excess = items.Count(CanAccumulate) - skipped.Count - MisfirePolicy.MaxCatchUp;
-        if (excess <= 0) return skipped;
+        if (excess <= 0)
+            return skipped;
         var oldest = items.Where(CanAccumulate).Except(skipped.Select(skip => skip.item)).Take(excess).ToList();
-        return [.. skipped, .. oldest.Select(item => (item, $"at most {MisfirePolicy.MaxCatchUp} attempts of a job may wait"))];
+        return
+        [
+            .. skipped,
+            .. oldest.Select(item => (item, $"at most {MisfirePolicy.MaxCatchUp} attempts of a job may wait")),
+        ];
     }
 
-    /// <summary>The attempts to skip when the job gets a slot again, or null if there are none. A job with nothing running here keeps its latest due time, however late, because it was only queued behind other jobs. Requested runs and retries are never skipped.</summary>
+    /// <summary>
+    /// The attempts to skip when the job gets a slot again, or null if there are none. A job with nothing running here
+    /// keeps its latest due time, however late, because it was only queued behind other jobs. Requested runs and
+    /// retries are never skipped.
+    /// </summary>
     public List<(LedgerItem Item, string Why)>? FindMisfires(DateTimeOffset now, bool jobIsRunning)
     {
-        if (!IsMisfire(First, now)) return null;
+        if (!IsMisfire(First, now))
+            return null;
         var latest = items.FindLast(item => item.Attempt.StartBy is not null);
         List<(LedgerItem, string)> skipped = [];
         foreach (var item in items)
         {
-            if (IsMisfire(item, now) && (jobIsRunning || item != latest)) skipped.Add((item, TooLateReason));
-            else if (item != latest && WantsNoCatchUp(item)) skipped.Add((item, "the job's misfire policy runs only the latest due time"));
+            if (IsMisfire(item, now) && (jobIsRunning || item != latest))
+                skipped.Add((item, TooLateReason));
+            else if (item != latest && WantsNoCatchUp(item))
+                skipped.Add((item, "the job's misfire policy runs only the latest due time"));
         }
 
         return skipped.Count > 0 ? skipped : null;
@@ -60,9 +87,12 @@ internal sealed class Backlog
     private static bool IsMisfire(LedgerItem item, DateTimeOffset now) =>
         item.Attempt is { StartBy: { } by } attempt && now - by > attempt.ToStartAt - attempt.StartAt;
 
-    // Under the policies skip and latest, a frequent job's deadline is the misfire threshold. Once its backlog misfires, even attempts within that threshold are skipped.
-    private static bool WantsNoCatchUp(LedgerItem item) => item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.Threshold;
+    // Under the policies skip and latest, a frequent job's deadline is the misfire threshold. Once its backlog
+    // misfires, even attempts within that threshold are skipped.
+    private static bool WantsNoCatchUp(LedgerItem item) =>
+        item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.Threshold;
 
     // Only these keep arriving while a job hangs. Catch-ups, backfills and manual runs are bounded by the scheduler.
-    private static bool CanAccumulate(LedgerItem item) => item.Attempt is { Trigger: Trigger.Schedule or Trigger.After, Id.Number: 1 };
+    private static bool CanAccumulate(LedgerItem item) =>
+        item.Attempt is { Trigger: Trigger.Schedule or Trigger.After, Id.Number: 1 };
 }

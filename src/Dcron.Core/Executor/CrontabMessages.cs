@@ -5,12 +5,19 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.Executor;
 
 /// <summary>
-/// Executor to scheduler: the state of its watched crontabs. The node waits for the <see cref="CrontabOrders"/> of one report before it sends
-/// the next. Both carry whole states, so a lost message is repaired by the next exchange.
+/// Executor to scheduler: the state of its watched crontabs. The node waits for the <see cref="CrontabOrders"/> of one
+/// report before it sends the next. Both carry whole states, so a lost message is repaired by the next exchange.
 /// </summary>
 /// <param name="Session">The session of the latest <see cref="Hello"/>.</param>
 /// <param name="Clock">The node's time.</param>
-public sealed record CrontabReport(long Term, Incarnation From, long Session, long Number, DateTimeOffset Clock, LocalResults Results) : ExecutorMessage
+public sealed record CrontabReport(
+    long Term,
+    Incarnation From,
+    long Session,
+    long Number,
+    DateTimeOffset Clock,
+    LocalResults Results
+) : ExecutorMessage
 {
     /// <summary>Null if unchanged in this session.</summary>
     public CrontabDeclaration? Declaration { get; init; }
@@ -18,7 +25,9 @@ public sealed record CrontabReport(long Term, Incarnation From, long Session, lo
     /// <summary>Whether no older results remain, and these include every unfinished execution.</summary>
     public bool IsComplete { get; init; }
 
-    /// <summary>Whether the system clock is far behind <see cref="Clock"/>. No per-node line runs until it catches up.</summary>
+    /// <summary>
+    /// Whether the system clock is far behind <see cref="Clock"/>. No per-node line runs until it catches up.
+    /// </summary>
     public bool IsClockSetBack { get; init; }
 
     /// <summary>The per-node lines whose pause is saved on the node's disk.</summary>
@@ -33,7 +42,8 @@ public sealed record CrontabDeclaration(string Host, ImmutableArray<DeclaredLine
 }
 
 /// <param name="Since">The node reports no earlier due time.</param>
-/// <param name="Pause">The line's pause on the node. A new job inherits it, so that neither an empty store nor a renamed file resumes the line.</param>
+/// <param name="Pause">The line's pause on the node. A new job inherits it, so that neither an empty store nor a
+/// renamed file resumes the line.</param>
 public sealed record DeclaredLine(JobDefinition Job, DateTimeOffset Since, Pause? Pause = null);
 
 /// <summary>Scheduler to executor: the answer to the <see cref="CrontabReport"/> with this number.</summary>
@@ -45,7 +55,9 @@ public sealed record CrontabOrders(long Term, Incarnation To, long Number) : Exe
     /// <summary>The results are durable, and the node may drop them.</summary>
     public bool IsRecorded { get; init; }
 
-    /// <summary>All paused per-node lines, and the once lines with a pause of their own. All others are resumed.</summary>
+    /// <summary>
+    /// All paused per-node lines, and the once lines with a pause of their own. All others are resumed.
+    /// </summary>
     public ImmutableArray<LinePause> Pauses { get; init; } = [];
 
     /// <summary>Manual runs to start, and executions to kill.</summary>
@@ -53,7 +65,9 @@ public sealed record CrontabOrders(long Term, Incarnation To, long Number) : Exe
 
     public ImmutableArray<DuplicateLine> Duplicates { get; init; } = [];
 
-    /// <summary>If true, a new scheduler lacks reports from some nodes, so <see cref="Duplicates"/> must be ignored.</summary>
+    /// <summary>
+    /// If true, a new scheduler lacks reports from some nodes, so <see cref="Duplicates"/> must be ignored.
+    /// </summary>
     public bool IsProvisional { get; init; }
 
     /// <summary>An operator has confirmed that the node's clock is correct.</summary>
@@ -64,5 +78,7 @@ public sealed record CrontabOrders(long Term, Incarnation To, long Number) : Exe
 
 public sealed record LinePause(JobId Job, Pause Pause);
 
-/// <summary>A watched line whose due times are skipped, because the imported job <paramref name="Of"/> runs them.</summary>
+/// <summary>
+/// A watched line whose due times are skipped, because the imported job <paramref name="Of"/> runs them.
+/// </summary>
 public sealed record DuplicateLine(JobId Job, JobId Of);

@@ -1,6 +1,9 @@
 namespace Dcron.Core.Executor;
 
-/// <summary>An executor's slot limit, and the number of slots that an attempt must leave free. The reserve grows with the slots that its job or HTTP host already holds, so hung work cannot fill the executor and starve other jobs.</summary>
+/// <summary>
+/// An executor's slot limit, and the number of slots that an attempt must leave free. The reserve grows with the slots
+/// that its job or HTTP host already holds, so hung work cannot fill the executor and starve other jobs.
+/// </summary>
 /// <param name="Reserve">The maximum number of slots that a job or a host must leave free.</param>
 /// <param name="SoleJobMayUseAll">The reserve does not apply while a single job holds every slot in use.</param>
 public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUseAll)
@@ -9,7 +12,9 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
 
     public const int DefaultRequestLimit = 2000;
 
-    /// <summary>File descriptors reserved for the node itself: stores, API connections, and assemblies that load late.</summary>
+    /// <summary>
+    /// File descriptors reserved for the node itself: stores, API connections, and assemblies that load late.
+    /// </summary>
     public const int ReservedFiles = 128;
 
     /// <summary>The maximum descriptors per command: pipes for stdin, stdout and stderr.</summary>
@@ -32,36 +37,56 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
     /// <summary>The descriptors that the attempts need when every slot is in use.</summary>
     public long RequiredFiles => FilesFor(Limit, Requests?.Limit ?? 0);
 
-    public static long FilesFor(int commands, int requests) => ((long)commands * FilesPerAttempt) + ((long)requests * FilesPerRequest);
+    public static long FilesFor(int commands, int requests) =>
+        ((long)commands * FilesPerAttempt) + ((long)requests * FilesPerRequest);
 
-    /// <param name="isConfigured">Whether the operator set <paramref name="maxRunning"/>. It then covers all work, and one job can use all of it.</param>
+    /// <param name="isConfigured">Whether the operator set <paramref name="maxRunning"/>. It then covers all work, and
+    /// one job can use all of it.</param>
     /// <param name="reserved">The number of reserved slots, or null for a fifth of the limit.</param>
     /// <param name="files">Null if the open file limit is unknown or too high to matter.</param>
     public static ExecutorCapacity Create(int maxRunning, bool isConfigured, int? reserved, OpenFiles? files = null)
     {
         var spare = files is { } f ? f.Limit - f.Open - ReservedFiles : long.MaxValue;
-        if (isConfigured) return CreatePool(maxRunning, spare / FilesPerAttempt);
+        if (isConfigured)
+            return CreatePool(maxRunning, spare / FilesPerAttempt);
 
         // A third of scarce descriptors is kept for requests.
         var commands = CreatePool(maxRunning, (spare - (spare / 3)) / FilesPerAttempt);
-        return commands with { Requests = CreatePool(DefaultRequestLimit, (spare - commands.RequiredFiles) / FilesPerRequest) with { RecentLimit = DefaultLimit } };
+        return commands with
+        {
+            Requests = CreatePool(DefaultRequestLimit, (spare - commands.RequiredFiles) / FilesPerRequest) with
+            {
+                RecentLimit = DefaultLimit,
+            },
+        };
 
         ExecutorCapacity CreatePool(int wanted, long affordable)
         {
-            // One slot always remains, so that a node at its file limit fails attempts visibly rather than never trying.
+            // One slot always remains, so that a node at its file limit fails attempts visibly rather than never
+            // trying.
             var limit = (int)Math.Clamp(affordable, 1, wanted);
             var reserve = reserved is { } count ? (int)((long)count * limit / wanted) : limit / 5;
-            return new ExecutorCapacity(limit, Math.Min(reserve, limit - 1), isConfigured && reserved is null && limit == wanted)
+            return new ExecutorCapacity(
+                limit,
+                Math.Min(reserve, limit - 1),
+                isConfigured && reserved is null && limit == wanted
+            )
             {
                 OpenFileLimit = limit < wanted ? files?.Limit : null,
             };
         }
     }
 
-    /// <summary>Slots that a job must leave free when it already holds <paramref name="held"/>. Half the reserve is for first attempts only.</summary>
+    /// <summary>
+    /// Slots that a job must leave free when it already holds <paramref name="held"/>. Half the reserve is for first
+    /// attempts only.
+    /// </summary>
     public int ReserveForJob(int held) => held == 0 ? 0 : Math.Min(Reserve, (Reserve / 2) + held);
 
-    /// <summary>The additional slots that a host must leave free. A few requests are exempt, so that a burst of commands cannot lock a host out.</summary>
+    /// <summary>
+    /// The additional slots that a host must leave free. A few requests are exempt, so that a burst of commands cannot
+    /// lock a host out.
+    /// </summary>
     public int ReserveForHost(int held) => held < Reserve / 10 ? 0 : ReserveForJob(held);
 }
 

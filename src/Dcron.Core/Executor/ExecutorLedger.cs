@@ -3,18 +3,25 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>The attempts of one executor process: armed, running, or finished but unacknowledged. An attempt is removed only after both the scheduler and the history acknowledge it. The ledger is not thread-safe and does no I/O. Its actor supplies the time.</summary>
+/// <summary>
+/// The attempts of one executor process: armed, running, or finished but unacknowledged. An attempt is removed only
+/// after both the scheduler and the history acknowledge it. The ledger is not thread-safe and does no I/O. Its actor
+/// supplies the time.
+/// </summary>
 public sealed class ExecutorLedger
 {
     private readonly LedgerItems items = new();
-    // Most attempts start on the same whole seconds, so this queues distinct start times, each with its attempts in arming order.
+
+    // Most attempts start on the same whole seconds, so this queues distinct start times, each with its attempts in
+    // arming order.
     private readonly PriorityQueue<DateTimeOffset, DateTimeOffset> startTimes = new();
     private readonly Dictionary<DateTimeOffset, Queue<LedgerItem>> byStart = [];
 
     // In order of completion. Items that the scheduler has acknowledged are removed lazily.
     private readonly List<LedgerItem> ended = [];
     private readonly OverlapEnforcer overlaps;
-    private readonly ExecutorSlots slots = new("slot"), requests = new("request slot");
+    private readonly ExecutorSlots slots = new("slot"),
+        requests = new("request slot");
     private int unacknowledged;
     private Queue<LedgerItem>? spareQueue;
 
@@ -28,7 +35,11 @@ public sealed class ExecutorLedger
     public int RunningCount { get; private set; }
 
     /// <summary>Unlimited by default. Lowering it does not stop running attempts.</summary>
-    public ExecutorCapacity Capacity { get => slots.Capacity; set => (slots.Capacity, requests.Capacity) = (value, value.Requests ?? value); }
+    public ExecutorCapacity Capacity
+    {
+        get => slots.Capacity;
+        set => (slots.Capacity, requests.Capacity) = (value, value.Requests ?? value);
+    }
 
     /// <summary>No-ops and unsupervised orphans hold no slot.</summary>
     public int SlotsInUse => slots.InUse + requests.InUse;
@@ -39,9 +50,15 @@ public sealed class ExecutorLedger
     /// <summary>The number of due attempts that are waiting for a slot.</summary>
     public int AwaitingSlot => slots.WaitingCount + requests.WaitingCount;
 
-    /// <summary>Armed attempts that were to start after the given instant and have passed their start deadline.</summary>
+    /// <summary>
+    /// Armed attempts that were to start after the given instant and have passed their start deadline.
+    /// </summary>
     public IReadOnlyList<ArmedAttempt> FindMissed(DateTimeOffset after, DateTimeOffset now) =>
-        [.. items.All.Where(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt > after && e.Attempt.StartBy < now).Select(e => e.Attempt)];
+        [
+            .. items
+                .All.Where(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt > after && e.Attempt.StartBy < now)
+                .Select(e => e.Attempt),
+        ];
 
     /// <summary>The number of due attempts that are waiting for another attempt of their job to end.</summary>
     public int AwaitingOverlap => overlaps.HeldCount;
@@ -49,30 +66,44 @@ public sealed class ExecutorLedger
     /// <summary>Records the term. Returns false if it is stale, in which case the message must be ignored.</summary>
     public bool TryAcceptTerm(long term)
     {
-        if (term < Term) return false;
+        if (term < Term)
+            return false;
         Term = term;
         return true;
     }
 
-    /// <summary>Holds an attempt until its start time. Returns false if the attempt is already known, in any phase.</summary>
+    /// <summary>
+    /// Holds an attempt until its start time. Returns false if the attempt is already known, in any phase.
+    /// </summary>
     public bool Arm(ArmedAttempt attempt)
     {
-        if (items.Find(attempt.Id) is not null) return false;
+        if (items.Find(attempt.Id) is not null)
+            return false;
         var item = new LedgerItem(attempt);
         items.Add(item);
         overlaps.Add(item);
-        if (attempt.Overlap == OverlapPolicy.Allow) Enqueue(item);
+        if (attempt.Overlap == OverlapPolicy.Allow)
+            Enqueue(item);
         ArmedCount++;
         return true;
     }
 
-    /// <summary>Takes over an attempt that an earlier process of this node started. It counts as running until it is finished.</summary>
-    /// <param name="supervised">Whether a shim still supervises the attempt. If so, it is reported as adopted and holds a slot, even beyond the capacity.</param>
+    /// <summary>
+    /// Takes over an attempt that an earlier process of this node started. It counts as running until it is finished.
+    /// </summary>
+    /// <param name="supervised">Whether a shim still supervises the attempt. If so, it is reported as adopted and holds
+    /// a slot, even beyond the capacity.</param>
     public void Adopt(ArmedAttempt attempt, DateTimeOffset startedAt, bool supervised = false)
     {
-        var item = new LedgerItem(attempt) { Phase = LedgerPhase.Running, StartedAt = startedAt, Adopted = supervised };
+        var item = new LedgerItem(attempt)
+        {
+            Phase = LedgerPhase.Running,
+            StartedAt = startedAt,
+            Adopted = supervised,
+        };
         items.Add(item);
-        if (supervised) slots.Occupy(item);
+        if (supervised)
+            slots.Occupy(item);
         overlaps.Add(item);
         RunningCount++;
     }
@@ -82,7 +113,8 @@ public sealed class ExecutorLedger
     {
         if (items.Find(id) is { } given)
         {
-            if (given.Phase != LedgerPhase.Armed) return new Report.DisarmRefused(id);
+            if (given.Phase != LedgerPhase.Armed)
+                return new Report.DisarmRefused(id);
             given.Host?.Slots.Release(given);
             given.Phase = null;
             ArmedCount--;
@@ -102,8 +134,10 @@ public sealed class ExecutorLedger
             while (startTimes.TryPeek(out var instant, out _))
             {
                 var queue = byStart[instant];
-                while (queue.TryPeek(out var item) && item.Phase != LedgerPhase.Armed) queue.Dequeue();
-                if (queue.Count > 0) return instant;
+                while (queue.TryPeek(out var item) && item.Phase != LedgerPhase.Armed)
+                    queue.Dequeue();
+                if (queue.Count > 0)
+                    return instant;
                 byStart.Remove(startTimes.Dequeue(), out spareQueue);
             }
 
@@ -114,40 +148,59 @@ public sealed class ExecutorLedger
     /// <summary>When to call <see cref="DecideOverlaps"/> again. Null if no decision is pending.</summary>
     public DateTimeOffset? NextOverlapDecision => overlaps.NextDecision;
 
-    /// <summary>Applies the overlap policy to due and waiting attempts. Those that may start become available from <see cref="StartNextDue"/>. The caller must end the returned attempts, whether running or armed.</summary>
+    /// <summary>
+    /// Applies the overlap policy to due and waiting attempts. Those that may start become available from
+    /// <see cref="StartNextDue"/>. The caller must end the returned attempts, whether running or armed.
+    /// </summary>
     public IReadOnlyList<OverlapEnd> DecideOverlaps(DateTimeOffset now) => overlaps.Decide(now);
 
-    /// <summary>The number of due attempts that are waiting for an execution lease, a slot or another execution.</summary>
+    /// <summary>
+    /// The number of due attempts that are waiting for an execution lease, a slot or another execution.
+    /// </summary>
     public int CountWaiting(DateTimeOffset now) =>
-        NextDue <= now || AwaitingOverlap > 0 ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now) : AwaitingSlot;
+        NextDue <= now || AwaitingOverlap > 0
+            ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now)
+            : AwaitingSlot;
 
-    /// <summary>Marks the next due attempt that gets a slot as running, and returns it. Null if there is none. Call <see cref="TakeSkipped"/> afterwards.</summary>
+    /// <summary>
+    /// Marks the next due attempt that gets a slot as running, and returns it. Null if there is none. Call
+    /// <see cref="TakeSkipped"/> afterwards.
+    /// </summary>
     public DueStart? StartNextDue(DateTimeOffset now)
     {
         while (NextDue is { } next && next <= now)
         {
             var item = byStart[next].Dequeue();
-            if (GetSlotPool(item).AcquireOrEnqueue(item)) return Start(item, now);
+            if (GetSlotPool(item).AcquireOrEnqueue(item))
+                return Start(item, now);
         }
 
-        return (slots.GrantNextWaiting(now) ?? requests.GrantNextWaiting(now)) is { } waited ? Start(waited, now) : null;
+        return (slots.GrantNextWaiting(now) ?? requests.GrantNextWaiting(now)) is { } waited
+            ? Start(waited, now)
+            : null;
     }
 
-    /// <summary>Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkipped"/> afterwards.</summary>
+    /// <summary>
+    /// Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkipped"/> afterwards.
+    /// </summary>
     public void TrimBacklogs(DateTimeOffset now)
     {
         slots.TrimBacklogs(now);
         requests.TrimBacklogs(now);
     }
 
-    /// <summary>Attempts that have left the queue for slots without starting. They stay armed until the caller finishes them.</summary>
+    /// <summary>
+    /// Attempts that have left the queue for slots without starting. They stay armed until the caller finishes them.
+    /// </summary>
     public IReadOnlyList<SkippedAttempt> TakeSkipped() =>
         requests.TakeSkipped() is { Count: > 0 } some ? [.. slots.TakeSkipped(), .. some] : slots.TakeSkipped();
 
     /// <summary>Why the job's due attempts get no slot, or null if none is waiting for one.</summary>
-    public string? GetWaitReason(JobId job, string node) => slots.GetWaitReason(job, node) ?? requests.GetWaitReason(job, node);
+    public string? GetWaitReason(JobId job, string node) =>
+        slots.GetWaitReason(job, node) ?? requests.GetWaitReason(job, node);
 
-    private ExecutorSlots GetSlotPool(LedgerItem item) => Capacity.Requests is not null && SlotPools.ForWork(item.Attempt.Work) == SlotPool.Requests ? requests : slots;
+    private ExecutorSlots GetSlotPool(LedgerItem item) =>
+        Capacity.Requests is not null && SlotPools.ForWork(item.Attempt.Work) == SlotPool.Requests ? requests : slots;
 
     private DueStart Start(LedgerItem item, DateTimeOffset now)
     {
@@ -164,9 +217,12 @@ public sealed class ExecutorLedger
     public void Finish(AttemptId id, AttemptResult result)
     {
         var item = GetRequiredItem(id);
-        if (item.Phase == LedgerPhase.Running) RunningCount--;
-        else if (item.Phase == LedgerPhase.Armed) ArmedCount--;
-        else throw new InvalidOperationException($"Attempt {id} has ended already.");
+        if (item.Phase == LedgerPhase.Running)
+            RunningCount--;
+        else if (item.Phase == LedgerPhase.Armed)
+            ArmedCount--;
+        else
+            throw new InvalidOperationException($"Attempt {id} has ended already.");
         item.Host?.Slots.Release(item);
         item.Phase = LedgerPhase.Finished;
         item.Result = result;
@@ -176,11 +232,15 @@ public sealed class ExecutorLedger
     }
 
     /// <summary>The attempt if it is armed and has not started; null otherwise.</summary>
-    public ArmedAttempt? FindArmed(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Armed } item ? item.Attempt : null;
+    public ArmedAttempt? FindArmed(AttemptId id) =>
+        items.Find(id) is { Phase: LedgerPhase.Armed } item ? item.Attempt : null;
 
     public bool IsRunning(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Running };
 
-    /// <summary>Records the acknowledgement. Returns true if both the scheduler and the history have now acknowledged, which removes the attempt.</summary>
+    /// <summary>
+    /// Records the acknowledgement. Returns true if both the scheduler and the history have now acknowledged, which
+    /// removes the attempt.
+    /// </summary>
     public bool RecordSchedulerAck(AttemptId id) =>
         items.Find(id) is { Phase: LedgerPhase.Finished } item && RecordAck(item, scheduler: true, history: false);
 
@@ -188,28 +248,39 @@ public sealed class ExecutorLedger
     public bool RecordHistoryAck(AttemptId id) =>
         items.Find(id) is { Phase: LedgerPhase.Finished } item && RecordAck(item, scheduler: false, history: true);
 
-    /// <summary>Attempts that ended before an instant and that the scheduler has not acknowledged, to be reported again.</summary>
+    /// <summary>
+    /// Attempts that ended before an instant and that the scheduler has not acknowledged, to be reported again.
+    /// </summary>
     public IReadOnlyList<Report.Finished> GetUnacknowledged(DateTimeOffset endedBefore)
     {
         ended.RemoveAll(item => item.IsAckedByScheduler);
-        return [.. ended.Where(item => item.Result!.FinishedAt < endedBefore).Select(item => new Report.Finished(item.Attempt.Id, item.Result!))];
+        return
+        [
+            .. ended
+                .Where(item => item.Result!.FinishedAt < endedBefore)
+                .Select(item => new Report.Finished(item.Attempt.Id, item.Result!)),
+        ];
     }
 
     /// <summary>Whether nothing is running and all results have been acknowledged.</summary>
     public bool IsIdle => RunningCount == 0 && items.Count == ArmedCount;
 
-    public IEnumerable<LedgerEntry> Entries() => items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt) { Adopted = e.Adopted });
+    public IEnumerable<LedgerEntry> Entries() =>
+        items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt) { Adopted = e.Adopted });
 
     /// <summary>The unfinished attempts: running ones first, then the rest by start time.</summary>
     /// <param name="job">Null for all jobs.</param>
-    public IEnumerable<AttemptView> GetUnfinished(DateTimeOffset now, JobId? job = null) => (job is { } one ? items.GetByJob(one) : items.All)
-        .Where(e => e.Phase is LedgerPhase.Running or LedgerPhase.Armed)
-        .Select(e => new AttemptView(e.Attempt.Id, GetState(e, now), e.Attempt.StartAt, e.StartedAt, Result: null))
-        .OrderBy(a => a.StartedAt is null).ThenBy(a => a.Since);
+    public IEnumerable<AttemptView> GetUnfinished(DateTimeOffset now, JobId? job = null) =>
+        (job is { } one ? items.GetByJob(one) : items.All)
+            .Where(e => e.Phase is LedgerPhase.Running or LedgerPhase.Armed)
+            .Select(e => new AttemptView(e.Attempt.Id, GetState(e, now), e.Attempt.StartAt, e.StartedAt, Result: null))
+            .OrderBy(a => a.StartedAt is null)
+            .ThenBy(a => a.Since);
 
     private static AttemptState GetState(LedgerItem item, DateTimeOffset now)
     {
-        if (item.Phase == LedgerPhase.Running) return AttemptState.Running;
+        if (item.Phase == LedgerPhase.Running)
+            return AttemptState.Running;
 
         return item.Attempt.StartAt <= now ? AttemptState.Queued : AttemptState.Armed;
     }
@@ -229,13 +300,17 @@ public sealed class ExecutorLedger
 
     private bool RecordAck(LedgerItem item, bool scheduler, bool history)
     {
-        if (scheduler && !item.IsAckedByScheduler && --unacknowledged == 0) ended.Clear();
+        if (scheduler && !item.IsAckedByScheduler && --unacknowledged == 0)
+            ended.Clear();
         item.IsAckedByScheduler |= scheduler;
         item.IsAckedByHistory |= history;
-        if (scheduler) overlaps.OnItemChanged(item);
-        if (item is not { IsAckedByScheduler: true, IsAckedByHistory: true }) return false;
+        if (scheduler)
+            overlaps.OnItemChanged(item);
+        if (item is not { IsAckedByScheduler: true, IsAckedByHistory: true })
+            return false;
         Remove(item);
-        // The item is in an old GC generation by now, and would keep the young result alive until that generation is collected.
+        // The item is in an old GC generation by now, and would keep the young result alive until that generation is
+        // collected.
         item.Result = null;
         return true;
     }
@@ -246,7 +321,8 @@ public sealed class ExecutorLedger
         items.Remove(item);
     }
 
-    private LedgerItem GetRequiredItem(AttemptId id) => items.Find(id) ?? throw new KeyNotFoundException($"Attempt {id} is not in the ledger.");
+    private LedgerItem GetRequiredItem(AttemptId id) =>
+        items.Find(id) ?? throw new KeyNotFoundException($"Attempt {id} is not in the ledger.");
 }
 
 /// <summary>An attempt that starts now.</summary>

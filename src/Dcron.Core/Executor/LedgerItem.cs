@@ -12,7 +12,11 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
     /// <summary>Null if the attempt was disarmed before it started.</summary>
     public LedgerPhase? Phase { get; set; } = LedgerPhase.Armed;
 
-    public DateTimeOffset? StartedAt { get => startedAt.Value; set => startedAt = new(value); }
+    public DateTimeOffset? StartedAt
+    {
+        get => startedAt.Value;
+        set => startedAt = new(value);
+    }
     public AttemptResult? Result { get; set; }
     public bool IsAckedByScheduler { get; set; }
     public bool IsAckedByHistory { get; set; }

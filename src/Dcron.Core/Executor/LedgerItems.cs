@@ -2,7 +2,11 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>A ledger's attempts, as one linked list per job in arming order. A lookup nearly always finds the job's first attempt, or asks for one newer than all. This avoids a table of all attempts, whose lookups would miss the CPU cache.</summary>
+/// <summary>
+/// A ledger's attempts, as one linked list per job in arming order. A lookup nearly always finds the job's first
+/// attempt, or asks for one newer than all. This avoids a table of all attempts, whose lookups would miss the CPU
+/// cache.
+/// </summary>
 internal sealed class LedgerItems
 {
     private readonly Dictionary<JobId, (LedgerItem First, LedgerItem Last, long LatestDue)> chains = [];
@@ -14,26 +18,32 @@ internal sealed class LedgerItems
         get
         {
             foreach (var chain in chains.Values)
-                for (var item = chain.First; item is not null; item = item.Later) yield return item;
+                for (var item = chain.First; item is not null; item = item.Later)
+                    yield return item;
         }
     }
 
     public IEnumerable<LedgerItem> GetByJob(JobId job)
     {
-        for (var item = chains.GetValueOrDefault(job).First; item is not null; item = item.Later) yield return item;
+        for (var item = chains.GetValueOrDefault(job).First; item is not null; item = item.Later)
+            yield return item;
     }
 
     public LedgerItem? FindLast(JobId job) => chains.TryGetValue(job, out var chain) ? chain.Last : null;
 
     public LedgerItem? Find(AttemptId id)
     {
-        if (!chains.TryGetValue(id.Execution.Job, out var chain) || id.Execution.Due.UtcTicks > chain.LatestDue) return null;
+        if (!chains.TryGetValue(id.Execution.Job, out var chain) || id.Execution.Due.UtcTicks > chain.LatestDue)
+            return null;
         // Search from both ends: while the history is unavailable, unrecorded attempts pile up before the running ones.
         for (var (early, late) = (chain.First, chain.Last); ; (early, late) = (early.Later!, late.Earlier!))
         {
-            if (early.Attempt.Id == id) return early;
-            if (late.Attempt.Id == id) return late;
-            if (early == late || early.Later == late) return null;
+            if (early.Attempt.Id == id)
+                return early;
+            if (late.Attempt.Id == id)
+                return late;
+            if (early == late || early.Later == late)
+                return null;
         }
     }
 
@@ -41,8 +51,10 @@ internal sealed class LedgerItems
     {
         var execution = item.Attempt.Id.Execution;
         ref var chain = ref CollectionsMarshal.GetValueRefOrAddDefault(chains, execution.Job, out var exists);
-        if (exists) (item.Earlier, chain.Last.Later) = (chain.Last, item);
-        else chain.First = item;
+        if (exists)
+            (item.Earlier, chain.Last.Later) = (chain.Last, item);
+        else
+            chain.First = item;
         (chain.Last, chain.LatestDue) = (item, Math.Max(chain.LatestDue, execution.Due.UtcTicks));
         Count++;
     }
@@ -50,8 +62,8 @@ internal sealed class LedgerItems
     public void Remove(LedgerItem item)
     {
         var job = item.Attempt.Id.Execution.Job;
-var earlier = item.Earlier;
-var later = item.Later;
+        var earlier = item.Earlier;
+        var later = item.Later;
         item.Earlier = item.Later = null;
         Count--;
         if (earlier is null && later is null)
@@ -61,9 +73,13 @@ var later = item.Later;
         }
 
         ref var chain = ref CollectionsMarshal.GetValueRefOrNullRef(chains, job);
-        if (earlier is null) chain.First = later!;
-        else earlier.Later = later;
-        if (later is null) chain.Last = earlier!;
-        else later.Earlier = earlier;
+        if (earlier is null)
+            chain.First = later!;
+        else
+            earlier.Later = later;
+        if (later is null)
+            chain.Last = earlier!;
+        else
+            later.Earlier = earlier;
     }
 }

@@ -3,7 +3,10 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>Enforces overlap policies on an executor. A job is busy while an attempt is running or about to start, while a retryable failure awaits the scheduler's response, and while a retry is armed.</summary>
+/// <summary>
+/// Enforces overlap policies on an executor. A job is busy while an attempt is running or about to start, while a
+/// retryable failure awaits the scheduler's response, and while a retry is armed.
+/// </summary>
 /// <param name="onCleared">Called for each attempt that may start.</param>
 internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCleared)
 {
@@ -18,10 +21,12 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
     {
         get
         {
-            if (changedJobs.Count > 0) return DateTimeOffset.MinValue;
+            if (changedJobs.Count > 0)
+                return DateTimeOffset.MinValue;
             while (undecided.TryPeek(out var item, out var order))
             {
-                if (item is { Phase: LedgerPhase.Armed, OverlapState: OverlapState.Undecided }) return order.At;
+                if (item is { Phase: LedgerPhase.Armed, OverlapState: OverlapState.Undecided })
+                    return order.At;
                 undecided.Dequeue();
             }
 
@@ -31,33 +36,41 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
 
     public void Add(LedgerItem item)
     {
-        if (item.Attempt.Overlap != OverlapPolicy.Allow) undecided.Enqueue(item, (item.Attempt.StartAt, ++sequence));
+        if (item.Attempt.Overlap != OverlapPolicy.Allow)
+            undecided.Enqueue(item, (item.Attempt.StartAt, ++sequence));
         // A retry either blocks the waiting attempts or is replaced by them, so re-evaluate the job.
-        if (HeldCount > 0 && IsRetry(item)) changedJobs.Add(item.Attempt.Id.Execution.Job);
+        if (HeldCount > 0 && IsRetry(item))
+            changedJobs.Add(item.Attempt.Id.Execution.Job);
     }
 
     /// <summary>Called when an attempt's state changes, so that attempts waiting for it are re-evaluated.</summary>
     public void OnItemChanged(LedgerItem item)
     {
-        if (item.OverlapState == OverlapState.Held) LeaveHold(item, OverlapState.Ending);
-        if (HeldCount > 0) changedJobs.Add(item.Attempt.Id.Execution.Job);
+        if (item.OverlapState == OverlapState.Held)
+            LeaveHold(item, OverlapState.Ending);
+        if (HeldCount > 0)
+            changedJobs.Add(item.Attempt.Id.Execution.Job);
     }
 
     public IReadOnlyList<OverlapEnd> Decide(DateTimeOffset now)
     {
-        if (changedJobs.Count == 0 && (NextDecision is not { } next || next > now)) return [];
+        if (changedJobs.Count == 0 && (NextDecision is not { } next || next > now))
+            return [];
         attemptsToEnd.Clear();
         foreach (var job in changedJobs)
-            if (FirstHeld(job) is { } item) ApplyPolicy(item, now);
+            if (FirstHeld(job) is { } item)
+                ApplyPolicy(item, now);
         changedJobs.Clear();
-        while (NextDecision is { } at && at <= now) ApplyPolicy(undecided.Dequeue(), now);
+        while (NextDecision is { } at && at <= now)
+            ApplyPolicy(undecided.Dequeue(), now);
         return [.. attemptsToEnd];
     }
 
     private void ApplyPolicy(LedgerItem item, DateTimeOffset now)
     {
         var policy = IsRetry(item) ? OverlapPolicy.Queue : item.Attempt.Overlap;
-        if (policy == OverlapPolicy.Replace) CancelReplacedAttempts(item, now);
+        if (policy == OverlapPolicy.Replace)
+            CancelReplacedAttempts(item, now);
         if (FindBlocker(item, now) is not { } blocker)
         {
             if (item.OverlapState == OverlapState.Held)
@@ -84,21 +97,26 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
     {
         for (var other = FindLastOfSameJob(item); other is not null; other = other.Earlier)
         {
-            if (other == item || other.OverlapState == OverlapState.Ending || !IsReplacedBy(other, item, now)) continue;
+            if (other == item || other.OverlapState == OverlapState.Ending || !IsReplacedBy(other, item, now))
+                continue;
             End(other, Outcome.Cancelled, $"replaced by {item.Attempt.Id.Execution}");
         }
     }
 
-    private static bool IsReplacedBy(LedgerItem other, LedgerItem item, DateTimeOffset now) => other.Phase switch
-    {
-        LedgerPhase.Running => true,
-        LedgerPhase.Armed => IsRetry(other) || IsAboutToStart(other, now) || (other.OverlapState == OverlapState.Held && Precedes(other, item)),
-        _ => false,
-    };
+    private static bool IsReplacedBy(LedgerItem other, LedgerItem item, DateTimeOffset now) =>
+        other.Phase switch
+        {
+            LedgerPhase.Running => true,
+            LedgerPhase.Armed => IsRetry(other)
+                || IsAboutToStart(other, now)
+                || (other.OverlapState == OverlapState.Held && Precedes(other, item)),
+            _ => false,
+        };
 
     private void End(LedgerItem item, Outcome outcome, string reason)
     {
-        if (item.OverlapState == OverlapState.Held) LeaveHold(item, OverlapState.Ending);
+        if (item.OverlapState == OverlapState.Held)
+            LeaveHold(item, OverlapState.Ending);
         item.OverlapState = OverlapState.Ending;
         attemptsToEnd.Add(new OverlapEnd(item.Attempt, outcome, reason));
     }
@@ -112,7 +130,8 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
     private LedgerItem? FindBlocker(LedgerItem item, DateTimeOffset now)
     {
         for (var other = FindLastOfSameJob(item); other is not null; other = other.Earlier)
-            if (other != item && Blocks(other, item, now)) return other;
+            if (other != item && Blocks(other, item, now))
+                return other;
         return null;
     }
 
@@ -123,7 +142,12 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
             case LedgerPhase.Running:
                 return true;
             case LedgerPhase.Finished:
-                return other is { IsAckedByScheduler: false, Attempt.RetryPossible: true, Result.Outcome: Outcome.Failed or Outcome.TimedOut }
+                return other
+                        is {
+                            IsAckedByScheduler: false,
+                            Attempt.RetryPossible: true,
+                            Result.Outcome: Outcome.Failed or Outcome.TimedOut
+                        }
                     && other.Attempt.Id.Execution != item.Attempt.Id.Execution;
             case LedgerPhase.Armed when other.OverlapState != OverlapState.Ending:
                 return IsAboutToStart(other, now)
@@ -136,26 +160,34 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
 
     // Attempts that allow overlap, such as forced runs, always stay undecided.
     private static bool IsAboutToStart(LedgerItem other, DateTimeOffset now) =>
-        other.OverlapState == OverlapState.Cleared || (other.Attempt.Overlap == OverlapPolicy.Allow && other.OverlapState == OverlapState.Undecided && other.Attempt.StartAt <= now);
+        other.OverlapState == OverlapState.Cleared
+        || (
+            other.Attempt.Overlap == OverlapPolicy.Allow
+            && other.OverlapState == OverlapState.Undecided
+            && other.Attempt.StartAt <= now
+        );
 
     private LedgerItem? FirstHeld(JobId job)
     {
         LedgerItem? first = null;
         for (var item = items.FindLast(job); item is not null; item = item.Earlier)
-            if (item.OverlapState == OverlapState.Held && (first is null || Precedes(item, first))) first = item;
+            if (item.OverlapState == OverlapState.Held && (first is null || Precedes(item, first)))
+                first = item;
         return first;
     }
 
     private static bool Precedes(LedgerItem a, LedgerItem b)
     {
-        if (IsRetry(a) != IsRetry(b)) return IsRetry(a);
+        if (IsRetry(a) != IsRetry(b))
+            return IsRetry(a);
         return a.Attempt.StartAt != b.Attempt.StartAt ? a.Attempt.StartAt < b.Attempt.StartAt : WasArmedBefore(a, b);
     }
 
     private static bool WasArmedBefore(LedgerItem a, LedgerItem b)
     {
         for (var item = b.Earlier; item is not null; item = item.Earlier)
-            if (item == a) return true;
+            if (item == a)
+                return true;
         return false;
     }
 

@@ -1,6 +1,9 @@
 namespace Dcron.Core.Executor;
 
-/// <summary>The running attempts that started less than <see cref="Period"/> ago. Limiting their number lets only slow requests use many slots. Fast requests would gain nothing, and each would open its own connection.</summary>
+/// <summary>
+/// The running attempts that started less than <see cref="Period"/> ago. Limiting their number lets only slow requests
+/// use many slots. Fast requests would gain nothing, and each would open its own connection.
+/// </summary>
 internal sealed class RecentStarts
 {
     public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
@@ -23,13 +26,18 @@ internal sealed class RecentStarts
 
     public void Remove(LedgerItem item)
     {
-        if (item.IsRecent) Count--;
+        if (item.IsRecent)
+            Count--;
         item.IsRecent = false;
     }
 
     public void Expire(DateTimeOffset now)
     {
         // A start in the future means that the clock was set back.
-        while (items.TryPeek(out var oldest) && (!oldest.IsRecent || oldest.StartedAt + Period <= now || oldest.StartedAt > now)) Remove(items.Dequeue());
+        while (
+            items.TryPeek(out var oldest)
+            && (!oldest.IsRecent || oldest.StartedAt + Period <= now || oldest.StartedAt > now)
+        )
+            Remove(items.Dequeue());
     }
 }

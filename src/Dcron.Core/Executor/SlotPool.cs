@@ -3,7 +3,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>The slots that an attempt uses on an executor that has request slots. On any other, all work shares the command slots.</summary>
+/// <summary>
+/// The slots that an attempt uses on an executor that has request slots. On any other, all work shares the command
+/// slots.
+/// </summary>
 public enum SlotPool
 {
     Commands,
@@ -13,5 +16,6 @@ public enum SlotPool
 public static class SlotPools
 {
     // The Kafka client starts several native threads for each attempt, so it costs as much as a process.
-    public static SlotPool ForWork(WorkSpec work) => work is ShellWork or ConnectorWork { Kind: ConnectorKind.Kafka } ? SlotPool.Commands : SlotPool.Requests;
+    public static SlotPool ForWork(WorkSpec work) =>
+        work is ShellWork or ConnectorWork { Kind: ConnectorKind.Kafka } ? SlotPool.Commands : SlotPool.Requests;
 }

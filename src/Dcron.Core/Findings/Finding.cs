@@ -13,7 +13,9 @@ public enum Severity
     Critical,
 }
 
-/// <summary>One result of a health check. Status views only render findings, and never evaluate health themselves.</summary>
+/// <summary>
+/// One result of a health check. Status views only render findings, and never evaluate health themselves.
+/// </summary>
 /// <param name="Check">The name of a <c>dcron doctor</c> row. Released check names and codes must not change.</param>
 /// <param name="Code">Identifies the condition, such as <c>line-inactive</c>.</param>
 /// <param name="Remedy">Empty if no action is needed, or if the cause already states it.</param>
@@ -21,7 +23,8 @@ public sealed record Finding(string Check, string Code, Severity Severity, strin
 {
     public const string ClusterSubject = "cluster";
 
-    private const string JobPrefix = "job/", NodePrefix = "node/";
+    private const string JobPrefix = "job/",
+        NodePrefix = "node/";
 
     /// <summary><c>cluster</c>, <c>node/NAME</c>, <c>job/NAME</c> or <c>channel/NAME</c>.</summary>
     public string Subject { get; init; } = ClusterSubject;
@@ -33,16 +36,19 @@ public sealed record Finding(string Check, string Code, Severity Severity, strin
     public string? Job => GetJobName(Subject);
 
     /// <summary>Null if the subject is not a node.</summary>
-    public string? Node => Subject.StartsWith(NodePrefix, StringComparison.Ordinal) ? Subject[NodePrefix.Length..] : null;
+    public string? Node =>
+        Subject.StartsWith(NodePrefix, StringComparison.Ordinal) ? Subject[NodePrefix.Length..] : null;
 
     public bool IsProblem => Severity >= Severity.Warning;
 
     public static Finding Ok(string check, string detail) => new(check, "ok", Severity.Ok, detail, "");
 
-    public static string? GetJobName(string subject) => subject.StartsWith(JobPrefix, StringComparison.Ordinal) ? subject[JobPrefix.Length..] : null;
+    public static string? GetJobName(string subject) =>
+        subject.StartsWith(JobPrefix, StringComparison.Ordinal) ? subject[JobPrefix.Length..] : null;
 
     public Finding ForJob(JobId job) => this with { Subject = JobPrefix + job };
 
     /// <summary>A finding about several nodes has the cluster as its subject, and names them in its cause.</summary>
-    public Finding ForNodes(params IReadOnlyList<string> nodes) => nodes is [var node] ? this with { Subject = NodePrefix + node } : this;
+    public Finding ForNodes(params IReadOnlyList<string> nodes) =>
+        nodes is [var node] ? this with { Subject = NodePrefix + node } : this;
 }

@@ -4,22 +4,44 @@ namespace Dcron.Core.Findings;
 public sealed record HealthReport(ImmutableArray<Finding> Findings)
 {
     /// <summary>A failure of one of these checks explains the failures of those after it.</summary>
-    private static readonly string[] RootCauses = ["store", "cluster", "scheduler", "journal", "nodes", "restore", "work"];
+    private static readonly string[] RootCauses =
+    [
+        "store",
+        "cluster",
+        "scheduler",
+        "journal",
+        "nodes",
+        "restore",
+        "work",
+    ];
 
     /// <summary>The most severe first, and causes before their effects.</summary>
-    public ImmutableArray<Finding> Problems { get; } = [.. Findings.Where(one => one.IsProblem).OrderByDescending(one => one.Severity).ThenBy(RootCauseRank)];
+    public ImmutableArray<Finding> Problems { get; } =
+    [.. Findings.Where(one => one.IsProblem).OrderByDescending(one => one.Severity).ThenBy(RootCauseRank)];
 
     /// <summary>The number of firing alerts that the caller can see, or 0 if it was not requested.</summary>
     public int FiringAlerts { get; init; }
 
     public Severity Severity => Problems.IsEmpty ? Severity.Ok : Problems[0].Severity;
 
-    public string Verdict => Severity switch { Severity.Critical => "unhealthy", Severity.Warning => "degraded", _ => "healthy" };
+    public string Verdict =>
+        Severity switch
+        {
+            Severity.Critical => "unhealthy",
+            Severity.Warning => "degraded",
+            _ => "healthy",
+        };
 
-    /// <summary>The problems to show in addition to the jobs' own findings. A view of one label shows only critical ones.</summary>
+    /// <summary>
+    /// The problems to show in addition to the jobs' own findings. A view of one label shows only critical ones.
+    /// </summary>
     public ImmutableArray<Finding> GetNonJobProblems(bool isLabelView) =>
-        Problems.RemoveAll(one => one.Job is not null || one.Code is JobFindings.MoreJobsCode or "alerts-firing" or "all-paused"
-            || (isLabelView && one.Severity < Severity.Critical));
+        Problems.RemoveAll(one =>
+            one.Job is not null
+            || one.Code is JobFindings.MoreJobsCode or "alerts-firing" or "all-paused"
+            || (isLabelView && one.Severity < Severity.Critical)
+        );
 
-    private static int RootCauseRank(Finding finding) => Array.IndexOf(RootCauses, finding.Check) is >= 0 and var rank ? rank : RootCauses.Length;
+    private static int RootCauseRank(Finding finding) =>
+        Array.IndexOf(RootCauses, finding.Check) is >= 0 and var rank ? rank : RootCauses.Length;
 }

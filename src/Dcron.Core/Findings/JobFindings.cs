@@ -14,51 +14,86 @@ public static class JobFindings
 
     private const int MaxPerCode = 10;
 
-    /// <summary>An intentionally stopped job counts as neither healthy nor failing, regardless of earlier results.</summary>
+    /// <summary>
+    /// An intentionally stopped job counts as neither healthy nor failing, regardless of earlier results.
+    /// </summary>
     public static bool IsStoppedOnPurpose(JobView job, JobProblem? blocker = null) =>
         job is { Fault: null, Pause.IsAutomatic: false } || blocker?.Reason.IsIntended() == true;
 
-    /// <param name="blocker">The result of <see cref="Rules.JobBlockers.Find"/>, or null if the nodes are unknown.</param>
+    /// <param name="blocker">The result of <see cref="Rules.JobBlockers.Find"/>, or null if the nodes are
+    /// unknown.</param>
     /// <returns>Null if the job is healthy or was stopped on purpose.</returns>
     public static FailingJob? Evaluate(JobView job, JobProblem? blocker)
     {
-        if (IsStoppedOnPurpose(job, blocker)) return null;
-        if (job.Fault is { } fault) return FromBlocker(job, new JobProblem(MissReason.Quarantined, fault));
-        if (job.Pause is { } pause) return FromAlert(job, AlertKind.Paused, pause.Reason, at: null);
-        if ((blocker ?? job.Problem) is { } problem) return FromBlocker(job, problem);
+        if (IsStoppedOnPurpose(job, blocker))
+            return null;
+        if (job.Fault is { } fault)
+            return FromBlocker(job, new JobProblem(MissReason.Quarantined, fault));
+        if (job.Pause is { } pause)
+            return FromAlert(job, AlertKind.Paused, pause.Reason, at: null);
+        if ((blocker ?? job.Problem) is { } problem)
+            return FromBlocker(job, problem);
         var byLastRun = FromLastRun(job);
-        if (job.Alerts.IsEmpty) return byLastRun;
+        if (job.Alerts.IsEmpty)
+            return byLastRun;
 
         // A failure explains a missed deadline, and a hung run explains the skips behind it.
-        var (alert, kind) = job.Alerts.Select(alert => (alert, kind: AlertWords.ParseKind(alert.Kind))).MinBy(one => AlertPriority(one.kind));
+        var (alert, kind) = job
+            .Alerts.Select(alert => (alert, kind: AlertWords.ParseKind(alert.Kind)))
+            .MinBy(one => AlertPriority(one.kind));
         if (kind.IsSlaBreach() || byLastRun is null)
         {
             var reason = kind == AlertKind.NoNode ? MissReason.NoNode : alert.Reason;
-            return kind is AlertKind.NoNode or AlertKind.Skipped ? FromMissedRun(job, reason, alert.Cause, alert.At) : FromAlert(job, kind, alert.Cause, alert.At);
+            return kind is AlertKind.NoNode or AlertKind.Skipped
+                ? FromMissedRun(job, reason, alert.Cause, alert.At)
+                : FromAlert(job, kind, alert.Cause, alert.At);
         }
 
-        // The alert dates from the first failure of a series, but it is the only source of the error text from the output.
+        // The alert dates from the first failure of a series, but it is the only source of the error text from the
+        // output.
         var hasError = alert.Cause.StartsWith(byLastRun.Finding.Cause + ": ", StringComparison.Ordinal);
         return hasError ? byLastRun with { Finding = byLastRun.Finding with { Cause = alert.Cause } } : byLastRun;
     }
 
-    /// <summary>Keeps a few findings per code and summarizes the rest, because an outage may affect every job.</summary>
+    /// <summary>
+    /// Keeps a few findings per code and summarizes the rest, because an outage may affect every job.
+    /// </summary>
     public static IEnumerable<Finding> LimitPerCode(IEnumerable<Finding> findings) =>
-        findings.GroupBy(one => (one.Check, one.Code, one.Severity)).SelectMany(same => same.Take(MaxPerCode).Concat(SummarizeOmitted([.. same.Skip(MaxPerCode)])));
+        findings
+            .GroupBy(one => (one.Check, one.Code, one.Severity))
+            .SelectMany(same => same.Take(MaxPerCode).Concat(SummarizeOmitted([.. same.Skip(MaxPerCode)])));
 
-    private static IEnumerable<Finding> SummarizeOmitted(List<Finding> rest) => rest is not [var first, ..] ? [] :
-    [
-        new Finding(first.Check, MoreJobsCode, first.Severity, $"also {first.Code}: {NameList.Summarize([.. rest.Select(one => one.Job!)])}", "Run 'dcron job list'."),
-    ];
+    private static IEnumerable<Finding> SummarizeOmitted(List<Finding> rest) =>
+        rest is not [var first, ..]
+            ? []
+            :
+            [
+                new Finding(
+                    first.Check,
+                    MoreJobsCode,
+                    first.Severity,
+                    $"also {first.Code}: {NameList.Summarize([.. rest.Select(one => one.Job!)])}",
+                    "Run 'dcron job list'."
+                ),
+            ];
 
     // Needed because an alert lags its result by a second or two, and a 0.2.0 scheduler reports no alerts.
     private static FailingJob? FromLastRun(JobView job)
     {
-        if (OverlapStreak.Describe(job.Last) is { } streak) return FromMissedRun(job, MissReason.Hung, streak, job.Last[0].At) with { StatusText = "overlapping" };
-        if (RunFailure.FindLatestConclusive(job.Last) is not { Outcome: not Outcome.Succeeded } last) return null;
-        if (last.Outcome == Outcome.Skipped) return FromMissedRun(job, StoredReason.Classify(last.Reason), last.Reason, last.At);
-        if (job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures) return null;
-        var failed = FromAlert(job, last.Outcome == Outcome.Lost ? AlertKind.Lost : AlertKind.Failed, last.Reason, last.At);
+        if (OverlapStreak.Describe(job.Last) is { } streak)
+            return FromMissedRun(job, MissReason.Hung, streak, job.Last[0].At) with { StatusText = "overlapping" };
+        if (RunFailure.FindLatestConclusive(job.Last) is not { Outcome: not Outcome.Succeeded } last)
+            return null;
+        if (last.Outcome == Outcome.Skipped)
+            return FromMissedRun(job, StoredReason.Classify(last.Reason), last.Reason, last.At);
+        if (job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures)
+            return null;
+        var failed = FromAlert(
+            job,
+            last.Outcome == Outcome.Lost ? AlertKind.Lost : AlertKind.Failed,
+            last.Reason,
+            last.At
+        );
         return last.Outcome == Outcome.TimedOut ? failed with { StatusText = "timed out" } : failed;
     }
 
@@ -74,15 +109,28 @@ public static class JobFindings
             MissReason.NotStarted or MissReason.LimitFull => ("work", Severity.Warning, "not starting"),
             _ => ("work", Severity.Critical, "cannot run"),
         };
-        var finding = new Finding(check, problem.Reason.Code(), severity, problem.Cause, problem.Reason.Remedy(job.Definition.Name.Value));
+        var finding = new Finding(
+            check,
+            problem.Reason.Code(),
+            severity,
+            problem.Cause,
+            problem.Reason.Remedy(job.Definition.Name.Value)
+        );
         return CreateFailingJob(job, what, finding, problem.Since);
     }
 
     private static FailingJob FromMissedRun(JobView job, MissReason reason, string cause, DateTimeOffset at)
     {
         // The condition itself is over, or the job would be blocked.
-        var remedy = (reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason).Remedy(job.Definition.Name.Value);
-        return CreateFailingJob(job, "did not run", new Finding("work", reason.Code(), Severity.Warning, cause, remedy), at);
+        var remedy = (reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason).Remedy(
+            job.Definition.Name.Value
+        );
+        return CreateFailingJob(
+            job,
+            "did not run",
+            new Finding("work", reason.Code(), Severity.Warning, cause, remedy),
+            at
+        );
     }
 
     private static FailingJob FromAlert(JobView job, AlertKind kind, string cause, DateTimeOffset? at)
@@ -93,16 +141,38 @@ public static class JobFindings
             AlertKind.Paused => ("work", "cannot run", $"Correct the cause, then run 'dcron job resume {name}'."),
             AlertKind.Late => ("work", "missed start time", $"Run 'dcron why {name}' for its start delays."),
             AlertKind.Overdue => (RunsCheck, "missed deadline", $"Run 'dcron why {name}' for its latest due times."),
-            AlertKind.TooLong => (RunsCheck, "exceeded max duration", $"Read 'dcron logs {name}'. If it hangs, run 'dcron job kill {name}'."),
+            AlertKind.TooLong => (
+                RunsCheck,
+                "exceeded max duration",
+                $"Read 'dcron logs {name}'. If it hangs, run 'dcron job kill {name}'."
+            ),
             AlertKind.TooShort => (RunsCheck, "finished too quickly", $"Read 'dcron logs {name}'."),
-            _ => (RunsCheck, kind == AlertKind.Lost ? "lost" : "failed", $"Read 'dcron logs {name}', correct the cause, and run the job again."),
+            _ => (
+                RunsCheck,
+                kind == AlertKind.Lost ? "lost" : "failed",
+                $"Read 'dcron logs {name}', correct the cause, and run the job again."
+            ),
         };
         return CreateFailingJob(job, what, new Finding(check, kind.ToName(), Severity.Warning, cause, remedy), at);
     }
 
     private static FailingJob CreateFailingJob(JobView job, string what, Finding finding, DateTimeOffset? since) =>
-        new(job, what, finding.ForJob(job.Definition.Name) with { Cause = StoredReason.Display(finding.Cause), Since = since });
+        new(
+            job,
+            what,
+            finding.ForJob(job.Definition.Name) with
+            {
+                Cause = StoredReason.Display(finding.Cause),
+                Since = since,
+            }
+        );
 
     private static int AlertPriority(AlertKind kind) =>
-        kind switch { AlertKind.Failed or AlertKind.Lost => 0, AlertKind.TooLong => 1, AlertKind.NoNode or AlertKind.Skipped => 2, _ => 3 };
+        kind switch
+        {
+            AlertKind.Failed or AlertKind.Lost => 0,
+            AlertKind.TooLong => 1,
+            AlertKind.NoNode or AlertKind.Skipped => 2,
+            _ => 3,
+        };
 }

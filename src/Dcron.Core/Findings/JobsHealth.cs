@@ -14,7 +14,8 @@ public sealed record FailingJob(JobView Job, string StatusText, Finding Finding)
 }
 
 /// <summary>The failing jobs of a set, with counts of the paused and healthy ones.</summary>
-/// <param name="Failing">Jobs that ran come before jobs that could not run. Within each group, the most recent is first.</param>
+/// <param name="Failing">Jobs that ran come before jobs that could not run. Within each group, the most recent is
+/// first.</param>
 public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob> Failing)
 {
     public int Healthy => Total - Paused - Failing.Length;
@@ -22,16 +23,22 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
     public static JobsHealth Evaluate(IEnumerable<JobView> jobs, JobBlockers blockers)
     {
         var total = 0;
-var paused = 0;
-var failing = new List<FailingJob>();
+        var paused = 0;
+        var failing = new List<FailingJob>();
         foreach (var job in jobs)
         {
             total++;
             var blocker = blockers.Find(job);
-            if (JobFindings.IsStoppedOnPurpose(job, blocker)) paused++;
-            else if (JobFindings.Evaluate(job, blocker) is { } problem) failing.Add(problem);
+            if (JobFindings.IsStoppedOnPurpose(job, blocker))
+                paused++;
+            else if (JobFindings.Evaluate(job, blocker) is { } problem)
+                failing.Add(problem);
         }
 
-        return new JobsHealth(total, paused, [.. failing.OrderBy(job => (!job.HasRun, job.IsUnreported)).ThenByDescending(job => job.Finding.Since)]);
+        return new JobsHealth(
+            total,
+            paused,
+            [.. failing.OrderBy(job => (!job.HasRun, job.IsUnreported)).ThenByDescending(job => job.Finding.Since)]
+        );
     }
 }

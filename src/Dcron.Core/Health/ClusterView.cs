@@ -7,7 +7,14 @@ namespace Dcron.Core.Health;
 
 /// <summary>The cluster's state as shown to users.</summary>
 /// <param name="Since">When the term began.</param>
-public sealed record ClusterView(string SchedulerNode, string SchedulerAddress, long Term, DateTimeOffset Since, int Partitions, ImmutableArray<NodeView> Members)
+public sealed record ClusterView(
+    string SchedulerNode,
+    string SchedulerAddress,
+    long Term,
+    DateTimeOffset Since,
+    int Partitions,
+    ImmutableArray<NodeView> Members
+)
 {
     /// <summary>The number of partitions that are waiting for the journal.</summary>
     public int PartitionsDown { get; init; }

@@ -4,10 +4,13 @@ namespace Dcron.Core.Health;
 
 /// <summary>The unfinished attempts that a node reports.</summary>
 /// <param name="Items">The first attempts: running ones, then the rest by start time.</param>
-/// <param name="Queued">The number of due attempts that are waiting for a slot or for another attempt of their job.</param>
+/// <param name="Queued">The number of due attempts that are waiting for a slot or for another attempt of their
+/// job.</param>
 public sealed record NodeAttempts(ImmutableArray<AttemptView> Items, int Running, int Queued, int Armed)
 {
-    /// <summary>Why the requested job's due attempts get no slot. Null if none is waiting or the node does not report it.</summary>
+    /// <summary>
+    /// Why the requested job's due attempts get no slot. Null if none is waiting or the node does not report it.
+    /// </summary>
     public string? WaitReason { get; init; }
 
     public bool IsEmpty => Running + Queued + Armed == 0;
@@ -16,7 +19,12 @@ public sealed record NodeAttempts(ImmutableArray<AttemptView> Items, int Running
     public static NodeAttempts FromAttempts(IEnumerable<AttemptView> attempts, int maxListed)
     {
         var all = attempts.ToList();
-        return new NodeAttempts([.. all.Take(maxListed)], Count(AttemptState.Running), Count(AttemptState.Queued), Count(AttemptState.Armed));
+        return new NodeAttempts(
+            [.. all.Take(maxListed)],
+            Count(AttemptState.Running),
+            Count(AttemptState.Queued),
+            Count(AttemptState.Armed)
+        );
 
         int Count(AttemptState state) => all.Count(a => a.State == state);
     }

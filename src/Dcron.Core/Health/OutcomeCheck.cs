@@ -5,7 +5,10 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Health;
 
-/// <summary>Scheduler knowledge beyond a job's state. It supplies causes and justifies waits, but never counts as proof of a start.</summary>
+/// <summary>
+/// Scheduler knowledge beyond a job's state. It supplies causes and justifies waits, but never counts as proof of a
+/// start.
+/// </summary>
 public interface IOutcomeContext
 {
     DateTimeOffset Now { get; }
@@ -19,10 +22,14 @@ public interface IOutcomeContext
     /// <summary>Null if no start was reported.</summary>
     DateTimeOffset? FindStartTime(AttemptId attempt);
 
-    /// <summary>False if the node is gone or drained. That is reported for the node, if at all, and not for its jobs.</summary>
+    /// <summary>
+    /// False if the node is gone or drained. That is reported for the node, if at all, and not for its jobs.
+    /// </summary>
     bool IsWorking(string node);
 
-    /// <summary>Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at this time.</summary>
+    /// <summary>
+    /// Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at this time.
+    /// </summary>
     bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready);
 
     bool HasConcurrencyLimit(JobDefinition job);
@@ -33,14 +40,19 @@ public interface IOutcomeContext
     /// <summary>Why none of the job's nodes can read its crontab line, or null if one can.</summary>
     string? WhyInactive(JobState job);
 
-    /// <summary>If the node's clock was set back, the time until which it runs no per-node lines. Otherwise null.</summary>
+    /// <summary>
+    /// If the node's clock was set back, the time until which it runs no per-node lines. Otherwise null.
+    /// </summary>
     DateTimeOffset? SuspendedUntil(string node);
 
     /// <summary>Empty if the reason is unknown.</summary>
     string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt);
 }
 
-/// <summary>Compares a job's schedule with what actually started and ended. The same rule covers cluster jobs, per-node lines and once lines, and does not rely on the planner or executor that should have started them.</summary>
+/// <summary>
+/// Compares a job's schedule with what actually started and ended. The same rule covers cluster jobs, per-node lines
+/// and once lines, and does not rely on the planner or executor that should have started them.
+/// </summary>
 public static class OutcomeCheck
 {
     // A job with a cooldown is meant to be due more often than it runs.
@@ -50,17 +62,31 @@ public static class OutcomeCheck
     /// <returns>Null if every due time is accounted for, or the job is not supposed to run.</returns>
     public static JobProblem? Find(JobState job, IOutcomeContext context, TimeSpan late)
     {
-        if (job is not { Pause: null, Deleted: false } || (job.Definition.IsLocal && !context.IsWorking(GetCrontabNode(job)))) return null;
-        if (job.Definition.Crontab is not null && context.WhyInactive(job) is { } why) return new(MissReason.LineInactive, why);
+        if (
+            job is not { Pause: null, Deleted: false }
+            || (job.Definition.IsLocal && !context.IsWorking(GetCrontabNode(job)))
+        )
+            return null;
+        if (job.Definition.Crontab is not null && context.WhyInactive(job) is { } why)
+            return new(MissReason.LineInactive, why);
         var cutoff = context.Now - late;
-        return CheckClockSetBack(job, context) ?? CheckStuckRuns(job, context, cutoff) ?? CheckMissingRecord(job, context, cutoff);
+        return CheckClockSetBack(job, context)
+            ?? CheckStuckRuns(job, context, cutoff)
+            ?? CheckMissingRecord(job, context, cutoff);
     }
 
     private static JobProblem? CheckClockSetBack(JobState job, IOutcomeContext context)
     {
-        var until = job.Definition.IsLocal ? context.SuspendedUntil(GetCrontabNode(job)) : ClockResets.IsAhead(job.Cursor, context.Horizon) ? job.Cursor : null;
-        if (until is null || job.Definition.NextDue(context.Now) is not { } due || due > until || job.IsPlanned(due)) return null;
-        return new(MissReason.ClockSetBack, $"the clock was set back, so the job does not run before {Instants.Text(until.Value)}");
+        var until =
+            job.Definition.IsLocal ? context.SuspendedUntil(GetCrontabNode(job))
+            : ClockResets.IsAhead(job.Cursor, context.Horizon) ? job.Cursor
+            : null;
+        if (until is null || job.Definition.NextDue(context.Now) is not { } due || due > until || job.IsPlanned(due))
+            return null;
+        return new(
+            MissReason.ClockSetBack,
+            $"the clock was set back, so the job does not run before {Instants.Text(until.Value)}"
+        );
     }
 
     private static JobProblem? CheckStuckRuns(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
@@ -70,9 +96,12 @@ public static class OutcomeCheck
         {
             foreach (var attempt in open.Attempts)
             {
-                if (attempt.IsFinished || attempt.StartAt > cutoff) continue;
-                if (context.FindStartTime(attempt.Id) is not { } started) waiting ??= CheckNotStarted(job, open, attempt, context, cutoff);
-                else if (started <= cutoff && IsHung(job, started, context.Now)) return CreateHungProblem(started);
+                if (attempt.IsFinished || attempt.StartAt > cutoff)
+                    continue;
+                if (context.FindStartTime(attempt.Id) is not { } started)
+                    waiting ??= CheckNotStarted(job, open, attempt, context, cutoff);
+                else if (started <= cutoff && IsHung(job, started, context.Now))
+                    return CreateHungProblem(started);
             }
         }
 
@@ -80,70 +109,130 @@ public static class OutcomeCheck
     }
 
     private static JobProblem CreateHungProblem(DateTimeOffset started) =>
-        new(MissReason.Hung, $"the run that started at {Instants.Text(started)} has not finished, and holds back later runs") { Since = started };
+        new(
+            MissReason.Hung,
+            $"the run that started at {Instants.Text(started)} has not finished, and holds back later runs"
+        )
+        {
+            Since = started,
+        };
 
     private static bool IsHung(JobState job, DateTimeOffset started, DateTimeOffset now)
     {
-        var holdsBack = job.Definition.Cooldown > TimeSpan.Zero
-            ? now - started > CooldownFactor * job.Counters.Durations.Longest
-            : job.Definition.Overlap != OverlapPolicy.Allow;
+        var holdsBack =
+            job.Definition.Cooldown > TimeSpan.Zero
+                ? now - started > CooldownFactor * job.Counters.Durations.Longest
+                : job.Definition.Overlap != OverlapPolicy.Allow;
         return holdsBack && DueTimes.HaveThreePassed(job.Definition, started, now);
     }
 
-    private static JobProblem? CheckNotStarted(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context, DateTimeOffset cutoff)
+    private static JobProblem? CheckNotStarted(
+        JobState job,
+        OpenExecution open,
+        OpenAttempt attempt,
+        IOutcomeContext context,
+        DateTimeOffset cutoff
+    )
     {
         var placed = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
         // A run that a later one has overtaken cannot be waiting for its turn.
-        var isOvertaken = attempt.Phase != AttemptPhase.Unplaced && (job.StartedThrough > placed || IsLaterRunRunning(job, open, attempt, context));
-        var before = job.Last.RemoveAll(end => end.Execution.Due > open.Due && string.IsNullOrEmpty(end.Execution.Suffix));
-        var ready = isOvertaken ? placed : PendingPlacement.GetUnblockedTime(job.Definition, before, asked: null, placed) ?? placed;
-        if (ready > cutoff || (!isOvertaken && WaitsForEarlierRun(job, open, attempt, context))) return null;
+        var isOvertaken =
+            attempt.Phase != AttemptPhase.Unplaced
+            && (job.StartedThrough > placed || IsLaterRunRunning(job, open, attempt, context));
+        var before = job.Last.RemoveAll(end =>
+            end.Execution.Due > open.Due && string.IsNullOrEmpty(end.Execution.Suffix)
+        );
+        var ready = isOvertaken
+            ? placed
+            : PendingPlacement.GetUnblockedTime(job.Definition, before, asked: null, placed) ?? placed;
+        if (ready > cutoff || (!isOvertaken && WaitsForEarlierRun(job, open, attempt, context)))
+            return null;
 
         // A concurrency limit, the job's wait for a node and a busy executor are intentional delays, like an overlap.
-        var isQueued = attempt.Phase == AttemptPhase.Unplaced || context.IsInQueue(attempt.Id.Node, SlotPools.ForWork(job.Definition.Work), ready);
-        if (isQueued && !DueTimes.HaveThreePassed(job.Definition, ready, context.Now)) return null;
-        var why = context.WhyWaiting(job, open, attempt) is { Length: > 0 } known ? known : $"node {attempt.Id.Node} has not reported a start";
-        var waitsForLimit = attempt.Phase == AttemptPhase.Unplaced && context.HasConcurrencyLimit(job.Definition) && context.NodeGrace(job) == TimeSpan.Zero;
+        var isQueued =
+            attempt.Phase == AttemptPhase.Unplaced
+            || context.IsInQueue(attempt.Id.Node, SlotPools.ForWork(job.Definition.Work), ready);
+        if (isQueued && !DueTimes.HaveThreePassed(job.Definition, ready, context.Now))
+            return null;
+        var why = context.WhyWaiting(job, open, attempt) is { Length: > 0 } known
+            ? known
+            : $"node {attempt.Id.Node} has not reported a start";
+        var waitsForLimit =
+            attempt.Phase == AttemptPhase.Unplaced
+            && context.HasConcurrencyLimit(job.Definition)
+            && context.NodeGrace(job) == TimeSpan.Zero;
         var reason = waitsForLimit ? MissReason.LimitFull : MissReason.NotStarted;
         return new(reason, $"the run due at {Instants.Text(open.Due)} has not started: {why}") { Since = ready };
     }
 
-    // StartedThrough covers only the job's own due times. This check relies on executors receiving orders in planning order.
-    private static bool IsLaterRunRunning(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context)
+    // StartedThrough covers only the job's own due times. This check relies on executors receiving orders in planning
+    // order.
+    private static bool IsLaterRunRunning(
+        JobState job,
+        OpenExecution open,
+        OpenAttempt attempt,
+        IOutcomeContext context
+    )
     {
         foreach (var other in job.Open)
         {
             var isLaterAndRunning = other.Due > open.Due && !other.Forced && IsRunning(other, context);
-            if (isLaterAndRunning && other.Attempts.Any(IsPlannedLaterOnSameNode)) return true;
+            if (isLaterAndRunning && other.Attempts.Any(IsPlannedLaterOnSameNode))
+                return true;
         }
 
         return false;
 
         bool IsPlannedLaterOnSameNode(OpenAttempt candidate) =>
-            candidate.On == attempt.On && candidate.Id.Number == 1 && candidate.StartAt > attempt.StartAt && candidate.PlannedAt > attempt.PlannedAt;
+            candidate.On == attempt.On
+            && candidate.Id.Number == 1
+            && candidate.StartAt > attempt.StartAt
+            && candidate.PlannedAt > attempt.PlannedAt;
     }
 
-    private static bool IsRunning(OpenExecution open, IOutcomeContext context) => open.Attempts.Any(one => context.FindStartTime(one.Id) is not null);
+    private static bool IsRunning(OpenExecution open, IOutcomeContext context) =>
+        open.Attempts.Any(one => context.FindStartTime(one.Id) is not null);
 
     // Such a wait is not a problem, because the earlier run is checked separately.
-    private static bool WaitsForEarlierRun(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context)
+    private static bool WaitsForEarlierRun(
+        JobState job,
+        OpenExecution open,
+        OpenAttempt attempt,
+        IOutcomeContext context
+    )
     {
-        if (OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null) return true;
-        if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced) return false;
+        if (OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null)
+            return true;
+        if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced)
+            return false;
 
         return job.Open.Any(other => other.Id != open.Id && IsRunning(other, context));
     }
 
     private static JobProblem? CheckMissingRecord(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
     {
-        if (job.Cursor >= cutoff || context.FirstUnsettled(job) is not { } due || due > cutoff) return null;
+        if (job.Cursor >= cutoff || context.FirstUnsettled(job) is not { } due || due > cutoff)
+            return null;
         var time = Instants.Text(due);
-        if (job.Definition.IsLocal) return new(MissReason.Unreported, $"node {GetCrontabNode(job)} has not reported the runs due since {time}") { Since = due };
-        if (job.Definition.GetPlannedStart(due) + context.NodeGrace(job) > cutoff) return null;
-        var revoked = job.Open.SelectMany(open => open.Attempts).FirstOrDefault(attempt => attempt.Phase == AttemptPhase.Revoking);
+        if (job.Definition.IsLocal)
+            return new(MissReason.Unreported, $"node {GetCrontabNode(job)} has not reported the runs due since {time}")
+            {
+                Since = due,
+            };
+        if (job.Definition.GetPlannedStart(due) + context.NodeGrace(job) > cutoff)
+            return null;
+        var revoked = job
+            .Open.SelectMany(open => open.Attempts)
+            .FirstOrDefault(attempt => attempt.Phase == AttemptPhase.Revoking);
         return revoked is null
             ? new(MissReason.NoRecord, $"the run due at {time} was neither started nor skipped") { Since = due }
-            : new(MissReason.NotStarted, $"the run due at {time} has not started: node {revoked.Id.Node} has not confirmed a change") { Since = due };
+            : new(
+                MissReason.NotStarted,
+                $"the run due at {time} has not started: node {revoked.Id.Node} has not confirmed a change"
+            )
+            {
+                Since = due,
+            };
     }
 
     private static string GetCrontabNode(JobState job) => job.Definition.Crontab!.Nodes[0];

@@ -3,7 +3,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Health;
 
-/// <summary>Detects nodes on which due work does not start or results do not arrive. It combines the samples of all partitions with executor probes, and reports persistent symptoms. It is not thread-safe, and the caller supplies the time.</summary>
+/// <summary>
+/// Detects nodes on which due work does not start or results do not arrive. It combines the samples of all partitions
+/// with executor probes, and reports persistent symptoms. It is not thread-safe, and the caller supplies the time.
+/// </summary>
 /// <param name="schedulerNode">The node of the active scheduler, to which the scheduler's own stalls belong.</param>
 public sealed class StallDetector(StallTimes times, string schedulerNode, int partitions, DateTimeOffset startedAt)
 {
@@ -19,34 +22,57 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
     private Dictionary<string, Stall> symptoms = [];
     private Dictionary<string, Stall> stalls = [];
 
-    /// <summary>The executors to probe before the next evaluation: those with a symptom, then those with long-running work in rotation.</summary>
+    /// <summary>
+    /// The executors to probe before the next evaluation: those with a symptom, then those with long-running work in
+    /// rotation.
+    /// </summary>
     public IReadOnlyList<string> NodesToProbe { get; private set; } = [];
 
     public void RecordSample(int partition, WorkSample sample) => samples[partition] = sample;
 
-    public void RecordNodes(IEnumerable<NodeView> all) => nodes = all.DistinctBy(node => node.Name).ToDictionary(node => node.Name);
+    public void RecordNodes(IEnumerable<NodeView> all) =>
+        nodes = all.DistinctBy(node => node.Name).ToDictionary(node => node.Name);
 
     public void RecordProbe(string node, ExecutorProbe probe) => probes[node] = probe;
 
     public StallReport Evaluate(DateTimeOffset now)
     {
-        var silent = Enumerable.Range(0, partitions).Where(index => (now - (samples[index]?.At ?? startedAt)).Duration() >= times.LateThreshold).ToList();
-        var evidence = GatherEvidence([.. samples.Where((_, index) => !silent.Contains(index)).OfType<WorkSample>()], silent);
+        var silent = Enumerable
+            .Range(0, partitions)
+            .Where(index => (now - (samples[index]?.At ?? startedAt)).Duration() >= times.LateThreshold)
+            .ToList();
+        var evidence = GatherEvidence(
+            [.. samples.Where((_, index) => !silent.Contains(index)).OfType<WorkSample>()],
+            silent
+        );
 
-        symptoms = evidence.Select(node => StallRules.Diagnose(node, times, now)).OfType<Stall>().Select(KeepOriginalStartTime).ToDictionary(found => found.Node);
-        var lasting = symptoms.Values.Where(found => now - found.Since >= times.ConfirmationPeriod || stalls.ContainsKey(found.Node));
+        symptoms = evidence
+            .Select(node => StallRules.Diagnose(node, times, now))
+            .OfType<Stall>()
+            .Select(KeepOriginalStartTime)
+            .ToDictionary(found => found.Node);
+        var lasting = symptoms.Values.Where(found =>
+            now - found.Since >= times.ConfirmationPeriod || stalls.ContainsKey(found.Node)
+        );
         // The evidence for a stall may be in a partition that does not answer, so none ends until all do.
-        stalls = (silent.Count == 0 ? lasting : lasting.UnionBy(stalls.Values, stall => stall.Node)).ToDictionary(stall => stall.Node);
+        stalls = (silent.Count == 0 ? lasting : lasting.UnionBy(stalls.Values, stall => stall.Node)).ToDictionary(
+            stall => stall.Node
+        );
 
         ChooseProbes(evidence);
         return new StallReport(
             [.. stalls.Values.OrderBy(stall => stall.Since).ThenBy(stall => stall.Node, StringComparer.Ordinal)],
-            IsSettled: (now - startedAt).Duration() >= 2 * times.StallAfter);
+            IsSettled: (now - startedAt).Duration() >= 2 * times.StallAfter
+        );
 
         // The cause may change while the node stays stalled.
         Stall KeepOriginalStartTime(Stall found) =>
-            (symptoms.GetValueOrDefault(found.Node) ?? stalls.GetValueOrDefault(found.Node)) is { } before && before.Since < now
-                ? found with { Since = before.Since }
+            (symptoms.GetValueOrDefault(found.Node) ?? stalls.GetValueOrDefault(found.Node)) is { } before
+            && before.Since < now
+                ? found with
+                {
+                    Since = before.Since,
+                }
                 : found;
     }
 
@@ -54,18 +80,29 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
     {
         var items = fresh.SelectMany(sample => sample.Items).ToLookup(item => item.Node);
         var misses = fresh.SelectMany(sample => sample.Misses).ToLookup(miss => miss.Node ?? schedulerNode);
-        var refusing = nodes.Values
-            .Where(node => node is { Status: "up", Drain: null } && node.Roles.Contains(NodeRoles.Executor))
+        var refusing = nodes
+            .Values.Where(node => node is { Status: "up", Drain: null } && node.Roles.Contains(NodeRoles.Executor))
             .Where(node => fresh.Count > 0 && !fresh.Exists(sample => sample.AcceptingNodes.Contains(node.Name)))
-            .Select(node => node.Name).ToHashSet();
-        var names = items.Select(group => group.Key).Union(misses.Select(group => group.Key)).Union(refusing).Union([schedulerNode]);
+            .Select(node => node.Name)
+            .ToHashSet();
+        var names = items
+            .Select(group => group.Key)
+            .Union(misses.Select(group => group.Key))
+            .Union(refusing)
+            .Union([schedulerNode]);
         return
         [
             .. names.Select(name => new NodeEvidence(name, [.. items[name]])
             {
                 RefusesWork = refusing.Contains(name),
-                MovingQueues = [.. Enum.GetValues<SlotPool>().Where(pool => fresh.Exists(sample => sample.MovingQueues.Contains((name, pool))))],
-                LastProcessStart = fresh.Max(sample => sample.LastProcessStarts.TryGetValue(name, out var at) ? at : (DateTimeOffset?)null),
+                MovingQueues =
+                [
+                    .. Enum.GetValues<SlotPool>()
+                        .Where(pool => fresh.Exists(sample => sample.MovingQueues.Contains((name, pool)))),
+                ],
+                LastProcessStart = fresh.Max(sample =>
+                    sample.LastProcessStarts.TryGetValue(name, out var at) ? at : (DateTimeOffset?)null
+                ),
                 Misses = misses[name].ToLookup(miss => miss.Reason, miss => miss.Job),
                 View = nodes.GetValueOrDefault(name),
                 Probe = probes.GetValueOrDefault(name),
@@ -77,15 +114,20 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
 
     private void ChooseProbes(List<NodeEvidence> evidence)
     {
-        var candidates = evidence.FindAll(node => node.RefusesWork || node.Items.Any(item => item.State != WorkState.FailedToStart));
-        foreach (var idle in probes.Keys.Except(candidates.Select(node => node.Node)).ToList()) probes.Remove(idle);
+        var candidates = evidence.FindAll(node =>
+            node.RefusesWork || node.Items.Any(item => item.State != WorkState.FailedToStart)
+        );
+        foreach (var idle in probes.Keys.Except(candidates.Select(node => node.Node)).ToList())
+            probes.Remove(idle);
         NodesToProbe =
         [
-            .. (from node in candidates
+            .. (
+                from node in candidates
                 let isSuspect = symptoms.ContainsKey(node.Node) || node.RefusesWork
                 where isSuspect || !(nodes.GetValueOrDefault(node.Node)?.Armed > MaxArmedForRoutineProbe)
                 orderby isSuspect descending, node.Probe?.At
-                select node.Node).Take(MaxProbes),
+                select node.Node
+            ).Take(MaxProbes),
         ];
     }
 }

@@ -11,7 +11,9 @@ public sealed record ExecutorProbe(DateTimeOffset At, NodeAttempts? Answer);
 /// <summary>Everything that is known about the work of one node, from all partitions.</summary>
 internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
 {
-    /// <summary>Whether the node is an executor that is up and not drained, yet the scheduler cannot place work on it.</summary>
+    /// <summary>
+    /// Whether the node is an executor that is up and not drained, yet the scheduler cannot place work on it.
+    /// </summary>
     public bool RefusesWork { get; init; }
 
     public IReadOnlyList<SlotPool> MovingQueues { get; init; } = [];
@@ -25,15 +27,24 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
     /// <inheritdoc cref="SilentPartitions"/>
     public IReadOnlyList<JobId> Quarantined { get; init; } = [];
 
-    public ILookup<MissReason, JobId> Misses { get; init; } = Array.Empty<JobId>().ToLookup(_ => MissReason.Unclassified);
+    public ILookup<MissReason, JobId> Misses { get; init; } =
+        Array.Empty<JobId>().ToLookup(_ => MissReason.Unclassified);
 
-    public List<WorkItem> ItemsInState(params WorkState[] states) => [.. Items.Where(item => states.Contains(item.State))];
+    public List<WorkItem> ItemsInState(params WorkState[] states) =>
+        [.. Items.Where(item => states.Contains(item.State))];
 
     public NodeEvidence ForPool(SlotPool pool) =>
-        this with { Items = [.. Items.Where(item => item.Pool == pool)], MovingQueues = [.. MovingQueues.Where(moving => moving == pool)] };
+        this with
+        {
+            Items = [.. Items.Where(item => item.Pool == pool)],
+            MovingQueues = [.. MovingQueues.Where(moving => moving == pool)],
+        };
 }
 
-/// <summary>Diagnoses one node. Observed results determine whether it has a symptom, and its own reports only identify the cause.</summary>
+/// <summary>
+/// Diagnoses one node. Observed results determine whether it has a symptom, and its own reports only identify the
+/// cause.
+/// </summary>
 internal static class StallRules
 {
     private const int MaxReasonLength = 200;
@@ -41,92 +52,177 @@ internal static class StallRules
     /// <summary>Null if the node is idle or making progress. Root causes are checked before their effects.</summary>
     public static Stall? Diagnose(NodeEvidence node, StallTimes times, DateTimeOffset now)
     {
-        var found = CheckStuckPartitions(node) ?? CheckMisses(node, MissReason.ClockSetBack, StallCauses.ClockSetBack, "the clock was set back, so jobs are suspended")
-            ?? CheckUnresponsive(node) ?? CheckMissingResults(node, times) ?? CheckOverruns(node) ?? CheckBlockedQueues(node) ?? CheckFailedStarts(node) ?? CheckRefusedWork(node)
-            ?? CheckMisses(node, MissReason.NoRecord, StallCauses.NotPlanning, "the scheduler neither starts nor skips due times")
-            ?? CheckMisses(node, MissReason.Unreported, StallCauses.ResultsMissing, "it is connected, but does not report the runs of its crontab lines")
+        var found = CheckStuckPartitions(node)
+            ?? CheckMisses(
+                node,
+                MissReason.ClockSetBack,
+                StallCauses.ClockSetBack,
+                "the clock was set back, so jobs are suspended"
+            )
+            ?? CheckUnresponsive(node)
+            ?? CheckMissingResults(node, times)
+            ?? CheckOverruns(node)
+            ?? CheckBlockedQueues(node)
+            ?? CheckFailedStarts(node)
+            ?? CheckRefusedWork(node)
+            ?? CheckMisses(
+                node,
+                MissReason.NoRecord,
+                StallCauses.NotPlanning,
+                "the scheduler neither starts nor skips due times"
+            )
+            ?? CheckMisses(
+                node,
+                MissReason.Unreported,
+                StallCauses.ResultsMissing,
+                "it is connected, but does not report the runs of its crontab lines"
+            )
             ?? CheckQuarantined(node);
-        return found is null ? null : new Stall(node.Node, found.Cause, now, found.Detail, TopJobsByAttempts(found.Jobs));
+        return found is null
+            ? null
+            : new Stall(node.Node, found.Cause, now, found.Detail, TopJobsByAttempts(found.Jobs));
     }
 
     private static Symptom? CheckMisses(NodeEvidence node, MissReason reason, string cause, string detail) =>
         node.Misses.Contains(reason) ? new(cause, detail, node.Misses[reason]) : null;
 
-    private static Symptom? CheckStuckPartitions(NodeEvidence node) => node.SilentPartitions.Count == 0 ? null : new(
-        StallCauses.PartitionStuck,
-        $"the scheduler is not planning the jobs of partition {NameList.Summarize([.. node.SilentPartitions.Select(index => $"{index}")])}",
-        []);
+    private static Symptom? CheckStuckPartitions(NodeEvidence node) =>
+        node.SilentPartitions.Count == 0
+            ? null
+            : new(
+                StallCauses.PartitionStuck,
+                $"the scheduler is not planning the jobs of partition {NameList.Summarize([.. node.SilentPartitions.Select(index => $"{index}")])}",
+                []
+            );
 
     private static Symptom? CheckUnresponsive(NodeEvidence node)
     {
-        if (node.Probe is not { Answer: null }) return null;
+        if (node.Probe is not { Answer: null })
+            return null;
         var waiting = node.ItemsInState(WorkState.Waiting);
-var running = node.ItemsInState(WorkState.Running, WorkState.Overrun);
-        if (waiting.Count + running.Count == 0 && !node.RefusesWork) return null;
+        var running = node.ItemsInState(WorkState.Running, WorkState.Overrun);
+        if (waiting.Count + running.Count == 0 && !node.RefusesWork)
+            return null;
         return new(
             StallCauses.Unresponsive,
             $"its executor does not respond, with {FormatAttemptCount(waiting.Count)} overdue and {running.Count} running",
-            SelectJobs(waiting.Concat(running)));
+            SelectJobs(waiting.Concat(running))
+        );
     }
 
     private static Symptom? CheckMissingResults(NodeEvidence node, StallTimes times)
     {
-        if (node.Probe is not { Answer: { } answer } probe) return null;
-        var expected = node.ItemsInState(WorkState.Running, WorkState.Overrun).FindAll(item => item.Since <= probe.At - times.LateThreshold);
+        if (node.Probe is not { Answer: { } answer } probe)
+            return null;
+        var expected = node.ItemsInState(WorkState.Running, WorkState.Overrun)
+            .FindAll(item => item.Since <= probe.At - times.LateThreshold);
         return expected.Count <= answer.Running
             ? null
-            : new(StallCauses.ResultsMissing, $"{FormatAttemptCount(expected.Count - answer.Running)} ended without a result reaching the scheduler", SelectJobs(expected));
+            : new(
+                StallCauses.ResultsMissing,
+                $"{FormatAttemptCount(expected.Count - answer.Running)} ended without a result reaching the scheduler",
+                SelectJobs(expected)
+            );
     }
 
-    private static Symptom? CheckOverruns(NodeEvidence node) => node.ItemsInState(WorkState.Overrun) is { Count: > 0 } overrun
-        ? new(StallCauses.TimeoutOverrun, $"{FormatAttemptCount(overrun.Count)} still running after the timeout and the kill grace", SelectJobs(overrun))
-        : null;
+    private static Symptom? CheckOverruns(NodeEvidence node) =>
+        node.ItemsInState(WorkState.Overrun) is { Count: > 0 } overrun
+            ? new(
+                StallCauses.TimeoutOverrun,
+                $"{FormatAttemptCount(overrun.Count)} still running after the timeout and the kill grace",
+                SelectJobs(overrun)
+            )
+            : null;
 
     // Each pool has its own queue, so requests that keep starting must not hide commands that do not.
-    private static Symptom? CheckBlockedQueues(NodeEvidence node) => node.View is { MaxRequests: > 0 } view
-        ? CheckBlockedQueue(node.ForPool(SlotPool.Commands), "slot", view.Running - view.RunningRequests, view.MaxRunning)
-            ?? CheckBlockedQueue(node.ForPool(SlotPool.Requests), "request slot", view.RunningRequests, view.MaxRequests)
-        : CheckBlockedQueue(node, "slot", node.Probe?.Answer?.Running, node.View?.MaxRunning);
+    private static Symptom? CheckBlockedQueues(NodeEvidence node) =>
+        node.View is { MaxRequests: > 0 } view
+            ? CheckBlockedQueue(
+                node.ForPool(SlotPool.Commands),
+                "slot",
+                view.Running - view.RunningRequests,
+                view.MaxRunning
+            )
+                ?? CheckBlockedQueue(
+                    node.ForPool(SlotPool.Requests),
+                    "request slot",
+                    view.RunningRequests,
+                    view.MaxRequests
+                )
+            : CheckBlockedQueue(node, "slot", node.Probe?.Answer?.Running, node.View?.MaxRunning);
 
     private static Symptom? CheckBlockedQueue(NodeEvidence node, string slot, int? running, int? limit)
     {
-        if (node.MovingQueues.Count > 0 || node.ItemsInState(WorkState.Waiting) is not { Count: > 0 } waiting) return null;
+        if (node.MovingQueues.Count > 0 || node.ItemsInState(WorkState.Waiting) is not { Count: > 0 } waiting)
+            return null;
         var overdue = $"{FormatAttemptCount(waiting.Count)} overdue";
-var holders = node.ItemsInState(WorkState.Running);
-        if (node.Probe?.Answer is not { } answer) return new(StallCauses.NotStarting, overdue, SelectJobs(waiting));
+        var holders = node.ItemsInState(WorkState.Running);
+        if (node.Probe?.Answer is not { } answer)
+            return new(StallCauses.NotStarting, overdue, SelectJobs(waiting));
 
         var isFull = running >= limit;
         if (!isFull && answer.Queued < waiting.Count)
-            return new(StallCauses.OrdersUnconfirmed, $"{overdue}, and the executor has not received the orders", SelectJobs(waiting));
+            return new(
+                StallCauses.OrdersUnconfirmed,
+                $"{overdue}, and the executor has not received the orders",
+                SelectJobs(waiting)
+            );
 
         // An executor withholds its last slots from jobs that already hold many.
-        var hasUsedShare = holders.Count > 0 && (2L * running >= limit || SelectJobs(holders).Intersect(SelectJobs(waiting)).Any());
+        var hasUsedShare =
+            holders.Count > 0 && (2L * running >= limit || SelectJobs(holders).Intersect(SelectJobs(waiting)).Any());
         var inUse = limit is { } max ? $"{running} of {max} in use" : $"{running} in use";
         return isFull || hasUsedShare
-            ? new(StallCauses.SlotsFull, $"{overdue} and waiting for a free {slot}, {inUse}", SelectJobs(holders.Count > 0 ? holders : waiting))
-            : new(StallCauses.NotStarting, $"{overdue}, although the executor has the orders and free slots", SelectJobs(waiting));
+            ? new(
+                StallCauses.SlotsFull,
+                $"{overdue} and waiting for a free {slot}, {inUse}",
+                SelectJobs(holders.Count > 0 ? holders : waiting)
+            )
+            : new(
+                StallCauses.NotStarting,
+                $"{overdue}, although the executor has the orders and free slots",
+                SelectJobs(waiting)
+            );
     }
 
     // A process that started later shows that the node works again, whichever job it belonged to.
     private static Symptom? CheckFailedStarts(NodeEvidence node) =>
-        node.ItemsInState(WorkState.FailedToStart).FindAll(item => !(node.LastProcessStart > item.Since)) is { Count: > 0 } failed
-            ? new(StallCauses.StartFailures, $"attempts fail to start: {Excerpt.Head(failed.MaxBy(item => item.Since).Reason, MaxReasonLength)}", SelectJobs(failed))
+        node.ItemsInState(WorkState.FailedToStart).FindAll(item => !(node.LastProcessStart > item.Since))
+            is { Count: > 0 } failed
+            ? new(
+                StallCauses.StartFailures,
+                $"attempts fail to start: {Excerpt.Head(failed.MaxBy(item => item.Since).Reason, MaxReasonLength)}",
+                SelectJobs(failed)
+            )
             : null;
 
     // A node that is shutting down also refuses work, but only for as long as its attempts run.
-    private static Symptom? CheckRefusedWork(NodeEvidence node) => node is { RefusesWork: true, Probe.Answer.Running: 0 }
-        ? new(StallCauses.NoWorkAccepted, "it is up and not drained, but its executor accepts no work", [])
-        : null;
+    private static Symptom? CheckRefusedWork(NodeEvidence node) =>
+        node is { RefusesWork: true, Probe.Answer.Running: 0 }
+            ? new(StallCauses.NoWorkAccepted, "it is up and not drained, but its executor accepts no work", [])
+            : null;
 
     private static Symptom? CheckQuarantined(NodeEvidence node) =>
-        node.Quarantined.Count == 0 ? null : new(StallCauses.JobQuarantined, "the scheduler stopped planning jobs after an internal error", node.Quarantined);
+        node.Quarantined.Count == 0
+            ? null
+            : new(
+                StallCauses.JobQuarantined,
+                "the scheduler stopped planning jobs after an internal error",
+                node.Quarantined
+            );
 
     private static string FormatAttemptCount(int count) => count == 1 ? "1 attempt" : $"{count} attempts";
 
     private static IEnumerable<JobId> SelectJobs(IEnumerable<WorkItem> items) => items.Select(item => item.Job);
 
     private static ImmutableArray<JobId> TopJobsByAttempts(IEnumerable<JobId> jobs) =>
-        [.. jobs.CountBy(job => job).OrderByDescending(job => job.Value).ThenBy(job => job.Key).Take(Stall.MaxJobs).Select(job => job.Key)];
+        [
+            .. jobs.CountBy(job => job)
+                .OrderByDescending(job => job.Value)
+                .ThenBy(job => job.Key)
+                .Take(Stall.MaxJobs)
+                .Select(job => job.Key),
+        ];
 
     /// <param name="Jobs">A job appears once for each of its attempts.</param>
     private sealed record Symptom(string Cause, string Detail, IEnumerable<JobId> Jobs);

@@ -1,8 +1,9 @@
 namespace Dcron.Core.Health;
 
 /// <summary>
-/// The durations of stall detection. Work that is <see cref="LateThreshold"/> is a symptom, and a symptom that lasts for <see cref="ConfirmationPeriod"/> is a stall.
-/// The second step keeps a clock jump, a resumed process or a message in flight from raising one.
+/// The durations of stall detection. Work that is <see cref="LateThreshold"/> is a symptom, and a symptom that lasts
+/// for <see cref="ConfirmationPeriod"/> is a stall. The second step keeps a clock jump, a resumed process or a message
+/// in flight from raising one.
 /// </summary>
 /// <param name="StallAfter"><c>dcron.scheduler.stall-after</c>.</param>
 public sealed record StallTimes(TimeSpan StallAfter)

@@ -5,7 +5,9 @@ namespace Dcron.Core.Health;
 /// <summary>What one partition knows about the progress of its jobs' work.</summary>
 public sealed record WorkSample(DateTimeOffset At)
 {
-    /// <summary>Attempts that have been in their state for at least <see cref="StallTimes.LateThreshold"/>, and failed starts.</summary>
+    /// <summary>
+    /// Attempts that have been in their state for at least <see cref="StallTimes.LateThreshold"/>, and failed starts.
+    /// </summary>
     public ImmutableArray<WorkItem> Items { get; init; } = [];
 
     /// <summary>The nodes on which the partition can place work.</summary>
@@ -15,18 +17,27 @@ public sealed record WorkSample(DateTimeOffset At)
     public ImmutableHashSet<(string Node, SlotPool Pool)> MovingQueues { get; init; } = [];
 
     /// <summary>When each node last started a process, by its own clock.</summary>
-    public ImmutableDictionary<string, DateTimeOffset> LastProcessStarts { get; init; } = ImmutableDictionary<string, DateTimeOffset>.Empty;
+    public ImmutableDictionary<string, DateTimeOffset> LastProcessStarts { get; init; } =
+        ImmutableDictionary<string, DateTimeOffset>.Empty;
 
     public ImmutableArray<JobId> Quarantined { get; init; } = [];
 
-    /// <summary>All findings of <see cref="OutcomeCheck"/>, including transient ones. The node is set only for a per-node line.</summary>
+    /// <summary>
+    /// All findings of <see cref="OutcomeCheck"/>, including transient ones. The node is set only for a per-node line.
+    /// </summary>
     public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Misses { get; init; } = [];
 }
 
 /// <summary>One attempt in a <see cref="WorkSample"/>.</summary>
 /// <param name="Since">When it could have started, started, or failed to start.</param>
 /// <param name="Reason">The reason for a failed start. Otherwise empty.</param>
-public readonly record struct WorkItem(string Node, JobId Job, WorkState State, DateTimeOffset Since, string Reason = "")
+public readonly record struct WorkItem(
+    string Node,
+    JobId Job,
+    WorkState State,
+    DateTimeOffset Since,
+    string Reason = ""
+)
 {
     /// <summary>The slot pool of a waiting or running attempt.</summary>
     public SlotPool Pool { get; init; }

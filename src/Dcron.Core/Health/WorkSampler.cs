@@ -11,46 +11,70 @@ namespace Dcron.Core.Health;
 /// <param name="Since">When the partition took over. It knows of no starts until the executors report again.</param>
 /// <param name="Started">The attempts that their executors reported as started.</param>
 /// <param name="Nodes">The nodes that can accept work.</param>
-/// <param name="IsInDoubt">Whether a process is gone and its work is in a grace period, for confirming the loss or for adoption. That wait ends by itself.</param>
+/// <param name="IsInDoubt">Whether a process is gone and its work is in a grace period, for confirming the loss or for
+/// adoption. That wait ends by itself.</param>
 public sealed record SampleContext(
     DateTimeOffset Now,
     DateTimeOffset Since,
     IReadOnlyDictionary<AttemptId, DateTimeOffset> Started,
     IReadOnlyList<NodeInfo> Nodes,
     Func<JobId, JobState?> Find,
-    Func<Incarnation, bool> IsInDoubt);
+    Func<Incarnation, bool> IsInDoubt
+);
 
 /// <summary>
-/// Makes the <see cref="WorkSample"/> of one partition. It compares what the scheduler ordered with what executors reported, so it needs no
-/// cooperation from a node that is stuck. Not thread-safe, and not durable.
+/// Makes the <see cref="WorkSample"/> of one partition. It compares what the scheduler ordered with what executors
+/// reported, so it needs no cooperation from a node that is stuck. Not thread-safe, and not durable.
 /// </summary>
 public sealed class WorkSampler(StallTimes times)
 {
-    private readonly Dictionary<(string Node, SlotPool Pool), (DateTimeOffset At, DateTimeOffset LatestReady)> queueMoved = [];
+    private readonly Dictionary<
+        (string Node, SlotPool Pool),
+        (DateTimeOffset At, DateTimeOffset LatestReady)
+    > queueMoved = [];
     private readonly Dictionary<string, DateTimeOffset> lastProcess = [];
     private readonly Dictionary<(Incarnation On, JobId Job), WorkItem> failedStarts = [];
     private Dictionary<AttemptId, (SlotPool Pool, DateTimeOffset Ready)> queued = [];
 
-    /// <summary>A sample needs only the jobs with an attempt that was to start by this instant, or that is being revoked.</summary>
-    /// <remarks>The cutoff is more recent than <see cref="StallTimes.LateThreshold"/>, so that an attempt is seen as queued before it becomes a symptom.</remarks>
+    /// <summary>
+    /// A sample needs only the jobs with an attempt that was to start by this instant, or that is being revoked.
+    /// </summary>
+    /// <remarks>
+    /// The cutoff is more recent than <see cref="StallTimes.LateThreshold"/>, so that an attempt is seen as queued
+    /// before it becomes a symptom.
+    /// </remarks>
     public DateTimeOffset Cutoff(DateTimeOffset now) => now - (times.LateThreshold / 2);
 
     /// <summary>Called for every attempt, so it does almost nothing for work that is on time.</summary>
     public void RecordReport(Incarnation on, Report report, DateTimeOffset now)
     {
         var id = report.Attempt;
-        if (queued.Count > 0 && report is Report.Started or Report.Finished { Result.StartedAt: not null } && queued.Remove(id, out var left))
+        if (
+            queued.Count > 0
+            && report is Report.Started or Report.Finished { Result.StartedAt: not null }
+            && queued.Remove(id, out var left)
+        )
         {
             var queue = (id.Node, left.Pool);
             queueMoved[queue] = (now, Instants.Later(left.Ready, queueMoved.GetValueOrDefault(queue).LatestReady));
         }
 
-        if (report is not Report.Finished { Result: { StartedAt: { } startedAt } result }) return;
+        if (report is not Report.Finished { Result: { StartedAt: { } startedAt } result })
+            return;
 
         var job = id.Execution.Job;
-        if (NodeFaults.IsNodeFault(result)) failedStarts[(on, job)] = new WorkItem(id.Node, job, WorkState.FailedToStart, startedAt, NodeFaults.Describe(result));
-        else if (failedStarts.Count > 0) failedStarts.Remove((on, job));
-        if (result.Usage is not null) RecordProcessStart(id.Node, startedAt);
+        if (NodeFaults.IsNodeFault(result))
+            failedStarts[(on, job)] = new WorkItem(
+                id.Node,
+                job,
+                WorkState.FailedToStart,
+                startedAt,
+                NodeFaults.Describe(result)
+            );
+        else if (failedStarts.Count > 0)
+            failedStarts.Remove((on, job));
+        if (result.Usage is not null)
+            RecordProcessStart(id.Node, startedAt);
     }
 
     /// <inheritdoc cref="IOutcomeContext.IsInQueue"/>
@@ -63,9 +87,10 @@ public sealed class WorkSampler(StallTimes times)
         queued = [];
         List<WorkItem> items = [];
         foreach (var job in jobs)
-            foreach (var open in job.Open)
-                foreach (var attempt in open.Attempts)
-                    if (ToWorkItem(job, open, attempt, context) is { } item) items.Add(item with { Pool = SlotPools.ForWork(job.Definition.Work) });
+        foreach (var open in job.Open)
+        foreach (var attempt in open.Attempts)
+            if (ToWorkItem(job, open, attempt, context) is { } item)
+                items.Add(item with { Pool = SlotPools.ForWork(job.Definition.Work) });
 
         var accepting = context.Nodes.Select(node => node.Name).ToImmutableHashSet();
         Prune(context, accepting);
@@ -81,58 +106,86 @@ public sealed class WorkSampler(StallTimes times)
     // Work under a cluster or label limit, and work without a node, is unplaced and so never counts.
     private WorkItem? ToWorkItem(JobState job, OpenExecution open, OpenAttempt attempt, SampleContext context)
     {
-        if (attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking)) return null;
+        if (attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking))
+            return null;
         var cutoff = Cutoff(context.Now);
-        if ((attempt.Phase == AttemptPhase.Armed && attempt.StartAt > cutoff) || context.IsInDoubt(attempt.On)) return null;
+        if ((attempt.Phase == AttemptPhase.Armed && attempt.StartAt > cutoff) || context.IsInDoubt(attempt.On))
+            return null;
 
         var late = context.Now - times.LateThreshold;
         if (context.Started.TryGetValue(attempt.Id, out var startedAt))
         {
-            if (startedAt > late) return null;
-            if (job.Definition.Work is ShellWork) RecordProcessStart(attempt.Id.Node, startedAt);
-            return new WorkItem(attempt.Id.Node, job.Name, IsOverrun(job, open, late - startedAt) ? WorkState.Overrun : WorkState.Running, startedAt);
+            if (startedAt > late)
+                return null;
+            if (job.Definition.Work is ShellWork)
+                RecordProcessStart(attempt.Id.Node, startedAt);
+            return new WorkItem(
+                attempt.Id.Node,
+                job.Name,
+                IsOverrun(job, open, late - startedAt) ? WorkState.Overrun : WorkState.Running,
+                startedAt
+            );
         }
 
-        if (ReadyAt(job, open, attempt, context) is not { } ready) return null;
+        if (ReadyAt(job, open, attempt, context) is not { } ready)
+            return null;
         var since = Instants.Later(ready, context.Since);
-        if (since <= cutoff) queued[attempt.Id] = (SlotPools.ForWork(job.Definition.Work), ready);
+        if (since <= cutoff)
+            queued[attempt.Id] = (SlotPools.ForWork(job.Definition.Work), ready);
         return since <= late ? new WorkItem(attempt.Id.Node, job.Name, WorkState.Waiting, since) : null;
     }
 
     // An execution of an earlier revision may have been started with another timeout.
     private static bool IsOverrun(JobState job, OpenExecution open, TimeSpan ran) =>
-        open.Revision == job.Revision && job.Definition.Timeout is { } timeout && ran > timeout && ran - timeout >= job.Definition.KillGrace;
+        open.Revision == job.Revision
+        && job.Definition.Timeout is { } timeout
+        && ran > timeout
+        && ran - timeout >= job.Definition.KillGrace;
 
-    /// <summary>The time since which the attempt has been waiting only for its node. Null if something else blocks it.</summary>
+    /// <summary>
+    /// The time since which the attempt has been waiting only for its node. Null if something else blocks it.
+    /// </summary>
     private static DateTimeOffset? ReadyAt(JobState job, OpenExecution open, OpenAttempt attempt, SampleContext context)
     {
         if (attempt.Phase == AttemptPhase.Revoking)
         {
             // Nothing of the job is planned until the node confirms the revocation.
-            if (job is not { Pause: null, Deleted: false }) return null;
+            if (job is not { Pause: null, Deleted: false })
+                return null;
             return Instants.Earliest(job.Definition.NextDue(job.Cursor), open.Withdrawn ? null : attempt.StartAt);
         }
 
         var ready = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
-        if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced) return ready;
-        var waitsForTurn = OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null
+        if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced)
+            return ready;
+        var waitsForTurn =
+            OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null
             || job.Open.Any(other => other.Id != open.Id && other.Attempts.Any(a => context.Started.ContainsKey(a.Id)));
-        return waitsForTurn ? null : PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, ready) ?? ready;
+        return waitsForTurn
+            ? null
+            : PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, ready) ?? ready;
     }
 
     private void RecordProcessStart(string node, DateTimeOffset startedAt)
     {
-        if (!lastProcess.TryGetValue(node, out var known) || known < startedAt) lastProcess[node] = startedAt;
+        if (!lastProcess.TryGetValue(node, out var known) || known < startedAt)
+            lastProcess[node] = startedAt;
     }
 
     // A failed start stops counting when its node is restarted or drained, or its job is paused or deleted.
     private void Prune(SampleContext context, ImmutableHashSet<string> accepting)
     {
         foreach (var (queue, moved) in queueMoved)
-            if ((context.Now - moved.At).Duration() > times.LateThreshold) queueMoved.Remove(queue);
+            if ((context.Now - moved.At).Duration() > times.LateThreshold)
+                queueMoved.Remove(queue);
         foreach (var node in lastProcess.Keys)
-            if (!accepting.Contains(node)) lastProcess.Remove(node);
+            if (!accepting.Contains(node))
+                lastProcess.Remove(node);
         foreach (var key in failedStarts.Keys)
-            if (Targeting.Find(context.Nodes, key.On) is null || context.Find(key.Job) is not { Pause: null, Deleted: false }) failedStarts.Remove(key);
+            if (
+                Targeting.Find(context.Nodes, key.On) is null
+                || context.Find(key.Job) is not { Pause: null, Deleted: false }
+            )
+                failedStarts.Remove(key);
     }
 }

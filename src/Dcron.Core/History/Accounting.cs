@@ -7,53 +7,90 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.History;
 
-/// <summary>Accounts for every due time of a job, to show that none is lost. It merges recorded, unfinished, skipped and future due times, and marks any other due time of the current schedule as Unknown. It has no side effects.</summary>
-/// <remarks>For each due time, an unfinished execution takes precedence (it may still change the outcome), then a recorded one, then a skip, then the current schedule. Due times before the job's last change are known only from records. Manual runs have no due time and are omitted, but dependent runs that they triggered, or should have, get separate entries.</remarks>
+/// <summary>
+/// Accounts for every due time of a job, to show that none is lost. It merges recorded, unfinished, skipped and future
+/// due times, and marks any other due time of the current schedule as Unknown. It has no side effects.
+/// </summary>
+/// <remarks>
+/// For each due time, an unfinished execution takes precedence (it may still change the outcome), then a recorded one,
+/// then a skip, then the current schedule. Due times before the job's last change are known only from records. Manual
+/// runs have no due time and are omitted, but dependent runs that they triggered, or should have, get separate entries.
+/// </remarks>
 public static class Accounting
 {
     /// <summary>The maximum number of due times per request.</summary>
     public const int MaxEntries = 10_000;
 
-    /// <summary>One entry per due time and <see cref="AccountingEntry.Suffix"/> after <paramref name="from"/> and through <paramref name="to"/>, oldest first.</summary>
+    /// <summary>
+    /// One entry per due time and <see cref="AccountingEntry.Suffix"/> after <paramref name="from"/> and through
+    /// <paramref name="to"/>, oldest first.
+    /// </summary>
     /// <param name="recorded">The history for the same range.</param>
     /// <param name="candidates">Null to omit candidate nodes.</param>
-    /// <param name="scheduled">The due times that get an entry even without a record. Null for all due times of the current schedule.</param>
+    /// <param name="scheduled">The due times that get an entry even without a record. Null for all due times of the
+    /// current schedule.</param>
     /// <exception cref="TooManyDueTimesException">There are more than <see cref="MaxEntries"/>.</exception>
-    public static ImmutableArray<AccountingEntry> BuildEntries(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now,
-        CandidateHistory? candidates = null, IEnumerable<DateTimeOffset>? scheduled = null)
+    public static ImmutableArray<AccountingEntry> BuildEntries(
+        JobView job,
+        RecordedRange recorded,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        DateTimeOffset now,
+        CandidateHistory? candidates = null,
+        IEnumerable<DateTimeOffset>? scheduled = null
+    )
     {
         // A per-node crontab line runs on its node even if the scheduler cannot see that node.
         var candidateHistory = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
         var account = new EntryCollector(job.Definition.Name, from, to);
-        foreach (var open in job.Open.Where(o => o.Trigger != Trigger.Manual)) account.Add(CreateOpenEntry(job, open, candidateHistory, now));
+        foreach (var open in job.Open.Where(o => o.Trigger != Trigger.Manual))
+            account.Add(CreateOpenEntry(job, open, candidateHistory, now));
         // An execution that ran takes precedence over one that never started, and a rerun over an earlier run.
-        var ended = recorded.Executions.Where(e => e.Attempts.Any(a => a.Trigger != Trigger.Manual))
-            .OrderByDescending(e => e.Attempts.Max(a => a.Result.FinishedAt)).Select(e => CreateFinishedEntry(e, candidateHistory)).ToList();
-        // Only a later rerun overrides a manual success mark. A lost attempt's late result or a node with a fast clock does not.
+        var ended = recorded
+            .Executions.Where(e => e.Attempts.Any(a => a.Trigger != Trigger.Manual))
+            .OrderByDescending(e => e.Attempts.Max(a => a.Result.FinishedAt))
+            .Select(e => CreateFinishedEntry(e, candidateHistory))
+            .ToList();
+        // Only a later rerun overrides a manual success mark. A lost attempt's late result or a node with a fast clock
+        // does not.
         var marked = ended.Where(e => e.IsMarkedSucceeded()).Select(e => e.Due).ToHashSet();
-        var ranked = ended.OrderBy(e => e.Outcome == nameof(Outcome.Skipped) && !e.IsMarkedSucceeded())
+        var ranked = ended
+            .OrderBy(e => e.Outcome == nameof(Outcome.Skipped) && !e.IsMarkedSucceeded())
             .ThenByDescending(e => marked.Contains(e.Due) ? e.DecidedAt : null);
-        foreach (var entry in ranked) account.Add(entry);
-        foreach (var skip in recorded.Skips) AddSkipped(account, job.Definition, skip, candidateHistory.GetCandidatesAt(skip.At));
+        foreach (var entry in ranked)
+            account.Add(entry);
+        foreach (var skip in recorded.Skips)
+            AddSkipped(account, job.Definition, skip, candidateHistory.GetCandidatesAt(skip.At));
 
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;
         // The schedule of a quarantined job is not safe to evaluate.
-        if (job.Fault is not null) return account.Entries();
+        if (job.Fault is not null)
+            return account.Entries();
         foreach (var due in scheduled ?? DueTimes.Between(job.Definition, Instants.Later(from, job.UpdatedAt), to))
             account.Add(CreateEntryWithoutRecord(job, due, trimmed, now, candidateHistory));
         return account.Entries();
     }
 
-    private static AccountingEntry CreateOpenEntry(JobView job, ExecutionView open, CandidateHistory candidateHistory, DateTimeOffset now)
+    private static AccountingEntry CreateOpenEntry(
+        JobView job,
+        ExecutionView open,
+        CandidateHistory candidateHistory,
+        DateTimeOffset now
+    )
     {
         var left = open.Attempts.Where(a => a.Result is null).ToList();
         var decided = left.Exists(a => a.State == AttemptState.Unplaced) ? null : left.Max(a => a.PlannedAt);
         return new AccountingEntry(
             open.Id.Due,
             "Open",
-            string.Join(", ", left.Select(a => a.Reason.Length > 0 ? $"{a.State.ToWireName()}: {a.Reason}" : a.State.ToWireName()).Distinct()),
+            string.Join(
+                ", ",
+                left.Select(a => a.Reason.Length > 0 ? $"{a.State.ToWireName()}: {a.Reason}" : a.State.ToWireName())
+                    .Distinct()
+            ),
             JoinNodeNames(left.Select(a => a.Id.Node)),
-            open.Id)
+            open.Id
+        )
         {
             Suffix = GetEntrySuffix(open.Id, open.Trigger),
             StartedAt = open.Attempts.Min(a => a.StartedAt),
@@ -64,17 +101,28 @@ public static class Accounting
     }
 
     private static DateTimeOffset? GetExpectedStart(JobView job, AttemptView attempt) =>
-        attempt.StartAt is { } at ? PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, at) ?? at : null;
+        attempt.StartAt is { } at
+            ? PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, at) ?? at
+            : null;
 
     // A success lists all nodes that succeeded. Any other outcome names only the deciding node.
     private static AccountingEntry CreateFinishedEntry(RecordedExecution execution, CandidateHistory candidateHistory)
     {
         var decisive = ExecutionViews.GetDecidingAttempt(execution);
         var outcome = decisive.Result.Outcome;
-        var nodes = outcome == Outcome.Succeeded
-            ? JoinNodeNames(execution.Attempts.Where(a => a.Result.Outcome == Outcome.Succeeded).Select(a => a.Id.Node))
-            : decisive.Id.Node;
-        return new AccountingEntry(execution.Id.Due, outcome.ToString(), decisive.Result.Reason, nodes is "" ? null : nodes, execution.Id)
+        var nodes =
+            outcome == Outcome.Succeeded
+                ? JoinNodeNames(
+                    execution.Attempts.Where(a => a.Result.Outcome == Outcome.Succeeded).Select(a => a.Id.Node)
+                )
+                : decisive.Id.Node;
+        return new AccountingEntry(
+            execution.Id.Due,
+            outcome.ToString(),
+            decisive.Result.Reason,
+            nodes is "" ? null : nodes,
+            execution.Id
+        )
         {
             // A rerun of a manual run keeps its suffix, because it is not a scheduled run either.
             Suffix = decisive.Request?.InPlaceOf ?? GetEntrySuffix(execution.Id, decisive.Trigger),
@@ -86,7 +134,8 @@ public static class Accounting
     }
 
     // A backfill gets no suffix, because it runs the due time itself.
-    private static string GetEntrySuffix(ExecutionId id, Trigger trigger) => trigger == Trigger.After ? id.Suffix ?? "" : "";
+    private static string GetEntrySuffix(ExecutionId id, Trigger trigger) =>
+        trigger == Trigger.After ? id.Suffix ?? "" : "";
 
     private static void AddSkipped(EntryCollector account, JobDefinition job, SkipRecord skip, Candidates? candidates)
     {
@@ -97,41 +146,76 @@ public static class Accounting
         }
 
         var after = Instants.Later(account.From, skip.After);
-var through = Instants.Earlier(skip.Through, account.To);
+        var through = Instants.Earlier(skip.Through, account.To);
         if (GetNextDueFunction(job, skip) is { } next)
         {
-            for (var due = next(after); due <= through; due = next(due.Value)) account.Add(CreateSkipEntry(due.Value, skip.Reason));
+            for (var due = next(after); due <= through; due = next(due.Value))
+                account.Add(CreateSkipEntry(due.Value, skip.Reason));
         }
         else if (skip.Through > account.From && skip.Through <= account.To)
         {
-            account.Add(CreateSkipEntry(skip.Through, $"{skip.Reason} (due times through here of '{skip.Schedule}', which can no longer be read)"));
+            account.Add(
+                CreateSkipEntry(
+                    skip.Through,
+                    $"{skip.Reason} (due times through here of '{skip.Schedule}', which can no longer be read)"
+                )
+            );
         }
 
         AccountingEntry CreateSkipEntry(DateTimeOffset due, string reason) =>
             new(due, StoredReason.IsUnrecorded(skip.Reason) ? "Unknown" : nameof(Outcome.Skipped), reason, null, null)
             {
-                Suffix = skip.Suffix, DecidedAt = skip.At, Candidates = candidates,
+                Suffix = skip.Suffix,
+                DecidedAt = skip.At,
+                Candidates = candidates,
             };
     }
 
     // The current schedule is bounded by startsAt and expiresAt. The bounds of an earlier schedule are unknown.
     private static Func<DateTimeOffset, DateTimeOffset?>? GetNextDueFunction(JobDefinition job, SkipRecord skip)
     {
-        if (skip.Schedule == job.Schedule.Text && skip.TimeZone == job.Schedule.TimeZone) return job.NextDue;
-        if (!ScheduleParser.TryParse(skip.Schedule, skip.TimeZone, skip.Job, out var schedule, out _)) return null;
+        if (skip.Schedule == job.Schedule.Text && skip.TimeZone == job.Schedule.TimeZone)
+            return job.NextDue;
+        if (!ScheduleParser.TryParse(skip.Schedule, skip.TimeZone, skip.Job, out var schedule, out _))
+            return null;
         return (job.Crontab is null ? schedule : schedule.WithCronDaylightSaving()).Next;
     }
 
-    private static AccountingEntry CreateEntryWithoutRecord(JobView job, DateTimeOffset due, DateTimeOffset trimmed, DateTimeOffset now, CandidateHistory candidateHistory)
+    private static AccountingEntry CreateEntryWithoutRecord(
+        JobView job,
+        DateTimeOffset due,
+        DateTimeOffset trimmed,
+        DateTimeOffset now,
+        CandidateHistory candidateHistory
+    )
     {
         // The node may not have received a pause yet.
         if (job.Definition.IsLocal && due > job.Cursor && due <= now)
-            return new(due, "Pending", (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.Reason(job.Definition), null, null);
-        if (job.Pause is { } pause && due > pause.At) return new(due, "Pending", "the job is paused", null, null);
-        if (due > now) return new(due, "Pending", "", null, null);
-        if (due > job.Cursor) return new(due, "Pending", "waiting for a node or for the scheduler", null, null) { Candidates = candidateHistory.GetCandidatesAt(now) };
-        if (due <= trimmed) return new(due, "Trimmed", "removed by history retention", null, null);
-        return new(due, "Unknown", due > now - ExecutionFacts.RecordingGrace ? "no record yet; it may still be written" : "no record", null, null);
+            return new(
+                due,
+                "Pending",
+                (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.Reason(job.Definition),
+                null,
+                null
+            );
+        if (job.Pause is { } pause && due > pause.At)
+            return new(due, "Pending", "the job is paused", null, null);
+        if (due > now)
+            return new(due, "Pending", "", null, null);
+        if (due > job.Cursor)
+            return new(due, "Pending", "waiting for a node or for the scheduler", null, null)
+            {
+                Candidates = candidateHistory.GetCandidatesAt(now),
+            };
+        if (due <= trimmed)
+            return new(due, "Trimmed", "removed by history retention", null, null);
+        return new(
+            due,
+            "Unknown",
+            due > now - ExecutionFacts.RecordingGrace ? "no record yet; it may still be written" : "no record",
+            null,
+            null
+        );
     }
 
     private static string? JoinNodeNames(IEnumerable<string> nodes)
@@ -144,7 +228,10 @@ var through = Instants.Earlier(skip.Through, account.To);
     private sealed class EntryCollector(JobId job, DateTimeOffset from, DateTimeOffset to)
     {
         private readonly SortedDictionary<(DateTimeOffset Due, string Suffix), AccountingEntry> entries = new(
-            Comparer<(DateTimeOffset Due, string Suffix)>.Create((a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : string.CompareOrdinal(a.Suffix, b.Suffix)));
+            Comparer<(DateTimeOffset Due, string Suffix)>.Create(
+                (a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : string.CompareOrdinal(a.Suffix, b.Suffix)
+            )
+        );
 
         public DateTimeOffset From => from;
 
@@ -152,19 +239,23 @@ var through = Instants.Earlier(skip.Through, account.To);
 
         public void Add(AccountingEntry entry)
         {
-            if (entry.Due <= from || entry.Due > to || !entries.TryAdd((entry.Due, entry.Suffix), entry)) return;
-            if (entries.Count > MaxEntries) throw new TooManyDueTimesException(job, from, to);
+            if (entry.Due <= from || entry.Due > to || !entries.TryAdd((entry.Due, entry.Suffix), entry))
+                return;
+            if (entries.Count > MaxEntries)
+                throw new TooManyDueTimesException(job, from, to);
         }
 
         public ImmutableArray<AccountingEntry> Entries() => [.. entries.Values];
     }
 }
 
-/// <summary>The requested range has too many due times or records for one request. The message gives the remedy.</summary>
+/// <summary>
+/// The requested range has too many due times or records for one request. The message gives the remedy.
+/// </summary>
 public sealed class TooManyDueTimesException(string message) : Exception(message)
 {
     public TooManyDueTimesException(JobId job, DateTimeOffset from, DateTimeOffset to)
-        : this($"{job} has more than {Accounting.MaxEntries} due times from {from:u} to {to:u}. Choose a shorter time range.")
-    {
-    }
+        : this(
+            $"{job} has more than {Accounting.MaxEntries} due times from {from:u} to {to:u}. Choose a shorter time range."
+        ) { }
 }

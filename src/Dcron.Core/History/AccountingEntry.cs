@@ -3,27 +3,47 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.History;
 
 /// <summary>The outcome of one due time.</summary>
-/// <param name="Outcome">An execution outcome, <c>Open</c> (armed or running), <c>Pending</c> (not planned yet), <c>Trimmed</c> (deleted by history retention) or <c>Unknown</c> (no record, which indicates a fault).</param>
-/// <param name="Node">The node, or a comma-separated list if no single node decided the outcome. Null if there is none.</param>
-public sealed record AccountingEntry(DateTimeOffset Due, string Outcome, string Reason, string? Node, ExecutionId? Execution)
+/// <param name="Outcome">An execution outcome, <c>Open</c> (armed or running), <c>Pending</c> (not planned yet),
+/// <c>Trimmed</c> (deleted by history retention) or <c>Unknown</c> (no record, which indicates a fault).</param>
+/// <param name="Node">The node, or a comma-separated list if no single node decided the outcome. Null if there is
+/// none.</param>
+public sealed record AccountingEntry(
+    DateTimeOffset Due,
+    string Outcome,
+    string Reason,
+    string? Node,
+    ExecutionId? Execution
+)
 {
-    /// <summary>For a dependent job, the execution suffix of the manual run or backfill that started the workflow. It distinguishes entries with the same due time. Empty for scheduled workflows and all other jobs.</summary>
+    /// <summary>
+    /// For a dependent job, the execution suffix of the manual run or backfill that started the workflow. It
+    /// distinguishes entries with the same due time. Empty for scheduled workflows and all other jobs.
+    /// </summary>
     public string Suffix { get; init; } = "";
 
-    /// <summary>When the first attempt started, by its node's clock. Null if none has started or the time is unknown.</summary>
+    /// <summary>
+    /// When the first attempt started, by its node's clock. Null if none has started or the time is unknown.
+    /// </summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>When the scheduler planned or skipped the due time. Null if it has not yet or the time is unknown.</summary>
+    /// <summary>
+    /// When the scheduler planned or skipped the due time. Null if it has not yet or the time is unknown.
+    /// </summary>
     public DateTimeOffset? DecidedAt { get; init; }
 
-    /// <summary>The eligible nodes at the time of the decision, or now if it is still pending. Null if unknown.</summary>
+    /// <summary>
+    /// The eligible nodes at the time of the decision, or now if it is still pending. Null if unknown.
+    /// </summary>
     public Candidates? Candidates { get; init; }
 
-    /// <summary>The expected start time of the first started attempt. Null if none has started or the time is unknown.</summary>
+    /// <summary>
+    /// The expected start time of the first started attempt. Null if none has started or the time is unknown.
+    /// </summary>
     public DateTimeOffset? ToStartAt { get; init; }
 
     public TimeSpan? Lateness => Dcron.Core.History.Lateness.Compute(Due, ToStartAt, StartedAt);
 
     /// <summary>Whether an operator marked the due time as succeeded.</summary>
-    public bool IsMarkedSucceeded() => Outcome == nameof(Primitives.Outcome.Skipped) && StoredReason.IsMark(Primitives.Outcome.Skipped, Reason);
+    public bool IsMarkedSucceeded() =>
+        Outcome == nameof(Primitives.Outcome.Skipped) && StoredReason.IsMark(Primitives.Outcome.Skipped, Reason);
 }

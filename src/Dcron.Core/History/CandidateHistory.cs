@@ -13,12 +13,16 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
 
     public static CandidateHistory Empty(JobView job) => new(job, Roster.None, []);
 
-    /// <summary>Null if the instant precedes the retained roster or the job's last change, which may have altered its target.</summary>
+    /// <summary>
+    /// Null if the instant precedes the retained roster or the job's last change, which may have altered its target.
+    /// </summary>
     public Candidates? GetCandidatesAt(DateTimeOffset instant)
     {
-        if (instant < job.UpdatedAt) return null;
+        if (instant < job.UpdatedAt)
+            return null;
         var version = roster.CountAt(instant);
-        if (!cacheByRosterVersion.TryGetValue(version, out var known)) cacheByRosterVersion[version] = known = Compute(instant, _ => null);
+        if (!cacheByRosterVersion.TryGetValue(version, out var known))
+            cacheByRosterVersion[version] = known = Compute(instant, _ => null);
         return known;
     }
 
@@ -26,16 +30,28 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
     internal Candidates? GetCandidatesFor(RecordedExecution execution)
     {
         var last = execution.Attempts.MaxBy(a => a.Id.Number)!;
-        if (last.PlannedAt is not { } at) return null;
-        if (last.Id.Number == 1 || !job.Definition.Retry.OtherNode) return GetCandidatesAt(at);
-        var before = execution.Attempts.Where(a => a.Id.Number < last.Id.Number).ToLookup(a => a.Id.Node, StringComparer.Ordinal);
-        if (at < job.UpdatedAt) return null;
-        return Compute(at, node => before.Contains(node) ? $"attempt {before[node].Max(a => a.Id.Number)} ran there, and retries use another node" : null);
+        if (last.PlannedAt is not { } at)
+            return null;
+        if (last.Id.Number == 1 || !job.Definition.Retry.OtherNode)
+            return GetCandidatesAt(at);
+        var before = execution
+            .Attempts.Where(a => a.Id.Number < last.Id.Number)
+            .ToLookup(a => a.Id.Node, StringComparer.Ordinal);
+        if (at < job.UpdatedAt)
+            return null;
+        return Compute(at, node =>
+            before.Contains(node)
+                ? $"attempt {before[node].Max(a => a.Id.Number)} ran there, and retries use another node"
+                : null
+        );
     }
 
     /// <summary>The required tags that no current executor has.</summary>
-    public ImmutableArray<string> FindUnmatchedTags(DateTimeOffset now) => Candidates.FindUnmatchedTags(job.Definition.EffectiveTarget, roster.GetStatesAt(now)?.Values ?? []);
+    public ImmutableArray<string> FindUnmatchedTags(DateTimeOffset now) =>
+        Candidates.FindUnmatchedTags(job.Definition.EffectiveTarget, roster.GetStatesAt(now)?.Values ?? []);
 
     private Candidates? Compute(DateTimeOffset instant, Func<string, string?> excluded) =>
-        roster.GetStatesAt(instant) is { } standing ? Candidates.Evaluate(job.Definition.EffectiveTarget, standing, nonExecutors, excluded) : null;
+        roster.GetStatesAt(instant) is { } standing
+            ? Candidates.Evaluate(job.Definition.EffectiveTarget, standing, nonExecutors, excluded)
+            : null;
 }

@@ -3,7 +3,10 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>Aggregates executions into the steps of a <see cref="HistoryChart"/>. Stores add either precomputed counts or single executions.</summary>
+/// <summary>
+/// Aggregates executions into the steps of a <see cref="HistoryChart"/>. Stores add either precomputed counts or single
+/// executions.
+/// </summary>
 public sealed class ChartBuilder
 {
     private readonly DateTimeOffset from;
@@ -13,15 +16,23 @@ public sealed class ChartBuilder
     /// <param name="from">The start of the first step, on a whole second.</param>
     /// <param name="to">The last step ends at or after this time.</param>
     /// <param name="step">The length of a step, in whole seconds.</param>
-    /// <exception cref="ArgumentException">There would be no step, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
+    /// <exception cref="ArgumentException">There would be no step, or more than
+    /// <see cref="HistoryChart.MaxSteps"/>.</exception>
     public ChartBuilder(DateTimeOffset from, DateTimeOffset to, TimeSpan step)
     {
         if (step < TimeSpan.FromSeconds(1) || step.Ticks % TimeSpan.TicksPerSecond != 0)
-            throw new ArgumentException($"The step must be a whole number of seconds, at least one, but is {step}.", nameof(step));
+            throw new ArgumentException(
+                $"The step must be a whole number of seconds, at least one, but is {step}.",
+                nameof(step)
+            );
         var count = to > from ? (to - from - TimeSpan.FromTicks(1)).Ticks / step.Ticks + 1 : 0;
-        if (count is < 1 or > HistoryChart.MaxSteps) throw new ArgumentException($"From {from:u} to {to:u} there are {count} steps of {step}: expected 1 to {HistoryChart.MaxSteps}.", nameof(to));
+        if (count is < 1 or > HistoryChart.MaxSteps)
+            throw new ArgumentException(
+                $"From {from:u} to {to:u} there are {count} steps of {step}: expected 1 to {HistoryChart.MaxSteps}.",
+                nameof(to)
+            );
         this.from = from;
-this.step = step;
+        this.step = step;
         steps = [.. Enumerable.Range(0, (int)count).Select(_ => new Counts())];
     }
 
@@ -34,7 +45,8 @@ this.step = step;
     {
         var to = steps[number];
         CollectionsMarshal.GetValueRefOrAddDefault(to.Outcomes, outcome, out _) += count;
-        if (lateness is { } late) CollectionsMarshal.GetValueRefOrAddDefault(to.Lateness, RoundDown(late), out _) += count;
+        if (lateness is { } late)
+            CollectionsMarshal.GetValueRefOrAddDefault(to.Lateness, RoundDown(late), out _) += count;
     }
 
     /// <summary>Counts one execution, unless its due time is outside the chart.</summary>
@@ -42,13 +54,31 @@ this.step = step;
     public void Add(RecordedExecution execution, int count = 1)
     {
         var due = execution.Id.Due;
-        if (due < from || due >= End) return;
+        if (due < from || due >= End)
+            return;
         var late = execution.Attempts[0].Trigger == Trigger.Backfill ? null : Lateness.Compute(execution);
-        Add((int)((due - from).Ticks / step.Ticks), ExecutionViews.GetDecidingAttempt(execution).Result.Outcome, (long?)late?.TotalMilliseconds, count);
+        Add(
+            (int)((due - from).Ticks / step.Ticks),
+            ExecutionViews.GetDecidingAttempt(execution).Result.Outcome,
+            (long?)late?.TotalMilliseconds,
+            count
+        );
     }
 
     public HistoryChart Build() =>
-        new(step, [.. steps.Select((s, i) => new ChartStep(from + (step * i), KeepPositiveCounts(s.Outcomes), SummarizeLateness(KeepPositiveCounts(s.Lateness))))]);
+        new(
+            step,
+            [
+                .. steps.Select(
+                    (s, i) =>
+                        new ChartStep(
+                            from + (step * i),
+                            KeepPositiveCounts(s.Outcomes),
+                            SummarizeLateness(KeepPositiveCounts(s.Lateness))
+                        )
+                ),
+            ]
+        );
 
     private static ImmutableSortedDictionary<T, int> KeepPositiveCounts<T>(Dictionary<T, int> counts)
         where T : notnull => counts.Where(count => count.Value > 0).ToImmutableSortedDictionary();
@@ -56,22 +86,30 @@ this.step = step;
     /// <summary>Keeps three significant digits, to bound the number of distinct values.</summary>
     private static long RoundDown(long milliseconds)
     {
-        if (milliseconds < 1_000) return milliseconds;
+        if (milliseconds < 1_000)
+            return milliseconds;
         var unit = 1L;
-        while (unit < 10_000 && milliseconds >= 1_000 * unit) unit *= 10;
+        while (unit < 10_000 && milliseconds >= 1_000 * unit)
+            unit *= 10;
         return milliseconds / unit * unit;
     }
 
     private static ChartLateness? SummarizeLateness(ImmutableSortedDictionary<long, int> lateness)
     {
-        if (lateness.Count == 0) return null;
+        if (lateness.Count == 0)
+            return null;
         var total = lateness.Values.Sum(count => (long)count);
-        return new ChartLateness(ValueAtRank((total + 1) / 2), ValueAtRank(((total * 99) + 99) / 100), TimeSpan.FromMilliseconds(lateness.Keys.Last()));
+        return new ChartLateness(
+            ValueAtRank((total + 1) / 2),
+            ValueAtRank(((total * 99) + 99) / 100),
+            TimeSpan.FromMilliseconds(lateness.Keys.Last())
+        );
 
         TimeSpan ValueAtRank(long rank)
         {
             foreach (var (milliseconds, count) in lateness)
-                if ((rank -= count) <= 0) return TimeSpan.FromMilliseconds(milliseconds);
+                if ((rank -= count) <= 0)
+                    return TimeSpan.FromMilliseconds(milliseconds);
             throw new InvalidOperationException("The rank is beyond the last one.");
         }
     }

@@ -32,11 +32,16 @@ public sealed record ExecutionQuery
 
     public bool Matches(RecordedExecution execution)
     {
-        if (Job is { } job && execution.Id.Job != job) return false;
-        if (Node is not null && !execution.Attempts.Any(a => a.Id.Node == Node)) return false;
-        if (Trigger is { } trigger && execution.Attempts[0].Trigger != trigger) return false;
-        if (From is { } from && execution.Id.Due < from) return false;
-        if (To is { } to && execution.Id.Due > to) return false;
+        if (Job is { } job && execution.Id.Job != job)
+            return false;
+        if (Node is not null && !execution.Attempts.Any(a => a.Id.Node == Node))
+            return false;
+        if (Trigger is { } trigger && execution.Attempts[0].Trigger != trigger)
+            return false;
+        if (From is { } from && execution.Id.Due < from)
+            return false;
+        if (To is { } to && execution.Id.Due > to)
+            return false;
 
         return Outcomes.IsEmpty || Outcomes.Contains(ExecutionViews.GetDecidingAttempt(execution).Result.Outcome);
     }

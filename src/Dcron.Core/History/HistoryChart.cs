@@ -11,10 +11,16 @@ public sealed record HistoryChart(TimeSpan Step, ImmutableArray<ChartStep> Steps
 /// <param name="From">The inclusive start of the step.</param>
 /// <param name="Outcomes">The number of executions per outcome. Zero counts are omitted.</param>
 /// <param name="Lateness">The lateness of the started executions, excluding backfills. Null if there are none.</param>
-public sealed record ChartStep(DateTimeOffset From, ImmutableSortedDictionary<Outcome, int> Outcomes, ChartLateness? Lateness)
+public sealed record ChartStep(
+    DateTimeOffset From,
+    ImmutableSortedDictionary<Outcome, int> Outcomes,
+    ChartLateness? Lateness
+)
 {
     public int Total => Outcomes.Values.Sum();
 }
 
-/// <summary>Start delay statistics. Values are exact below one second, and have three significant digits above.</summary>
+/// <summary>
+/// Start delay statistics. Values are exact below one second, and have three significant digits above.
+/// </summary>
 public sealed record ChartLateness(TimeSpan Median, TimeSpan P99, TimeSpan Worst);

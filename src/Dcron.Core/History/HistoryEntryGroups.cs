@@ -1,6 +1,10 @@
 namespace Dcron.Core.History;
 
-/// <summary>Merges adjacent entries of one job, so that <see cref="HistoryShares"/> can plan for millions of rows in little memory. A group's size is at most 1/16 of all newer records and output. The newest entries therefore stay separate, and a cut between groups evicts at most 1/16 too much.</summary>
+/// <summary>
+/// Merges adjacent entries of one job, so that <see cref="HistoryShares"/> can plan for millions of rows in little
+/// memory. A group's size is at most 1/16 of all newer records and output. The newest entries therefore stay separate,
+/// and a cut between groups evicts at most 1/16 too much.
+/// </summary>
 public sealed class HistoryEntryGroups
 {
     private const int Precision = 16;
@@ -16,7 +20,11 @@ public sealed class HistoryEntryGroups
     {
         if (groups is [.., var last])
         {
-            var merged = last with { RecordBytes = last.RecordBytes + entry.RecordBytes, OutputBytes = last.OutputBytes + entry.OutputBytes };
+            var merged = last with
+            {
+                RecordBytes = last.RecordBytes + entry.RecordBytes,
+                OutputBytes = last.OutputBytes + entry.OutputBytes,
+            };
             if (merged.RecordBytes <= newer.Records / Precision && merged.OutputBytes <= newer.Output / Precision)
             {
                 groups[^1] = merged;

@@ -1,12 +1,18 @@
 namespace Dcron.Core.History;
 
-/// <summary>A size limit for the history, and its split between packs and rows. <see cref="HistoryShares"/> divides the rows' part among jobs.</summary>
+/// <summary>
+/// A size limit for the history, and its split between packs and rows. <see cref="HistoryShares"/> divides the rows'
+/// part among jobs.
+/// </summary>
 /// <param name="Setting">Its name in the configuration, for messages.</param>
 public sealed record HistoryLimit(string Setting, long Bytes)
 {
     private const string RemovedPrefix = OutputNotes.Removed;
 
-    /// <summary>How much a node may write before it measures the history again. An eviction also frees this much extra, so that evictions are rare.</summary>
+    /// <summary>
+    /// How much a node may write before it measures the history again. An eviction also frees this much extra, so that
+    /// evictions are rare.
+    /// </summary>
     public long Slack => Bytes / 20;
 
     /// <summary>The maximum total size of packs. Rows get the remainder.</summary>
@@ -15,7 +21,8 @@ public sealed record HistoryLimit(string Setting, long Bytes)
     /// <summary>The note that replaces evicted output. It is ASCII, so its length equals its size in bytes.</summary>
     public string OutputRemovedNote => $"{RemovedPrefix}{Setting}]\n";
 
-    public static bool IsOutputRemoved(string output) => output == OutputNotes.Deleted || output.StartsWith(RemovedPrefix, StringComparison.Ordinal);
+    public static bool IsOutputRemoved(string output) =>
+        output == OutputNotes.Deleted || output.StartsWith(RemovedPrefix, StringComparison.Ordinal);
 
     public static HistoryLimit ForEtcd(long bytes) => new("dcron.history.etcd.max-size", bytes);
 
@@ -25,12 +32,14 @@ public sealed record HistoryLimit(string Setting, long Bytes)
     /// <param name="sizes">The bytes of the packs, by their last due time.</param>
     public long? FindPackEvictionCutoff(IReadOnlyDictionary<long, long> sizes)
     {
-        if (sizes.Values.Sum() <= MaxPackBytes) return null;
+        if (sizes.Values.Sum() <= MaxPackBytes)
+            return null;
 
         // Reserve a tenth for the last runs of jobs that have no later run.
         var kept = 0L;
         foreach (var (due, size) in sizes.OrderByDescending(second => second.Key))
-            if ((kept += size) > MaxPackBytes - (MaxPackBytes / 10)) return due;
+            if ((kept += size) > MaxPackBytes - (MaxPackBytes / 10))
+                return due;
         return null;
     }
 }

@@ -4,12 +4,15 @@ namespace Dcron.Core.History;
 /// <param name="Due">Entries with the same due time are kept or evicted together.</param>
 public readonly record struct HistoryEntry(long Due, bool IsRun, long RecordBytes, long OutputBytes);
 
-/// <summary>The retained part of a job's history: its newest <paramref name="Records"/> entries, of which the newest <paramref name="Outputs"/> keep their output.</summary>
+/// <summary>
+/// The retained part of a job's history: its newest <paramref name="Records"/> entries, of which the newest
+/// <paramref name="Outputs"/> keep their output.
+/// </summary>
 public readonly record struct HistoryCut(int Records, int Outputs, long Bytes);
 
 /// <summary>
-/// Divides a size limit among the histories of jobs. All jobs get the same share, the largest that fits, so a job that is below it loses nothing.
-/// A job above it loses old output first, then old records, but not its last run.
+/// Divides a size limit among the histories of jobs. All jobs get the same share, the largest that fits, so a job that
+/// is below it loses nothing. A job above it loses old output first, then old records, but not its last run.
 /// </summary>
 public static class HistoryShares
 {
@@ -18,21 +21,29 @@ public static class HistoryShares
     public static HistoryCut[] Plan(IReadOnlyList<IReadOnlyList<HistoryEntry>> jobs, long limit)
     {
         var fits = 0L;
-var tooLarge = limit + 1;
+        var tooLarge = limit + 1;
         while (tooLarge - fits > 1)
         {
             var share = fits + ((tooLarge - fits) / 2);
-            if (jobs.Sum(job => CutToShare(job, share).Bytes) <= limit) fits = share;
-            else tooLarge = share;
+            if (jobs.Sum(job => CutToShare(job, share).Bytes) <= limit)
+                fits = share;
+            else
+                tooLarge = share;
         }
 
         var cuts = jobs.Select(job => CutToShare(job, fits)).ToArray();
 
         // The limit protects the store, so it also holds when the last runs alone exceed it.
         var excess = cuts.Sum(cut => cut.Bytes) - limit;
-        foreach (var i in Enumerable.Range(0, cuts.Length).OrderByDescending(i => cuts[i].Bytes).ThenBy(i => jobs[i] is [var last, ..] ? last.Due : 0))
+        foreach (
+            var i in Enumerable
+                .Range(0, cuts.Length)
+                .OrderByDescending(i => cuts[i].Bytes)
+                .ThenBy(i => jobs[i] is [var last, ..] ? last.Due : 0)
+        )
         {
-            if (excess <= 0) break;
+            if (excess <= 0)
+                break;
             excess -= cuts[i].Bytes;
             cuts[i] = default;
         }
@@ -43,24 +54,28 @@ var tooLarge = limit + 1;
     private static HistoryCut CutToShare(IReadOnlyList<HistoryEntry> job, long share)
     {
         var recordBytes = 0L;
-var lastRun = 0;
+        var lastRun = 0;
         for (var i = job.Count - 1; i >= 0; i--)
         {
             recordBytes += job[i].RecordBytes;
-            if (job[i].IsRun) lastRun = i;
+            if (job[i].IsRun)
+                lastRun = i;
         }
 
-        // Half of the share is reserved for output. Otherwise a job with very many runs would lose even its latest output.
+        // Half of the share is reserved for output. Otherwise a job with very many runs would lose even its latest
+        // output.
         var outputs = 0;
-var room = Math.Max(share - recordBytes, share / 2);
-        while (outputs < job.Count && (room -= job[outputs].OutputBytes) >= 0) outputs++;
+        var room = Math.Max(share - recordBytes, share / 2);
+        while (outputs < job.Count && (room -= job[outputs].OutputBytes) >= 0)
+            outputs++;
 
         var records = 0;
-var bytes = 0L;
+        var bytes = 0L;
         for (; records < job.Count; records++)
         {
             var size = job[records].RecordBytes + (records < outputs ? job[records].OutputBytes : 0);
-            if (records > lastRun && job[records].Due != job[records - 1].Due && bytes + size > share) break;
+            if (records > lastRun && job[records].Due != job[records - 1].Due && bytes + size > share)
+                break;
             bytes += size;
         }
 

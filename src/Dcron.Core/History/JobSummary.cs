@@ -2,9 +2,13 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>A job's history in a time range. Successes make up nearly all of it, so only their due times are kept.</summary>
-/// <param name="Successes">Due times whose only execution is the scheduled one, with all attempts successful. Oldest first.</param>
-/// <param name="Others">All other executions (without output and overrides), the skips, and the retention cutoff.</param>
+/// <summary>
+/// A job's history in a time range. Successes make up nearly all of it, so only their due times are kept.
+/// </summary>
+/// <param name="Successes">Due times whose only execution is the scheduled one, with all attempts successful. Oldest
+/// first.</param>
+/// <param name="Others">All other executions (without output and overrides), the skips, and the retention
+/// cutoff.</param>
 public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> Successes, RecordedRange Others)
 {
     public static readonly RecordedRange NoOthers = new([], []);
@@ -19,11 +23,21 @@ public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> Successes, 
     /// <summary>Joins this summary with that of the range that follows it.</summary>
     public JobSummary Append(JobSummary later)
     {
-        if (IsOmitted || later.IsOmitted) return Omitted(Job);
-        var others = Others == NoOthers ? later.Others : new RecordedRange(
-            Others.Executions.AddRange(later.Others.Executions),
-            [.. Others.Skips.Union(later.Others.Skips).OrderBy(skip => skip.Through).ThenBy(skip => skip.After)],
-            Instants.Latest(Others.TrimmedThrough, later.Others.TrimmedThrough));
+        if (IsOmitted || later.IsOmitted)
+            return Omitted(Job);
+        var others =
+            Others == NoOthers
+                ? later.Others
+                : new RecordedRange(
+                    Others.Executions.AddRange(later.Others.Executions),
+                    [
+                        .. Others
+                            .Skips.Union(later.Others.Skips)
+                            .OrderBy(skip => skip.Through)
+                            .ThenBy(skip => skip.After),
+                    ],
+                    Instants.Latest(Others.TrimmedThrough, later.Others.TrimmedThrough)
+                );
         return new JobSummary(Job, Successes.AddRange(later.Successes), others);
     }
 }
@@ -35,17 +49,23 @@ public readonly record struct DueSeries(long First, long Step, int Count)
 
     public void CopyTo(List<long> dueTimes)
     {
-        for (var i = 0; i < Count; i++) dueTimes.Add(First + (Step * i));
+        for (var i = 0; i < Count; i++)
+            dueTimes.Add(First + (Step * i));
     }
 
     /// <summary>Returns false if the due time does not continue the series.</summary>
     internal static bool TryExtend(ref DueSeries series, long due)
     {
-        if (series.Count == 0) series = new DueSeries(due, 0, 1);
-        else if (due == series.Last) return true;
-        else if (series.Count == 1) series = new DueSeries(series.First, due - series.First, 2);
-        else if (due == series.Last + series.Step) series = new DueSeries(series.First, series.Step, series.Count + 1);
-        else return false;
+        if (series.Count == 0)
+            series = new DueSeries(due, 0, 1);
+        else if (due == series.Last)
+            return true;
+        else if (series.Count == 1)
+            series = new DueSeries(series.First, due - series.First, 2);
+        else if (due == series.Last + series.Step)
+            series = new DueSeries(series.First, series.Step, series.Count + 1);
+        else
+            return false;
         return true;
     }
 }

@@ -2,13 +2,19 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>Collects the <see cref="JobSummary"/> of every job. A store first records each attempt from its index, in any order, and then adds the executions that <see cref="GetExecutionsToLoad"/> lists. Not thread-safe.</summary>
+/// <summary>
+/// Collects the <see cref="JobSummary"/> of every job. A store first records each attempt from its index, in any order,
+/// and then adds the executions that <see cref="GetExecutionsToLoad"/> lists. Not thread-safe.
+/// </summary>
 /// <param name="after">The exclusive start of the range of due times.</param>
-/// <param name="maxOthers">The maximum number of skips and other non-success due times to hold in memory. Jobs that exceed it are omitted.</param>
+/// <param name="maxOthers">The maximum number of skips and other non-success due times to hold in memory. Jobs that
+/// exceed it are omitted.</param>
 public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through, int maxOthers = 200_000)
 {
-    private readonly Dictionary<string, JobAccumulator>.AlternateLookup<ReadOnlySpan<char>> jobs =
-        new Dictionary<string, JobAccumulator>().GetAlternateLookup<ReadOnlySpan<char>>();
+    private readonly Dictionary<string, JobAccumulator>.AlternateLookup<ReadOnlySpan<char>> jobs = new Dictionary<
+        string,
+        JobAccumulator
+    >().GetAlternateLookup<ReadOnlySpan<char>>();
     private readonly List<(JobAccumulator Job, long Due)> dueTimesToLoad = [];
     private JobAccumulator? previous;
     private int otherCount;
@@ -19,7 +25,11 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
 
     /// <summary>The due times whose executions must be read in full, as scheduled execution IDs.</summary>
     public List<ExecutionId> GetExecutionsToLoad() =>
-        [.. dueTimesToLoad.Where(one => !one.Job.IsOmitted).Select(one => ExecutionId.Scheduled(one.Job.Id, DateTimeOffset.FromUnixTimeSeconds(one.Due)))];
+        [
+            .. dueTimesToLoad
+                .Where(one => !one.Job.IsOmitted)
+                .Select(one => ExecutionId.Scheduled(one.Job.Id, DateTimeOffset.FromUnixTimeSeconds(one.Due))),
+        ];
 
     /// <summary>Records a successful attempt of an execution without a suffix.</summary>
     public void RecordSuccess(ReadOnlySpan<char> job, long due) => GetOrAddJob(job).Add(due);
@@ -28,7 +38,8 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
     public void RecordOther(ReadOnlySpan<char> job, long due)
     {
         var found = GetOrAddJob(job);
-        if (found.OtherDueTimes?.Contains(due) == true || !TryReserveEntry(found)) return;
+        if (found.OtherDueTimes?.Contains(due) == true || !TryReserveEntry(found))
+            return;
         (found.OtherDueTimes ??= []).Add(due);
         dueTimesToLoad.Add((found, due));
     }
@@ -40,26 +51,38 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
         (GetOrAddJob(execution.Id.Job.Value).Executions ??= []).Add(execution);
 
         static AttemptRecord StripOutputAndOverrides(AttemptRecord attempt) =>
-            attempt with { Output = "", Request = attempt.Request is { } request ? request with { Overrides = RunOverrides.None } : null };
+            attempt with
+            {
+                Output = "",
+                Request = attempt.Request is { } request ? request with { Overrides = RunOverrides.None } : null,
+            };
     }
 
     /// <summary>A skip that does not touch the range is ignored.</summary>
     public void Add(SkipRecord skip)
     {
-        if (skip.Through > after && skip.After < through && GetOrAddJob(skip.Job.Value) is var job && TryReserveEntry(job)) (job.Skips ??= []).Add(skip);
+        if (
+            skip.Through > after
+            && skip.After < through
+            && GetOrAddJob(skip.Job.Value) is var job
+            && TryReserveEntry(job)
+        )
+            (job.Skips ??= []).Add(skip);
     }
 
     /// <summary>Records a job's retention cutoff. A cutoff before the range is ignored.</summary>
     public void RecordTrimmedThrough(string job, DateTimeOffset trimmed)
     {
-        if (trimmed > after && GetOrAddJob(job) is var found) found.Trimmed = Instants.Latest(found.Trimmed, trimmed);
+        if (trimmed > after && GetOrAddJob(job) is var found)
+            found.Trimmed = Instants.Latest(found.Trimmed, trimmed);
     }
 
     /// <summary>Returns the summaries in no particular order.</summary>
     public ImmutableArray<JobSummary> Build()
     {
         var built = ImmutableArray.CreateBuilder<JobSummary>(jobs.Dictionary.Count);
-        foreach (var job in jobs.Dictionary.Values) built.Add(job.Build());
+        foreach (var job in jobs.Dictionary.Values)
+            built.Add(job.Build());
         return built.MoveToImmutable();
     }
 
@@ -69,10 +92,12 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
         return !job.IsOmitted;
     }
 
-    // Jobs that are due together arrive in the same order each time. Predicting the next one avoids most cache-missing dictionary lookups.
+    // Jobs that are due together arrive in the same order each time. Predicting the next one avoids most cache-missing
+    // dictionary lookups.
     private JobAccumulator GetOrAddJob(ReadOnlySpan<char> name)
     {
-        if (previous?.Successor is { } likely && name.SequenceEqual(likely.Id.Value)) return previous = likely;
+        if (previous?.Successor is { } likely && name.SequenceEqual(likely.Id.Value))
+            return previous = likely;
         if (!jobs.TryGetValue(name, out var job))
         {
             job = new JobAccumulator(JobId.Of(name.ToString()));
@@ -98,33 +123,52 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
 
         public void Add(long due)
         {
-            if (DueSeries.TryExtend(ref latest, due)) return;
+            if (DueSeries.TryExtend(ref latest, due))
+                return;
             (earlier ??= []).Add(latest);
             latest = new DueSeries(due, 0, 1);
         }
 
         public JobSummary Build()
         {
-            if (IsOmitted) return JobSummary.Omitted(id);
-            if (Executions is null && Skips is null && Trimmed is null) return new JobSummary(id, BuildSuccessSeries(), JobSummary.NoOthers);
-            Executions?.Sort((a, b) => a.Id.Due != b.Id.Due ? a.Id.Due.CompareTo(b.Id.Due) : string.CompareOrdinal(a.Id.Suffix, b.Id.Suffix));
-            var skips = (Skips ?? []).OrderBy(skip => skip.Through).ThenBy(skip => skip.After).ThenBy(skip => skip.Suffix, StringComparer.Ordinal);
-            return new JobSummary(id, BuildSuccessSeries(), new RecordedRange([.. Executions ?? []], [.. skips], Trimmed));
+            if (IsOmitted)
+                return JobSummary.Omitted(id);
+            if (Executions is null && Skips is null && Trimmed is null)
+                return new JobSummary(id, BuildSuccessSeries(), JobSummary.NoOthers);
+            Executions?.Sort(
+                (a, b) =>
+                    a.Id.Due != b.Id.Due
+                        ? a.Id.Due.CompareTo(b.Id.Due)
+                        : string.CompareOrdinal(a.Id.Suffix, b.Id.Suffix)
+            );
+            var skips = (Skips ?? [])
+                .OrderBy(skip => skip.Through)
+                .ThenBy(skip => skip.After)
+                .ThenBy(skip => skip.Suffix, StringComparer.Ordinal);
+            return new JobSummary(
+                id,
+                BuildSuccessSeries(),
+                new RecordedRange([.. Executions ?? []], [.. skips], Trimmed)
+            );
         }
 
         private ImmutableArray<DueSeries> BuildSuccessSeries()
         {
-            if (latest.Count == 0) return [];
-            if (earlier is null && OtherDueTimes is null) return [latest.Step < 0 ? new DueSeries(latest.Last, -latest.Step, latest.Count) : latest];
+            if (latest.Count == 0)
+                return [];
+            if (earlier is null && OtherDueTimes is null)
+                return [latest.Step < 0 ? new DueSeries(latest.Last, -latest.Step, latest.Count) : latest];
 
             var dueTimes = new List<long>();
-            foreach (var series in earlier ?? []) series.CopyTo(dueTimes);
+            foreach (var series in earlier ?? [])
+                series.CopyTo(dueTimes);
             latest.CopyTo(dueTimes);
             dueTimes.Sort();
             earlier = null;
-latest = default;
+            latest = default;
             foreach (var due in dueTimes)
-                if (OtherDueTimes?.Contains(due) != true) Add(due);
+                if (OtherDueTimes?.Contains(due) != true)
+                    Add(due);
             return latest.Count == 0 ? [] : [.. earlier ?? [], latest];
         }
     }

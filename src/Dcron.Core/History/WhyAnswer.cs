@@ -6,12 +6,19 @@ namespace Dcron.Core.History;
 /// <param name="Next">The next due time that will run, or null if none is known.</param>
 /// <param name="Now">The reasons that would keep the job from running now, one sentence each.</param>
 /// <param name="Entries">The requested due times, oldest first.</param>
-public sealed record WhyAnswer(JobView Job, DateTimeOffset? Next, ImmutableArray<string> Now, ImmutableArray<AccountingEntry> Entries)
+public sealed record WhyAnswer(
+    JobView Job,
+    DateTimeOffset? Next,
+    ImmutableArray<string> Now,
+    ImmutableArray<AccountingEntry> Entries
+)
 {
     /// <summary>The instant in the question, if it had one.</summary>
     public DateTimeOffset? At { get; init; }
 
-    /// <summary>Why nothing was due at <see cref="At"/>, one sentence each. Empty if something was due or no instant was given.</summary>
+    /// <summary>
+    /// Why nothing was due at <see cref="At"/>, one sentence each. Empty if something was due or no instant was given.
+    /// </summary>
     public ImmutableArray<string> NothingDue { get; init; } = [];
 }
 

@@ -16,45 +16,84 @@ public static class WhyExplainer
     private static readonly TimeSpan MaxSearchSpan = TimeSpan.FromDays(4 * 366);
 
     /// <summary>The time range to read for a question, with an exclusive start and an inclusive end.</summary>
-    public static (DateTimeOffset After, DateTimeOffset Through) GetQueryRange(JobView job, WhyQuestion question, DateTimeOffset now)
+    public static (DateTimeOffset After, DateTimeOffset Through) GetQueryRange(
+        JobView job,
+        WhyQuestion question,
+        DateTimeOffset now
+    )
     {
         // The schedule of a quarantined job is not safe to evaluate.
-        if (job.Fault is not null) return (question.From ?? (question.At ?? question.To ?? now).AddDays(-1), question.At?.AddDays(1) ?? question.To ?? now);
+        if (job.Fault is not null)
+            return (
+                question.From ?? (question.At ?? question.To ?? now).AddDays(-1),
+                question.At?.AddDays(1) ?? question.To ?? now
+            );
         if (question.At is not { } at)
-            return question.From is { } from ? (from.AddTicks(-1), question.To ?? now) : (FindStartOfLastDueTimes(job, question.To ?? now, DefaultDueTimeCount), question.To ?? now);
+            return question.From is { } from
+                ? (from.AddTicks(-1), question.To ?? now)
+                : (FindStartOfLastDueTimes(job, question.To ?? now, DefaultDueTimeCount), question.To ?? now);
         // Before its last change the job's due times are known by their records only.
-        if (at < job.UpdatedAt) return (at.AddHours(-2), at.AddHours(2));
+        if (at < job.UpdatedAt)
+            return (at.AddHours(-2), at.AddHours(2));
         var next = job.Definition.NextDue(at);
-        return (FindStartOfLastDueTimes(job, at, 1), next is { } due && due - at < MaxSearchSpan ? due : at.AddHours(1));
+        return (
+            FindStartOfLastDueTimes(job, at, 1),
+            next is { } due && due - at < MaxSearchSpan ? due : at.AddHours(1)
+        );
     }
 
     /// <summary>The reasons that keep the job from running now, one sentence each.</summary>
-    /// <param name="queuePositionOf">Returns an execution's position in the queue for slots, or null if it is not queued.</param>
+    /// <param name="queuePositionOf">Returns an execution's position in the queue for slots, or null if it is not
+    /// queued.</param>
     /// <param name="missingUpstream">The upstream jobs that do not exist.</param>
-    public static ImmutableArray<string> ExplainBlockers(JobView job, CandidateHistory candidates, Func<ExecutionId, int?> queuePositionOf, DateTimeOffset now,
-        params ImmutableArray<JobId> missingUpstream)
+    public static ImmutableArray<string> ExplainBlockers(
+        JobView job,
+        CandidateHistory candidates,
+        Func<ExecutionId, int?> queuePositionOf,
+        DateTimeOffset now,
+        params ImmutableArray<JobId> missingUpstream
+    )
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
-        if (job.Fault is { } fault) sentences.Add($"The job is quarantined: {StoredReason.Display(fault)}. Fix the job and save it again.");
-        if (job.Problem is { } problem) sentences.Add($"New runs are not starting: {problem.Cause}. {problem.Reason.Remedy(job.Definition.Name.Value)}");
-        if (job.Pause is { } pause) sentences.Add(DescribePause(job, pause));
-        if (job.Definition.StartsAt is { } starts && starts > now) sentences.Add(DescribeNotActiveYet(starts));
-        if (job.Definition.ExpiresAt is { } expires && expires <= now) sentences.Add(DescribeExpiry(expires));
-        else if (ExplainNoDueTimes(job) is { } none) sentences.Add(none);
-        if (!missingUpstream.IsEmpty) sentences.Add(DescribeMissingUpstream(job, missingUpstream));
-        if (job.Definition.ExclusionAt(now).Reason is { } excluded) sentences.Add($"Runs due now are skipped: {StoredReason.Display(excluded)}.");
+        if (job.Fault is { } fault)
+            sentences.Add($"The job is quarantined: {StoredReason.Display(fault)}. Fix the job and save it again.");
+        if (job.Problem is { } problem)
+            sentences.Add(
+                $"New runs are not starting: {problem.Cause}. {problem.Reason.Remedy(job.Definition.Name.Value)}"
+            );
+        if (job.Pause is { } pause)
+            sentences.Add(DescribePause(job, pause));
+        if (job.Definition.StartsAt is { } starts && starts > now)
+            sentences.Add(DescribeNotActiveYet(starts));
+        if (job.Definition.ExpiresAt is { } expires && expires <= now)
+            sentences.Add(DescribeExpiry(expires));
+        else if (ExplainNoDueTimes(job) is { } none)
+            sentences.Add(none);
+        if (!missingUpstream.IsEmpty)
+            sentences.Add(DescribeMissingUpstream(job, missingUpstream));
+        if (job.Definition.ExclusionAt(now).Reason is { } excluded)
+            sentences.Add($"Runs due now are skipped: {StoredReason.Display(excluded)}.");
         if (!job.NextExcluded.IsEmpty)
-            sentences.Add($"The run due at {FormatTime(job.NextExcluded[0].Due)} will be skipped: {StoredReason.Display(job.NextExcluded[0].Reason)}.");
+            sentences.Add(
+                $"The run due at {FormatTime(job.NextExcluded[0].Due)} will be skipped: {StoredReason.Display(job.NextExcluded[0].Reason)}."
+            );
         if (job.CooldownUntil is { } cooled && cooled > now)
-            sentences.Add($"The job is in its {DurationText.Format(job.Definition.Cooldown)} cooldown. Runs due before {FormatTime(cooled)} are skipped.");
+            sentences.Add(
+                $"The job is in its {DurationText.Format(job.Definition.Cooldown)} cooldown. Runs due before {FormatTime(cooled)} are skipped."
+            );
         var due = job.Open.Where(o => o.Id.Due <= now).ToLookup(FindSlotWaitReason);
-        foreach (var open in due[null]) AddExecutionReasons(sentences, job, open, queuePositionOf);
+        foreach (var open in due[null])
+            AddExecutionReasons(sentences, job, open, queuePositionOf);
         // A backlog may hold a thousand executions that all wait for the same reason.
         foreach (var backlog in due.Where(group => group.Key is not null))
         {
             var first = backlog.MinBy(o => o.Id.Due)!.Id;
-var more = backlog.Count() - 1;
-            sentences.Add(more == 0 ? $"{first} has not started: {backlog.Key}." : $"{first} and {more} more have not started: {backlog.Key}.");
+            var more = backlog.Count() - 1;
+            sentences.Add(
+                more == 0
+                    ? $"{first} has not started: {backlog.Key}."
+                    : $"{first} and {more} more have not started: {backlog.Key}."
+            );
         }
 
         AddNodeReasons(sentences, job, candidates, now);
@@ -62,113 +101,179 @@ var more = backlog.Count() - 1;
     }
 
     /// <summary>Why nothing was due at an instant. Empty if something was due.</summary>
-    public static ImmutableArray<string> ExplainNothingDue(JobView job, ImmutableArray<AccountingEntry> entries, DateTimeOffset at)
+    public static ImmutableArray<string> ExplainNothingDue(
+        JobView job,
+        ImmutableArray<AccountingEntry> entries,
+        DateTimeOffset at
+    )
     {
-        if (entries.Any(e => ToSeconds(e.Due) == ToSeconds(at))) return [];
+        if (entries.Any(e => ToSeconds(e.Due) == ToSeconds(at)))
+            return [];
         var sentences = ImmutableArray.CreateBuilder<string>();
         if (at < job.CreatedAt)
-            sentences.Add($"The job did not exist yet: it was created at {FormatTime(job.CreatedAt)}. An earlier job with this name shows up only in the history.");
+            sentences.Add(
+                $"The job did not exist yet: it was created at {FormatTime(job.CreatedAt)}. An earlier job with this name shows up only in the history."
+            );
         else if (at < job.UpdatedAt)
-            sentences.Add($"The job was last changed at {FormatTime(job.UpdatedAt)}. Earlier due times are known only from the history, which has none at this time.");
-        else sentences.Add(ExplainScheduleNotDue(job.Definition, at));
-        if (job.Pause is { } pause && pause.At <= at && (pause.Until is not { } until || at < until)) sentences.Add(DescribePause(job, pause));
-        if (job.Definition.ExclusionAt(at).Reason is { } excluded) sentences.Add($"That time is also excluded: {StoredReason.Display(excluded)}.");
+            sentences.Add(
+                $"The job was last changed at {FormatTime(job.UpdatedAt)}. Earlier due times are known only from the history, which has none at this time."
+            );
+        else
+            sentences.Add(ExplainScheduleNotDue(job.Definition, at));
+        if (job.Pause is { } pause && pause.At <= at && (pause.Until is not { } until || at < until))
+            sentences.Add(DescribePause(job, pause));
+        if (job.Definition.ExclusionAt(at).Reason is { } excluded)
+            sentences.Add($"That time is also excluded: {StoredReason.Display(excluded)}.");
         return sentences.ToImmutable();
     }
 
     /// <summary>The entries at an instant or, if there are none, the nearest one on each side.</summary>
-    public static ImmutableArray<AccountingEntry> FindNearestEntries(ImmutableArray<AccountingEntry> entries, DateTimeOffset at)
+    public static ImmutableArray<AccountingEntry> FindNearestEntries(
+        ImmutableArray<AccountingEntry> entries,
+        DateTimeOffset at
+    )
     {
-        if (entries.Where(e => ToSeconds(e.Due) == ToSeconds(at)).ToImmutableArray() is { IsEmpty: false } exact) return exact;
+        if (entries.Where(e => ToSeconds(e.Due) == ToSeconds(at)).ToImmutableArray() is { IsEmpty: false } exact)
+            return exact;
         return [.. entries.Where(e => e.Due < at).TakeLast(1), .. entries.Where(e => e.Due > at).Take(1)];
     }
 
     private static string ExplainScheduleNotDue(JobDefinition job, DateTimeOffset at)
     {
-        if (job.StartsAt is { } starts && at < starts) return DescribeNotActiveYet(starts);
-        if (job.ExpiresAt is { } expires && at >= expires) return DescribeExpiry(expires);
+        if (job.StartsAt is { } starts && at < starts)
+            return DescribeNotActiveYet(starts);
+        if (job.ExpiresAt is { } expires && at >= expires)
+            return DescribeExpiry(expires);
         return job.Schedule switch
         {
-            AfterSchedule after => $"The job has no schedule of its own: it runs {after.Text}. Use a due time of its upstream job.",
+            AfterSchedule after =>
+                $"The job has no schedule of its own: it runs {after.Text}. Use a due time of its upstream job.",
             ManualSchedule => "The job has no schedule: it only runs manually.",
-            _ => $"The schedule '{job.Schedule.Text}' ({job.Schedule.TimeZone ?? "UTC"}) is not due at {FormatTime(at)}.",
+            _ =>
+                $"The schedule '{job.Schedule.Text}' ({job.Schedule.TimeZone ?? "UTC"}) is not due at {FormatTime(at)}.",
         };
     }
 
-    private static string? ExplainNoDueTimes(JobView job) => job switch
-    {
-        { Definition.Schedule: AfterSchedule after } => job.Waiting.Select(w => w.Missing).FirstOrDefault(m => !m.IsDefaultOrEmpty) is { IsDefaultOrEmpty: false } missing
-            ? $"The job runs {after.Text} and is waiting for {string.Join(", ", missing)} to finish."
-            : null,
-        // Having no schedule does not block a job that runs on request.
-        { Definition.Schedule: ManualSchedule } or { Definition: { IsLocal: true, Schedule: ClusterStartSchedule } } => null,
-        { Pause: null, Fault: null, Next.IsEmpty: true } => $"The schedule '{job.Definition.Schedule.Text}' has no upcoming runs.",
-        _ => null,
-    };
+    private static string? ExplainNoDueTimes(JobView job) =>
+        job switch
+        {
+            { Definition.Schedule: AfterSchedule after } => job
+                .Waiting.Select(w => w.Missing)
+                .FirstOrDefault(m => !m.IsDefaultOrEmpty)
+                is { IsDefaultOrEmpty: false } missing
+                ? $"The job runs {after.Text} and is waiting for {string.Join(", ", missing)} to finish."
+                : null,
+            // Having no schedule does not block a job that runs on request.
+            { Definition.Schedule: ManualSchedule }
+            or { Definition: { IsLocal: true, Schedule: ClusterStartSchedule } } => null,
+            { Pause: null, Fault: null, Next.IsEmpty: true } =>
+                $"The schedule '{job.Definition.Schedule.Text}' has no upcoming runs.",
+            _ => null,
+        };
 
     private static string DescribeMissingUpstream(JobView job, ImmutableArray<JobId> lost)
     {
         var names = string.Join(" and ", lost.Select(parent => $"'{parent}'"));
-        var stops = MissingParentRules.PreventRun(job.Definition, lost) ? "does not run" : "runs after its other upstream jobs only";
+        var stops = MissingParentRules.PreventRun(job.Definition, lost)
+            ? "does not run"
+            : "runs after its other upstream jobs only";
         var missing = lost.Length == 1 ? $"job {names} does" : $"jobs {names} do";
         return $"The upstream {missing} not exist, so this job {stops}. Create {(lost.Length == 1 ? "it" : "them")}, or change `after`.";
     }
 
     private static string? FindSlotWaitReason(ExecutionView open) =>
-        open.Attempts.Where(a => a.Result is null).ToList() is [{ State: AttemptState.Queued, Reason: { Length: > 0 } reason }] ? reason : null;
+        open.Attempts.Where(a => a.Result is null).ToList()
+            is [{ State: AttemptState.Queued, Reason: { Length: > 0 } reason }]
+            ? reason
+            : null;
 
-    private static void AddExecutionReasons(ImmutableArray<string>.Builder sentences, JobView job, ExecutionView open, Func<ExecutionId, int?> placeOf)
+    private static void AddExecutionReasons(
+        ImmutableArray<string>.Builder sentences,
+        JobView job,
+        ExecutionView open,
+        Func<ExecutionId, int?> placeOf
+    )
     {
         foreach (var attempt in open.Attempts)
-            if (attempt.AwaitedUntil is { } until) sentences.Add(DescribeAwaitedAttempt(job, attempt, until, isKilled: open.Reason.Length > 0));
-        var waits = open.Attempts.Where(a => a is { Reason.Length: > 0, Result: null, AwaitedUntil: null }).Select(a => a.Reason).Distinct().ToList();
+            if (attempt.AwaitedUntil is { } until)
+                sentences.Add(DescribeAwaitedAttempt(job, attempt, until, isKilled: open.Reason.Length > 0));
+        var waits = open
+            .Attempts.Where(a => a is { Reason.Length: > 0, Result: null, AwaitedUntil: null })
+            .Select(a => a.Reason)
+            .Distinct()
+            .ToList();
         var place = placeOf(open.Id) is { } number ? $"; position {number} in the queue" : "";
-        if (waits.Count > 0) sentences.Add($"{open.Id} has not started: {string.Join("; ", waits)}{place}.");
+        if (waits.Count > 0)
+            sentences.Add($"{open.Id} has not started: {string.Join("; ", waits)}{place}.");
         else if (job.Definition.Overlap == OverlapPolicy.Skip && open.Attempts.FirstOrDefault(IsRunning) is { } running)
-            sentences.Add($"{open.Id} has been running on {running.Id.Node} since {FormatTime(running.Since)}. The overlap policy 'skip' skips runs until it finishes.");
+            sentences.Add(
+                $"{open.Id} has been running on {running.Id.Node} since {FormatTime(running.Since)}. The overlap policy 'skip' skips runs until it finishes."
+            );
     }
 
-    private static bool IsRunning(AttemptView attempt) => attempt is { State: AttemptState.Running, AwaitedUntil: null };
+    private static bool IsRunning(AttemptView attempt) =>
+        attempt is { State: AttemptState.Running, AwaitedUntil: null };
 
     private static string DescribeAwaitedAttempt(JobView job, AttemptView attempt, DateTimeOffset until, bool isKilled)
     {
         var kill = isKilled ? " Its kill takes effect when the node returns." : "";
-        var meanwhile = attempt.State == AttemptState.Revoking ? " No further runs are planned until then."
+        var meanwhile =
+            attempt.State == AttemptState.Revoking ? " No further runs are planned until then."
             : job.Definition.Overlap == OverlapPolicy.Skip ? " The overlap policy 'skip' skips runs meanwhile."
             : "";
         return $"{attempt.Id.Execution} may still be running on {attempt.Id.Node}, which is away. It is awaited until {FormatTime(until)}, and then recorded as lost."
             + $"{kill}{meanwhile} Run 'dcron cluster down {attempt.Id.Node}' only if the machine is dead, because commands may still be running on it.";
     }
 
-    private static void AddNodeReasons(ImmutableArray<string>.Builder sentences, JobView job, CandidateHistory candidateHistory, DateTimeOffset now)
+    private static void AddNodeReasons(
+        ImmutableArray<string>.Builder sentences,
+        JobView job,
+        CandidateHistory candidateHistory,
+        DateTimeOffset now
+    )
     {
         var candidates = candidateHistory.GetCandidatesAt(Instants.Later(now, job.UpdatedAt));
         if (job.Definition.IsLocal && candidates is not { Others: [{ Reason: Candidates.DrainedReason }] })
         {
-            if ((Unreported.WhyOverdue(job, now) ?? (candidates is { Count: 0 } ? Unreported.Reason(job.Definition) : null)) is { } silence)
-                sentences.Add($"Results are {silence}. While dcrond runs there, it starts this line without a scheduler, and reports when it reconnects.");
+            if (
+                (
+                    Unreported.WhyOverdue(job, now)
+                    ?? (candidates is { Count: 0 } ? Unreported.Reason(job.Definition) : null)
+                ) is
+                { } silence
+            )
+                sentences.Add(
+                    $"Results are {silence}. While dcrond runs there, it starts this line without a scheduler, and reports when it reconnects."
+                );
             return;
         }
 
-        if (candidates is not { Count: 0 } none) return;
+        if (candidates is not { Count: 0 } none)
+            return;
         var unmatchedTags = candidateHistory.FindUnmatchedTags(now);
-        var why = unmatchedTags.Length > 0 ? $"no node has the tag {string.Join(" or ", unmatchedTags)}"
+        var why =
+            unmatchedTags.Length > 0 ? $"no node has the tag {string.Join(" or ", unmatchedTags)}"
             : none.OtherCount == 0 ? "the cluster has no executor node"
-            : string.Join("; ", none.Others.Select(o => $"{o.Node}: {o.Reason}")) + (none.OtherCount > none.Others.Length ? $"; and {none.OtherCount - none.Others.Length} more" : "");
+            : string.Join("; ", none.Others.Select(o => $"{o.Node}: {o.Reason}"))
+                + (none.OtherCount > none.Others.Length ? $"; and {none.OtherCount - none.Others.Length} more" : "");
         sentences.Add($"No node can run the job: {why}.");
     }
 
-    private static string DescribeNotActiveYet(DateTimeOffset starts) => $"The job is not active before {FormatTime(starts)} (startsAt).";
+    private static string DescribeNotActiveYet(DateTimeOffset starts) =>
+        $"The job is not active before {FormatTime(starts)} (startsAt).";
 
-    private static string DescribeExpiry(DateTimeOffset expires) => $"The job expired at {FormatTime(expires)} (expiresAt) and is no longer scheduled.";
+    private static string DescribeExpiry(DateTimeOffset expires) =>
+        $"The job expired at {FormatTime(expires)} (expiresAt) and is no longer scheduled.";
 
     private static string DescribePause(JobView job, Pause pause)
     {
         var author = pause.By.Length > 0 ? $" by {pause.By}" : "";
         var reason = pause.Reason.Length > 0 ? $" ({StoredReason.Display(pause.Reason)})" : "";
         var summary = $"The job was paused at {FormatTime(pause.At)}{author}{reason}.";
-        if (pause.Until is { } until) return $"{summary} It resumes at {FormatTime(until)}.";
-        if (pause.Rule is { } rule) return $"{summary} {DescribePauseRule(job.Definition, rule)}";
+        if (pause.Until is { } until)
+            return $"{summary} It resumes at {FormatTime(until)}.";
+        if (pause.Rule is { } rule)
+            return $"{summary} {DescribePauseRule(job.Definition, rule)}";
 
         return $"{summary} To resume it, run 'dcron job resume {job.Definition.Name}'.";
     }
@@ -176,21 +281,26 @@ var more = backlog.Count() - 1;
     // A rule's ID is a hash of its label.
     private static string DescribePauseRule(JobDefinition job, string rule)
     {
-        if (rule == PauseRule.AllJobs) return "All jobs are paused. To resume them, run 'dcron cluster resume'.";
+        if (rule == PauseRule.AllJobs)
+            return "All jobs are paused. To resume them, run 'dcron cluster resume'.";
         foreach (var label in job.Labels.Select(pair => new JobLabel(pair.Key, pair.Value)))
-            if (PauseRule.GetId(label) == rule) return $"All jobs with label {label} are paused. To resume them, run 'dcron job resume --label {label}'.";
+            if (PauseRule.GetId(label) == rule)
+                return $"All jobs with label {label} are paused. To resume them, run 'dcron job resume --label {label}'.";
         return "It is held by a label pause. Run 'dcron cluster show' to list the pauses.";
     }
 
-    // Returns the instant just before the last `count` due times. If there are fewer, the search stops at the job's creation.
+    // Returns the instant just before the last `count` due times. If there are fewer, the search stops at the job's
+    // creation.
     private static DateTimeOffset FindStartOfLastDueTimes(JobView job, DateTimeOffset through, int count)
     {
         for (var step = TimeSpan.FromMinutes(1); ; step *= 4)
         {
             var after = through - step;
             var due = DueTimes.Between(job.Definition, after, through).ToList();
-            if (due.Count >= count) return due[^count].AddTicks(-1);
-            if (after <= job.CreatedAt || step > MaxSearchSpan) return after;
+            if (due.Count >= count)
+                return due[^count].AddTicks(-1);
+            if (after <= job.CreatedAt || step > MaxSearchSpan)
+                return after;
         }
     }
 

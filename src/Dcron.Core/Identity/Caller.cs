@@ -27,7 +27,9 @@ public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableAr
     /// <summary>The caller of every request when authentication is disabled.</summary>
     public static readonly Caller Anonymous = new(CallerKind.Anonymous, "anonymous", Role.Administrator, []);
 
-    /// <summary>A unique identifier, unlike the name, which may be reused. The caller owns the tokens with the same subject.</summary>
+    /// <summary>
+    /// A unique identifier, unlike the name, which may be reused. The caller owns the tokens with the same subject.
+    /// </summary>
     public string Subject { get; init; } = $"{Kind}:{Name}";
 
     /// <summary>The ID of the presented API token or session, if any.</summary>
@@ -39,9 +41,11 @@ public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableAr
     public bool IsLimitedToLabels => !Labels.IsEmpty;
 
     /// <summary>The role and its scope, such as <c>editor of jobs with team=web</c>.</summary>
-    public string RoleDescription => IsLimitedToLabels ? $"{Role.ToName()} of jobs with {string.Join(" and ", Labels)}" : Role.ToName();
+    public string RoleDescription =>
+        IsLimitedToLabels ? $"{Role.ToName()} of jobs with {string.Join(" and ", Labels)}" : Role.ToName();
 
-    public bool HasRight(Right right) => Rights.Table[right] is var rule && Role >= rule.MinimumRole && !(rule.IsClusterWide && IsLimitedToLabels);
+    public bool HasRight(Right right) =>
+        Rights.Table[right] is var rule && Role >= rule.MinimumRole && !(rule.IsClusterWide && IsLimitedToLabels);
 
     public bool CanAccess(JobDefinition job) => Labels.All(label => label.IsSetOn(job));
 

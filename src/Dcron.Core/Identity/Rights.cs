@@ -2,7 +2,9 @@ using System.Collections.Frozen;
 
 namespace Dcron.Core.Identity;
 
-/// <summary>A permission that a route, command or client method requires. <see cref="Rights.Table"/> maps it to roles.</summary>
+/// <summary>
+/// A permission that a route, command or client method requires. <see cref="Rights.Table"/> maps it to roles.
+/// </summary>
 public enum Right
 {
     See = 1,
@@ -16,7 +18,8 @@ public enum Right
 }
 
 /// <param name="MinimumRole">The lowest role that has the right.</param>
-/// <param name="IsClusterWide">Whether the right concerns all jobs, which excludes callers who are limited to labels.</param>
+/// <param name="IsClusterWide">Whether the right concerns all jobs, which excludes callers who are limited to
+/// labels.</param>
 /// <param name="Description">The permitted actions, phrased to follow "may".</param>
 public sealed record RightRule(Role MinimumRole, bool IsClusterWide, string Description)
 {
@@ -30,13 +33,31 @@ public static class Rights
     {
         [Right.See] = new(Role.Viewer, IsClusterWide: false, "view jobs, runs, output, events, calendars and nodes"),
         [Right.OwnTokens] = new(Role.Viewer, IsClusterWide: false, "create, list and revoke their own tokens"),
-        [Right.SeeAll] = new(Role.Viewer, IsClusterWide: true, "view metrics, notification channels or deliveries, which cover all jobs"),
-        [Right.Operate] = new(Role.Operator, IsClusterWide: false, "run, pause, resume, kill or backfill jobs, or acknowledge or silence alerts"),
-        [Right.SeeValues] = new(Role.Editor, IsClusterWide: false, "view the values of environment, stdin, headers and bodies"),
+        [Right.SeeAll] = new(
+            Role.Viewer,
+            IsClusterWide: true,
+            "view metrics, notification channels or deliveries, which cover all jobs"
+        ),
+        [Right.Operate] = new(
+            Role.Operator,
+            IsClusterWide: false,
+            "run, pause, resume, kill or backfill jobs, or acknowledge or silence alerts"
+        ),
+        [Right.SeeValues] = new(
+            Role.Editor,
+            IsClusterWide: false,
+            "view the values of environment, stdin, headers and bodies"
+        ),
         [Right.Edit] = new(
-            Role.Editor, IsClusterWide: false, "create, edit or delete jobs, delete their history or output, or override a run's arguments or environment"),
+            Role.Editor,
+            IsClusterWide: false,
+            "create, edit or delete jobs, delete their history or output, or override a run's arguments or environment"
+        ),
         [Right.EditAll] = new(Role.Editor, IsClusterWide: true, "change calendars or pause all jobs"),
         [Right.Administer] = new(
-            Role.Administrator, IsClusterWide: true, "manage nodes, channels, backups and other users' tokens, or read the node and audit logs"),
+            Role.Administrator,
+            IsClusterWide: true,
+            "manage nodes, channels, backups and other users' tokens, or read the node and audit logs"
+        ),
     }.ToFrozenDictionary();
 }

@@ -7,7 +7,15 @@ namespace Dcron.Core.Jobs;
 /// <param name="At">When the backfill began.</param>
 /// <param name="Total">The total number of due times.</param>
 /// <param name="Left">The due times that have not started, oldest first.</param>
-public sealed record Backfill(string Id, DateTimeOffset From, DateTimeOffset To, int MaxParallel, DateTimeOffset At, int Total, ImmutableArray<DateTimeOffset> Left)
+public sealed record Backfill(
+    string Id,
+    DateTimeOffset From,
+    DateTimeOffset To,
+    int MaxParallel,
+    DateTimeOffset At,
+    int Total,
+    ImmutableArray<DateTimeOffset> Left
+)
 {
     /// <summary>The maximum number of due times per request.</summary>
     public const int MaxDueTimes = 1000;

@@ -7,15 +7,25 @@ namespace Dcron.Core.Jobs;
 /// <param name="At">When it was deleted.</param>
 /// <param name="Pause">The job's own pause, if it had one.</param>
 /// <param name="Definitions">The job's definitions, latest first.</param>
-public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, ImmutableArray<EarlierDefinition> Definitions)
+public sealed record DeletedJob(
+    JobId Name,
+    DateTimeOffset At,
+    Pause? Pause,
+    ImmutableArray<EarlierDefinition> Definitions
+)
 {
-    /// <summary>The trash retention of the scheduler that reported the job. Null for an older release, which always keeps jobs for a week.</summary>
+    /// <summary>
+    /// The trash retention of the scheduler that reported the job. Null for an older release, which always keeps jobs
+    /// for a week.
+    /// </summary>
     public TimeSpan? KeptFor { get; init; }
 
     /// <summary>Null if the job never ran.</summary>
     public TrackRecord? Record { get; init; }
 
-    /// <summary>Earlier deleted jobs with this name and other labels, latest first. They may be another team's.</summary>
+    /// <summary>
+    /// Earlier deleted jobs with this name and other labels, latest first. They may be another team's.
+    /// </summary>
     public ImmutableArray<DeletedJob> Predecessors { get; init; } = [];
 
     /// <summary>When the job is purged. If very many jobs are deleted, the oldest are purged earlier.</summary>
@@ -23,7 +33,10 @@ public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, Imm
 
     /// <summary>The estimated storage size, which is mostly documents.</summary>
     public int Bytes =>
-        200 + Definitions.Sum(d => d.Document.Length) + (Record?.Last.Sum(last => 50 + last.Reason.Length) ?? 0) + Predecessors.Sum(job => job.Bytes);
+        200
+        + Definitions.Sum(d => d.Document.Length)
+        + (Record?.Last.Sum(last => 50 + last.Reason.Length) ?? 0)
+        + Predecessors.Sum(job => job.Bytes);
 
     /// <summary>This job and its predecessors as separate entries, latest first.</summary>
     public IEnumerable<DeletedJob> Entries() => Predecessors.Prepend(this with { Predecessors = [] });
@@ -44,7 +57,9 @@ public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, Imm
         var hasNeverRun = job.Last.IsEmpty && job.Counters == Counters.None;
         return new DeletedJob(job.Name, at, ownPause, [lastDefinition, .. job.EarlierDefinitions])
         {
-            Record = hasNeverRun ? null : new TrackRecord(job.Counters, job.Last, job.Recent) { ConsecutiveFailures = job.ConsecutiveFailures },
+            Record = hasNeverRun
+                ? null
+                : new TrackRecord(job.Counters, job.Last, job.Recent) { ConsecutiveFailures = job.ConsecutiveFailures },
         };
     }
 }

@@ -20,29 +20,44 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
     /// <param name="now">Due times up to this instant are not counted.</param>
     /// <exception cref="OperationCanceledException">The caller cancelled the computation.</exception>
     public static DuePlan Compute(
-        IEnumerable<(JobDefinition Job, Pause? Pause)> jobs, DateTimeOffset from, TimeSpan step, int steps, DateTimeOffset now, int maxDueTimes = MaxDueTimes, CancellationToken cancel = default)
+        IEnumerable<(JobDefinition Job, Pause? Pause)> jobs,
+        DateTimeOffset from,
+        TimeSpan step,
+        int steps,
+        DateTimeOffset now,
+        int maxDueTimes = MaxDueTimes,
+        CancellationToken cancel = default
+    )
     {
         var end = from + (step * steps);
-        var jobsBySchedule = new Dictionary<(Schedule, DateTimeOffset?, DateTimeOffset First), (JobDefinition Job, int Count)>();
+        var jobsBySchedule =
+            new Dictionary<(Schedule, DateTimeOffset?, DateTimeOffset First), (JobDefinition Job, int Count)>();
         var firsts = new Dictionary<JobDefinition, DateTimeOffset?>(new SharedDueTimes.DueTimesComparer());
         var counts = new int[steps];
         var stepIndexes = new List<int>();
         var looked = 0;
-var leftOut = 0;
+        var leftOut = 0;
         foreach (var (job, pause) in jobs)
         {
             cancel.ThrowIfCancellationRequested();
-            if (pause is { Until: null }) continue;
+            if (pause is { Until: null })
+                continue;
             var after = Instants.Later(Instants.Later(now, from.AddTicks(-1)), pause?.Until?.AddTicks(-1) ?? now);
-            if (after >= end) continue;
+            if (after >= end)
+                continue;
             var isPlain = pause is null && job.AppliedCalendars.IsEmpty;
             if (!isPlain || !firsts.TryGetValue(job, out var found))
             {
-                found = DueTimes.Scan(job, after, end.AddTicks(-1)).Take(MaxExcludedPeriods).FirstOrDefault(due => due is not null);
-                if (isPlain) firsts[job] = found;
+                found = DueTimes
+                    .Scan(job, after, end.AddTicks(-1))
+                    .Take(MaxExcludedPeriods)
+                    .FirstOrDefault(due => due is not null);
+                if (isPlain)
+                    firsts[job] = found;
             }
 
-            if (found is not { } first) continue;
+            if (found is not { } first)
+                continue;
             if (!job.AppliedCalendars.IsEmpty)
             {
                 Count(job, first, 1);
@@ -54,7 +69,8 @@ var leftOut = 0;
             jobsBySchedule[key] = (job, jobsBySchedule.TryGetValue(key, out var others) ? others.Count + 1 : 1);
         }
 
-        foreach (var (key, (job, count)) in jobsBySchedule) Count(job, key.First, count);
+        foreach (var (key, (job, count)) in jobsBySchedule)
+            Count(job, key.First, count);
         return new DuePlan([.. counts], leftOut);
 
         void Count(JobDefinition job, DateTimeOffset first, int jobsAlike)
@@ -70,25 +86,43 @@ var leftOut = 0;
                     return;
                 }
 
-                if (look is { } due) stepIndexes.Add((int)((due - from).Ticks / step.Ticks));
+                if (look is { } due)
+                    stepIndexes.Add((int)((due - from).Ticks / step.Ticks));
             }
 
-            foreach (var index in stepIndexes) counts[index] += jobsAlike;
+            foreach (var index in stepIndexes)
+                counts[index] += jobsAlike;
         }
     }
 
-    /// <summary>The jobs with a future due time in the range, each listed once, earliest first. The end of the range is exclusive.</summary>
+    /// <summary>
+    /// The jobs with a future due time in the range, each listed once, earliest first. The end of the range is
+    /// exclusive.
+    /// </summary>
     public static ImmutableArray<JobDue> FindJobsDue(
-        IEnumerable<(JobDefinition Job, Pause? Pause)> jobs, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now, int most, CancellationToken cancel = default)
+        IEnumerable<(JobDefinition Job, Pause? Pause)> jobs,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        DateTimeOffset now,
+        int most,
+        CancellationToken cancel = default
+    )
     {
         var found = new List<JobDue>();
         foreach (var (job, pause) in jobs)
         {
             cancel.ThrowIfCancellationRequested();
-            if (pause is { Until: null }) continue;
+            if (pause is { Until: null })
+                continue;
             var after = Instants.Later(Instants.Later(now, from.AddTicks(-1)), pause?.Until?.AddTicks(-1) ?? now);
-            var due = DueTimes.Scan(job, after, to.AddTicks(-1)).Take(MaxExcludedPeriods).OfType<DateTimeOffset>().Take(JobDue.MaxTimes).ToList();
-            if (due.Count > 0) found.Add(new JobDue(job.Name, due[0], due.Count));
+            var due = DueTimes
+                .Scan(job, after, to.AddTicks(-1))
+                .Take(MaxExcludedPeriods)
+                .OfType<DateTimeOffset>()
+                .Take(JobDue.MaxTimes)
+                .ToList();
+            if (due.Count > 0)
+                found.Add(new JobDue(job.Name, due[0], due.Count));
         }
 
         return [.. found.OrderBy(d => d.First).ThenBy(d => d.Job).Take(most)];

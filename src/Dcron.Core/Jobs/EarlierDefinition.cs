@@ -18,17 +18,21 @@ public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, Immu
     public static EarlierDefinition Create(long revision, DateTimeOffset until, JobDefinition definition) =>
         new(revision, until, [.. Encoding.UTF8.GetBytes(JobDocument.ToJson(definition))]);
 
-    /// <summary>A job's earlier definitions after an edit, latest first. The latest is kept regardless of its size.</summary>
+    /// <summary>
+    /// A job's earlier definitions after an edit, latest first. The latest is kept regardless of its size.
+    /// </summary>
     internal static ImmutableArray<EarlierDefinition> AfterEdit(JobState before, JobEvent.Put edit)
     {
-        if (DiffersOnlyInMetadata(before.Definition, edit.Definition)) return before.EarlierDefinitions;
+        if (DiffersOnlyInMetadata(before.Definition, edit.Definition))
+            return before.EarlierDefinitions;
         var kept = ImmutableArray.CreateBuilder<EarlierDefinition>();
         kept.Add(Create(before.Revision, edit.At, before.Definition));
         var size = kept[0].Document.Length;
         foreach (var earlier in before.EarlierDefinitions.Take(MaxKept - 1))
         {
             size += earlier.Document.Length;
-            if (size > MaxBytes) break;
+            if (size > MaxBytes)
+                break;
             kept.Add(earlier);
         }
 

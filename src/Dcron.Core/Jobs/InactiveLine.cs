@@ -1,6 +1,9 @@
 namespace Dcron.Core.Jobs;
 
-/// <summary>A crontab line that cannot run but keeps its job: it has an error, its file is unreadable or refused, or cron is running it.</summary>
+/// <summary>
+/// A crontab line that cannot run but keeps its job: it has an error, its file is unreadable or refused, or cron is
+/// running it.
+/// </summary>
 /// <param name="Cause">Starts with the file and line, if known, and ends with the remedy.</param>
 public sealed record InactiveLine(JobId Job, string Cause)
 {

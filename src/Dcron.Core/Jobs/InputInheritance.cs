@@ -4,8 +4,8 @@ using Dcron.Core.Executions;
 namespace Dcron.Core.Jobs;
 
 /// <summary>
-/// How reruns and dependent jobs get the values of an earlier run. A value that cannot be inherited blocks the run: falling back to the
-/// default could turn a dry run into a real one.
+/// How reruns and dependent jobs get the values of an earlier run. A value that cannot be inherited blocks the run:
+/// falling back to the default could turn a dry run into a real one.
 /// </summary>
 public static class InputInheritance
 {
@@ -14,59 +14,110 @@ public static class InputInheritance
     private const int MaxShortValueLength = 100;
 
     /// <summary>Adds the values of the <paramref name="replaced"/> run that the request does not set.</summary>
-    /// <param name="replaced">The original run's values as the caller sees them, possibly masked. Null if the run is not recorded.</param>
-    public static (RunOverrides Values, string? Refusal) ForRerun(JobDefinition job, RunOverrides? replaced, RunOverrides requested)
+    /// <param name="replaced">The original run's values as the caller sees them, possibly masked. Null if the run is
+    /// not recorded.</param>
+    public static (RunOverrides Values, string? Refusal) ForRerun(
+        JobDefinition job,
+        RunOverrides? replaced,
+        RunOverrides requested
+    )
     {
         var declared = job.Inputs.Select(input => input.Variable).ToList();
         if (replaced is null || replaced == RunOverrides.Omitted)
         {
             var unknown = declared.Where(variable => !requested.Environment.ContainsKey(variable)).ToList();
-            return (requested, unknown.Count == 0 ? null : $"the original run's values were not recorded; specify {FormatNames(unknown)} explicitly");
+            return (
+                requested,
+                unknown.Count == 0
+                    ? null
+                    : $"the original run's values were not recorded; specify {FormatNames(unknown)} explicitly"
+            );
         }
 
-        if (replaced.WhyNotApplicable(job.Work) is not null) return (requested, null);
-        var inherited = replaced.Environment
-            .Where(one => !requested.Environment.ContainsKey(one.Key) && (!JobInput.IsVariable(one.Key) || declared.Contains(one.Key))).ToList();
+        if (replaced.WhyNotApplicable(job.Work) is not null)
+            return (requested, null);
+        var inherited = replaced
+            .Environment.Where(one =>
+                !requested.Environment.ContainsKey(one.Key)
+                && (!JobInput.IsVariable(one.Key) || declared.Contains(one.Key))
+            )
+            .ToList();
         var masked = inherited.Where(one => one.Value == SecretNames.Mask).Select(one => one.Key).ToList();
         return masked.Count > 0
-            ? (requested, $"the original run had masked values, which a rerun cannot inherit; specify {FormatNames(masked)} again")
-            : (new RunOverrides(requested.Environment.SetItems(inherited), requested.Arguments.IsEmpty ? replaced.Arguments : requested.Arguments), null);
+            ? (
+                requested,
+                $"the original run had masked values, which a rerun cannot inherit; specify {FormatNames(masked)} again"
+            )
+            : (
+                new RunOverrides(
+                    requested.Environment.SetItems(inherited),
+                    requested.Arguments.IsEmpty ? replaced.Arguments : requested.Arguments
+                ),
+                null
+            );
     }
 
     /// <summary>The upstream inputs that the job declares, or null if there are none.</summary>
     public static RunOverrides? SelectDeclared(JobDefinition job, RunOverrides? upstream)
     {
-        if (upstream is null) return null;
-        var values = upstream.Environment.RemoveRange(upstream.Environment.Keys.Except(job.Inputs.Select(input => input.Variable), StringComparer.Ordinal));
+        if (upstream is null)
+            return null;
+        var values = upstream.Environment.RemoveRange(
+            upstream.Environment.Keys.Except(job.Inputs.Select(input => input.Variable), StringComparer.Ordinal)
+        );
         return values.IsEmpty ? null : (upstream with { Environment = values }).WithSecretsOf(job);
     }
 
-    /// <summary>Why a dependent job cannot run with the inputs from <see cref="SelectDeclared"/>, or null if it can.</summary>
+    /// <summary>
+    /// Why a dependent job cannot run with the inputs from <see cref="SelectDeclared"/>, or null if it can.
+    /// </summary>
     internal static string? WhyNotInheritable(JobDefinition job, RunOverrides? inherited)
     {
-        if (inherited is null) return null;
+        if (inherited is null)
+            return null;
         var masked = inherited.Environment.Where(one => one.Value == SecretNames.Mask).Select(one => one.Key).ToList();
         return masked.Count > 0
             ? $"{FormatNames(masked)} cannot be passed on (secret, too long, or from a deleted job)"
             : InputRules.WhyInvalid(job.Inputs, inherited.Environment);
     }
 
-    /// <summary>Merges the inputs that are passed to dependent jobs. The later value wins. Secrets are masked, because a dependent job may belong to another team. Null if there are no inputs.</summary>
+    /// <summary>
+    /// Merges the inputs that are passed to dependent jobs. The later value wins. Secrets are masked, because a
+    /// dependent job may belong to another team. Null if there are no inputs.
+    /// </summary>
     internal static RunOverrides? Merge(RunOverrides? earlier, RunOverrides? later)
     {
-        if (later?.OnlyInputs().Masked() is not { IsEmpty: false } added) return earlier;
-        var all = earlier is null ? added : earlier with { Environment = earlier.Environment.SetItems(added.Environment) };
-        return all.Environment.Values.Sum(value => value.Length) <= MaxTotalLength ? all : Mask(all, value => value.Length > MaxShortValueLength);
+        if (later?.OnlyInputs().Masked() is not { IsEmpty: false } added)
+            return earlier;
+        var all = earlier is null
+            ? added
+            : earlier with
+            {
+                Environment = earlier.Environment.SetItems(added.Environment),
+            };
+        return all.Environment.Values.Sum(value => value.Length) <= MaxTotalLength
+            ? all
+            : Mask(all, value => value.Length > MaxShortValueLength);
     }
 
-    internal static RunOverrides? MaskAllValues(RunOverrides? inputs) => inputs is null ? null : Mask(inputs, _ => true);
+    internal static RunOverrides? MaskAllValues(RunOverrides? inputs) =>
+        inputs is null ? null : Mask(inputs, _ => true);
 
-    private static RunOverrides Mask(RunOverrides inputs, Func<string, bool> hides) => inputs with
-    {
-        Environment = inputs.Environment.SetItems(
-            inputs.Environment.Where(one => hides(one.Value)).Select(one => KeyValuePair.Create(one.Key, SecretNames.Mask))),
-    };
+    private static RunOverrides Mask(RunOverrides inputs, Func<string, bool> hides) =>
+        inputs with
+        {
+            Environment = inputs.Environment.SetItems(
+                inputs
+                    .Environment.Where(one => hides(one.Value))
+                    .Select(one => KeyValuePair.Create(one.Key, SecretNames.Mask))
+            ),
+        };
 
     private static string FormatNames(List<string> variables) =>
-        string.Join(", ", variables.Select(name => JobInput.IsVariable(name) ? $"input '{JobInput.ToInputName(name)}'" : $"variable {name}"));
+        string.Join(
+            ", ",
+            variables.Select(name =>
+                JobInput.IsVariable(name) ? $"input '{JobInput.ToInputName(name)}'" : $"variable {name}"
+            )
+        );
 }

@@ -4,19 +4,29 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A client's command for one job. The <see cref="JobReply"/> is sent once the change is persisted and any affected launches are revoked.</summary>
+/// <summary>
+/// A client's command for one job. The <see cref="JobReply"/> is sent once the change is persisted and any affected
+/// launches are revoked.
+/// </summary>
 public abstract record JobCommand(JobId Job)
 {
-    /// <summary>The sender, whose labels limit the command's scope. Null for the node itself, or if authentication is disabled.</summary>
+    /// <summary>
+    /// The sender, whose labels limit the command's scope. Null for the node itself, or if authentication is disabled.
+    /// </summary>
     public Caller? Caller { get; init; }
 
     /// <summary>Create or replace. An identical definition changes nothing.</summary>
     public sealed record Put(JobDefinition Definition) : JobCommand(Definition.Name)
     {
-        /// <summary>The version that the job must have, or null for any. It is ignored if the job already has this definition.</summary>
+        /// <summary>
+        /// The version that the job must have, or null for any. It is ignored if the job already has this definition.
+        /// </summary>
         public JobVersion? Expected { get; init; }
 
-        /// <summary>A pause to apply together with the definition, unless the job is already paused. Null leaves the pause unchanged.</summary>
+        /// <summary>
+        /// A pause to apply together with the definition, unless the job is already paused. Null leaves the pause
+        /// unchanged.
+        /// </summary>
         public Definitions.Pause? Paused { get; init; }
 
         /// <summary>The deleted job that this command restores, if any.</summary>
@@ -44,7 +54,10 @@ public abstract record JobCommand(JobId Job)
         /// <summary>When the pause expires, or null if it lasts until the job is resumed.</summary>
         public DateTimeOffset? Until { get; init; }
 
-        /// <summary>Refuse if the job's own pause already lasts at least as long. Set by bulk pauses, whose author has not seen each job.</summary>
+        /// <summary>
+        /// Refuse if the job's own pause already lasts at least as long. Set by bulk pauses, whose author has not seen
+        /// each job.
+        /// </summary>
         public bool OnlyExtends { get; init; }
     }
 
@@ -62,29 +75,43 @@ public abstract record JobCommand(JobId Job)
 
         public RunOverrides Overrides { get; init; } = RunOverrides.None;
 
-        /// <summary>The failed or missing execution that this run replaces. The run uses its due time and triggers dependent jobs from there. Null for an independent run that is due now.</summary>
+        /// <summary>
+        /// The failed or missing execution that this run replaces. The run uses its due time and triggers dependent
+        /// jobs from there. Null for an independent run that is due now.
+        /// </summary>
         public ExecutionId? InPlaceOf { get; init; }
 
         /// <summary>The self-reported name of the requester, or empty if none was given.</summary>
         public string By { get; init; } = "";
     }
 
-    /// <summary>A rerun that starts no command: the due time was repaired elsewhere. The client checks that it failed, which only the history knows.</summary>
+    /// <summary>
+    /// A rerun that starts no command: the due time was repaired elsewhere. The client checks that it failed, which
+    /// only the history knows.
+    /// </summary>
     /// <param name="InPlaceOf">As in <see cref="Run.InPlaceOf"/>.</param>
-    /// <param name="Suffix">The suffix of the execution that records the mark. The client generates it, which makes the request idempotent.</param>
+    /// <param name="Suffix">The suffix of the execution that records the mark. The client generates it, which makes the
+    /// request idempotent.</param>
     public sealed record MarkSucceeded(ExecutionId InPlaceOf, string Suffix, string Reason) : JobCommand(InPlaceOf.Job)
     {
         /// <summary>The requester's name, or empty if unknown.</summary>
         public string By { get; init; } = "";
 
-        /// <summary>The suffix under which dependent jobs know the failure, if a backfill ran it. Otherwise empty.</summary>
+        /// <summary>
+        /// The suffix under which dependent jobs know the failure, if a backfill ran it. Otherwise empty.
+        /// </summary>
         public string BackfillId { get; init; } = "";
 
-        /// <summary>The time of the job's latest result when the client checked, or null if it had none. A later result for the due time invalidates the check.</summary>
+        /// <summary>
+        /// The time of the job's latest result when the client checked, or null if it had none. A later result for the
+        /// due time invalidates the check.
+        /// </summary>
         public DateTimeOffset? CheckedThrough { get; init; }
     }
 
-    /// <summary>Stops an execution's running attempts and cancels its pending ones. It also works for a deleted job.</summary>
+    /// <summary>
+    /// Stops an execution's running attempts and cancels its pending ones. It also works for a deleted job.
+    /// </summary>
     /// <param name="Reason">The reason to record in the history.</param>
     public sealed record Kill(ExecutionId Execution, string Reason) : JobCommand(Execution.Job)
     {
@@ -98,12 +125,22 @@ public abstract record JobCommand(JobId Job)
         }
     }
 
-    /// <summary>Runs these past due times. The client selects them, because only the history knows which have run.</summary>
-    /// <param name="Id">The suffix of the backfill's executions. The client generates it, which makes the request idempotent.</param>
+    /// <summary>
+    /// Runs these past due times. The client selects them, because only the history knows which have run.
+    /// </summary>
+    /// <param name="Id">The suffix of the backfill's executions. The client generates it, which makes the request
+    /// idempotent.</param>
     /// <param name="Revision">The revision of the definition that the due times were computed from.</param>
     /// <param name="From">The start of the requested period, for display.</param>
     public sealed record Backfill(
-        JobId Job, string Id, long Revision, DateTimeOffset From, DateTimeOffset To, ImmutableArray<DateTimeOffset> Due, int MaxParallel) : JobCommand(Job);
+        JobId Job,
+        string Id,
+        long Revision,
+        DateTimeOffset From,
+        DateTimeOffset To,
+        ImmutableArray<DateTimeOffset> Due,
+        int MaxParallel
+    ) : JobCommand(Job);
 
     /// <summary>Cancels the pending due times of the current backfill. Running executions continue.</summary>
     public sealed record CancelBackfill(JobId Job) : JobCommand(Job);
@@ -120,7 +157,8 @@ public abstract record JobReply
 {
     /// <summary>The command succeeded and is persisted.</summary>
     /// <param name="Revision">The current revision of the definition.</param>
-    /// <param name="Unreached">The nodes that did not confirm the revocation in time. They may still start the old work until they respond or leave.</param>
+    /// <param name="Unreached">The nodes that did not confirm the revocation in time. They may still start the old work
+    /// until they respond or leave.</param>
     public sealed record Accepted(JobChange Change, long Revision, IReadOnlyList<string> Unreached) : JobReply;
 
     /// <summary>The manual run was created, now or by an earlier identical request.</summary>

@@ -23,7 +23,9 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public JobState? Saved { get; init; }
     }
 
-    /// <summary>The job's calendars or their content changed. Due times up to <c>At</c> follow the previous calendars.</summary>
+    /// <summary>
+    /// The job's calendars or their content changed. Due times up to <c>At</c> follow the previous calendars.
+    /// </summary>
     public sealed record CalendarsChanged(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
     public sealed record Deleted(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
@@ -44,8 +46,16 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
 
     public sealed record Resumed(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
-    /// <summary>An execution was created and placed. For a scheduled execution, the cursor advances to its due time.</summary>
-    public sealed record ExecutionPlanned(JobId Job, DateTimeOffset At, ExecutionId Execution, Trigger Trigger, ImmutableArray<PlannedAttempt> Attempts) : JobEvent(Job, At)
+    /// <summary>
+    /// An execution was created and placed. For a scheduled execution, the cursor advances to its due time.
+    /// </summary>
+    public sealed record ExecutionPlanned(
+        JobId Job,
+        DateTimeOffset At,
+        ExecutionId Execution,
+        Trigger Trigger,
+        ImmutableArray<PlannedAttempt> Attempts
+    ) : JobEvent(Job, At)
     {
         /// <summary>Whether the run ignores the overlap policy.</summary>
         public bool Forced { get; init; }
@@ -61,16 +71,31 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     }
 
     /// <summary>The execution's running attempts must stop, and no further ones start.</summary>
-    public sealed record ExecutionKilled(JobId Job, DateTimeOffset At, ExecutionId Execution, string Reason) : JobEvent(Job, At);
+    public sealed record ExecutionKilled(JobId Job, DateTimeOffset At, ExecutionId Execution, string Reason)
+        : JobEvent(Job, At);
 
     /// <summary>One more attempt of an open execution: a retry, or a rerun of a lost one.</summary>
-    public sealed record AttemptPlanned(JobId Job, DateTimeOffset At, ExecutionId Execution, PlannedAttempt Attempt) : JobEvent(Job, At);
+    public sealed record AttemptPlanned(JobId Job, DateTimeOffset At, ExecutionId Execution, PlannedAttempt Attempt)
+        : JobEvent(Job, At);
 
-    /// <summary>An attempt that never started is moved off its lost node. <paramref name="To"/> is null if no node is eligible yet.</summary>
-    public sealed record AttemptMoved(JobId Job, DateTimeOffset At, AttemptId From, PlannedAttempt? To) : JobEvent(Job, At);
+    /// <summary>
+    /// An attempt that never started is moved off its lost node. <paramref name="To"/> is null if no node is eligible
+    /// yet.
+    /// </summary>
+    public sealed record AttemptMoved(JobId Job, DateTimeOffset At, AttemptId From, PlannedAttempt? To)
+        : JobEvent(Job, At);
 
-    /// <summary>Every due time after <paramref name="After"/> and through <paramref name="Through"/> is skipped; the cursor moves there.</summary>
-    public sealed record DueTimesSkipped(JobId Job, DateTimeOffset At, DateTimeOffset After, DateTimeOffset Through, string Reason) : JobEvent(Job, At)
+    /// <summary>
+    /// Every due time after <paramref name="After"/> and through <paramref name="Through"/> is skipped; the cursor
+    /// moves there.
+    /// </summary>
+    public sealed record DueTimesSkipped(
+        JobId Job,
+        DateTimeOffset At,
+        DateTimeOffset After,
+        DateTimeOffset Through,
+        string Reason
+    ) : JobEvent(Job, At)
     {
         /// <summary>The dependent jobs to notify.</summary>
         public ImmutableArray<JobId> Dependents { get; init; } = [];
@@ -78,12 +103,23 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         /// <summary>The latest skipped due times, which the dependent jobs are notified of.</summary>
         public ImmutableArray<DateTimeOffset> NotifiedDueTimes { get; init; } = [];
 
-        /// <summary>True if an outage, a missing node or an overlap caused the skip, rather than a pause, calendar or edit. The first release did not record this.</summary>
+        /// <summary>
+        /// True if an outage, a missing node or an overlap caused the skip, rather than a pause, calendar or edit. The
+        /// first release did not record this.
+        /// </summary>
         public bool Unintended { get; init; }
     }
 
-    /// <summary>These armed attempts must not start; each is answered by <see cref="AttemptDisarmed"/> or <see cref="RevocationRefused"/>.</summary>
-    public sealed record AttemptsRevoked(JobId Job, DateTimeOffset At, ImmutableArray<AttemptId> Attempts, string Reason) : JobEvent(Job, At);
+    /// <summary>
+    /// These armed attempts must not start; each is answered by <see cref="AttemptDisarmed"/> or
+    /// <see cref="RevocationRefused"/>.
+    /// </summary>
+    public sealed record AttemptsRevoked(
+        JobId Job,
+        DateTimeOffset At,
+        ImmutableArray<AttemptId> Attempts,
+        string Reason
+    ) : JobEvent(Job, At);
 
     /// <summary>The attempt has not started and never will.</summary>
     public sealed record AttemptDisarmed(JobId Job, DateTimeOffset At, AttemptId Attempt) : JobEvent(Job, At);
@@ -91,10 +127,17 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     /// <summary>The revocation came too late: the attempt has started and continues.</summary>
     public sealed record RevocationRefused(JobId Job, DateTimeOffset At, AttemptId Attempt) : JobEvent(Job, At);
 
-    public sealed record AttemptFinished(JobId Job, DateTimeOffset At, AttemptId Attempt, AttemptResult Result) : JobEvent(Job, At);
+    public sealed record AttemptFinished(JobId Job, DateTimeOffset At, AttemptId Attempt, AttemptResult Result)
+        : JobEvent(Job, At);
 
     /// <summary>All attempts of the execution have ended.</summary>
-    public sealed record ExecutionEnded(JobId Job, DateTimeOffset At, ExecutionId Execution, Outcome Outcome, string Reason) : JobEvent(Job, At)
+    public sealed record ExecutionEnded(
+        JobId Job,
+        DateTimeOffset At,
+        ExecutionId Execution,
+        Outcome Outcome,
+        string Reason
+    ) : JobEvent(Job, At)
     {
         /// <summary>Whether the execution belongs to a deleted job whose name has been reused.</summary>
         public bool IsOrphan { get; init; }
@@ -107,7 +150,14 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     /// <param name="Execution">Records the mark in the history.</param>
     /// <param name="InPlaceOf">As in <see cref="OpenExecution.InPlaceOf"/>.</param>
     /// <param name="Reason">The reason as stored in the history.</param>
-    public sealed record MarkedSucceeded(JobId Job, DateTimeOffset At, ExecutionId Execution, string InPlaceOf, string By, string Reason) : JobEvent(Job, At)
+    public sealed record MarkedSucceeded(
+        JobId Job,
+        DateTimeOffset At,
+        ExecutionId Execution,
+        string InPlaceOf,
+        string By,
+        string Reason
+    ) : JobEvent(Job, At)
     {
         /// <summary>As in <see cref="JobCommand.MarkSucceeded.BackfillId"/>.</summary>
         public string BackfillId { get; init; } = "";
@@ -117,10 +167,20 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     }
 
     /// <summary>An execution of an upstream job has ended.</summary>
-    /// <param name="Epoch">Identifies the upstream result, with <paramref name="Number"/>. Zero if the upstream job has no result for this due time.</param>
-    public sealed record ParentEnded(JobId Job, DateTimeOffset At, ExecutionId Parent, Outcome Outcome, long Epoch, long Number) : JobEvent(Job, At)
+    /// <param name="Epoch">Identifies the upstream result, with <paramref name="Number"/>. Zero if the upstream job has
+    /// no result for this due time.</param>
+    public sealed record ParentEnded(
+        JobId Job,
+        DateTimeOffset At,
+        ExecutionId Parent,
+        Outcome Outcome,
+        long Epoch,
+        long Number
+    ) : JobEvent(Job, At)
     {
-        /// <summary>Why the upstream job was skipped. Null if it was not, or if the first release reported it.</summary>
+        /// <summary>
+        /// Why the upstream job was skipped. Null if it was not, or if the first release reported it.
+        /// </summary>
         public Cause? Cause { get; init; }
 
         /// <summary>As in <see cref="UndeliveredEnd.Again"/>.</summary>
@@ -133,13 +193,20 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public RunOverrides? Inputs { get; init; }
     }
 
-    /// <summary><paramref name="Dependent"/> has persisted all results up to <paramref name="Number"/>, or no longer exists.</summary>
-    public sealed record DependentNotified(JobId Job, DateTimeOffset At, JobId Dependent, long Number) : JobEvent(Job, At);
+    /// <summary>
+    /// <paramref name="Dependent"/> has persisted all results up to <paramref name="Number"/>, or no longer exists.
+    /// </summary>
+    public sealed record DependentNotified(JobId Job, DateTimeOffset At, JobId Dependent, long Number)
+        : JobEvent(Job, At);
 
     /// <summary>A dependent job was skipped for a due time of its upstream jobs.</summary>
-    public sealed record JoinSkipped(JobId Job, DateTimeOffset At, DateTimeOffset Due, string Suffix, string Reason) : JobEvent(Job, At)
+    public sealed record JoinSkipped(JobId Job, DateTimeOffset At, DateTimeOffset Due, string Suffix, string Reason)
+        : JobEvent(Job, At)
     {
-        /// <summary>The cause to pass on to its own dependent jobs. Null in events of the first release, which did not notify them.</summary>
+        /// <summary>
+        /// The cause to pass on to its own dependent jobs. Null in events of the first release, which did not notify
+        /// them.
+        /// </summary>
         public Cause? Cause { get; init; }
 
         /// <summary>The dependent jobs to notify.</summary>

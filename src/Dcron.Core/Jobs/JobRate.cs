@@ -7,13 +7,18 @@ public readonly record struct JobRate(DateTimeOffset Since, int Count)
 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
-    /// <summary>Adds an execution, or subtracts a revoked one that will be planned again. Dependent runs are not counted, because the runaway guard already covers their upstream jobs.</summary>
+    /// <summary>
+    /// Adds an execution, or subtracts a revoked one that will be planned again. Dependent runs are not counted,
+    /// because the runaway guard already covers their upstream jobs.
+    /// </summary>
     internal JobRate Adjust(OpenExecution execution, DateTimeOffset at, int by)
     {
-        if (execution.Trigger is Trigger.CatchUp or Trigger.Backfill or Trigger.After || execution.Forced) return this;
+        if (execution.Trigger is Trigger.CatchUp or Trigger.Backfill or Trigger.After || execution.Forced)
+            return this;
         var now = GetWindowAt(at);
         return now.Count + by >= 0 ? now with { Count = now.Count + by } : now;
     }
 
-    internal JobRate GetWindowAt(DateTimeOffset now) => now >= Since && now - Since < Period ? this : new JobRate(now, 0);
+    internal JobRate GetWindowAt(DateTimeOffset now) =>
+        now >= Since && now - Since < Period ? this : new JobRate(now, 0);
 }

@@ -6,18 +6,43 @@ public sealed partial record JobState
     public Backfill? Backfill { get; init; }
 
     private JobState RecordBackfillPlanned(ExecutionId id) =>
-        Backfill is { } backfill && backfill.Id == id.Suffix ? this with { Backfill = backfill with { Left = backfill.Left.Remove(id.Due) } } : this;
+        Backfill is { } backfill && backfill.Id == id.Suffix
+            ? this with
+            {
+                Backfill = backfill with { Left = backfill.Left.Remove(id.Due) },
+            }
+            : this;
 
     private JobState RecordBackfillResult(JobEvent.ExecutionEnded e)
     {
-        if (Backfill is not { EndedAt: null } backfill || backfill.Id != e.Execution.Suffix) return this;
-        var next = e.Outcome == Outcome.Succeeded ? backfill with { Succeeded = backfill.Succeeded + 1 } : backfill with { Failed = backfill.Failed + 1 };
+        if (Backfill is not { EndedAt: null } backfill || backfill.Id != e.Execution.Suffix)
+            return this;
+        var next =
+            e.Outcome == Outcome.Succeeded
+                ? backfill with
+                {
+                    Succeeded = backfill.Succeeded + 1,
+                }
+                : backfill with
+                {
+                    Failed = backfill.Failed + 1,
+                };
         return this with { Backfill = EndIfComplete(next, e.At) };
     }
 
     private JobState CancelBackfill(JobEvent.BackfillCancelled e) =>
         Backfill is { EndedAt: null } backfill
-            ? this with { Backfill = EndIfComplete(backfill with { Cancelled = backfill.Cancelled + backfill.Left.Length, Left = [] }, e.At) }
+            ? this with
+            {
+                Backfill = EndIfComplete(
+                    backfill with
+                    {
+                        Cancelled = backfill.Cancelled + backfill.Left.Length,
+                        Left = [],
+                    },
+                    e.At
+                ),
+            }
             : this;
 
     private static Backfill EndIfComplete(Backfill backfill, DateTimeOffset at) =>

@@ -30,10 +30,15 @@ public sealed partial record JobState
     /// <summary>Every due time up to here is settled or has an execution.</summary>
     public required DateTimeOffset Cursor { get; init; }
 
-    /// <summary>The latest due time of the schedule that is known to have started. The cursor does not go back before it.</summary>
+    /// <summary>
+    /// The latest due time of the schedule that is known to have started. The cursor does not go back before it.
+    /// </summary>
     public DateTimeOffset StartedThrough { get; init; } = DateTimeOffset.MinValue;
 
-    /// <summary>Due times that ended early and must never be planned again. They are after the cursor because a revocation came too late, or were killed before they were due.</summary>
+    /// <summary>
+    /// Due times that ended early and must never be planned again. They are after the cursor because a revocation came
+    /// too late, or were killed before they were due.
+    /// </summary>
     public ImmutableArray<DateTimeOffset> EndedAhead { get; init; } = [];
 
     public ImmutableArray<OpenExecution> Open { get; init; } = [];
@@ -44,7 +49,9 @@ public sealed partial record JobState
     /// <summary>A longer list of outcomes than <see cref="Last"/>, without details.</summary>
     public RecentOutcomes Recent { get; init; } = RecentOutcomes.None;
 
-    /// <summary>Executions that failed, timed out or were lost, after their last retry, since the last success.</summary>
+    /// <summary>
+    /// Executions that failed, timed out or were lost, after their last retry, since the last success.
+    /// </summary>
     /// <remarks>Resuming a job with <see cref="JobDefinition.PauseAfterFailures"/> also resets it.</remarks>
     public int ConsecutiveFailures { get; init; }
 
@@ -68,26 +75,34 @@ public sealed partial record JobState
         return ReferenceEquals(bound, Definition) ? this : this with { Definition = bound };
     }
 
-    /// <summary>Nothing is planned while a revocation is unconfirmed, because the executor's reply determines what is still due.</summary>
+    /// <summary>
+    /// Nothing is planned while a revocation is unconfirmed, because the executor's reply determines what is still due.
+    /// </summary>
     public bool IsRevoking => HasAttempt(AttemptPhase.Revoking);
 
-    /// <summary>Whether any open attempt is in this phase. It is called for every job on each change, so it allocates nothing.</summary>
+    /// <summary>
+    /// Whether any open attempt is in this phase. It is called for every job on each change, so it allocates nothing.
+    /// </summary>
     internal bool HasAttempt(AttemptPhase phase)
     {
         foreach (var execution in Open)
-            foreach (var attempt in execution.Attempts)
-                if (attempt.Phase == phase) return true;
+        foreach (var attempt in execution.Attempts)
+            if (attempt.Phase == phase)
+                return true;
         return false;
     }
 
     public OpenExecution? Find(ExecutionId id)
     {
         foreach (var execution in Open)
-            if (execution.Id == id) return execution;
+            if (execution.Id == id)
+                return execution;
         return null;
     }
 
-    /// <summary>The next due time without an execution. Null if there is none, or the job is paused or deleted.</summary>
+    /// <summary>
+    /// The next due time without an execution. Null if there is none, or the job is paused or deleted.
+    /// </summary>
     public DateTimeOffset? NextDue => Pause is not null || Deleted ? null : NextUnsettled;
 
     /// <summary>Like <see cref="NextDue"/>, but also for a paused or deleted job.</summary>
@@ -96,15 +111,20 @@ public sealed partial record JobState
         get
         {
             // A per-node line is planned by its node.
-            if (Definition.IsLocal) return null;
+            if (Definition.IsLocal)
+                return null;
             var due = Definition.NextDue(Cursor);
-            while (due is { } at && IsPlanned(at)) due = Definition.NextDue(at);
+            while (due is { } at && IsPlanned(at))
+                due = Definition.NextDue(at);
             return due;
         }
     }
 
-    /// <summary>The due times after the cursor that must not be planned, because they have or had an execution.</summary>
-    internal IEnumerable<DateTimeOffset> PlannedDueTimes => Open.Where(o => o.IsScheduled && o.Due > Cursor).Select(o => o.Due).Concat(EndedAhead);
+    /// <summary>
+    /// The due times after the cursor that must not be planned, because they have or had an execution.
+    /// </summary>
+    internal IEnumerable<DateTimeOffset> PlannedDueTimes =>
+        Open.Where(o => o.IsScheduled && o.Due > Cursor).Select(o => o.Due).Concat(EndedAhead);
 
     /// <summary>Whether the execution belongs to an earlier, deleted job with this name.</summary>
     internal bool IsOrphan(OpenExecution open) => open.Withdrawn && open.Due <= CreatedAt;
@@ -115,7 +135,8 @@ public sealed partial record JobState
     internal bool IsPlanned(DateTimeOffset due)
     {
         foreach (var open in Open)
-            if (open.Due == due && open.IsScheduled) return true;
+            if (open.Due == due && open.IsScheduled)
+                return true;
         return EndedAhead.Contains(due);
     }
 }
@@ -126,7 +147,10 @@ public sealed record LastOutcome(ExecutionId Execution, Outcome Outcome, string 
 /// <param name="Revision">The revision of the definition that it was planned with.</param>
 public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revision, ImmutableArray<OpenAttempt> Attempts)
 {
-    /// <summary>Whether an edit, pause or deletion moved the cursor back before its due time. Its pending attempts never start, and if none has started, it is dropped without a record.</summary>
+    /// <summary>
+    /// Whether an edit, pause or deletion moved the cursor back before its due time. Its pending attempts never start,
+    /// and if none has started, it is dropped without a record.
+    /// </summary>
     public bool Withdrawn { get; init; }
 
     /// <summary>Whether the run ignores the overlap policy.</summary>
@@ -135,16 +159,23 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
     /// <summary>Null if the run has no overrides.</summary>
     public RunOverrides? Overrides { get; init; }
 
-    /// <summary>Inputs from upstream jobs, if any. They are kept for dependent jobs, whether or not this job declares them.</summary>
+    /// <summary>
+    /// Inputs from upstream jobs, if any. They are kept for dependent jobs, whether or not this job declares them.
+    /// </summary>
     public RunOverrides? ChainInputs { get; init; }
 
     /// <summary>The requester of a manual run, or empty if unknown.</summary>
     public string By { get; init; } = "";
 
-    /// <summary>The suffix of the execution with the same due time that this one replaces for dependent jobs. Set for a rerun and the runs that it triggers. Null for the first execution of a due time.</summary>
+    /// <summary>
+    /// The suffix of the execution with the same due time that this one replaces for dependent jobs. Set for a rerun
+    /// and the runs that it triggers. Null for the first execution of a due time.
+    /// </summary>
     public string? InPlaceOf { get; init; }
 
-    /// <summary>Why the execution was killed, or null if it was not. A killed execution starts no further attempts.</summary>
+    /// <summary>
+    /// Why the execution was killed, or null if it was not. A killed execution starts no further attempts.
+    /// </summary>
     public string? KillReason { get; init; }
 
     public DateTimeOffset Due => Id.Due;
@@ -160,7 +191,8 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
     public OpenAttempt? Find(AttemptId id)
     {
         foreach (var attempt in Attempts)
-            if (attempt.Id == id) return attempt;
+            if (attempt.Id == id)
+                return attempt;
         return null;
     }
 }
@@ -184,7 +216,13 @@ public enum AttemptPhase
 
 /// <param name="On">The process it is armed on.</param>
 /// <param name="Result">Null until the attempt has ended.</param>
-public sealed record OpenAttempt(AttemptId Id, Incarnation On, DateTimeOffset StartAt, AttemptPhase Phase, AttemptResult? Result)
+public sealed record OpenAttempt(
+    AttemptId Id,
+    Incarnation On,
+    DateTimeOffset StartAt,
+    AttemptPhase Phase,
+    AttemptResult? Result
+)
 {
     /// <summary>When its node was chosen, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt { get; init; }

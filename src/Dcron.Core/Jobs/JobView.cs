@@ -6,7 +6,8 @@ namespace Dcron.Core.Jobs;
 
 /// <summary>A job as shown to users: its definition and its runtime state.</summary>
 /// <param name="Cursor">Every due time up to here is settled or has an execution.</param>
-/// <param name="Next">The next few due times that will run. Empty if the job is paused or has no more due times.</param>
+/// <param name="Next">The next few due times that will run. Empty if the job is paused or has no more due
+/// times.</param>
 /// <param name="Open">Executions that are armed, running or waiting for a retry.</param>
 public sealed record JobView(
     JobDefinition Definition,
@@ -17,7 +18,8 @@ public sealed record JobView(
     DateTimeOffset Cursor,
     ImmutableArray<DateTimeOffset> Next,
     ImmutableArray<ExecutionView> Open,
-    ImmutableArray<LastOutcome> Last)
+    ImmutableArray<LastOutcome> Last
+)
 {
     /// <summary>All values of <see cref="State"/>, most urgent first.</summary>
     public static readonly ImmutableArray<string> States = ["quarantined", "running", "active", "paused", "idle"];
@@ -36,7 +38,9 @@ public sealed record JobView(
     /// <summary>The job's firing alerts.</summary>
     public ImmutableArray<JobAlert> Alerts { get; init; } = [];
 
-    /// <summary>The next due times that calendars exclude, before the last of <see cref="Next"/>, at most a few.</summary>
+    /// <summary>
+    /// The next due times that calendars exclude, before the last of <see cref="Next"/>, at most a few.
+    /// </summary>
     public ImmutableArray<ExcludedDue> NextExcluded { get; init; } = [];
 
     /// <summary>As in <see cref="JobState.CooldownUntil"/>; it may have passed.</summary>
@@ -60,20 +64,26 @@ public sealed record JobView(
         get
         {
             foreach (var execution in Open)
-                foreach (var attempt in execution.Attempts)
-                    if (attempt.State == AttemptState.Running) return true;
+            foreach (var attempt in execution.Attempts)
+                if (attempt.State == AttemptState.Running)
+                    return true;
             return false;
         }
     }
 
-    /// <summary>The job's state in one word. A pause takes precedence over running attempts, and those over future runs.</summary>
+    /// <summary>
+    /// The job's state in one word. A pause takes precedence over running attempts, and those over future runs.
+    /// </summary>
     public string State
     {
         get
         {
-            if (Fault is not null) return "quarantined";
-            if (Pause is not null) return "paused";
-            if (IsRunning) return "running";
+            if (Fault is not null)
+                return "quarantined";
+            if (Pause is not null)
+                return "paused";
+            if (IsRunning)
+                return "running";
 
             var hasNoUpcomingRuns = Next.IsEmpty && Open.IsEmpty && Definition.Schedule is not AfterSchedule;
             return hasNoUpcomingRuns ? "idle" : "active";
@@ -85,5 +95,11 @@ public sealed record JobView(
 public sealed record ExcludedDue(DateTimeOffset Due, string Reason);
 
 /// <summary>A due time for which a dependent job has not run yet.</summary>
-/// <param name="Missing">The upstream jobs that have not ended. Empty if the job is waiting for a node or is paused.</param>
-public sealed record WaitingJoin(DateTimeOffset Due, string Suffix, ImmutableArray<ParentEnd> Ends, ImmutableArray<JobId> Missing);
+/// <param name="Missing">The upstream jobs that have not ended. Empty if the job is waiting for a node or is
+/// paused.</param>
+public sealed record WaitingJoin(
+    DateTimeOffset Due,
+    string Suffix,
+    ImmutableArray<ParentEnd> Ends,
+    ImmutableArray<JobId> Missing
+);

@@ -12,12 +12,20 @@ public sealed record LocalRun(OpenExecution Execution, DateTimeOffset? StartedAt
 
 /// <summary>The results of a node's per-node crontab lines, oldest first. Delivery is idempotent.</summary>
 /// <param name="Records">The attempt records for the history, with output.</param>
-public sealed record LocalResults(ImmutableArray<LocalRun> Runs, ImmutableArray<SkipRecord> Skips, ImmutableArray<AttemptRecord> Records)
+public sealed record LocalResults(
+    ImmutableArray<LocalRun> Runs,
+    ImmutableArray<SkipRecord> Skips,
+    ImmutableArray<AttemptRecord> Records
+)
 {
     public static readonly LocalResults None = new([], [], []);
 
     public bool IsEmpty => Runs.IsEmpty && Skips.IsEmpty && Records.IsEmpty;
 
     public static LocalResults Concat(IReadOnlyList<LocalResults> parts) =>
-        new([.. parts.SelectMany(part => part.Runs)], [.. parts.SelectMany(part => part.Skips)], [.. parts.SelectMany(part => part.Records)]);
+        new(
+            [.. parts.SelectMany(part => part.Runs)],
+            [.. parts.SelectMany(part => part.Skips)],
+            [.. parts.SelectMany(part => part.Records)]
+        );
 }

@@ -1,6 +1,9 @@
 namespace Dcron.Core.Jobs;
 
-/// <summary>Detects consecutive overlaps. A single overlap is normal, but several in a row mean that the job hangs or never gets to finish.</summary>
+/// <summary>
+/// Detects consecutive overlaps. A single overlap is normal, but several in a row mean that the job hangs or never gets
+/// to finish.
+/// </summary>
 public static class OverlapStreak
 {
     private const int MinLength = 3;
@@ -8,7 +11,9 @@ public static class OverlapStreak
 
     /// <summary>Whether the overlap policy skipped or replaced an execution.</summary>
     public static bool IsOverlapResult(Outcome outcome, string reason) =>
-        outcome == Outcome.Skipped ? StoredReason.IsOverlap(reason) : outcome == Outcome.Cancelled && StoredReason.IsReplaced(reason);
+        outcome == Outcome.Skipped
+            ? StoredReason.IsOverlap(reason)
+            : outcome == Outcome.Cancelled && StoredReason.IsReplaced(reason);
 
     /// <summary>Whether the text came from <see cref="Describe"/>.</summary>
     public static bool IsDescription(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
@@ -17,7 +22,8 @@ public static class OverlapStreak
     /// <returns>Null if the latest outcomes are not a streak.</returns>
     public static string? Describe(ImmutableArray<LastOutcome> last)
     {
-        if (last.TakeWhile(end => IsOverlapResult(end.Outcome, end.Reason)).Count() < MinLength) return null;
+        if (last.TakeWhile(end => IsOverlapResult(end.Outcome, end.Reason)).Count() < MinLength)
+            return null;
         return last[0].Outcome == Outcome.Skipped
             ? $"{Prefix} skipped because an earlier run has not finished"
             : $"{Prefix} replaced before they finished";

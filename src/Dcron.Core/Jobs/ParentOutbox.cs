@@ -3,22 +3,35 @@ using Dcron.Core.Executions;
 namespace Dcron.Core.Jobs;
 
 /// <summary>The results that an upstream job has yet to deliver to its dependent jobs.</summary>
-/// <param name="Epoch">Distinguishes this job's sequence numbers from those of a deleted job with its name. Zero until it has dependent jobs.</param>
+/// <param name="Epoch">Distinguishes this job's sequence numbers from those of a deleted job with its name. Zero until
+/// it has dependent jobs.</param>
 /// <param name="Number">The sequence number of the latest result.</param>
 /// <param name="Undelivered">Oldest first.</param>
 public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<UndeliveredEnd> Undelivered)
 {
-    /// <summary>The maximum number of results kept for unreachable dependent jobs. The oldest is evicted first.</summary>
+    /// <summary>
+    /// The maximum number of results kept for unreachable dependent jobs. The oldest is evicted first.
+    /// </summary>
     public const int MaxUndelivered = 1000;
 
     public static readonly ParentOutbox None = new(0, 0, []);
 
     /// <summary>The results that would be evicted by adding this many new ones.</summary>
-    public ImmutableArray<UndeliveredEnd> GetEvictedBy(int ends) => Undelivered[..Math.Clamp(Undelivered.Length + ends - MaxUndelivered, 0, Undelivered.Length)];
+    public ImmutableArray<UndeliveredEnd> GetEvictedBy(int ends) =>
+        Undelivered[..Math.Clamp(Undelivered.Length + ends - MaxUndelivered, 0, Undelivered.Length)];
 }
 
-/// <summary>The result of an execution or a skipped due time, with the dependent jobs that have not acknowledged it.</summary>
-public sealed record UndeliveredEnd(long Number, DateTimeOffset Due, string Suffix, Outcome Outcome, DateTimeOffset At, ImmutableArray<JobId> Dependents)
+/// <summary>
+/// The result of an execution or a skipped due time, with the dependent jobs that have not acknowledged it.
+/// </summary>
+public sealed record UndeliveredEnd(
+    long Number,
+    DateTimeOffset Due,
+    string Suffix,
+    Outcome Outcome,
+    DateTimeOffset At,
+    ImmutableArray<JobId> Dependents
+)
 {
     /// <summary>Why the due time was skipped. Null if it was not, or if the first release recorded it.</summary>
     public Cause? Cause { get; init; }

@@ -3,7 +3,9 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>Pauses all jobs, or all jobs with a label. It also applies to jobs that are created or labelled while it lasts.</summary>
+/// <summary>
+/// Pauses all jobs, or all jobs with a label. It also applies to jobs that are created or labelled while it lasts.
+/// </summary>
 /// <param name="Label">Null to pause all jobs.</param>
 /// <param name="By">The self-reported name of the author, or empty if none was given.</param>
 /// <param name="Until">When the pause expires, or null if it lasts until it is removed.</param>
@@ -22,7 +24,9 @@ public sealed record PauseRule(JobLabel? Label, string Reason, string By, DateTi
     public string ScopeDescription => Label is { } label ? $"all jobs with label {label}" : "all jobs";
 
     public static string GetId(JobLabel? label) =>
-        label is { } l ? StableHash.Compute($"{l.Name}\0{l.Value}").ToString("x16", CultureInfo.InvariantCulture) : AllJobs;
+        label is { } l
+            ? StableHash.Compute($"{l.Name}\0{l.Value}").ToString("x16", CultureInfo.InvariantCulture)
+            : AllJobs;
 
     public bool AppliesTo(JobDefinition job) => Label is not { } label || label.IsSetOn(job);
 }
@@ -33,9 +37,14 @@ public sealed record PauseRules(long Version, ImmutableArray<PauseRule> Rules)
 {
     public static readonly PauseRules None = new(0, []);
 
-    /// <summary>The rule that pauses the job. The rule for all jobs takes precedence over label rules, and older rules over newer ones.</summary>
+    /// <summary>
+    /// The rule that pauses the job. The rule for all jobs takes precedence over label rules, and older rules over
+    /// newer ones.
+    /// </summary>
     public PauseRule? FindFor(JobDefinition job) =>
-        Rules.IsEmpty ? null : Rules.Where(r => r.AppliesTo(job)).OrderBy(r => r.Label is not null).ThenBy(r => r.At).FirstOrDefault();
+        Rules.IsEmpty
+            ? null
+            : Rules.Where(r => r.AppliesTo(job)).OrderBy(r => r.Label is not null).ThenBy(r => r.At).FirstOrDefault();
 
     public PauseRule? Find(string id) => Rules.FirstOrDefault(r => r.Id == id);
 

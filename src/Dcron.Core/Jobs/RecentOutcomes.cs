@@ -3,7 +3,9 @@ using System.Numerics;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A job's latest outcomes, newest first. They are packed into one number, because a cluster may have 100,000 jobs.</summary>
+/// <summary>
+/// A job's latest outcomes, newest first. They are packed into one number, because a cluster may have 100,000 jobs.
+/// </summary>
 /// <param name="Packed">Three bits per outcome, with the newest in the lowest bits. This layout is persisted.</param>
 public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcome>
 {
@@ -28,20 +30,24 @@ public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcom
     }
 
     /// <param name="outcomes">Newest first.</param>
-    public static RecentOutcomes FromOutcomes(IEnumerable<Outcome> outcomes) => outcomes.Take(Capacity).Reverse().Aggregate(None, (recent, outcome) => recent.With(outcome));
+    public static RecentOutcomes FromOutcomes(IEnumerable<Outcome> outcomes) =>
+        outcomes.Take(Capacity).Reverse().Aggregate(None, (recent, outcome) => recent.With(outcome));
 
     public RecentOutcomes With(Outcome latest) => new(((Packed << BitsPerOutcome) | (long)latest) & PackedMask);
 
     public int CountFailures() => this.Count(IsFailure);
 
-    /// <summary>Whether the job recovered from a failure three times or more. Skipped and cancelled runs do not count.</summary>
+    /// <summary>
+    /// Whether the job recovered from a failure three times or more. Skipped and cancelled runs do not count.
+    /// </summary>
     public bool IsFlapping()
     {
         var recoveries = 0;
-var hasFailed = false;
+        var hasFailed = false;
         for (var i = Count - 1; i >= 0; i--)
         {
-            if (hasFailed && this[i] == Outcome.Succeeded) recoveries++;
+            if (hasFailed && this[i] == Outcome.Succeeded)
+                recoveries++;
             hasFailed = IsFailure(this[i]) || (hasFailed && this[i] != Outcome.Succeeded);
         }
 
@@ -52,7 +58,8 @@ var hasFailed = false;
 
     public IEnumerator<Outcome> GetEnumerator()
     {
-        for (var i = 0; i < Count; i++) yield return this[i];
+        for (var i = 0; i < Count; i++)
+            yield return this[i];
     }
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();

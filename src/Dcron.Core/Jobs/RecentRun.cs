@@ -2,7 +2,10 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>An accepted manual run, kept for idempotency. An identical request returns this run, and a conflicting one is rejected.</summary>
+/// <summary>
+/// An accepted manual run, kept for idempotency. An identical request returns this run, and a conflicting one is
+/// rejected.
+/// </summary>
 /// <param name="Fingerprint">A hash of the request's options.</param>
 public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
 {
@@ -19,15 +22,22 @@ public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
     public static long ComputeFingerprint(bool force, RunOverrides overrides, string? inPlaceOf = null)
     {
         var hash = StableHash.Compute(force ? "force" : "");
-        foreach (var (name, value) in overrides.Environment.OrderBy(e => e.Key, StringComparer.Ordinal)) hash = Mix(Mix(hash, name), value);
-        foreach (var argument in overrides.Arguments) hash = Mix(hash, "\0" + argument);
-        if (inPlaceOf is not null) hash = Mix(hash, "\0\0" + inPlaceOf);
+        foreach (var (name, value) in overrides.Environment.OrderBy(e => e.Key, StringComparer.Ordinal))
+            hash = Mix(Mix(hash, name), value);
+        foreach (var argument in overrides.Arguments)
+            hash = Mix(hash, "\0" + argument);
+        if (inPlaceOf is not null)
+            hash = Mix(hash, "\0\0" + inPlaceOf);
         return unchecked((long)hash);
     }
 
     /// <summary>Prepends a run, and drops those that exceed the age or count limit.</summary>
-    internal static ImmutableArray<RecentRun> Prepend(ImmutableArray<RecentRun> runs, RecentRun added, DateTimeOffset now) =>
-        [added, .. runs.Where(r => r.At > now - MaxAge).Take(MaxCount - 1)];
+    internal static ImmutableArray<RecentRun> Prepend(
+        ImmutableArray<RecentRun> runs,
+        RecentRun added,
+        DateTimeOffset now
+    ) => [added, .. runs.Where(r => r.At > now - MaxAge).Take(MaxCount - 1)];
 
-    private static ulong Mix(ulong hash, string text) => unchecked(hash * 1_099_511_628_211UL) ^ StableHash.Compute(text);
+    private static ulong Mix(ulong hash, string text) =>
+        unchecked(hash * 1_099_511_628_211UL) ^ StableHash.Compute(text);
 }

@@ -4,12 +4,18 @@ namespace Dcron.Core.Jobs;
 
 public static class RunRequests
 {
-    /// <summary>Who asked for the execution, and how it differs from the job. Null for an ordinary scheduled run.</summary>
+    /// <summary>
+    /// Who asked for the execution, and how it differs from the job. Null for an ordinary scheduled run.
+    /// </summary>
     public static RunRequest? FromExecution(OpenExecution open)
     {
         var place = open.IsManual ? open.InPlaceOf : null;
         return open.Forced || open.By.Length > 0 || open.Overrides is { IsEmpty: false } || place is not null
-            ? new RunRequest(open.Forced, (open.Overrides ?? RunOverrides.None).Masked()) { By = open.By, InPlaceOf = place }
+            ? new RunRequest(open.Forced, (open.Overrides ?? RunOverrides.None).Masked())
+            {
+                By = open.By,
+                InPlaceOf = place,
+            }
             : null;
     }
 }

@@ -2,7 +2,9 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>The due times of many jobs in one range, computed once for all jobs that are due at the same times. Not thread-safe.</summary>
+/// <summary>
+/// The due times of many jobs in one range, computed once for all jobs that are due at the same times. Not thread-safe.
+/// </summary>
 public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
 {
     // These limits bound memory use.
@@ -12,15 +14,21 @@ public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
     private readonly Dictionary<JobDefinition, long[]?> known = new(new DueTimesComparer());
     private int computed;
 
-    /// <summary>Like <see cref="DueTimes.Between"/>, in Unix seconds. Null if there are too many, or a calendar may move them.</summary>
+    /// <summary>
+    /// Like <see cref="DueTimes.Between"/>, in Unix seconds. Null if there are too many, or a calendar may move them.
+    /// </summary>
     public long[]? GetDueTimes(JobDefinition job)
     {
-        if (job.OnExcluded != OnExcluded.Skip) return null;
-        if (known.TryGetValue(job, out var shared)) return shared;
-        if (computed > MaxTotal) return null;
+        if (job.OnExcluded != OnExcluded.Skip)
+            return null;
+        if (known.TryGetValue(job, out var shared))
+            return shared;
+        if (computed > MaxTotal)
+            return null;
 
         var found = new List<long>();
-        foreach (var due in DueTimes.Between(job, after, through).Take(MaxPerJob + 1)) found.Add(due.ToUnixTimeSeconds());
+        foreach (var due in DueTimes.Between(job, after, through).Take(MaxPerJob + 1))
+            found.Add(due.ToUnixTimeSeconds());
         computed += found.Count;
         return known[job] = found.Count > MaxPerJob ? null : [.. found];
     }
@@ -31,6 +39,7 @@ public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
         public bool Equals(JobDefinition? x, JobDefinition? y) =>
             x!.StartsAt == y!.StartsAt && x.ExpiresAt == y.ExpiresAt && x.Schedule.HasSameTimesAs(y.Schedule);
 
-        public int GetHashCode(JobDefinition job) => HashCode.Combine(job.Schedule.HashOfTimes(), job.StartsAt?.UtcTicks ?? 0, job.ExpiresAt?.UtcTicks ?? 0);
+        public int GetHashCode(JobDefinition job) =>
+            HashCode.Combine(job.Schedule.HashOfTimes(), job.StartsAt?.UtcTicks ?? 0, job.ExpiresAt?.UtcTicks ?? 0);
     }
 }

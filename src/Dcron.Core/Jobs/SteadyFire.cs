@@ -3,11 +3,20 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A single-attempt execution of a <see cref="SteadyJob"/>. Times are ticks, to keep it at 40 bytes, because a million may be armed.</summary>
+/// <summary>
+/// A single-attempt execution of a <see cref="SteadyJob"/>. Times are ticks, to keep it at 40 bytes, because a million
+/// may be armed.
+/// </summary>
 public readonly record struct SteadyFire(string Node, Incarnation On, long Due, long StartAt, long PlannedAt)
 {
     internal static SteadyFire FromAttempt(OpenAttempt attempt) =>
-        new(attempt.Id.Node, attempt.On, attempt.Id.Execution.Due.UtcTicks, attempt.StartAt.UtcTicks, attempt.PlannedAt!.Value.UtcTicks);
+        new(
+            attempt.Id.Node,
+            attempt.On,
+            attempt.Id.Execution.Due.UtcTicks,
+            attempt.StartAt.UtcTicks,
+            attempt.PlannedAt!.Value.UtcTicks
+        );
 
     internal bool Matches(Incarnation on, AttemptId id) =>
         Due == id.Execution.Due.UtcTicks && On == on && Node == id.Node && id is { Number: 1, Execution.Suffix: "" };
@@ -17,15 +26,26 @@ public readonly record struct SteadyFire(string Node, Incarnation On, long Due, 
     internal OpenExecution ToExecution(JobId job, long revision, AttemptResult? result)
     {
         var id = GetAttemptId(job);
-var phase = result is null ? AttemptPhase.Armed : AttemptPhase.Ended;
-        return new(id.Execution, Trigger.Schedule, revision, [new OpenAttempt(id, On, FromTicks(StartAt), phase, result) { PlannedAt = FromTicks(PlannedAt) }]);
+        var phase = result is null ? AttemptPhase.Armed : AttemptPhase.Ended;
+        return new(
+            id.Execution,
+            Trigger.Schedule,
+            revision,
+            [new OpenAttempt(id, On, FromTicks(StartAt), phase, result) { PlannedAt = FromTicks(PlannedAt) }]
+        );
     }
 
     private static DateTimeOffset FromTicks(long ticks) => new(ticks, TimeSpan.Zero);
 }
 
 /// <summary>A successful execution of a <see cref="SteadyJob"/>.</summary>
-public readonly record struct SteadyEnd(JobId Job, long Revision, SteadyFire Fire, AttemptResult Result, DateTimeOffset At)
+public readonly record struct SteadyEnd(
+    JobId Job,
+    long Revision,
+    SteadyFire Fire,
+    AttemptResult Result,
+    DateTimeOffset At
+)
 {
     public AttemptId Attempt => Fire.GetAttemptId(Job);
 

@@ -2,11 +2,17 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>Manages linked executors from the gateways' reports: which are admitted or barred, which gateway reaches each, and when an executor's work may move. Work moves one lease period after every gateway has stopped renewing its lease. This class does no I/O.</summary>
+/// <summary>
+/// Manages linked executors from the gateways' reports: which are admitted or barred, which gateway reaches each, and
+/// when an executor's work may move. Work moves one lease period after every gateway has stopped renewing its lease.
+/// This class does no I/O.
+/// </summary>
 /// <param name="localGateway">The gateway on the active scheduler's node.</param>
 public sealed class ExecutorRegistration(Incarnation localGateway, long term, TimeSpan lease, LinkTimeouts timeouts)
 {
-    /// <summary>A gateway that has been silent for more seconds than this may have executors that no other gateway reaches.</summary>
+    /// <summary>
+    /// A gateway that has been silent for more seconds than this may have executors that no other gateway reaches.
+    /// </summary>
     private const int MaxReportAgeSeconds = 2;
 
     private readonly Dictionary<Incarnation, GatewayState> gateways = [];
@@ -22,7 +28,8 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
     public void Apply(RegistryChange change)
     {
         Registry = Registry.With(change);
-        foreach (var bar in change.Barred) barredInVersion[bar.Process] = change.Version;
+        foreach (var bar in change.Barred)
+            barredInVersion[bar.Process] = change.Version;
         foreach (var process in change.Gone)
         {
             routes.Remove(process);
@@ -36,29 +43,37 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
     public void SetGateways(IEnumerable<Incarnation> schedulerNodes)
     {
         HashSet<Incarnation> all = [localGateway, .. schedulerNodes];
-        foreach (var gone in gateways.Keys.Except(all).ToList()) gateways.Remove(gone);
-        foreach (var hub in all) gateways.TryAdd(hub, new GatewayState(new ConnectionsReport(hub, 0, [], [], []), [], ReportedAt: null));
+        foreach (var gone in gateways.Keys.Except(all).ToList())
+            gateways.Remove(gone);
+        foreach (var hub in all)
+            gateways.TryAdd(hub, new GatewayState(new ConnectionsReport(hub, 0, [], [], []), [], ReportedAt: null));
     }
 
     public void RecordReport(ConnectionsReport report)
     {
-        if (!gateways.TryGetValue(report.From, out var before)) return;
+        if (!gateways.TryGetValue(report.From, out var before))
+            return;
         // After a network partition, the executors also need time to reconnect.
-        if (elapsedSeconds - before.ReportedAt > MaxReportAgeSeconds) absentSince.Clear();
+        if (elapsedSeconds - before.ReportedAt > MaxReportAgeSeconds)
+            absentSince.Clear();
         gateways[report.From] = new GatewayState(report, report.Absent.ToDictionary(a => a.Process), elapsedSeconds);
     }
 
     /// <summary>Called once per second.</summary>
     public void Tick() => elapsedSeconds++;
 
-    /// <summary>The executors whose route has changed since the last call, each with its gateway. The gateway is null if none reaches it.</summary>
+    /// <summary>
+    /// The executors whose route has changed since the last call, each with its gateway. The gateway is null if none
+    /// reaches it.
+    /// </summary>
     public List<(LinkedNode Node, Incarnation? Hub)> TakeChangedRoutes()
     {
         List<(LinkedNode, Incarnation?)> changed = [];
         foreach (var node in Registry.Admitted.Values)
         {
             var hub = FindGateway(node);
-            if (routes.TryGetValue(node.Process, out var before) && before == hub) continue;
+            if (routes.TryGetValue(node.Process, out var before) && before == hub)
+                continue;
             routes[node.Process] = hub;
             changed.Add((node, hub));
         }
@@ -76,20 +91,35 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
         foreach (var node in Registry.Nodes.Values)
         {
             var isHeard = FindGateway(node) is not null;
-            if (isHeard) absentSince.Remove(node.Process);
+            if (isHeard)
+                absentSince.Remove(node.Process);
             if (Registry.Barred.ContainsKey(node.Process))
             {
-                if (HasLeaseExpired(node, now)) gone.Add(new Absence(node.Process));
+                if (HasLeaseExpired(node, now))
+                    gone.Add(new Absence(node.Process));
             }
-            else if (!isHeard && FindConfirmedStop(node) is { } end) gone.Add(end);
-            else if (!isHeard && IsOverdue(node)) bars[node.Process] = "no scheduler node received its heartbeats";
+            else if (!isHeard && FindConfirmedStop(node) is { } end)
+                gone.Add(end);
+            else if (!isHeard && IsOverdue(node))
+                bars[node.Process] = "no scheduler node received its heartbeats";
         }
 
-        foreach (var bar in gateways.Values.SelectMany(hub => hub.Report.Downed).Where(bar => IsAdmitted(bar.Process))) bars[bar.Process] = bar.Why;
+        foreach (var bar in gateways.Values.SelectMany(hub => hub.Report.Downed).Where(bar => IsAdmitted(bar.Process)))
+            bars[bar.Process] = bar.Why;
         var version = Registry.Version + 1;
-        ImmutableArray<LinkedNode> added = [.. ProcessAdmissionRequests(bars).Select(node => node with { Ticket = version, ListNumber = listNumber })];
-        if (added.IsEmpty && bars.Count == 0 && gone.Count == 0) return null;
-        var change = new RegistryChange(Registry.Version, version, added, [.. bars.Select(b => new BarredExecutor(b.Key, b.Value))], [.. gone.Select(g => g.Process)]);
+        ImmutableArray<LinkedNode> added =
+        [
+            .. ProcessAdmissionRequests(bars).Select(node => node with { Ticket = version, ListNumber = listNumber }),
+        ];
+        if (added.IsEmpty && bars.Count == 0 && gone.Count == 0)
+            return null;
+        var change = new RegistryChange(
+            Registry.Version,
+            version,
+            added,
+            [.. bars.Select(b => new BarredExecutor(b.Key, b.Value))],
+            [.. gone.Select(g => g.Process)]
+        );
         return new RegistryStep(change, [.. gone]);
     }
 
@@ -97,17 +127,29 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
     private List<LinkedNode> ProcessAdmissionRequests(Dictionary<Incarnation, string> bars)
     {
         var added = new List<LinkedNode>();
-var bytes = Registry.Bytes;
-        var calls = gateways.Values.Where(hub => hub.Report.Version == Registry.Version).SelectMany(hub => hub.Report.Calls);
-        foreach (var (node, obeyed, _) in calls.DistinctBy(call => call.Node.Process).DistinctBy(call => call.Node.Name))
+        var bytes = Registry.Bytes;
+        var calls = gateways
+            .Values.Where(hub => hub.Report.Version == Registry.Version)
+            .SelectMany(hub => hub.Report.Calls);
+        foreach (
+            var (node, obeyed, _) in calls.DistinctBy(call => call.Node.Process).DistinctBy(call => call.Node.Name)
+        )
         {
             if (obeyed > term && IsAdmitted(node.Process))
-                bars[node.Process] = "the store is older than the state this executor last saw, possibly after a restore";
-            if (Registry.Nodes.ContainsKey(node.Process) || (bytes += node.EstimateSize()) > ExecutorRegistry.MaxBytes) continue;
-            if (node.Ticket != 0) bars[node.Process] = "the cluster continued without it";
+                bars[node.Process] =
+                    "the store is older than the state this executor last saw, possibly after a restore";
+            if (Registry.Nodes.ContainsKey(node.Process) || (bytes += node.EstimateSize()) > ExecutorRegistry.MaxBytes)
+                continue;
+            if (node.Ticket != 0)
+                bars[node.Process] = "the cluster continued without it";
             else if (Registry.Admitted.TryGetValue(node.Name, out var earlier))
             {
-                if (!gateways.Values.All(hub => ReportsAbsent(hub, earlier) || elapsedSeconds - (hub.ReportedAt ?? 0) > timeouts.Silent)) continue;
+                if (
+                    !gateways.Values.All(hub =>
+                        ReportsAbsent(hub, earlier) || elapsedSeconds - (hub.ReportedAt ?? 0) > timeouts.Silent
+                    )
+                )
+                    continue;
                 bars[earlier.Process] = "it was replaced by a new process with the same name";
             }
 
@@ -117,45 +159,68 @@ var bytes = Registry.Bytes;
         return added;
     }
 
-    private bool IsAdmitted(Incarnation process) => Registry.Nodes.ContainsKey(process) && !Registry.Barred.ContainsKey(process);
+    private bool IsAdmitted(Incarnation process) =>
+        Registry.Nodes.ContainsKey(process) && !Registry.Barred.ContainsKey(process);
 
     private Incarnation? FindGateway(LinkedNode node)
     {
-        if (IsConnectedVia(localGateway, node)) return localGateway;
-        if (routes.GetValueOrDefault(node.Process) is { } present && IsConnectedVia(present, node)) return present;
+        if (IsConnectedVia(localGateway, node))
+            return localGateway;
+        if (routes.GetValueOrDefault(node.Process) is { } present && IsConnectedVia(present, node))
+            return present;
         foreach (var hub in gateways.Keys)
-            if (IsConnectedVia(hub, node)) return hub;
+            if (IsConnectedVia(hub, node))
+                return hub;
         return null;
     }
 
     private bool IsConnectedVia(Incarnation process, LinkedNode node) =>
-        gateways.TryGetValue(process, out var hub) && elapsedSeconds - hub.ReportedAt <= timeouts.Silent && hub.Report.Version >= node.Ticket && !ReportsAbsent(hub, node);
+        gateways.TryGetValue(process, out var hub)
+        && elapsedSeconds - hub.ReportedAt <= timeouts.Silent
+        && hub.Report.Version >= node.Ticket
+        && !ReportsAbsent(hub, node);
 
     private static bool ReportsAbsent(GatewayState hub, LinkedNode node) => hub.Absent.ContainsKey(node.Process);
 
-    // An executor has stopped if it announced its shutdown, or if most gateways find its port closed and none is connected to it.
+    // An executor has stopped if it announced its shutdown, or if most gateways find its port closed and none is
+    // connected to it.
     private Absence? FindConfirmedStop(LinkedNode node)
     {
-        var ends = gateways.Values.Select(hub => hub.Absent.GetValueOrDefault(node.Process)).Where(absence => absence?.StoppedBy is not null).ToList();
-        if (ends.Find(end => end!.HasLeft) is { } left) return left;
-        return 2 * ends.Count > gateways.Count && gateways.Values.All(hub => ReportsAbsent(hub, node)) ? ends.MaxBy(end => end!.StoppedBy) : null;
+        var ends = gateways
+            .Values.Select(hub => hub.Absent.GetValueOrDefault(node.Process))
+            .Where(absence => absence?.StoppedBy is not null)
+            .ToList();
+        if (ends.Find(end => end!.HasLeft) is { } left)
+            return left;
+        return 2 * ends.Count > gateways.Count && gateways.Values.All(hub => ReportsAbsent(hub, node))
+            ? ends.MaxBy(end => end!.StoppedBy)
+            : null;
     }
 
-    // Requires fresh reports from all gateways, so that an isolated scheduler does not down every executor just before it stops.
+    // Requires fresh reports from all gateways, so that an isolated scheduler does not down every executor just before
+    // it stops.
     private bool IsOverdue(LinkedNode node)
     {
         absentSince.TryAdd(node.Process, elapsedSeconds);
-        return elapsedSeconds - absentSince[node.Process] > timeouts.Absent + 2 * LinkTimeouts.GetReconnectWindow(Registry.Nodes.Count).TotalSeconds
+        return elapsedSeconds - absentSince[node.Process]
+                > timeouts.Absent + 2 * LinkTimeouts.GetReconnectWindow(Registry.Nodes.Count).TotalSeconds
             && gateways.Values.All(hub => elapsedSeconds - hub.ReportedAt <= MaxReportAgeSeconds);
     }
 
     private bool HasLeaseExpired(LinkedNode node, TimeSpan now)
     {
-        if (gateways.Values.All(hub => hub.Report.Version >= barredInVersion[node.Process])) unconfirmedSince.TryAdd(node.Process, now);
-        return unconfirmedSince.TryGetValue(node.Process, out var since) && now - since >= lease && now - since >= node.Lease;
+        if (gateways.Values.All(hub => hub.Report.Version >= barredInVersion[node.Process]))
+            unconfirmedSince.TryAdd(node.Process, now);
+        return unconfirmedSince.TryGetValue(node.Process, out var since)
+            && now - since >= lease
+            && now - since >= node.Lease;
     }
 
-    private sealed record GatewayState(ConnectionsReport Report, Dictionary<Incarnation, Absence> Absent, long? ReportedAt);
+    private sealed record GatewayState(
+        ConnectionsReport Report,
+        Dictionary<Incarnation, Absence> Absent,
+        long? ReportedAt
+    );
 }
 
 /// <param name="Removals">How each executor that this change removes has stopped.</param>

@@ -2,7 +2,11 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>The linked executors that belong to the cluster. The scheduler keeps the registry in the journal, and each scheduler node uses a copy to renew the leases of admitted executors. A downed executor stays listed as barred while it may still start work.</summary>
+/// <summary>
+/// The linked executors that belong to the cluster. The scheduler keeps the registry in the journal, and each scheduler
+/// node uses a copy to renew the leases of admitted executors. A downed executor stays listed as barred while it may
+/// still start work.
+/// </summary>
 public sealed class ExecutorRegistry
 {
     /// <summary>The whole registry must fit into one message, and so must the list of nodes.</summary>
@@ -13,12 +17,16 @@ public sealed class ExecutorRegistry
     private readonly Dictionary<Incarnation, LinkedNode> nodes;
     private readonly Dictionary<Incarnation, string> barred;
 
-    private ExecutorRegistry(long version, Dictionary<Incarnation, LinkedNode> nodes, Dictionary<Incarnation, string> barred) 
-{
-Version = version;
-this.nodes = nodes;
-this.barred = barred;
-}
+    private ExecutorRegistry(
+        long version,
+        Dictionary<Incarnation, LinkedNode> nodes,
+        Dictionary<Incarnation, string> barred
+    )
+    {
+        Version = version;
+        this.nodes = nodes;
+        this.barred = barred;
+    }
 
     public long Version { get; }
 
@@ -29,26 +37,32 @@ this.barred = barred;
     public IReadOnlyDictionary<Incarnation, string> Barred => barred;
 
     /// <summary>The executors that are not barred, by name.</summary>
-    public IReadOnlyDictionary<string, LinkedNode> Admitted => field ??= nodes.Values.Where(n => !barred.ContainsKey(n.Process)).ToDictionary(n => n.Name);
+    public IReadOnlyDictionary<string, LinkedNode> Admitted =>
+        field ??= nodes.Values.Where(n => !barred.ContainsKey(n.Process)).ToDictionary(n => n.Name);
 
     public int Bytes { get; private init; }
 
     /// <summary>The whole registry as a change from the empty one.</summary>
-    public RegistryChange ToFullChange() => new(0, Version, [.. nodes.Values], [.. barred.Select(b => new BarredExecutor(b.Key, b.Value))], []);
+    public RegistryChange ToFullChange() =>
+        new(0, Version, [.. nodes.Values], [.. barred.Select(b => new BarredExecutor(b.Key, b.Value))], []);
 
     /// <summary>Applies a change. Returns this registry unchanged if the change is for another version.</summary>
     public ExecutorRegistry With(RegistryChange change)
     {
-        if (change.Version == Version || (change.Since != 0 && change.Since != Version)) return this;
+        if (change.Version == Version || (change.Since != 0 && change.Since != Version))
+            return this;
         var from = change.Since == 0 ? Empty : this;
         var next = from.nodes.ToDictionary();
-var nextBarred = from.barred.ToDictionary();
+        var nextBarred = from.barred.ToDictionary();
         var bytes = from.Bytes + change.Added.Sum(n => n.EstimateSize());
-        foreach (var node in change.Added) next[node.Process] = node;
-        foreach (var bar in change.Barred) nextBarred[bar.Process] = bar.Why;
+        foreach (var node in change.Added)
+            next[node.Process] = node;
+        foreach (var bar in change.Barred)
+            nextBarred[bar.Process] = bar.Why;
         foreach (var process in change.Gone)
         {
-            if (next.Remove(process, out var gone)) bytes -= gone.EstimateSize();
+            if (next.Remove(process, out var gone))
+                bytes -= gone.EstimateSize();
             nextBarred.Remove(process);
         }
 
@@ -59,7 +73,13 @@ var nextBarred = from.barred.ToDictionary();
 /// <summary>An entry in the registry's journal.</summary>
 /// <param name="Since">The version that the change applies to, or 0 if it contains the whole registry.</param>
 /// <param name="Gone">The executors to remove, which can no longer start work.</param>
-public sealed record RegistryChange(long Since, long Version, ImmutableArray<LinkedNode> Added, ImmutableArray<BarredExecutor> Barred, ImmutableArray<Incarnation> Gone);
+public sealed record RegistryChange(
+    long Since,
+    long Version,
+    ImmutableArray<LinkedNode> Added,
+    ImmutableArray<BarredExecutor> Barred,
+    ImmutableArray<Incarnation> Gone
+);
 
 /// <param name="Why">A clause, such as "it has crashed".</param>
 public sealed record BarredExecutor(Incarnation Process, string Why);

@@ -1,6 +1,10 @@
 namespace Dcron.Core.Links;
 
-/// <summary>Tracks the scheduler nodes that must confirm a linked executor's lease: all that any of its gateways sees. The view of the latest term still counts after its connection breaks, so that a partitioned remnant of the cluster can never confirm alone.</summary>
+/// <summary>
+/// Tracks the scheduler nodes that must confirm a linked executor's lease: all that any of its gateways sees. The view
+/// of the latest term still counts after its connection breaks, so that a partitioned remnant of the cluster can never
+/// confirm alone.
+/// </summary>
 public sealed class GatewayViews
 {
     private readonly Dictionary<string, GatewayView> connectedViews = [];
@@ -16,13 +20,15 @@ public sealed class GatewayViews
     public void RecordView(GatewayView view)
     {
         connectedViews[view.Self] = view;
-        if (latest is null || view.Term >= latest.Term) latest = view;
+        if (latest is null || view.Term >= latest.Term)
+            latest = view;
         MergeViews(latest);
     }
 
     public void OnConnectionClosed(string hub)
     {
-        if (!connectedViews.Remove(hub) || latest is null) return;
+        if (!connectedViews.Remove(hub) || latest is null)
+            return;
         // Prefer a connected gateway's view to the last view of one that has died.
         latest = connectedViews.Values.FirstOrDefault(view => view.Term == latest.Term) ?? latest;
         MergeViews(latest);
@@ -31,6 +37,9 @@ public sealed class GatewayViews
     private void MergeViews(GatewayView first)
     {
         Gateways = [.. first.Hubs.Union(connectedViews.Values.SelectMany(view => view.Hubs))];
-        JoiningGateways = [.. first.Coming.Concat(connectedViews.Values.SelectMany(view => view.Coming)).Except(Gateways)];
+        JoiningGateways =
+        [
+            .. first.Coming.Concat(connectedViews.Values.SelectMany(view => view.Coming)).Except(Gateways),
+        ];
     }
 }

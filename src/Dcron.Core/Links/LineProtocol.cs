@@ -1,14 +1,25 @@
 namespace Dcron.Core.Links;
 
-/// <summary>Gateway to executor: sent first on each connection, and whenever it changes. Addresses are host:port.</summary>
+/// <summary>
+/// Gateway to executor: sent first on each connection, and whenever it changes. Addresses are host:port.
+/// </summary>
 /// <param name="Self">The address by which other nodes know this scheduler node.</param>
 /// <param name="Term">The highest term that the gateway has seen.</param>
 /// <param name="Hubs">All scheduler nodes that it sees as members, reachable or not, lowest address first.</param>
 /// <param name="Coming">The scheduler nodes that are joining.</param>
 /// <param name="Spread">The period over which executors spread their reconnects after a common disconnect.</param>
-public sealed record GatewayView(string Self, long Term, LinkOffer Offer, ImmutableArray<string> Hubs, ImmutableArray<string> Coming, TimeSpan Spread);
+public sealed record GatewayView(
+    string Self,
+    long Term,
+    LinkOffer Offer,
+    ImmutableArray<string> Hubs,
+    ImmutableArray<string> Coming,
+    TimeSpan Spread
+);
 
-/// <summary>Whether a cluster accepts linked executors. The values are a wire contract, so only append new ones.</summary>
+/// <summary>
+/// Whether a cluster accepts linked executors. The values are a wire contract, so only append new ones.
+/// </summary>
 public enum LinkOffer
 {
     Open = 1,
@@ -23,9 +34,13 @@ public enum LinkOffer
     MembersOnly = 4,
 }
 
-/// <summary>Executor to gateway, once per connection. Answered by <see cref="LinkAdmitted"/> or <see cref="LinkRefused"/> once the registry has decided.</summary>
+/// <summary>
+/// Executor to gateway, once per connection. Answered by <see cref="LinkAdmitted"/> or <see cref="LinkRefused"/> once
+/// the registry has decided.
+/// </summary>
 /// <param name="Term">The highest term that the executor has accepted.</param>
-/// <param name="Port">A port that the process keeps open for its lifetime, for crash detection. Zero if there is none.</param>
+/// <param name="Port">A port that the process keeps open for its lifetime, for crash detection. Zero if there is
+/// none.</param>
 public sealed record LinkCall(LinkedNode Node, long Term, int Port);
 
 /// <summary>Gateway to executor, before any order or lease renewal on that connection.</summary>

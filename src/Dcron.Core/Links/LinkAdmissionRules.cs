@@ -13,17 +13,25 @@ public static class LinkAdmissionRules
     private static readonly string TooLargeReason = $"its tags exceed {MaxBytes} bytes; shorten dcron.node.tags";
 
     /// <summary>Validates the identity and tags that the executor presents.</summary>
-    /// <param name="certified">The identity in its certificate, or null if the cluster does not use certificates.</param>
+    /// <param name="certified">The identity in its certificate, or null if the cluster does not use
+    /// certificates.</param>
     public static string? WhyInvalidNode(LinkedNode node, NodeIdentity? certified)
     {
-        if (node.Name.Length is 0 or > MaxNameLength || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-'))
+        if (
+            node.Name.Length is 0 or > MaxNameLength
+            || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
+        )
             return "its node name is not valid";
         if (certified is not null && !certified.AllowsNodeName(node.Name))
             return $"its name '{node.Name}' does not match its certificate; set dcron.node.name = {certified.Name} on that node";
-        if (certified is not null && !certified.HasRole(NodeRoles.Executor)) return "its certificate lacks the executor role";
-        if (node.Process.Value < LinkedNode.MinProcessId) return "it claims the identity of another node";
-        if (node.EstimateSize() > MaxBytes) return TooLargeReason;
-        if (node.Version.Any(char.IsControl)) return ControlCharactersReason;
+        if (certified is not null && !certified.HasRole(NodeRoles.Executor))
+            return "its certificate lacks the executor role";
+        if (node.Process.Value < LinkedNode.MinProcessId)
+            return "it claims the identity of another node";
+        if (node.EstimateSize() > MaxBytes)
+            return TooLargeReason;
+        if (node.Version.Any(char.IsControl))
+            return ControlCharactersReason;
 
         return WhyInvalidTags(node.Tags);
     }
@@ -31,28 +39,44 @@ public static class LinkAdmissionRules
     /// <summary>Also used for the tags that a node reports after a reload.</summary>
     public static string? WhyInvalidTags(ImmutableSortedDictionary<string, string> tags)
     {
-        if (LinkedNode.EstimateTagsSize(tags) > MaxBytes) return TooLargeReason;
+        if (LinkedNode.EstimateTagsSize(tags) > MaxBytes)
+            return TooLargeReason;
 
         var hasControlCharacters = tags.Keys.Concat(tags.Values).Any(text => text.Any(char.IsControl));
         return hasControlCharacters ? ControlCharactersReason : null;
     }
 
-    public static LinkRefused CreateNameTakenRefusal(string name) => new($"another node is already named {name}; if this persists, set dcron.node.name", IsFinal: false);
+    public static LinkRefused CreateNameTakenRefusal(string name) =>
+        new($"another node is already named {name}; if this persists, set dcron.node.name", IsFinal: false);
 
     /// <summary>Checks the executor against the registry, when it connects and whenever the registry changes.</summary>
     /// <param name="wasAdmitted">Whether this gateway had admitted the executor.</param>
     /// <param name="isNameInUse">Returns whether a member or a connected linked executor already uses a name.</param>
-    public static LinkRefused? CheckAgainstRegistry(LinkedNode node, ExecutorRegistry registry, bool wasAdmitted, Func<string, bool> isNameInUse)
+    public static LinkRefused? CheckAgainstRegistry(
+        LinkedNode node,
+        ExecutorRegistry registry,
+        bool wasAdmitted,
+        Func<string, bool> isNameInUse
+    )
     {
-        if (registry.Barred.TryGetValue(node.Process, out var why)) return new LinkRefused($"it was removed from the cluster: {why}", IsFinal: true);
+        if (registry.Barred.TryGetValue(node.Process, out var why))
+            return new LinkRefused($"it was removed from the cluster: {why}", IsFinal: true);
         if (registry.Nodes.TryGetValue(node.Process, out var listed))
-            return listed.Name == node.Name ? null : new LinkRefused("it claims the identity of another node", IsFinal: true);
-        if (wasAdmitted) return new LinkRefused("it was removed from the cluster", IsFinal: true);
+            return listed.Name == node.Name
+                ? null
+                : new LinkRefused("it claims the identity of another node", IsFinal: true);
+        if (wasAdmitted)
+            return new LinkRefused("it was removed from the cluster", IsFinal: true);
         // This copy of the registry may be stale, so leave the decision to the scheduler.
-        if (node.Ticket != 0) return null;
-        if (isNameInUse(node.Name)) return CreateNameTakenRefusal(node.Name);
-        return registry.Bytes + node.EstimateSize() <= ExecutorRegistry.MaxBytes ? null : new LinkRefused(
-            $"the cluster is full: the names and tags of its {registry.Nodes.Count} linked executors have reached the limit of {ExecutorRegistry.MaxBytes} bytes",
-            IsFinal: false);
+        if (node.Ticket != 0)
+            return null;
+        if (isNameInUse(node.Name))
+            return CreateNameTakenRefusal(node.Name);
+        return registry.Bytes + node.EstimateSize() <= ExecutorRegistry.MaxBytes
+            ? null
+            : new LinkRefused(
+                $"the cluster is full: the names and tags of its {registry.Nodes.Count} linked executors have reached the limit of {ExecutorRegistry.MaxBytes} bytes",
+                IsFinal: false
+            );
     }
 }

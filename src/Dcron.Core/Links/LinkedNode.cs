@@ -4,17 +4,27 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>One process of a linked executor, which connects to the gateways and does not take part in gossip.</summary>
+/// <summary>
+/// One process of a linked executor, which connects to the gateways and does not take part in gossip.
+/// </summary>
 /// <param name="Address">The host and port, for display.</param>
 /// <param name="Version">The Dcron release that it runs.</param>
 /// <param name="Warrant">How long it continues to start work after its last lease renewal.</param>
 public sealed record LinkedNode(
-    Incarnation Process, string Name, string Address, ImmutableSortedDictionary<string, string> Tags, string Version, TimeSpan Lease)
+    Incarnation Process,
+    string Name,
+    string Address,
+    ImmutableSortedDictionary<string, string> Tags,
+    string Version,
+    TimeSpan Lease
+)
 {
     /// <summary>Members have 32-bit process IDs, so IDs from this value up never collide with theirs.</summary>
     public const long MinProcessId = 1L << 32;
 
-    /// <summary>The registry version that admitted the process, or 0 if none has. A process is admitted only once.</summary>
+    /// <summary>
+    /// The registry version that admitted the process, or 0 if none has. A process is admitted only once.
+    /// </summary>
     public long Ticket { get; init; }
 
     /// <summary>The version of the membership table at admission, or 0 if there was none.</summary>
@@ -23,9 +33,14 @@ public sealed record LinkedNode(
     /// <summary>An upper bound of its serialized size.</summary>
     public int EstimateSize() => 80 + Name.Length + Address.Length + Version.Length + EstimateTagsSize(Tags);
 
-    public static int EstimateTagsSize(ImmutableSortedDictionary<string, string> tags) => tags.Sum(t => 8 + t.Key.Length + Encoding.UTF8.GetByteCount(t.Value));
+    public static int EstimateTagsSize(ImmutableSortedDictionary<string, string> tags) =>
+        tags.Sum(t => 8 + t.Key.Length + Encoding.UTF8.GetByteCount(t.Value));
 
-    /// <summary>Whether scheduler nodes from before the cluster was re-formed may still be running behind a network partition and renewing its lease.</summary>
+    /// <summary>
+    /// Whether scheduler nodes from before the cluster was re-formed may still be running behind a network partition
+    /// and renewing its lease.
+    /// </summary>
     public bool MayHaveLeaseFromOldCluster(MemberList? list) =>
-        list is not null && list.Changes.Any(c => c is { Kind: ListChangeKind.Founded, Free: false } && c.Number > ListNumber);
+        list is not null
+        && list.Changes.Any(c => c is { Kind: ListChangeKind.Founded, Free: false } && c.Number > ListNumber);
 }

@@ -2,7 +2,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>Tracks the names that a gateway keeps rejecting because a running node uses them, for example after a machine was cloned.</summary>
+/// <summary>
+/// Tracks the names that a gateway keeps rejecting because a running node uses them, for example after a machine was
+/// cloned.
+/// </summary>
 public sealed class NameClashes(LinkTimeouts timeouts)
 {
     /// <summary>A rejected executor retries every second, so this much silence ends the clash.</summary>
@@ -11,16 +14,26 @@ public sealed class NameClashes(LinkTimeouts timeouts)
     private readonly Dictionary<string, Clash> byName = [];
     private long seconds;
 
-    /// <summary>The problems by node name. Brief clashes are ignored, because a crashed process's successor is also rejected until the old connection times out.</summary>
+    /// <summary>
+    /// The problems by node name. Brief clashes are ignored, because a crashed process's successor is also rejected
+    /// until the old connection times out.
+    /// </summary>
     public ImmutableDictionary<string, string> Problems =>
-        byName.Where(one => one.Value.Last - one.Value.First > timeouts.Broken).ToImmutableDictionary(one => one.Key, one =>
-            $"The machine at {one.Value.Host} is rejected, and runs only its plain crontab lines, without history. Stop dcrond there. "
-            + "To add it as a node of its own, join it with an empty data directory and another name, or set dcron.node.name.");
+        byName
+            .Where(one => one.Value.Last - one.Value.First > timeouts.Broken)
+            .ToImmutableDictionary(
+                one => one.Key,
+                one =>
+                    $"The machine at {one.Value.Host} is rejected, and runs only its plain crontab lines, without history. Stop dcrond there. "
+                    + "To add it as a node of its own, join it with an empty data directory and another name, or set dcron.node.name."
+            );
 
     public void RecordRefusal(string name, string host)
     {
-        if (byName.TryGetValue(name, out var known)) byName[name] = known with { Host = host, Last = seconds };
-        else if (byName.Count < NodeProblems.MaxCauses) byName[name] = new Clash(host, seconds, seconds);
+        if (byName.TryGetValue(name, out var known))
+            byName[name] = known with { Host = host, Last = seconds };
+        else if (byName.Count < NodeProblems.MaxCauses)
+            byName[name] = new Clash(host, seconds, seconds);
     }
 
     /// <summary>Called once per second.</summary>
@@ -28,7 +41,8 @@ public sealed class NameClashes(LinkTimeouts timeouts)
     {
         seconds++;
         foreach (var (name, clash) in byName)
-            if (seconds - clash.Last > ExpirySeconds) byName.Remove(name);
+            if (seconds - clash.Last > ExpirySeconds)
+                byName.Remove(name);
     }
 
     private sealed record Clash(string Host, long First, long Last);

@@ -3,15 +3,21 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Core.Links;
 
-/// <summary>The part of the cluster's trust list that a linked executor needs: everything except other executors that are not revoked.</summary>
+/// <summary>
+/// The part of the cluster's trust list that a linked executor needs: everything except other executors that are not
+/// revoked.
+/// </summary>
 public sealed class TrustExcerpts(ClusterTrust whole)
 {
     private readonly ImmutableArray<TrustedNode> common = [.. whole.Nodes.Where(IsRelevantToAllNodes)];
-    private readonly ILookup<string, TrustedNode> others = whole.Nodes.Where(node => !IsRelevantToAllNodes(node)).ToLookup(node => node.Name);
+    private readonly ILookup<string, TrustedNode> others = whole
+        .Nodes.Where(node => !IsRelevantToAllNodes(node))
+        .ToLookup(node => node.Name);
 
     public long Version => whole.Version;
 
     public ClusterTrust ForNode(string node) => whole with { Nodes = [.. common, .. others[node]] };
 
-    private static bool IsRelevantToAllNodes(TrustedNode node) => node.RevokedAt is not null || node.Roles is not [NodeRoles.Executor];
+    private static bool IsRelevantToAllNodes(TrustedNode node) =>
+        node.RevokedAt is not null || node.Roles is not [NodeRoles.Executor];
 }

@@ -2,10 +2,18 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>Decides whether a scheduler node outside a cluster joins one or forms a new one. It forms one only if no member is alive.</summary>
+/// <summary>
+/// Decides whether a scheduler node outside a cluster joins one or forms a new one. It forms one only if no member is
+/// alive.
+/// </summary>
 /// <param name="seeds">Addresses at which a cluster without a membership table may be running.</param>
 /// <param name="acceptablePause">The longest silence after which a node still counts as alive.</param>
-internal sealed class ClusterDiscovery(ListedNode self, string clusterName, ImmutableArray<string> seeds, TimeSpan acceptablePause)
+internal sealed class ClusterDiscovery(
+    ListedNode self,
+    string clusterName,
+    ImmutableArray<string> seeds,
+    TimeSpan acceptablePause
+)
 {
     /// <summary>A node whose heartbeat has not advanced for this long counts as dead.</summary>
     private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(10);
@@ -13,7 +21,9 @@ internal sealed class ClusterDiscovery(ListedNode self, string clusterName, Immu
     /// <summary>The shorter timeout for when a new process has taken over each node's address.</summary>
     private static readonly TimeSpan ReplacedNodeTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>A cluster without a membership table may be running at the seeds, and can be slow to admit a node.</summary>
+    /// <summary>
+    /// A cluster without a membership table may be running at the seeds, and can be slow to admit a node.
+    /// </summary>
     private static readonly TimeSpan SeedTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan JoinRetryInterval = TimeSpan.FromSeconds(5);
@@ -26,40 +36,60 @@ internal sealed class ClusterDiscovery(ListedNode self, string clusterName, Immu
     private long? lastTableVersion;
     private TimeSpan? joinedAt;
 
-    public SearchStep? NextStep(MemberList? list, MembershipObservation observation, HeartbeatMonitor beats, RevokedNodes revoked, TimeSpan now)
+    public SearchStep? NextStep(
+        MemberList? list,
+        MembershipObservation observation,
+        HeartbeatMonitor beats,
+        RevokedNodes revoked,
+        TimeSpan now
+    )
     {
         // Restart the wait after a table change, because its writer is about to send a heartbeat.
-        if (observingSince is null || list?.Number != lastTableVersion) {
-observingSince = observation.StartedAt;
-lastTableVersion = list?.Number;
-}
-        if (list is { Members.IsEmpty: false } && list.Name != clusterName) return new SearchStep.GiveUp(MemberList.DescribeClusterMismatch(list.Name, clusterName));
+        if (observingSince is null || list?.Number != lastTableVersion)
+        {
+            observingSince = observation.StartedAt;
+            lastTableVersion = list?.Number;
+        }
+        if (list is { Members.IsEmpty: false } && list.Name != clusterName)
+            return new SearchStep.GiveUp(MemberList.DescribeClusterMismatch(list.Name, clusterName));
         var lately = now - MembershipCoordinator.MaxObservationAge - observation.Duration;
         // A revoked node of release 0.2.0 does not stop by itself. It can be neither joined nor waited for.
-        var members = beats.All.Where(b => b.IsInCluster && b.Node.Process != self.Process && !revoked.Names.Contains(b.Node.Name)).ToList();
+        var members = beats
+            .All.Where(b => b.IsInCluster && b.Node.Process != self.Process && !revoked.Names.Contains(b.Node.Name))
+            .ToList();
         var living = members.FindAll(b => beats.LastAdvancedAt(b.Node.Process) > lately);
         // A downed node keeps sending heartbeats until it reads that it was downed.
         living.RemoveAll(b => list?.FindDowning(b.Node.Process) is not null);
         if (living.Find(b => b.Node.Address == self.Address) is { } twin)
             return new SearchStep.GiveUp(
                 $"node {twin.Node.Name} is already a member of this cluster with the same address, {self.Address}. Set "
-                + "akka.remote.dot-netty.tcp.hostname to an address at which the other nodes can reach this machine");
-        // Only nodes with a store heartbeat matter. One that cannot reach the store can neither continue nor admit a node that could.
-        if (living.Count > 0) return JoinIfDue([.. living.Select(b => b.Node.Address)], now);
+                    + "akka.remote.dot-netty.tcp.hostname to an address at which the other nodes can reach this machine"
+            );
+        // Only nodes with a store heartbeat matter. One that cannot reach the store can neither continue nor admit a
+        // node that could.
+        if (living.Count > 0)
+            return JoinIfDue([.. living.Select(b => b.Node.Address)], now);
 
         var quiet = observation.StartedAt - LastMemberHeartbeat(members, beats, observingSince.Value);
         if (list?.MayHaveRolledBack ?? !observation.StoreIsNew)
         {
             var others = seeds.Remove(self.Address);
             var seedTimeout = acceptablePause > SeedTimeout ? acceptablePause : SeedTimeout;
-            if (quiet < (others.All(a => IsAddressReused(a, default, beats)) ? ReplacedNodeTimeout : seedTimeout)) return others.IsEmpty ? null : JoinIfDue(others, now);
-            if (list is null) return new SearchStep.FormCluster("no other scheduler node responded", AllAreDead: false);
+            if (quiet < (others.All(a => IsAddressReused(a, default, beats)) ? ReplacedNodeTimeout : seedTimeout))
+                return others.IsEmpty ? null : JoinIfDue(others, now);
+            if (list is null)
+                return new SearchStep.FormCluster("no other scheduler node responded", AllAreDead: false);
         }
 
         if (list is null || list.Members.IsEmpty)
-            return new SearchStep.FormCluster(list is null ? "the store is new" : "all previous members had left", AllAreDead: true);
+            return new SearchStep.FormCluster(
+                list is null ? "the store is new" : "all previous members had left",
+                AllAreDead: true
+            );
         var areDead = list.Members.All(m => IsAddressReused(m.Address, m.Process, beats));
-        return quiet >= (areDead ? ReplacedNodeTimeout : HeartbeatTimeout) ? new SearchStep.FormCluster("none of the previous scheduler nodes was still running", areDead) : null;
+        return quiet >= (areDead ? ReplacedNodeTimeout : HeartbeatTimeout)
+            ? new SearchStep.FormCluster("none of the previous scheduler nodes was still running", areDead)
+            : null;
     }
 
     // The time of the last heartbeat of any member.
@@ -69,17 +99,21 @@ lastTableVersion = list?.Number;
     // If another process is searching for a cluster from that address, the previous one must have released its port.
     private bool IsAddressReused(string address, Incarnation by, HeartbeatMonitor beats)
     {
-        if (address == self.Address) return true;
+        if (address == self.Address)
+            return true;
 
-        var newcomers = beats.All.Where(beat => !beat.IsInCluster && beat.Node.Address == address && beat.Node.Process != by);
+        var newcomers = beats.All.Where(beat =>
+            !beat.IsInCluster && beat.Node.Address == address && beat.Node.Process != by
+        );
         return newcomers.Any(beat => beats.LastAdvancedAt(beat.Node.Process) is not null);
     }
 
     private SearchStep.Join? JoinIfDue(ImmutableArray<string> addresses, TimeSpan now)
     {
-        if (now - joinedAt < (addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressJoinInterval)) return null;
+        if (now - joinedAt < (addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressJoinInterval))
+            return null;
         joinedAt = now;
-lastJoinAddresses = addresses;
+        lastJoinAddresses = addresses;
         return new SearchStep.Join(addresses);
     }
 }

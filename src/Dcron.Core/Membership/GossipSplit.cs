@@ -1,12 +1,18 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>Detects members that are alive and reachable but exchange no gossip. Akka ignores gossip from unknown members, so the split is permanent once the only node that knew both sides has died. The failure detector misses it, because nodes answer heartbeats from any sender.</summary>
+/// <summary>
+/// Detects members that are alive and reachable but exchange no gossip. Akka ignores gossip from unknown members, so
+/// the split is permanent once the only node that knew both sides has died. The failure detector misses it, because
+/// nodes answer heartbeats from any sender.
+/// </summary>
 internal sealed class GossipSplit(ListedNode self)
 {
     /// <summary>Gossip would have introduced a new member long before this.</summary>
     private static readonly TimeSpan UnseenTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The last resort, so it leaves time for the other rules, and for slow convergence in a large cluster.</summary>
+    /// <summary>
+    /// The last resort, so it leaves time for the other rules, and for slow convergence in a large cluster.
+    /// </summary>
     private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(30);
 
     private TimeSpan? apartSince;
@@ -19,8 +25,10 @@ internal sealed class GossipSplit(ListedNode self)
     {
         var own = gossip.Find(self.Process);
         var first = list.Members.FirstOrDefault(m => gossip.Find(m.Process) is not null || IsAlive(m, beats, now));
-        apartSince = own is not null && first is not null && gossip.Find(first.Process) is null ? apartSince ?? now : null;
-        if (now - apartSince > UnseenTimeout) return "the cluster has split, and the first node in the membership table is on the other side";
+        apartSince =
+            own is not null && first is not null && gossip.Find(first.Process) is null ? apartSince ?? now : null;
+        if (now - apartSince > UnseenTimeout)
+            return "the cluster has split, and the first node in the membership table is on the other side";
 
         joiningSince = TrackConditionStart(joiningSince, isStable && own is { Status: SeenStatus.Joining }, beats, now);
         return now - joiningSince > JoiningTimeout
@@ -28,22 +36,43 @@ internal sealed class GossipSplit(ListedNode self)
             : null;
     }
 
-    /// <summary>The live nodes of the table that this node is to remove because gossip has never shown them. Call it after <see cref="WhyMustStop"/>.</summary>
-    public ImmutableArray<ListedNode> FindUnseenNodes(MemberList list, GossipView gossip, HeartbeatMonitor beats, bool isStable, TimeSpan now)
+    /// <summary>
+    /// The live nodes of the table that this node is to remove because gossip has never shown them. Call it after
+    /// <see cref="WhyMustStop"/>.
+    /// </summary>
+    public ImmutableArray<ListedNode> FindUnseenNodes(
+        MemberList list,
+        GossipView gossip,
+        HeartbeatMonitor beats,
+        bool isStable,
+        TimeSpan now
+    )
     {
-        ImmutableArray<ListedNode> unseen = [.. list.Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now))];
-        // Only the first node's side survives. The other side may know that node, and would then not shut down by itself.
-        unseenSince = TrackConditionStart(unseenSince, !unseen.IsEmpty && apartSince is null && isStable && gossip.Unreachable.IsEmpty, beats, now);
+        ImmutableArray<ListedNode> unseen =
+        [
+            .. list.Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now)),
+        ];
+        // Only the first node's side survives. The other side may know that node, and would then not shut down by
+        // itself.
+        unseenSince = TrackConditionStart(
+            unseenSince,
+            !unseen.IsEmpty && apartSince is null && isStable && gossip.Unreachable.IsEmpty,
+            beats,
+            now
+        );
         return now - unseenSince > UnseenTimeout ? unseen : [];
     }
 
-    private static bool IsAlive(ListedNode node, HeartbeatMonitor beats, TimeSpan now) => now - beats.LastAdvancedAt(node.Process) < MembershipCoordinator.MaxObservationAge;
+    private static bool IsAlive(ListedNode node, HeartbeatMonitor beats, TimeSpan now) =>
+        now - beats.LastAdvancedAt(node.Process) < MembershipCoordinator.MaxObservationAge;
 
     // Nothing is observed while the store is unavailable, so that time does not count.
     private static TimeSpan? TrackConditionStart(TimeSpan? since, bool holds, HeartbeatMonitor beats, TimeSpan now)
     {
-        if (!holds) return null;
-        if (since is null || since < beats.ResumedAt) return now;
+        if (!holds)
+            return null;
+        if (since is null || since < beats.ResumedAt)
+            return now;
 
         return since;
     }

@@ -4,7 +4,8 @@ namespace Dcron.Core.Membership;
 
 /// <summary>The cluster members as this node sees them through gossip.</summary>
 /// <param name="Nodes">The nodes of all roles, including this one. Empty if this node is not in a cluster.</param>
-/// <param name="Silent">The nodes that this node's part of the cluster has been unable to reach for a while. Null if this node is itself unreachable and belongs to no part.</param>
+/// <param name="Silent">The nodes that this node's part of the cluster has been unable to reach for a while. Null if
+/// this node is itself unreachable and belongs to no part.</param>
 public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet<Incarnation>? Silent)
 {
     public static readonly GossipView None = new([], []);
@@ -18,7 +19,8 @@ public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet
         get
         {
             foreach (var node in Nodes)
-                if (node is { IsScheduler: true, UsesMembershipTable: false, Status: not SeenStatus.Down }) return false;
+                if (node is { IsScheduler: true, UsesMembershipTable: false, Status: not SeenStatus.Down })
+                    return false;
             return true;
         }
     }
@@ -26,12 +28,14 @@ public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet
     public SeenNode? Find(Incarnation process)
     {
         foreach (var node in Nodes)
-            if (node.Node.Process == process) return node;
+            if (node.Node.Process == process)
+                return node;
         return null;
     }
 }
 
-/// <param name="UsesMembershipTable">Whether its release supports the membership table and it can reach the store.</param>
+/// <param name="UsesMembershipTable">Whether its release supports the membership table and it can reach the
+/// store.</param>
 public sealed record SeenNode(ListedNode Node, bool IsScheduler, bool UsesMembershipTable, SeenStatus Status);
 
 public enum SeenStatus

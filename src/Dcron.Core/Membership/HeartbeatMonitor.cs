@@ -17,7 +17,10 @@ internal sealed class HeartbeatMonitor
     public IEnumerable<StoreHeartbeat> All => seen.Values.Select(s => s.Beat);
 
     /// <summary>The nodes whose heartbeats have not advanced in any retained observation.</summary>
-    public IEnumerable<string> StaleNodeNames => observationTimes.Count < MaxObservations ? [] : seen.Values.Where(s => !(s.MovedAt > observationTimes[0])).Select(s => s.Beat.Node.Name);
+    public IEnumerable<string> StaleNodeNames =>
+        observationTimes.Count < MaxObservations
+            ? []
+            : seen.Values.Where(s => !(s.MovedAt > observationTimes[0])).Select(s => s.Beat.Node.Name);
 
     public void RecordObservation(MembershipObservation observation)
     {
@@ -27,23 +30,38 @@ internal sealed class HeartbeatMonitor
         {
             var isKnown = before.TryGetValue(beat.Node.Process, out var known);
             var hasMoved = isKnown && known.Beat.Count != beat.Count;
-            seen[beat.Node.Process] = (beat, hasMoved ? observation.StartedAt : isKnown ? known.MovedAt : null);
+            seen[beat.Node.Process] = (
+                beat,
+                hasMoved ? observation.StartedAt
+                : isKnown ? known.MovedAt
+                : null
+            );
         }
 
-        if (observation.StartedAt - answeredAt > MembershipCoordinator.MaxObservationAge) ResumedAt = observation.StartedAt;
+        if (observation.StartedAt - answeredAt > MembershipCoordinator.MaxObservationAge)
+            ResumedAt = observation.StartedAt;
         answeredAt = observation.StartedAt + observation.Duration;
         observationTimes.Add(observation.StartedAt);
-        if (observationTimes.Count > MaxObservations) observationTimes.RemoveAt(0);
+        if (observationTimes.Count > MaxObservations)
+            observationTimes.RemoveAt(0);
     }
 
-    /// <summary>The time of the last observation in which the heartbeat had advanced, or null if there is none.</summary>
-    public TimeSpan? LastAdvancedAt(Incarnation process) => seen.TryGetValue(process, out var known) ? known.MovedAt : null;
+    /// <summary>
+    /// The time of the last observation in which the heartbeat had advanced, or null if there is none.
+    /// </summary>
+    public TimeSpan? LastAdvancedAt(Incarnation process) =>
+        seen.TryGetValue(process, out var known) ? known.MovedAt : null;
 
-    /// <summary>Whether observations that began at or after <paramref name="from"/> show no heartbeat for at least <paramref name="length"/>.</summary>
+    /// <summary>
+    /// Whether observations that began at or after <paramref name="from"/> show no heartbeat for at least
+    /// <paramref name="length"/>.
+    /// </summary>
     public bool IsStalledFor(Incarnation process, TimeSpan from, TimeSpan length)
     {
         // A heartbeat seen in the first observation may predate `from`, so it does not count.
         var first = observationTimes.FindIndex(l => l >= from);
-        return first >= 0 && observationTimes[^1] - observationTimes[first] >= length && !(LastAdvancedAt(process) > observationTimes[first]);
+        return first >= 0
+            && observationTimes[^1] - observationTimes[first] >= length
+            && !(LastAdvancedAt(process) > observationTimes[first]);
     }
 }

@@ -1,6 +1,9 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>Stores a cluster's <see cref="MemberList"/> next to its shared journal. Every method throws if the store does not respond, in which case the operation may still have been applied.</summary>
+/// <summary>
+/// Stores a cluster's <see cref="MemberList"/> next to its shared journal. Every method throws if the store does not
+/// respond, in which case the operation may still have been applied.
+/// </summary>
 public interface IMemberStore : IAsyncDisposable
 {
     /// <summary>A description of the store, for messages.</summary>
@@ -16,6 +19,12 @@ public interface IMemberStore : IAsyncDisposable
     Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel);
 }
 
-/// <param name="IsNew">Whether nothing has ever been scheduled from this store. Set only if there is no membership table.</param>
+/// <param name="IsNew">Whether nothing has ever been scheduled from this store. Set only if there is no membership
+/// table.</param>
 /// <param name="OwnBeats">The store's count of heartbeats under the calling node's name.</param>
-public sealed record StoredMembers(MemberList? List, ImmutableArray<StoreHeartbeat> Beats, bool IsNew, long OwnBeats = 0);
+public sealed record StoredMembers(
+    MemberList? List,
+    ImmutableArray<StoreHeartbeat> Beats,
+    bool IsNew,
+    long OwnBeats = 0
+);

@@ -2,12 +2,21 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>The membership table: the scheduler nodes that belong to a cluster. Any member of version n may write version n+1, and the store accepts only one such write. A node that finds itself removed shuts down.</summary>
+/// <summary>
+/// The membership table: the scheduler nodes that belong to a cluster. Any member of version n may write version n+1,
+/// and the store accepts only one such write. A node that finds itself removed shuts down.
+/// </summary>
 /// <param name="Cluster">The cluster's unique ID, which reveals if the store was replaced by another cluster's.</param>
 /// <param name="Name">The cluster's display name.</param>
 /// <param name="Members">The members, oldest first.</param>
 /// <param name="Changes">The latest changes, oldest first.</param>
-public sealed record MemberList(string Cluster, string Name, long Number, ImmutableArray<ListedNode> Members, ImmutableArray<ListChange> Changes)
+public sealed record MemberList(
+    string Cluster,
+    string Name,
+    long Number,
+    ImmutableArray<ListedNode> Members,
+    ImmutableArray<ListChange> Changes
+)
 {
     public const int MaxChanges = 20;
 
@@ -16,7 +25,8 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
     internal const string MixedReleasesReason = "beside nodes of a release that keeps no list";
 
     /// <summary>Creates a cluster's first membership table.</summary>
-    public static MemberList CreateInitial(string cluster, string name, ListChange founded) => new MemberList(cluster, name, 0, [], []).With(founded);
+    public static MemberList CreateInitial(string cluster, string name, ListChange founded) =>
+        new MemberList(cluster, name, 0, [], []).With(founded);
 
     /// <summary>The error for a node whose store belongs to another cluster.</summary>
     public static string DescribeClusterMismatch(string name, string own) =>
@@ -27,14 +37,20 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
     /// <summary>The change that last formed the cluster, or null if it is no longer retained.</summary>
     public ListChange? Founding => Changes.LastOrDefault(c => c.Kind == ListChangeKind.Founded);
 
-    /// <summary>Whether the cluster may still be running a release without a membership table, which writes no heartbeats. That is possible if such nodes were members at the last write, or if all nodes have stopped for the first time since the upgrade.</summary>
+    /// <summary>
+    /// Whether the cluster may still be running a release without a membership table, which writes no heartbeats. That
+    /// is possible if such nodes were members at the last write, or if all nodes have stopped for the first time since
+    /// the upgrade.
+    /// </summary>
     internal bool MayHaveRolledBack =>
-        Changes.LastOrDefault(c => c.Kind != ListChangeKind.TakenOut)?.Why == MixedReleasesReason || (Members.IsEmpty && Founding?.Why is AdoptedReason or MixedReleasesReason);
+        Changes.LastOrDefault(c => c.Kind != ListChangeKind.TakenOut)?.Why == MixedReleasesReason
+        || (Members.IsEmpty && Founding?.Why is AdoptedReason or MixedReleasesReason);
 
     public bool Contains(Incarnation process)
     {
         foreach (var member in Members)
-            if (member.Process == process) return true;
+            if (member.Process == process)
+                return true;
         return false;
     }
 
@@ -42,16 +58,23 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
     public ListChange? FindDowning(Incarnation process)
     {
         foreach (var change in Changes)
-            if (change.Kind == ListChangeKind.TakenOut && change.Includes(process)) return change;
+            if (change.Kind == ListChangeKind.TakenOut && change.Includes(process))
+                return change;
         return null;
     }
 
-    /// <summary>Whether a former member's armed attempts can move elsewhere, one lease period after a scheduler reads this table. That requires that no remaining node could have renewed its lease. Otherwise only the process or its successor knows what it started.</summary>
+    /// <summary>
+    /// Whether a former member's armed attempts can move elsewhere, one lease period after a scheduler reads this
+    /// table. That requires that no remaining node could have renewed its lease. Otherwise only the process or its
+    /// successor knows what it started.
+    /// </summary>
     public bool CanReassignWork(Incarnation process)
     {
-        if (FindDowning(process) is { } change) return change.Free;
+        if (FindDowning(process) is { } change)
+            return change.Free;
         foreach (var earlier in Changes)
-            if (earlier is { Kind: ListChangeKind.Founded, Free: false }) return false;
+            if (earlier is { Kind: ListChangeKind.Founded, Free: false })
+                return false;
         return true;
     }
 
@@ -64,7 +87,12 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
             ListChangeKind.Joined => [.. Members, .. change.Nodes.Where(n => !Contains(n.Process))],
             _ => Members.RemoveAll(m => change.Includes(m.Process)),
         };
-        return this with { Number = Number + 1, Members = members, Changes = [.. Changes.TakeLast(MaxChanges - 1), change with { Number = Number + 1 }] };
+        return this with
+        {
+            Number = Number + 1,
+            Members = members,
+            Changes = [.. Changes.TakeLast(MaxChanges - 1), change with { Number = Number + 1 }],
+        };
     }
 }
 
@@ -76,32 +104,46 @@ public sealed record ListedNode(Incarnation Process, string Name, string Address
 /// <param name="Id">A unique ID, which shows whether a write succeeded after its response was lost.</param>
 /// <param name="By">The name of the node that wrote it.</param>
 /// <param name="At">The time by that node's clock, for display only.</param>
-public sealed record ListChange(string Id, ListChangeKind Kind, string By, string Why, DateTimeOffset At, ImmutableArray<ListedNode> Nodes)
+public sealed record ListChange(
+    string Id,
+    ListChangeKind Kind,
+    string By,
+    string Why,
+    DateTimeOffset At,
+    ImmutableArray<ListedNode> Nodes
+)
 {
-    // These reasons are stored, and are the only way to distinguish a failure from a manual down, so their text must not change.
+    // These reasons are stored, and are the only way to distinguish a failure from a manual down, so their text must
+    // not change.
     public const string CrashedReason = "it has crashed";
     public const string LostContactReason = "it lost contact with other nodes";
 
     /// <summary>The table version that this change produced.</summary>
     public long Number { get; init; }
 
-    /// <summary>Whether the armed attempts of the downed nodes can move elsewhere. True if they knew the writer as a member, and so needed its lease renewal to start anything. Otherwise only they know what they started. For a founding, true if no earlier scheduler node remains that could renew a lease.</summary>
+    /// <summary>
+    /// Whether the armed attempts of the downed nodes can move elsewhere. True if they knew the writer as a member, and
+    /// so needed its lease renewal to start anything. Otherwise only they know what they started. For a founding, true
+    /// if no earlier scheduler node remains that could renew a lease.
+    /// </summary>
     public bool Free { get; init; }
 
-    public static string FormatKind(ListChangeKind kind) => kind switch
-    {
-        ListChangeKind.Founded => "founded",
-        ListChangeKind.Joined => "joined",
-        ListChangeKind.Left => "left",
-        ListChangeKind.TakenOut => "taken-out",
-        // A kind that a later release added.
-        _ => kind.ToString(),
-    };
+    public static string FormatKind(ListChangeKind kind) =>
+        kind switch
+        {
+            ListChangeKind.Founded => "founded",
+            ListChangeKind.Joined => "joined",
+            ListChangeKind.Left => "left",
+            ListChangeKind.TakenOut => "taken-out",
+            // A kind that a later release added.
+            _ => kind.ToString(),
+        };
 
     public bool Includes(Incarnation process)
     {
         foreach (var node in Nodes)
-            if (node.Process == process) return true;
+            if (node.Process == process)
+                return true;
         return false;
     }
 }

@@ -2,19 +2,34 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>Maintains the <see cref="MemberList"/> on a scheduler node: decides which nodes are added or downed, which node founds a cluster, and when this node must stop. It does no I/O: the caller supplies gossip, store reads and the time, and runs the returned steps. Every decision needs a recent store read.</summary>
+/// <summary>
+/// Maintains the <see cref="MemberList"/> on a scheduler node: decides which nodes are added or downed, which node
+/// founds a cluster, and when this node must stop. It does no I/O: the caller supplies gossip, store reads and the
+/// time, and runs the returned steps. Every decision needs a recent store read.
+/// </summary>
 /// <param name="seeds">Addresses of a possible existing cluster that has no membership table yet.</param>
 /// <param name="newId">Generates IDs for changes and for a new cluster.</param>
-/// <param name="toleratedPause">The longest tolerated pause of a live node. The seeds are probed for at least this long.</param>
-public sealed class MembershipCoordinator(ListedNode self, string clusterName, ImmutableArray<string> seeds, Func<string> newId, TimeSpan toleratedPause = default)
+/// <param name="toleratedPause">The longest tolerated pause of a live node. The seeds are probed for at least this
+/// long.</param>
+public sealed class MembershipCoordinator(
+    ListedNode self,
+    string clusterName,
+    ImmutableArray<string> seeds,
+    Func<string> newId,
+    TimeSpan toleratedPause = default
+)
 {
     /// <summary>An older store read is too stale to act on.</summary>
     public static readonly TimeSpan MaxObservationAge = TimeSpan.FromSeconds(3);
 
-    /// <summary>Timeout for a membership table read or write. A slower read must have spanned a pause of this process.</summary>
+    /// <summary>
+    /// Timeout for a membership table read or write. A slower read must have spanned a pause of this process.
+    /// </summary>
     public static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(4);
 
-    /// <summary>A member that is still not in the table after this long has joined the losing side of a cluster split.</summary>
+    /// <summary>
+    /// A member that is still not in the table after this long has joined the losing side of a cluster split.
+    /// </summary>
     public static readonly TimeSpan UnlistedTimeout = TimeSpan.FromSeconds(10);
 
     // Delay per older member before this node writes a change, so that the oldest member normally writes it.
@@ -50,7 +65,10 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
 
     public bool IsMember => gossip.Find(self.Process) is not null;
 
-    /// <summary>Whether the table decides membership. While a scheduler node of an older release is a member, the majority rule applies instead.</summary>
+    /// <summary>
+    /// Whether the table decides membership. While a scheduler node of an older release is a member, the majority rule
+    /// applies instead.
+    /// </summary>
     public bool IsTableAuthoritative => List is not null && gossip.AllUseMembershipTable;
 
     /// <summary>Whether membership is changing, so the store should be polled more often.</summary>
@@ -61,25 +79,40 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
     public void RecordGossip(GossipView seen, TimeSpan now)
     {
         gossip = seen;
-        foreach (var node in seen.Nodes) seenInGossip.Add(node.Node.Process);
+        foreach (var node in seen.Nodes)
+            seenInGossip.Add(node.Node.Process);
         memberSince = IsMember ? memberSince ?? now : null;
-        if (IsMember && !isLeaving) hasLegacySchedulers = !seen.AllUseMembershipTable;
+        if (IsMember && !isLeaving)
+            hasLegacySchedulers = !seen.AllUseMembershipTable;
         removals.RecordGossip(seen, now);
     }
 
     public void RecordObservation(MembershipObservation seen)
     {
         // Other nodes may have replaced this list, and founded a cluster, during the pause.
-        if (seen.Duration > StoreTimeout) return;
-        // The table may be unchanged for months, so detect a rollback by this node's heartbeat count. Only unlisted nodes' heartbeats are ever deleted.
-        var missing = List?.Contains(self.Process) == true && seen.List?.Number == List.Number ? observation!.OwnBeats - seen.OwnBeats : 0;
-        if (missing > MaxUnflushedHeartbeats) storeRollbackReason ??= $"the store has reverted to an older state, possibly after a restore: about {missing} s of data is missing";
+        if (seen.Duration > StoreTimeout)
+            return;
+        // The table may be unchanged for months, so detect a rollback by this node's heartbeat count. Only unlisted
+        // nodes' heartbeats are ever deleted.
+        var missing =
+            List?.Contains(self.Process) == true && seen.List?.Number == List.Number
+                ? observation!.OwnBeats - seen.OwnBeats
+                : 0;
+        if (missing > MaxUnflushedHeartbeats)
+            storeRollbackReason ??=
+                $"the store has reverted to an older state, possibly after a restore: about {missing} s of data is missing";
         observation = seen;
         heartbeats.RecordObservation(seen);
-        if (List is { } known && (seen.List is null || seen.List.Cluster != known.Cluster || seen.List.Number < known.Number))
+        if (
+            List is { } known
+            && (seen.List is null || seen.List.Cluster != known.Cluster || seen.List.Number < known.Number)
+        )
         {
-            var found = seen.List is null ? "no membership table" : $"membership table version {seen.List.Number} of cluster '{seen.List.Name}'";
-            storeRollbackReason ??= $"the store has reverted to an older state or belongs to another cluster: found {found}, expected version {known.Number}";
+            var found = seen.List is null
+                ? "no membership table"
+                : $"membership table version {seen.List.Number} of cluster '{seen.List.Name}'";
+            storeRollbackReason ??=
+                $"the store has reverted to an older state or belongs to another cluster: found {found}, expected version {known.Number}";
             return;
         }
 
@@ -87,48 +120,73 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         wasListed |= List?.Contains(self.Process) == true;
     }
 
-    /// <summary>Records the result of <see cref="MembershipStep.ReadRevocations"/>, which is null if the read failed.</summary>
+    /// <summary>
+    /// Records the result of <see cref="MembershipStep.ReadRevocations"/>, which is null if the read failed.
+    /// </summary>
     public void RecordRevocations(RevokedNodes? read, TimeSpan now) => revocations.RecordRead(read, now);
 
-    /// <summary>Records that a node refuses connections. This is certain if a majority has observed it, and not only this node.</summary>
-    public void RecordRefusal(Incarnation process, bool isCertain, TimeSpan now) => removals.RecordRefusal(process, isCertain, now);
+    /// <summary>
+    /// Records that a node refuses connections. This is certain if a majority has observed it, and not only this node.
+    /// </summary>
+    public void RecordRefusal(Incarnation process, bool isCertain, TimeSpan now) =>
+        removals.RecordRefusal(process, isCertain, now);
 
-    /// <summary>Whether store reads since <paramref name="from"/> have shown no heartbeat of the node for <paramref name="length"/>.</summary>
-    public bool IsHeartbeatStalled(Incarnation process, TimeSpan from, TimeSpan length) => heartbeats.IsStalledFor(process, from, length);
+    /// <summary>
+    /// Whether store reads since <paramref name="from"/> have shown no heartbeat of the node for
+    /// <paramref name="length"/>.
+    /// </summary>
+    public bool IsHeartbeatStalled(Incarnation process, TimeSpan from, TimeSpan length) =>
+        heartbeats.IsStalledFor(process, from, length);
 
     /// <summary>Begins a graceful leave, after which removal from the table is expected.</summary>
     public void Leave() => isLeaving = true;
 
-    /// <summary>Records that this node has left. It then removes itself from the table, so the next node need not wait for it.</summary>
-    public void MarkLeft() 
-{
-isLeaving = true;
-hasLeft = true;
-}
+    /// <summary>
+    /// Records that this node has left. It then removes itself from the table, so the next node need not wait for it.
+    /// </summary>
+    public void MarkLeft()
+    {
+        isLeaving = true;
+        hasLeft = true;
+    }
 
     /// <summary>Downs nodes that an operator has declared dead.</summary>
     public void RemoveMembers(IEnumerable<Incarnation> nodes, string why) => requestedRemoval = ([.. nodes], why);
 
-    /// <summary>Records the result of the last <see cref="MembershipStep.Write"/>. Only the next store read updates the known table.</summary>
+    /// <summary>
+    /// Records the result of the last <see cref="MembershipStep.Write"/>. Only the next store read updates the known
+    /// table.
+    /// </summary>
     /// <param name="isStored">Null if the result is unknown.</param>
     public void RecordWriteResult(bool? isStored)
     {
         isWriteInFlight = false;
-        if (isStored is not null) pending = null;
+        if (isStored is not null)
+            pending = null;
     }
 
     public ImmutableArray<MembershipStep> Decide(TimeSpan now, DateTimeOffset at)
     {
-        if (observation is null || now - observation.StartedAt > MaxObservationAge + observation.Duration) return [];
-        if (GetShutdownReason(now) is { } why) return [new MembershipStep.StopProcess(why, StoreRolledBack: storeRollbackReason is not null)];
-        if (isWriteInFlight) return [];
-        if (hasLeft) return List?.Contains(self.Process) == true ? Write(List.With(CreateChange(ListChangeKind.Left, MixedClusterReason, [self], at))) : [];
-        if (!IsMember) return isLeaving ? [] : JoinOrFoundCluster(now, at);
-        if (List is null) return Write(CreateTableAfterUpgrade(now, at));
+        if (observation is null || now - observation.StartedAt > MaxObservationAge + observation.Duration)
+            return [];
+        if (GetShutdownReason(now) is { } why)
+            return [new MembershipStep.StopProcess(why, StoreRolledBack: storeRollbackReason is not null)];
+        if (isWriteInFlight)
+            return [];
+        if (hasLeft)
+            return List?.Contains(self.Process) == true
+                ? Write(List.With(CreateChange(ListChangeKind.Left, MixedClusterReason, [self], at)))
+                : [];
+        if (!IsMember)
+            return isLeaving ? [] : JoinOrFoundCluster(now, at);
+        if (List is null)
+            return Write(CreateTableAfterUpgrade(now, at));
         var steps = PropagateRemovals(List);
-        if (!List.Contains(self.Process)) return Write(ResumeAbandonedTable(List, now, at));
+        if (!List.Contains(self.Process))
+            return Write(ResumeAbandonedTable(List, now, at));
         // The pending write may still be applied. Resend only that write until a store read shows its result.
-        if (pending is { } sent && sent.Number == List.Number + 1) return steps.AddRange(Write(sent));
+        if (pending is { } sent && sent.Number == List.Number + 1)
+            return steps.AddRange(Write(sent));
         pending = null;
         return steps.AddRange(Write(ComputeNextTable(List, now, at)));
     }
@@ -136,34 +194,56 @@ hasLeft = true;
     /// <summary>This node's answer to an executor's request for an execution lease.</summary>
     public MembershipVerdict GetLeaseVerdict(Incarnation executor, TimeSpan now)
     {
-        if (List is not { } list || !IsTableAuthoritative) return MembershipVerdict.NoList;
-        var isIn = gossip.Find(executor) is { Status: not SeenStatus.Down } && list.FindDowning(executor) is null && pending?.FindDowning(executor) is null;
-        // Being in the table is enough: gossip moves no node to Up while a member is unreachable, which is when this verdict is needed.
-        var isSure = isIn && storeRollbackReason is null && list.Contains(self.Process) && gossip.Find(self.Process) is { Status: not SeenStatus.Down };
+        if (List is not { } list || !IsTableAuthoritative)
+            return MembershipVerdict.NoList;
+        var isIn =
+            gossip.Find(executor) is { Status: not SeenStatus.Down }
+            && list.FindDowning(executor) is null
+            && pending?.FindDowning(executor) is null;
+        // Being in the table is enough: gossip moves no node to Up while a member is unreachable, which is when this
+        // verdict is needed.
+        var isSure =
+            isIn
+            && storeRollbackReason is null
+            && list.Contains(self.Process)
+            && gossip.Find(self.Process) is { Status: not SeenStatus.Down };
         return new MembershipVerdict(true, isIn, isSure ? now - observation!.StartedAt : null);
     }
 
     private string? GetShutdownReason(TimeSpan now)
     {
-        if (storeRollbackReason is not null) return storeRollbackReason;
-        if (revocations.Known.IncludesSelf) return "its certificate is revoked";
-        if (List is null || isLeaving) return null;
-        if (List.Contains(self.Process)) return split.WhyMustStop(List, gossip, heartbeats, removals.AllReachable, now);
+        if (storeRollbackReason is not null)
+            return storeRollbackReason;
+        if (revocations.Known.IncludesSelf)
+            return "its certificate is revoked";
+        if (List is null || isLeaving)
+            return null;
+        if (List.Contains(self.Process))
+            return split.WhyMustStop(List, gossip, heartbeats, removals.AllReachable, now);
         // This applies even before the join completes, because the other nodes already ignore this process.
-        if (List.FindDowning(self.Process) is { } change) return $"node {change.By} removed it from the cluster: {change.Why}";
-        if (wasListed) return "it is no longer in the membership table";
-        return memberSince is { } since && now - since > UnlistedTimeout ? "it joined the losing side of a cluster split" : null;
+        if (List.FindDowning(self.Process) is { } change)
+            return $"node {change.By} removed it from the cluster: {change.Why}";
+        if (wasListed)
+            return "it is no longer in the membership table";
+        return memberSince is { } since && now - since > UnlistedTimeout
+            ? "it joined the losing side of a cluster split"
+            : null;
     }
 
     // Applies the table's removals to gossip, regardless of which node wrote them.
     private ImmutableArray<MembershipStep> PropagateRemovals(MemberList list)
     {
         var steps = ImmutableArray.CreateBuilder<MembershipStep>();
-        if (!list.Contains(self.Process)) return [];
+        if (!list.Contains(self.Process))
+            return [];
         foreach (var change in list.Changes.Where(c => c.Kind == ListChangeKind.TakenOut))
         {
-            ImmutableArray<ListedNode> still = [.. change.Nodes.Where(n => gossip.Find(n.Process) is { Status: not SeenStatus.Down })];
-            if (!still.IsEmpty) steps.Add(new MembershipStep.RemoveMembers(still, change.Why));
+            ImmutableArray<ListedNode> still =
+            [
+                .. change.Nodes.Where(n => gossip.Find(n.Process) is { Status: not SeenStatus.Down }),
+            ];
+            if (!still.IsEmpty)
+                steps.Add(new MembershipStep.RemoveMembers(still, change.Why));
         }
 
         return steps.ToImmutable();
@@ -171,11 +251,18 @@ hasLeft = true;
 
     private MemberList? ComputeNextTable(MemberList list, TimeSpan now, DateTimeOffset at)
     {
-        if (ApplyRequestedRemoval(list, at) is { } wanted) return wanted;
-        if (gossip.AllUseMembershipTable && removals.FindNodesToDown(list, self.Process, heartbeats, observation!, now) is { } removal)
+        if (ApplyRequestedRemoval(list, at) is { } wanted)
+            return wanted;
+        if (
+            gossip.AllUseMembershipTable
+            && removals.FindNodesToDown(list, self.Process, heartbeats, observation!, now) is { } removal
+        )
             return WithDownedNodes(list, removal.Why, removal.Nodes, at);
         // Not marked Free: those nodes may not know this one, so they may start work without its lease confirmation.
-        if (split.FindUnseenNodes(list, gossip, heartbeats, removals.AllReachable, now) is { IsEmpty: false } unseen && gossip.AllUseMembershipTable)
+        if (
+            split.FindUnseenNodes(list, gossip, heartbeats, removals.AllReachable, now) is { IsEmpty: false } unseen
+            && gossip.AllUseMembershipTable
+        )
             return list.With(CreateChange(ListChangeKind.TakenOut, ListChange.LostContactReason, unseen, at));
 
         ImmutableArray<ListedNode> gone = [.. list.Members.Where(HasLeft)];
@@ -187,38 +274,65 @@ hasLeft = true;
         }
 
         changeNeededSince ??= now;
-        var before = list.Members.TakeWhile(m => m.Process != self.Process).Count(m => gossip.Find(m.Process) is not null && !removals.IsSuspected(m.Process));
-        if (now - changeNeededSince < before * WriteStagger) return null;
+        var before = list
+            .Members.TakeWhile(m => m.Process != self.Process)
+            .Count(m => gossip.Find(m.Process) is not null && !removals.IsSuspected(m.Process));
+        if (now - changeNeededSince < before * WriteStagger)
+            return null;
         changeNeededSince = null;
-        return gone.IsEmpty ? list.With(CreateChange(ListChangeKind.Joined, MixedClusterReason, come, at)) : list.With(CreateChange(ListChangeKind.Left, MixedClusterReason, gone, at));
+        return gone.IsEmpty
+            ? list.With(CreateChange(ListChangeKind.Joined, MixedClusterReason, come, at))
+            : list.With(CreateChange(ListChangeKind.Left, MixedClusterReason, gone, at));
     }
 
     private MemberList? ApplyRequestedRemoval(MemberList list, DateTimeOffset at)
     {
-        if (requestedRemoval is not { } asked) return null;
+        if (requestedRemoval is not { } asked)
+            return null;
         requestedRemoval = null;
         var seen = gossip.Nodes.Select(n => n.Node);
-        ImmutableArray<ListedNode> nodes = [.. seen.Where(n => asked.Nodes.Contains(n.Process) && list.FindDowning(n.Process) is null)];
+        ImmutableArray<ListedNode> nodes =
+        [
+            .. seen.Where(n => asked.Nodes.Contains(n.Process) && list.FindDowning(n.Process) is null),
+        ];
         return nodes.IsEmpty ? null : WithDownedNodes(list, asked.Why, nodes, at);
     }
 
-    private MemberList WithDownedNodes(MemberList list, string why, ImmutableArray<ListedNode> nodes, DateTimeOffset at) =>
-        list.With(CreateChange(ListChangeKind.TakenOut, why, nodes, at) with { Free = gossip.Find(self.Process) is { Status: SeenStatus.Up } });
+    private MemberList WithDownedNodes(
+        MemberList list,
+        string why,
+        ImmutableArray<ListedNode> nodes,
+        DateTimeOffset at
+    ) =>
+        list.With(
+            CreateChange(ListChangeKind.TakenOut, why, nodes, at) with
+            {
+                Free = gossip.Find(self.Process) is { Status: SeenStatus.Up },
+            }
+        );
 
-    // A member never seen in gossip may be on the other side of a split. It has left only if another process has its address, or if its heartbeat has stopped while the cluster is otherwise healthy.
+    // A member never seen in gossip may be on the other side of a split. It has left only if another process has its
+    // address, or if its heartbeat has stopped while the cluster is otherwise healthy.
     private bool HasLeft(ListedNode member)
     {
-        if (gossip.Find(member.Process) is not null) return false;
-        if (seenInGossip.Contains(member.Process)) return true;
+        if (gossip.Find(member.Process) is not null)
+            return false;
+        if (seenInGossip.Contains(member.Process))
+            return true;
         return gossip.Nodes.Any(n => n.Node.Address == member.Address && n.Node.Process != member.Process)
-            || (removals.AllReachable && heartbeats.IsStalledFor(member.Process, memberSince ?? TimeSpan.Zero, UnlistedTimeout));
+            || (
+                removals.AllReachable
+                && heartbeats.IsStalledFor(member.Process, memberSince ?? TimeSpan.Zero, UnlistedTimeout)
+            );
     }
 
     // Creates the first table of an upgraded cluster as soon as all its scheduler nodes support it.
     private MemberList? CreateTableAfterUpgrade(TimeSpan now, DateTimeOffset at)
     {
         var schedulers = gossip.Nodes.Where(n => n.IsScheduler).ToList();
-        var isReady = removals.AllReachable && schedulers.TrueForAll(n => n is { UsesMembershipTable: true, Status: SeenStatus.Up });
+        var isReady =
+            removals.AllReachable
+            && schedulers.TrueForAll(n => n is { UsesMembershipTable: true, Status: SeenStatus.Up });
         if (!isReady || schedulers.MinBy(n => n.Node.Address, StringComparer.Ordinal)?.Node.Process != self.Process)
         {
             changeNeededSince = null;
@@ -226,52 +340,97 @@ hasLeft = true;
         }
 
         changeNeededSince ??= now;
-        if (now - changeNeededSince < MaxObservationAge) return null;
-        var founded = CreateChange(ListChangeKind.Founded, MemberList.AdoptedReason, [.. schedulers.Select(n => n.Node)], at);
+        if (now - changeNeededSince < MaxObservationAge)
+            return null;
+        var founded = CreateChange(
+            ListChangeKind.Founded,
+            MemberList.AdoptedReason,
+            [.. schedulers.Select(n => n.Node)],
+            at
+        );
         return MemberList.CreateInitial(newId(), clusterName, founded with { Free = true });
     }
 
-    // After a rollback, the first node to be upgraded again finds an abandoned table, to which no other node would add it.
+    // After a rollback, the first node to be upgraded again finds an abandoned table, to which no other node would add
+    // it.
     private MemberList? ResumeAbandonedTable(MemberList list, TimeSpan now, DateTimeOffset at)
     {
-        if (!hasLegacySchedulers || isLeaving || !list.MayHaveRolledBack) return null;
-        var isKept = list.Members.Any(m => gossip.Find(m.Process) is { UsesMembershipTable: true } || now - heartbeats.LastAdvancedAt(m.Process) < MaxObservationAge);
-        return isKept ? null : list.With(CreateChange(ListChangeKind.Founded, MemberList.MixedReleasesReason, [self], at) with { Free = true });
+        if (!hasLegacySchedulers || isLeaving || !list.MayHaveRolledBack)
+            return null;
+        var isKept = list.Members.Any(m =>
+            gossip.Find(m.Process) is { UsesMembershipTable: true }
+            || now - heartbeats.LastAdvancedAt(m.Process) < MaxObservationAge
+        );
+        return isKept
+            ? null
+            : list.With(
+                CreateChange(ListChangeKind.Founded, MemberList.MixedReleasesReason, [self], at) with
+                {
+                    Free = true,
+                }
+            );
     }
 
     private ImmutableArray<MembershipStep> JoinOrFoundCluster(TimeSpan now, DateTimeOffset at)
     {
-        // Found a cluster only after reading the write back, because this process may have been suspended since it wrote. A listed node that is not the founder was added while joining, and its join will complete.
-        if (List?.Contains(self.Process) == true && List.Founding is { } founding && founding.Includes(self.Process)) return [new MembershipStep.FoundCluster(founding.Why)];
-        if (ChecksRevocations && !revocations.AllowsSearch(observation!, at)) return ReadRevocations(now, at);
+        // Found a cluster only after reading the write back, because this process may have been suspended since it
+        // wrote. A listed node that is not the founder was added while joining, and its join will complete.
+        if (List?.Contains(self.Process) == true && List.Founding is { } founding && founding.Includes(self.Process))
+            return [new MembershipStep.FoundCluster(founding.Why)];
+        if (ChecksRevocations && !revocations.AllowsSearch(observation!, at))
+            return ReadRevocations(now, at);
         var next = discovery.NextStep(List, observation!, heartbeats, revocations.Known, now);
-        if (next is not SearchStep.FormCluster) revocations.CancelFounding();
+        if (next is not SearchStep.FormCluster)
+            revocations.CancelFounding();
         switch (next)
         {
-            case SearchStep.Join join: return [new MembershipStep.Join(join.Addresses)];
-            case SearchStep.FormCluster when ChecksRevocations && !revocations.AllowsFounding(observation!, now): return ReadRevocations(now, at);
+            case SearchStep.Join join:
+                return [new MembershipStep.Join(join.Addresses)];
+            case SearchStep.FormCluster when ChecksRevocations && !revocations.AllowsFounding(observation!, now):
+                return ReadRevocations(now, at);
             case SearchStep.FormCluster found:
-                var founded = CreateChange(ListChangeKind.Founded, found.Why, [self], at) with { Free = found.AllAreDead };
-                return Write(List is null ? MemberList.CreateInitial(newId(), clusterName, founded) : List.With(founded));
-            case SearchStep.GiveUp no: return [new MembershipStep.StopProcess(no.Why)];
-            default: return ReadRevocations(now, at);
+                var founded = CreateChange(ListChangeKind.Founded, found.Why, [self], at) with
+                {
+                    Free = found.AllAreDead,
+                };
+                return Write(
+                    List is null ? MemberList.CreateInitial(newId(), clusterName, founded) : List.With(founded)
+                );
+            case SearchStep.GiveUp no:
+                return [new MembershipStep.StopProcess(no.Why)];
+            default:
+                return ReadRevocations(now, at);
         }
     }
 
-    private ImmutableArray<MembershipStep> ReadRevocations(TimeSpan now, DateTimeOffset at) => ChecksRevocations ? revocations.Refresh(observation!, now, at) : [];
+    private ImmutableArray<MembershipStep> ReadRevocations(TimeSpan now, DateTimeOffset at) =>
+        ChecksRevocations ? revocations.Refresh(observation!, now, at) : [];
 
     private bool ShouldAddToTable(SeenNode seen, MemberList list) =>
         seen is { IsScheduler: true, Status: SeenStatus.Joining or SeenStatus.Up }
-        && !list.Contains(seen.Node.Process) && list.FindDowning(seen.Node.Process) is null && !removals.IsSuspected(seen.Node.Process);
+        && !list.Contains(seen.Node.Process)
+        && list.FindDowning(seen.Node.Process) is null
+        && !removals.IsSuspected(seen.Node.Process);
 
-    private ListChange CreateChange(ListChangeKind kind, string why, ImmutableArray<ListedNode> nodes, DateTimeOffset at) =>
-        new(newId(), kind, self.Name, why, at, nodes);
+    private ListChange CreateChange(
+        ListChangeKind kind,
+        string why,
+        ImmutableArray<ListedNode> nodes,
+        DateTimeOffset at
+    ) => new(newId(), kind, self.Name, why, at, nodes);
 
     private ImmutableArray<MembershipStep> Write(MemberList? next)
     {
-        if (next is null) return [];
+        if (next is null)
+            return [];
         pending = next;
-isWriteInFlight = true;
-        return [new MembershipStep.Write(next, [.. heartbeats.StaleNodeNames.Where(n => next.Members.All(m => m.Name != n))])];
+        isWriteInFlight = true;
+        return
+        [
+            new MembershipStep.Write(
+                next,
+                [.. heartbeats.StaleNodeNames.Where(n => next.Members.All(m => m.Name != n))]
+            ),
+        ];
     }
 }

@@ -1,15 +1,25 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>One read of the membership data in the store. Times are from the node's own clock, which also advances while the machine is suspended.</summary>
+/// <summary>
+/// One read of the membership data in the store. Times are from the node's own clock, which also advances while the
+/// machine is suspended.
+/// </summary>
 /// <param name="List">The membership table, or null if there is none yet.</param>
 /// <param name="Beats">One heartbeat for each node that has polled the store.</param>
 /// <param name="StartedAt">When the read began. The data is at least this recent.</param>
 /// <param name="StoreIsNew">Nothing has ever been scheduled from this store.</param>
 /// <param name="OwnBeats">The store's count of this node's heartbeats.</param>
-public sealed record MembershipObservation(MemberList? List, ImmutableArray<StoreHeartbeat> Beats, TimeSpan StartedAt, TimeSpan Duration, bool StoreIsNew,
-    long OwnBeats = 0);
+public sealed record MembershipObservation(
+    MemberList? List,
+    ImmutableArray<StoreHeartbeat> Beats,
+    TimeSpan StartedAt,
+    TimeSpan Duration,
+    bool StoreIsNew,
+    long OwnBeats = 0
+);
 
 /// <summary>The heartbeat that a scheduler node writes to the store with each poll.</summary>
-/// <param name="Count">Incremented by each heartbeat. Other nodes watch it change, so they need not compare clocks.</param>
+/// <param name="Count">Incremented by each heartbeat. Other nodes watch it change, so they need not compare
+/// clocks.</param>
 /// <param name="IsInCluster">Whether the node is in a cluster, rather than searching for one.</param>
 public sealed record StoreHeartbeat(ListedNode Node, long Count, bool IsInCluster);

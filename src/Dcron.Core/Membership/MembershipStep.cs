@@ -3,11 +3,11 @@ namespace Dcron.Core.Membership;
 /// <summary>An action that <see cref="MembershipCoordinator"/> asks its node to perform.</summary>
 public abstract record MembershipStep
 {
-    private MembershipStep()
-    {
-    }
+    private MembershipStep() { }
 
-    /// <summary>Replace the previous version of the membership table, if that is still current (compare-and-swap).</summary>
+    /// <summary>
+    /// Replace the previous version of the membership table, if that is still current (compare-and-swap).
+    /// </summary>
     /// <param name="ExpiredHeartbeats">Names of vanished nodes whose heartbeats can be deleted.</param>
     public sealed record Write(MemberList Next, ImmutableArray<string> ExpiredHeartbeats) : MembershipStep;
 
@@ -20,7 +20,9 @@ public abstract record MembershipStep
     /// <summary>Found the cluster as its first member.</summary>
     public sealed record FoundCluster(string Why) : MembershipStep;
 
-    /// <summary>Read the revocations from the store, and report them to <see cref="MembershipCoordinator.RecordRevocations"/>.</summary>
+    /// <summary>
+    /// Read the revocations from the store, and report them to <see cref="MembershipCoordinator.RecordRevocations"/>.
+    /// </summary>
     public sealed record ReadRevocations : MembershipStep;
 
     /// <summary>Stop the process, because it is no longer a member.</summary>

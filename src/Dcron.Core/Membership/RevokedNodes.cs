@@ -4,12 +4,16 @@ namespace Dcron.Core.Membership;
 
 /// <summary>The revocations that matter to a scheduler node that is looking for its cluster.</summary>
 /// <param name="IncludesSelf">This node's own certificate is revoked.</param>
-/// <param name="Names">Revoked node names that no replacement has taken over. The member list identifies nodes by name, not by key.</param>
+/// <param name="Names">Revoked node names that no replacement has taken over. The member list identifies nodes by name,
+/// not by key.</param>
 public sealed record RevokedNodes(bool IncludesSelf, ImmutableHashSet<string> Names)
 {
     public static readonly RevokedNodes None = new(IncludesSelf: false, []);
 
-    /// <summary>The newer of two trust records. The node's file is newer after a store restore, and older after the node was offline.</summary>
+    /// <summary>
+    /// The newer of two trust records. The node's file is newer after a store restore, and older after the node was
+    /// offline.
+    /// </summary>
     /// <param name="stored">Null if the store has no trust record yet.</param>
     public static ClusterTrust Latest(ClusterTrust own, ClusterTrust? stored) =>
         stored is not null && stored.Id == own.Id && stored.Version > own.Version ? stored : own;
@@ -17,7 +21,9 @@ public sealed record RevokedNodes(bool IncludesSelf, ImmutableHashSet<string> Na
     public static RevokedNodes FromTrust(NodeCredentials own, ClusterTrust? stored)
     {
         var cluster = Latest(own.Cluster, stored);
-        var names = cluster.Nodes.Select(node => node.Name).Except(cluster.Admitted().Select(node => node.Name), StringComparer.Ordinal);
+        var names = cluster
+            .Nodes.Select(node => node.Name)
+            .Except(cluster.Admitted().Select(node => node.Name), StringComparer.Ordinal);
         return new RevokedNodes((own with { Cluster = cluster }).RevokedAt(own.Certificate) is not null, [.. names]);
     }
 }

@@ -1,18 +1,31 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>Settings that must be equal on all nodes of a role, because each node reads its own configuration and the active scheduler uses its own values.</summary>
+/// <summary>
+/// Settings that must be equal on all nodes of a role, because each node reads its own configuration and the active
+/// scheduler uses its own values.
+/// </summary>
 public static class AgreedSettings
 {
     /// <summary>Finds the settings that differ, with the nodes that have each value.</summary>
-    /// <param name="nodes">Each node's name and reported settings. A node that does not report a setting, such as an older release, is ignored for it.</param>
-    public static ImmutableArray<Disagreement> Find(IEnumerable<(string Node, ImmutableSortedDictionary<string, string> Settings)> nodes) =>
-        [.. from said in nodes.SelectMany(n => n.Settings.Select(s => (n.Node, s.Key, s.Value)))
+    /// <param name="nodes">Each node's name and reported settings. A node that does not report a setting, such as an
+    /// older release, is ignored for it.</param>
+    public static ImmutableArray<Disagreement> Find(
+        IEnumerable<(string Node, ImmutableSortedDictionary<string, string> Settings)> nodes
+    ) =>
+        [
+            .. from said in nodes.SelectMany(n => n.Settings.Select(s => (n.Node, s.Key, s.Value)))
             group said by said.Key into setting
-            let values = setting.GroupBy(s => s.Value, s => s.Node, StringComparer.Ordinal)
-                .ToImmutableSortedDictionary(nodes => nodes.Key, nodes => nodes.Order(StringComparer.Ordinal).ToImmutableArray(), StringComparer.Ordinal)
+            let values = setting
+                .GroupBy(s => s.Value, s => s.Node, StringComparer.Ordinal)
+                .ToImmutableSortedDictionary(
+                    nodes => nodes.Key,
+                    nodes => nodes.Order(StringComparer.Ordinal).ToImmutableArray(),
+                    StringComparer.Ordinal
+                )
             where values.Count > 1
             orderby setting.Key
-            select new Disagreement(setting.Key, values)];
+            select new Disagreement(setting.Key, values),
+        ];
 }
 
 /// <summary>A setting that is not the same on all nodes.</summary>
@@ -21,7 +34,8 @@ public static class AgreedSettings
 public sealed record Disagreement(string Setting, ImmutableSortedDictionary<string, ImmutableArray<string>> Values)
 {
     /// <summary>A sentence without its full stop.</summary>
-    public string Text => $"{Setting} is {FormatValues(Values)}; set the same value on all of these nodes and reload or restart the ones you change";
+    public string Text =>
+        $"{Setting} is {FormatValues(Values)}; set the same value on all of these nodes and reload or restart the ones you change";
 
     /// <summary>Describes the mismatch from one node's point of view. Completes "node n1: ...".</summary>
     public string DescribeForNode(string node)

@@ -5,7 +5,12 @@ namespace Dcron.Core.Nodes;
 /// <param name="Count">The total number of eligible nodes.</param>
 /// <param name="Others">The first ineligible nodes.</param>
 /// <param name="OtherCount">The total number of ineligible nodes.</param>
-public sealed record Candidates(ImmutableArray<string> Names, int Count, ImmutableArray<RejectedCandidate> Others, int OtherCount)
+public sealed record Candidates(
+    ImmutableArray<string> Names,
+    int Count,
+    ImmutableArray<RejectedCandidate> Others,
+    int OtherCount
+)
 {
     /// <summary>The maximum number of names in each list.</summary>
     public const int MaxListed = 10;
@@ -15,7 +20,12 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
     /// <param name="standing">The executor states from <see cref="Roster.GetStatesAt"/>.</param>
     /// <param name="nonExecutors">Nodes without the executor role.</param>
     /// <param name="excluded">Returns why a matching node was still excluded, or null if it was not.</param>
-    public static Candidates Evaluate(Target target, IReadOnlyDictionary<string, RosterChange> standing, IEnumerable<string> nonExecutors, Func<string, string?> excluded)
+    public static Candidates Evaluate(
+        Target target,
+        IReadOnlyDictionary<string, RosterChange> standing,
+        IEnumerable<string> nonExecutors,
+        Func<string, string?> excluded
+    )
     {
         var names = new List<string>();
         var others = new List<RejectedCandidate>();
@@ -23,13 +33,22 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
         var holders = target.AllowedNodes?.ToHashSet();
         foreach (var (name, node) in standing)
         {
-            if (node.Standing == NodeStanding.Gone || holders?.Remove(name) == false) continue;
-            if ((WhyIneligible(target, node) ?? excluded(name)) is { } reason) others.Add(new RejectedCandidate(name, reason));
-            else names.Add(name);
+            if (node.Standing == NodeStanding.Gone || holders?.Remove(name) == false)
+                continue;
+            if ((WhyIneligible(target, node) ?? excluded(name)) is { } reason)
+                others.Add(new RejectedCandidate(name, reason));
+            else
+                names.Add(name);
         }
 
-        if (holders is not null) others.AddRange(holders.Select(name => new RejectedCandidate(name, "it was not connected")));
-        else others.AddRange(nonExecutors.Where(name => !standing.ContainsKey(name)).Select(name => new RejectedCandidate(name, "it does not have the executor role")));
+        if (holders is not null)
+            others.AddRange(holders.Select(name => new RejectedCandidate(name, "it was not connected")));
+        else
+            others.AddRange(
+                nonExecutors
+                    .Where(name => !standing.ContainsKey(name))
+                    .Select(name => new RejectedCandidate(name, "it does not have the executor role"))
+            );
         others.Sort((a, b) => string.CompareOrdinal(a.Node, b.Node));
         return new Candidates([.. names.Take(MaxListed)], names.Count, [.. others.Take(MaxListed)], others.Count);
     }
@@ -44,7 +63,8 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
     private static string? WhyIneligible(Target target, RosterChange node)
     {
         var missing = target.Tags.Where(t => !HasTag(node, t)).Select(t => $"{t.Key}={t.Value}").ToList();
-        if (missing.Count > 0) return $"it lacks the tag {string.Join(" and ", missing)}";
+        if (missing.Count > 0)
+            return $"it lacks the tag {string.Join(" and ", missing)}";
         return node.Standing switch
         {
             NodeStanding.Able => null,
@@ -55,10 +75,15 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
         };
     }
 
-    private static bool HasTag(RosterChange node, KeyValuePair<string, string> tag) => node.Tags.TryGetValue(tag.Key, out var has) && has == tag.Value;
+    private static bool HasTag(RosterChange node, KeyValuePair<string, string> tag) =>
+        node.Tags.TryGetValue(tag.Key, out var has) && has == tag.Value;
 
     public bool Equals(Candidates? other) =>
-        other is not null && Count == other.Count && OtherCount == other.OtherCount && Names.SequenceEqual(other.Names) && Others.SequenceEqual(other.Others);
+        other is not null
+        && Count == other.Count
+        && OtherCount == other.OtherCount
+        && Names.SequenceEqual(other.Names)
+        && Others.SequenceEqual(other.Others);
 
     public override int GetHashCode() => HashCode.Combine(Count, OtherCount);
 }

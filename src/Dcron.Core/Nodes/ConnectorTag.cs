@@ -3,9 +3,11 @@ namespace Dcron.Core.Nodes;
 /// <summary>The tag that a node sets when the connectors are installed, and that connector jobs require.</summary>
 public static class ConnectorTag
 {
-    public const string Name = "dcron-connectors", Value = "on";
+    public const string Name = "dcron-connectors",
+        Value = "on";
 
-    public const string Remedy = "install dcron-connectors beside dcrond, or name its folder in dcron.executor.connectors, and restart the node";
+    public const string Remedy =
+        "install dcron-connectors beside dcrond, or name its folder in dcron.executor.connectors, and restart the node";
 
     public static Target AddTo(Target target) => target with { Tags = target.Tags.SetItem(Name, Value) };
 

@@ -1,6 +1,9 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>Safety checks for removing a node or handing over the active scheduler. Each returns an objection as a sentence, or null if the operation is safe.</summary>
+/// <summary>
+/// Safety checks for removing a node or handing over the active scheduler. Each returns an objection as a sentence, or
+/// null if the operation is safe.
+/// </summary>
 public static class Departures
 {
     public static string? WhyNotLeave(NodeView node, ImmutableArray<NodeView> nodes) =>
@@ -16,7 +19,8 @@ public static class Departures
                 + "Have it leave gracefully instead.";
         var schedulers = nodes.Where(IsScheduler).ToList();
         var silent = schedulers.Count(n => n.Status == Unreachable);
-        if (2 * silent < schedulers.Count || !down.Any(IsScheduler)) return null;
+        if (2 * silent < schedulers.Count || !down.Any(IsScheduler))
+            return null;
         return $"{silent} of {schedulers.Count} scheduler nodes are unreachable. "
             + "If they are still running, they are the surviving side of the partition, and jobs would run twice. Confirm that they are stopped first.";
     }
@@ -26,7 +30,8 @@ public static class Departures
     {
         if (!nodes.Any(n => n.Name != scheduler.Name && IsScheduler(n) && IsUp(n)))
             return $"No standby scheduler node is up to take over from '{scheduler.Name}'.";
-        if (scheduler.Running - scheduler.Adoptable is not (> 0 and var atRisk)) return null;
+        if (scheduler.Running - scheduler.Adoptable is not (> 0 and var atRisk))
+            return null;
         return $"'{scheduler.Name}' will leave and rejoin the cluster, and it has running attempts ({atRisk}). "
             + "They are killed if they outlast its dcron.node.drain-timeout. Drain it first.";
     }

@@ -2,7 +2,10 @@ using System.Collections;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>Executors sorted by unique name, and indexed so that the cost of choosing one does not grow with their number. Not thread-safe.</summary>
+/// <summary>
+/// Executors sorted by unique name, and indexed so that the cost of choosing one does not grow with their number. Not
+/// thread-safe.
+/// </summary>
 public sealed class NodeList : IReadOnlyList<NodeInfo>
 {
     private readonly Group all = new([]);
@@ -10,7 +13,11 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
     private readonly Dictionary<Incarnation, Entry> byProcess = [];
     private readonly Dictionary<(string, string), Group> byTag = [];
     private readonly Dictionary<ImmutableSortedDictionary<string, string>, Group> byTags = new(
-        EqualityComparer<ImmutableSortedDictionary<string, string>>.Create((a, b) => a!.Count == b!.Count && Targeting.HasAll(a, b), HashOf));
+        EqualityComparer<ImmutableSortedDictionary<string, string>>.Create(
+            (a, b) => a!.Count == b!.Count && Targeting.HasAll(a, b),
+            HashOf
+        )
+    );
 
     public int Count => all.Count;
 
@@ -32,19 +39,22 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
         Remove(node.Name);
         byName[node.Name] = byProcess[node.Incarnation] = seat = new Entry { Node = node };
         all.Add(seat);
-        foreach (var (key, value) in node.Tags) (byTag.GetValueOrDefault((key, value)) ?? (byTag[(key, value)] = new Group([]))).Add(seat);
+        foreach (var (key, value) in node.Tags)
+            (byTag.GetValueOrDefault((key, value)) ?? (byTag[(key, value)] = new Group([]))).Add(seat);
         byTags.Clear();
     }
 
     public void Remove(string name)
     {
-        if (!byName.Remove(name, out var seat)) return;
+        if (!byName.Remove(name, out var seat))
+            return;
         byProcess.Remove(seat.Node.Incarnation);
         all.Remove(seat);
         foreach (var (key, value) in seat.Node.Tags)
         {
             byTag[(key, value)].Remove(seat);
-            if (byTag[(key, value)].Count == 0) byTag.Remove((key, value));
+            if (byTag[(key, value)].Count == 0)
+                byTag.Remove((key, value));
         }
 
         byTags.Clear();
@@ -53,13 +63,17 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
     /// <summary>The nodes that have all these tags. The result is valid until the next change.</summary>
     public IReadOnlyList<NodeInfo> WithTags(ImmutableSortedDictionary<string, string> tags)
     {
-        if (tags.IsEmpty) return all;
-        if (tags.Count > 1 && byTags.TryGetValue(tags, out var known)) return known;
+        if (tags.IsEmpty)
+            return all;
+        if (tags.Count > 1 && byTags.TryGetValue(tags, out var known))
+            return known;
         var fewest = all;
         foreach (var (key, value) in tags)
         {
-            if (!byTag.TryGetValue((key, value), out var group)) return [];
-            if (group.Count < fewest.Count) fewest = group;
+            if (!byTag.TryGetValue((key, value), out var group))
+                return [];
+            if (group.Count < fewest.Count)
+                fewest = group;
         }
 
         return tags.Count == 1 ? fewest : byTags[tags] = fewest.WithTags(tags);
@@ -70,22 +84,30 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <summary>One node as a single-element list. Allocates nothing if the nodes come from this index.</summary>
-    internal static IReadOnlyList<NodeInfo> AsSingleNodeList(IReadOnlyList<NodeInfo> nodes, int index) => nodes is Group group ? group.AsSingleNodeList(index) : [nodes[index]];
+    internal static IReadOnlyList<NodeInfo> AsSingleNodeList(IReadOnlyList<NodeInfo> nodes, int index) =>
+        nodes is Group group ? group.AsSingleNodeList(index) : [nodes[index]];
 
     private static int HashOf(ImmutableSortedDictionary<string, string> tags)
     {
         var hash = 0;
-        foreach (var (key, value) in tags) hash ^= HashCode.Combine(key, value);
+        foreach (var (key, value) in tags)
+            hash ^= HashCode.Combine(key, value);
         return hash;
     }
 
     private sealed class Entry
     {
-        public static readonly Comparer<Entry> ByName = Comparer<Entry>.Create((a, b) => string.CompareOrdinal(a.Node.Name, b.Node.Name));
+        public static readonly Comparer<Entry> ByName = Comparer<Entry>.Create(
+            (a, b) => string.CompareOrdinal(a.Node.Name, b.Node.Name)
+        );
 
         public NodeInfo[] AsArray { get; } = new NodeInfo[1];
 
-        public required NodeInfo Node { get => AsArray[0]; set => AsArray[0] = value; }
+        public required NodeInfo Node
+        {
+            get => AsArray[0];
+            set => AsArray[0] = value;
+        }
     }
 
     private sealed class Group(List<Entry> entries) : IReadOnlyList<NodeInfo>
@@ -100,7 +122,8 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
 
         public void Remove(Entry seat) => entries.RemoveAt(entries.BinarySearch(seat, Entry.ByName));
 
-        public Group WithTags(ImmutableSortedDictionary<string, string> tags) => new(entries.FindAll(seat => Targeting.HasAll(seat.Node.Tags, tags)));
+        public Group WithTags(ImmutableSortedDictionary<string, string> tags) =>
+            new(entries.FindAll(seat => Targeting.HasAll(seat.Node.Tags, tags)));
 
         public IEnumerator<NodeInfo> GetEnumerator() => entries.Select(seat => seat.Node).GetEnumerator();
 

@@ -1,6 +1,8 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>Builds <see cref="NodeView.Problems"/>. The keys are the names of the checks of <c>dcron doctor</c>.</summary>
+/// <summary>
+/// Builds <see cref="NodeView.Problems"/>. The keys are the names of the checks of <c>dcron doctor</c>.
+/// </summary>
 public static class NodeProblems
 {
     public const int MaxLength = 600;
@@ -18,12 +20,19 @@ public static class NodeProblems
 
     public static ImmutableSortedDictionary<string, string> None => ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <param name="shim">Why the node's commands cannot start, cannot be adopted or were recently lost, with the remedy.</param>
-    public static ImmutableSortedDictionary<string, string> Create(string? shim, NodeProfile? profile, string? crontabs = null)
+    /// <param name="shim">Why the node's commands cannot start, cannot be adopted or were recently lost, with the
+    /// remedy.</param>
+    public static ImmutableSortedDictionary<string, string> Create(
+        string? shim,
+        NodeProfile? profile,
+        string? crontabs = null
+    )
     {
         var problems = shim is null ? None : None.Add("shim", Shorten(shim));
-        if (crontabs is not null) problems = problems.Add("crontabs", Shorten(crontabs));
-        if (profile?.Exposure is { } exposure) problems = problems.Add(Security, Shorten(exposure));
+        if (crontabs is not null)
+            problems = problems.Add("crontabs", Shorten(crontabs));
+        if (profile?.Exposure is { } exposure)
+            problems = problems.Add(Security, Shorten(exposure));
         return profile?.ReloadProblem is { } reload ? problems.Add("reload", Shorten(reload)) : problems;
     }
 
@@ -31,29 +40,48 @@ public static class NodeProblems
     public static string Join(IReadOnlyList<string> problems)
     {
         var length = More(99999).Length;
-        var shown = Math.Max(1, problems.TakeWhile(problem => (length += problem.Length + Separator.Length) <= MaxLength).Count());
-        return Shorten(string.Join(Separator, shown < problems.Count ? problems.Take(shown).Append(More(problems.Count - shown)) : problems));
+        var shown = Math.Max(
+            1,
+            problems.TakeWhile(problem => (length += problem.Length + Separator.Length) <= MaxLength).Count()
+        );
+        return Shorten(
+            string.Join(
+                Separator,
+                shown < problems.Count ? problems.Take(shown).Append(More(problems.Count - shown)) : problems
+            )
+        );
 
         static string More(int count) => $"{count} more in the node's log";
     }
 
-    /// <summary>The problems of <see cref="Join"/>, with the nodes that have each. A file that was deployed to many nodes is then listed once.</summary>
-    /// <param name="nodes">A node's problems are null if it has none, and empty if <see cref="LimitCauses"/> has removed them.</param>
+    /// <summary>
+    /// The problems of <see cref="Join"/>, with the nodes that have each. A file that was deployed to many nodes is
+    /// then listed once.
+    /// </summary>
+    /// <param name="nodes">A node's problems are null if it has none, and empty if <see cref="LimitCauses"/> has
+    /// removed them.</param>
     public static ILookup<string, string> ByProblem(IEnumerable<(string Name, string? Problems)> nodes) =>
-        (from node in nodes
-         from problem in node.Problems is "" ? ["see the log for the problems"] : Split(node.Problems)
-         select (problem, node.Name)).ToLookup(each => each.problem, each => each.Name);
+        (
+            from node in nodes
+            from problem in node.Problems is "" ? ["see the log for the problems"] : Split(node.Problems)
+            select (problem, node.Name)
+        ).ToLookup(each => each.problem, each => each.Name);
 
     public static string[] Split(string? joined) => joined?.Split(Separator) ?? [];
 
-    /// <summary>One short line without control characters, because it comes from another node and ends up in a terminal.</summary>
+    /// <summary>
+    /// One short line without control characters, because it comes from another node and ends up in a terminal.
+    /// </summary>
     public static string Shorten(string text)
     {
         var kept = text.Length <= MaxLength ? text : text[..(MaxLength - 3)] + "...";
         return string.Concat(kept.Select(c => char.IsControl(c) ? ' ' : c));
     }
 
-    /// <summary>Keeps the causes of the first few nodes only. One bad file may reach thousands of nodes, and their list must fit a message.</summary>
+    /// <summary>
+    /// Keeps the causes of the first few nodes only. One bad file may reach thousands of nodes, and their list must fit
+    /// a message.
+    /// </summary>
     public static IEnumerable<NodeView> LimitCauses(IEnumerable<NodeView> nodes)
     {
         var seen = 0;
@@ -61,7 +89,10 @@ public static class NodeProblems
         {
             yield return node.Problems.IsEmpty || ++seen <= MaxCauses
                 ? node
-                : node with { Problems = node.Problems.ToImmutableSortedDictionary(problem => problem.Key, _ => "") };
+                : node with
+                {
+                    Problems = node.Problems.ToImmutableSortedDictionary(problem => problem.Key, _ => ""),
+                };
         }
     }
 }

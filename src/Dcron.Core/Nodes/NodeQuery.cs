@@ -2,44 +2,70 @@ namespace Dcron.Core.Nodes;
 
 /// <summary>A filter for nodes. A null criterion matches every node.</summary>
 /// <param name="Text">Words that must each occur in the name, address, version or a tag, ignoring case.</param>
-/// <param name="Tags">Each is <c>name=value</c>. A bare name matches any value, and <c>name=</c> matches nodes without a value.</param>
+/// <param name="Tags">Each is <c>name=value</c>. A bare name matches any value, and <c>name=</c> matches nodes without
+/// a value.</param>
 /// <param name="Status">One of <see cref="Statuses"/>.</param>
 public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string? Role, string? Status)
 {
-    public static readonly ImmutableArray<string> Statuses = ["up", "unreachable", "drained", "warned", "busy", "joining", "leaving", "linked", "member"];
+    public static readonly ImmutableArray<string> Statuses =
+    [
+        "up",
+        "unreachable",
+        "drained",
+        "warned",
+        "busy",
+        "joining",
+        "leaving",
+        "linked",
+        "member",
+    ];
 
     public List<NodeView> Select(IEnumerable<NodeView> nodes)
     {
         var words = (Text ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var tags = Tags.Select(tag => tag.Split('=', 2)).ToList();
-        return [.. nodes.Where(n => (Role is null || n.Roles.Contains(Role)) && HasStatus(n) && tags.All(t => HasTag(n, t)) && words.All(w => ContainsWord(n, w)))];
+        return
+        [
+            .. nodes.Where(n =>
+                (Role is null || n.Roles.Contains(Role))
+                && HasStatus(n)
+                && tags.All(t => HasTag(n, t))
+                && words.All(w => ContainsWord(n, w))
+            ),
+        ];
     }
 
     /// <summary>Sorts nodes that need attention first, then members, for lists that are truncated.</summary>
-    public static IEnumerable<NodeView> NotableFirst(IEnumerable<NodeView> nodes) => nodes.OrderBy(node => node switch
-    {
-        { Status: not "up" } => 0,
-        { Warning: not null } => 1,
-        { IsLinked: false } => 2,
-        _ => 3,
-    });
+    public static IEnumerable<NodeView> NotableFirst(IEnumerable<NodeView> nodes) =>
+        nodes.OrderBy(node =>
+            node switch
+            {
+                { Status: not "up" } => 0,
+                { Warning: not null } => 1,
+                { IsLinked: false } => 2,
+                _ => 3,
+            }
+        );
 
-    private bool HasStatus(NodeView node) => Status switch
-    {
-        null => true,
-        "drained" => node.Drain is not null,
-        "warned" => node.Warning is not null,
-        "busy" => node.Running > 0,
-        "linked" => node.IsLinked,
-        "member" => !node.IsLinked,
-        _ => node.Status == Status,
-    };
+    private bool HasStatus(NodeView node) =>
+        Status switch
+        {
+            null => true,
+            "drained" => node.Drain is not null,
+            "warned" => node.Warning is not null,
+            "busy" => node.Running > 0,
+            "linked" => node.IsLinked,
+            "member" => !node.IsLinked,
+            _ => node.Status == Status,
+        };
 
     private static bool HasTag(NodeView node, string[] tag) =>
         tag is [var name, var value] ? node.Tags.GetValueOrDefault(name, "") == value : node.Tags.ContainsKey(tag[0]);
 
-    private static bool ContainsWord(NodeView node, string word) => new[] { node.Name, node.Address, node.Version ?? "" }
-        .Concat(node.Tags.Select(tag => $"{tag.Key}={tag.Value}")).Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase));
+    private static bool ContainsWord(NodeView node, string word) =>
+        new[] { node.Name, node.Address, node.Version ?? "" }
+            .Concat(node.Tags.Select(tag => $"{tag.Key}={tag.Value}"))
+            .Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase));
 }
 
 /// <summary>Totals for the nodes that share one value of a tag.</summary>
@@ -48,9 +74,19 @@ public sealed record NodeGroup(string? Value, int Nodes, int Up, int Drained, lo
 {
     /// <summary>Groups nodes by a tag, ordered by value. Nodes without the tag come last.</summary>
     public static List<NodeGroup> GroupByTag(string tag, IEnumerable<NodeView> nodes) =>
-    [
-        .. nodes.GroupBy(n => n.Tags.GetValueOrDefault(tag)).OrderBy(g => g.Key is null).ThenBy(g => g.Key, StringComparer.Ordinal).Select(g => new NodeGroup(
-            g.Key, g.Count(), g.Count(n => n.Status == "up"), g.Count(n => n.Drain is not null),
-            g.Sum(n => n.Armed ?? 0L), g.Sum(n => n.Running ?? 0L), g.Sum(n => n.Queued ?? 0L))),
-    ];
+        [
+            .. nodes
+                .GroupBy(n => n.Tags.GetValueOrDefault(tag))
+                .OrderBy(g => g.Key is null)
+                .ThenBy(g => g.Key, StringComparer.Ordinal)
+                .Select(g => new NodeGroup(
+                    g.Key,
+                    g.Count(),
+                    g.Count(n => n.Status == "up"),
+                    g.Count(n => n.Drain is not null),
+                    g.Sum(n => n.Armed ?? 0L),
+                    g.Sum(n => n.Running ?? 0L),
+                    g.Sum(n => n.Queued ?? 0L)
+                )),
+        ];
 }

@@ -13,73 +13,110 @@ public static class NodeRoles
 
     public static ImmutableArray<string> All { get; } = [Scheduler, Executor, Api];
 
-    /// <param name="settings">Settings that must match on other nodes. Equal values give equal strings, which gossip carries only once.</param>
+    /// <param name="settings">Settings that must match on other nodes. Equal values give equal strings, which gossip
+    /// carries only once.</param>
     public static IEnumerable<string> Encode(
-        IEnumerable<string> roles, string name, IEnumerable<KeyValuePair<string, string>> tags, IEnumerable<KeyValuePair<string, string>> settings) =>
-        [.. roles, NamePrefix + name, .. tags.Select(t => $"{TagPrefix}{t.Key}={t.Value}"), .. settings.Select(s => $"{SettingPrefix}{s.Key}={s.Value}")];
+        IEnumerable<string> roles,
+        string name,
+        IEnumerable<KeyValuePair<string, string>> tags,
+        IEnumerable<KeyValuePair<string, string>> settings
+    ) =>
+        [
+            .. roles,
+            NamePrefix + name,
+            .. tags.Select(t => $"{TagPrefix}{t.Key}={t.Value}"),
+            .. settings.Select(s => $"{SettingPrefix}{s.Key}={s.Value}"),
+        ];
 
     /// <summary>The node's actual roles, without its name, tags and settings.</summary>
     public static ImmutableArray<string> RolesOf(IEnumerable<string> encoded) =>
-        [.. encoded.Where(r => !r.StartsWith(NamePrefix, StringComparison.Ordinal) && !r.StartsWith(TagPrefix, StringComparison.Ordinal) && !r.StartsWith(SettingPrefix, StringComparison.Ordinal))
-            .Order(StringComparer.Ordinal)];
+        [
+            .. encoded
+                .Where(r =>
+                    !r.StartsWith(NamePrefix, StringComparison.Ordinal)
+                    && !r.StartsWith(TagPrefix, StringComparison.Ordinal)
+                    && !r.StartsWith(SettingPrefix, StringComparison.Ordinal)
+                )
+                .Order(StringComparer.Ordinal),
+        ];
 
     /// <summary>The node's name, or null if it advertises none.</summary>
     public static string? NameOf(IEnumerable<string> encoded) =>
         encoded.FirstOrDefault(r => r.StartsWith(NamePrefix, StringComparison.Ordinal))?[NamePrefix.Length..];
 
-    public static ImmutableSortedDictionary<string, string> TagsOf(IEnumerable<string> encoded) => ParsePairs(encoded, TagPrefix);
+    public static ImmutableSortedDictionary<string, string> TagsOf(IEnumerable<string> encoded) =>
+        ParsePairs(encoded, TagPrefix);
 
     /// <summary>The advertised settings that must match on other nodes, by key.</summary>
-    public static ImmutableSortedDictionary<string, string> SettingsOf(IEnumerable<string> encoded) => ParsePairs(encoded, SettingPrefix);
+    public static ImmutableSortedDictionary<string, string> SettingsOf(IEnumerable<string> encoded) =>
+        ParsePairs(encoded, SettingPrefix);
 
     /// <summary>Advertised by a scheduler node that maintains the membership table in the store.</summary>
     public static readonly KeyValuePair<string, string> MembershipTableCapability = new("membership", "list");
 
-    public static bool SupportsMembershipTable(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{MembershipTableCapability.Key}={MembershipTableCapability.Value}");
+    public static bool SupportsMembershipTable(IEnumerable<string> encoded) =>
+        encoded.Contains($"{SettingPrefix}{MembershipTableCapability.Key}={MembershipTableCapability.Value}");
 
-    /// <summary>Advertised by a scheduler node that accepts linked executors, and by an API node that can query them.</summary>
+    /// <summary>
+    /// Advertised by a scheduler node that accepts linked executors, and by an API node that can query them.
+    /// </summary>
     public static readonly KeyValuePair<string, string> LinksCapability = new("links", "on");
 
-    public static bool SupportsLinks(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{LinksCapability.Key}={LinksCapability.Value}");
+    public static bool SupportsLinks(IEnumerable<string> encoded) =>
+        encoded.Contains($"{SettingPrefix}{LinksCapability.Key}={LinksCapability.Value}");
 
     /// <summary>A member with this role can receive another member's <see cref="NodeProfile"/>.</summary>
     public static readonly KeyValuePair<string, string> ProfilesCapability = new("profiles", "on");
 
-    public static bool SupportsProfiles(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ProfilesCapability.Key}={ProfilesCapability.Value}");
+    public static bool SupportsProfiles(IEnumerable<string> encoded) =>
+        encoded.Contains($"{SettingPrefix}{ProfilesCapability.Key}={ProfilesCapability.Value}");
 
     /// <summary>An API node with this role records its changes for undo, and a scheduler node stores them.</summary>
     public static readonly KeyValuePair<string, string> ChangeLogCapability = new("changes", "on");
 
-    public static bool SupportsChangeLog(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ChangeLogCapability.Key}={ChangeLogCapability.Value}");
+    public static bool SupportsChangeLog(IEnumerable<string> encoded) =>
+        encoded.Contains($"{SettingPrefix}{ChangeLogCapability.Key}={ChangeLogCapability.Value}");
 
     /// <summary>Advertised by a scheduler node that supports the commands added in release 0.4.0.</summary>
     public static readonly KeyValuePair<string, string> Release4Capability = new("commands-4", "on");
 
     public static bool IsOlderScheduler(IReadOnlySet<string> encoded) =>
-        encoded.Contains(Scheduler) && !encoded.Contains($"{SettingPrefix}{Release4Capability.Key}={Release4Capability.Value}");
+        encoded.Contains(Scheduler)
+        && !encoded.Contains($"{SettingPrefix}{Release4Capability.Key}={Release4Capability.Value}");
 
-    /// <summary>Advertised by a scheduler node that can read compressed journal entries and packed history, and allows writing them.</summary>
+    /// <summary>
+    /// Advertised by a scheduler node that can read compressed journal entries and packed history, and allows writing
+    /// them.
+    /// </summary>
     public static readonly KeyValuePair<string, string> Format2Capability = new("formats-2", "on");
 
-    /// <summary>Advertised by a member that can read <see cref="StoreFormat.V3"/>, and allows storing and sending it.</summary>
+    /// <summary>
+    /// Advertised by a member that can read <see cref="StoreFormat.V3"/>, and allows storing and sending it.
+    /// </summary>
     public static readonly KeyValuePair<string, string> Format3Capability = new("formats-3", "on");
 
-    /// <summary>Only scheduler nodes read format 2. Format 3 also travels in messages, so it concerns every member.</summary>
-    public static bool AllowsFormat(IReadOnlySet<string> encoded, StoreFormat format) => format switch
-    {
-        StoreFormat.V1 => true,
-        StoreFormat.V2 => !encoded.Contains(Scheduler) || encoded.Contains($"{SettingPrefix}{Format2Capability.Key}={Format2Capability.Value}"),
-        _ => encoded.Contains($"{SettingPrefix}{Format3Capability.Key}={Format3Capability.Value}"),
-    };
+    /// <summary>
+    /// Only scheduler nodes read format 2. Format 3 also travels in messages, so it concerns every member.
+    /// </summary>
+    public static bool AllowsFormat(IReadOnlySet<string> encoded, StoreFormat format) =>
+        format switch
+        {
+            StoreFormat.V1 => true,
+            StoreFormat.V2 => !encoded.Contains(Scheduler)
+                || encoded.Contains($"{SettingPrefix}{Format2Capability.Key}={Format2Capability.Value}"),
+            _ => encoded.Contains($"{SettingPrefix}{Format3Capability.Key}={Format3Capability.Value}"),
+        };
 
     private static ImmutableSortedDictionary<string, string> ParsePairs(IEnumerable<string> encoded, string prefix)
     {
         var pairs = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var role in encoded)
         {
-            if (!role.StartsWith(prefix, StringComparison.Ordinal)) continue;
+            if (!role.StartsWith(prefix, StringComparison.Ordinal))
+                continue;
             var equals = role.IndexOf('=', StringComparison.Ordinal);
-            if (equals > 0) pairs[role[prefix.Length..equals]] = role[(equals + 1)..];
+            if (equals > 0)
+                pairs[role[prefix.Length..equals]] = role[(equals + 1)..];
         }
 
         return pairs.ToImmutable();

@@ -4,8 +4,10 @@ namespace Dcron.Core.Nodes;
 
 /// <summary>A node's state, as shown to users.</summary>
 /// <param name="Address">Host and port of remoting, as <c>10.0.0.1:4053</c>.</param>
-/// <param name="Status">Membership in lower case: <c>joining</c>, <c>up</c>, <c>leaving</c>, <c>exiting</c>, <c>down</c>; <c>unreachable</c> overrides them.</param>
-/// <param name="Running">The number of running attempts. Null if the node is not an executor or has not reported yet.</param>
+/// <param name="Status">Membership in lower case: <c>joining</c>, <c>up</c>, <c>leaving</c>, <c>exiting</c>,
+/// <c>down</c>; <c>unreachable</c> overrides them.</param>
+/// <param name="Running">The number of running attempts. Null if the node is not an executor or has not reported
+/// yet.</param>
 /// <param name="ClockOffset">The node's clock minus the responding scheduler node's clock, as last measured.</param>
 public sealed record NodeView(
     string Name,
@@ -16,7 +18,8 @@ public sealed record NodeView(
     int? Armed,
     int? Running,
     int? Queued,
-    TimeSpan? ClockOffset)
+    TimeSpan? ClockOffset
+)
 {
     /// <summary>A larger clock offset causes a warning, because attempts start by the node's own clock.</summary>
     public static readonly TimeSpan MaxClockOffset = TimeSpan.FromMilliseconds(500);
@@ -26,12 +29,15 @@ public sealed record NodeView(
     {
         get
         {
-            if (ClockOffset is not { } offset || offset.Duration() <= MaxClockOffset) return Disagreement;
+            if (ClockOffset is not { } offset || offset.Duration() <= MaxClockOffset)
+                return Disagreement;
             return Disagreement is null ? ClockWarning(offset) : $"{ClockWarning(offset)}; {Disagreement}";
         }
     }
 
-    /// <summary>Describes the settings that should match other nodes but do not, or null. Completes "node n1: ...".</summary>
+    /// <summary>
+    /// Describes the settings that should match other nodes but do not, or null. Completes "node n1: ...".
+    /// </summary>
     public string? Disagreement { get; init; }
 
     /// <summary>Completes "node n1: ...".</summary>
@@ -51,10 +57,16 @@ public sealed record NodeView(
     /// <summary>The node's release, or null if it does not report one.</summary>
     public string? Version { get; init; }
 
-    /// <summary>The number of slots, excluding <see cref="MaxRequests"/>. Null if the node is not an executor or has not reported yet.</summary>
+    /// <summary>
+    /// The number of slots, excluding <see cref="MaxRequests"/>. Null if the node is not an executor or has not
+    /// reported yet.
+    /// </summary>
     public int? MaxRunning { get; init; }
 
-    /// <summary>Separate slots for work that needs no process. If 0, <see cref="MaxRunning"/> covers all work, as in releases before 0.3.0.</summary>
+    /// <summary>
+    /// Separate slots for work that needs no process. If 0, <see cref="MaxRunning"/> covers all work, as in releases
+    /// before 0.3.0.
+    /// </summary>
     public int MaxRequests { get; init; }
 
     /// <summary>How many of <see cref="Running"/> use a request slot.</summary>
@@ -66,9 +78,11 @@ public sealed record NodeView(
     /// <summary>The count of requests may be a second older than the total, so it is capped at the total.</summary>
     public static string SlotUsage(int running, int? maxRunning, int runningRequests, int maxRequests)
     {
-        if (maxRunning is not { } maxCommands) return $"{running}";
+        if (maxRunning is not { } maxCommands)
+            return $"{running}";
         var requests = Math.Min(running, runningRequests);
-        if (requests <= 0) return $"{running} of {maxCommands}";
+        if (requests <= 0)
+            return $"{running} of {maxCommands}";
         return $"{running - requests} of {maxCommands} command slots and {requests} of {maxRequests} request slots";
     }
 
@@ -76,18 +90,30 @@ public sealed record NodeView(
     public int SlotPercent(int running)
     {
         var requests = Math.Min(running, RunningRequests);
-        return Math.Min(100, Math.Max(100 * (running - requests) / Math.Max(1, MaxRunning ?? 0), 100 * requests / Math.Max(1, MaxRequests)));
+        return Math.Min(
+            100,
+            Math.Max(
+                100 * (running - requests) / Math.Max(1, MaxRunning ?? 0),
+                100 * requests / Math.Max(1, MaxRequests)
+            )
+        );
     }
 
-    /// <summary>Its jobs inherit the node's environment without restriction. False where the node does not report it.</summary>
+    /// <summary>
+    /// Its jobs inherit the node's environment without restriction. False where the node does not report it.
+    /// </summary>
     public bool InheritsAllVariables { get; init; }
 
-    /// <summary>Its release and platform support <c>dcron.executor.orphans = adopt</c>, but it has another value.</summary>
+    /// <summary>
+    /// Its release and platform support <c>dcron.executor.orphans = adopt</c>, but it has another value.
+    /// </summary>
     public bool CouldAdopt { get; init; }
 
     /// <summary>How many of its running attempts would survive a restart or a handover.</summary>
     public int Adoptable { get; init; }
 
-    /// <summary>Problems that the node reports about itself, keyed by check name. See <see cref="NodeProblems"/>.</summary>
+    /// <summary>
+    /// Problems that the node reports about itself, keyed by check name. See <see cref="NodeProblems"/>.
+    /// </summary>
     public ImmutableSortedDictionary<string, string> Problems { get; init; } = NodeProblems.None;
 }

@@ -1,6 +1,9 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>The history of executor availability in one partition, used to explain later which nodes were candidates. All jobs share it: candidates are derived from it and the job's target, so nothing is stored per execution.</summary>
+/// <summary>
+/// The history of executor availability in one partition, used to explain later which nodes were candidates. All jobs
+/// share it: candidates are derived from it and the job's target, so nothing is stored per execution.
+/// </summary>
 /// <param name="Changes">Oldest first.</param>
 /// <param name="KnownSince">The history before this instant has been discarded.</param>
 public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset KnownSince)
@@ -13,10 +16,15 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
     public Roster Add(IEnumerable<RosterChange> changes)
     {
         var added = Changes.AddRange(changes);
-        // The compacted state of thousands of nodes exceeds the limit by itself. Avoid compacting it again on every change.
-        if (added.Length <= Math.Max(MaxChanges, CountAt(KnownSince) * 3 / 2)) return this with { Changes = added };
+        // The compacted state of thousands of nodes exceeds the limit by itself. Avoid compacting it again on every
+        // change.
+        if (added.Length <= Math.Max(MaxChanges, CountAt(KnownSince) * 3 / 2))
+            return this with { Changes = added };
         var kept = added.Length - MaxChanges / 2;
-        var before = GetLatestStates(added.Take(kept)).Values.Where(c => c.Standing != NodeStanding.Gone).OrderBy(c => c.At).ThenBy(c => c.Node, StringComparer.Ordinal);
+        var before = GetLatestStates(added.Take(kept))
+            .Values.Where(c => c.Standing != NodeStanding.Gone)
+            .OrderBy(c => c.At)
+            .ThenBy(c => c.Node, StringComparer.Ordinal);
         return new Roster([.. before, .. added.Skip(kept)], added[kept - 1].At);
     }
 
@@ -24,16 +32,21 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
     public IReadOnlyDictionary<string, RosterChange>? GetStatesAt(DateTimeOffset instant) =>
         instant < KnownSince || CountAt(instant) == 0 ? null : GetLatestStates(Changes.Take(CountAt(instant)));
 
-    /// <summary>The number of changes up to an instant. Instants with equal counts have the same result in <see cref="GetStatesAt"/>.</summary>
+    /// <summary>
+    /// The number of changes up to an instant. Instants with equal counts have the same result in
+    /// <see cref="GetStatesAt"/>.
+    /// </summary>
     public int CountAt(DateTimeOffset instant)
     {
         var low = 0;
-var high = Changes.Length;
+        var high = Changes.Length;
         while (low < high)
         {
             var middle = (low + high) / 2;
-            if (Changes[middle].At <= instant) low = middle + 1;
-            else high = middle;
+            if (Changes[middle].At <= instant)
+                low = middle + 1;
+            else
+                high = middle;
         }
 
         return low;
@@ -44,9 +57,12 @@ var high = Changes.Length;
         var standing = new SortedDictionary<string, RosterChange>(StringComparer.Ordinal);
         foreach (var change in changes)
         {
-            if (change.Standing != NodeStanding.Unheard || change.Node.Length > 0) standing[change.Node] = change;
+            if (change.Standing != NodeStanding.Unheard || change.Node.Length > 0)
+                standing[change.Node] = change;
             // After a failover, no executor has reported to the new scheduler yet.
-            else foreach (var known in standing.Values.Where(c => c.Standing != NodeStanding.Gone).ToList()) standing[known.Node] = known with { At = change.At, Standing = NodeStanding.Unheard };
+            else
+                foreach (var known in standing.Values.Where(c => c.Standing != NodeStanding.Gone).ToList())
+                    standing[known.Node] = known with { At = change.At, Standing = NodeStanding.Unheard };
         }
 
         return standing;
@@ -54,11 +70,18 @@ var high = Changes.Length;
 }
 
 /// <summary>An executor's state from this time on.</summary>
-/// <param name="Node">The node's name. An empty name with <see cref="NodeStanding.Unheard"/> applies to every node.</param>
-public sealed record RosterChange(DateTimeOffset At, string Node, NodeStanding Standing, ImmutableSortedDictionary<string, string> Tags)
+/// <param name="Node">The node's name. An empty name with <see cref="NodeStanding.Unheard"/> applies to every
+/// node.</param>
+public sealed record RosterChange(
+    DateTimeOffset At,
+    string Node,
+    NodeStanding Standing,
+    ImmutableSortedDictionary<string, string> Tags
+)
 {
     /// <summary>The entry that marks a scheduler failover.</summary>
-    public static RosterChange ForFailover(DateTimeOffset at) => new(at, "", NodeStanding.Unheard, ImmutableSortedDictionary<string, string>.Empty);
+    public static RosterChange ForFailover(DateTimeOffset at) =>
+        new(at, "", NodeStanding.Unheard, ImmutableSortedDictionary<string, string>.Empty);
 }
 
 /// <summary>Whether work can be planned on an executor. The numbers are a wire contract: append only.</summary>

@@ -5,14 +5,19 @@ namespace Dcron.Core.Nodes;
 /// <param name="Nodes">How many of the matching nodes to use, or null for all.</param>
 [JobPart]
 public sealed record Target(
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)] ImmutableSortedDictionary<string, string> Tags,
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)] int? Nodes)
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
+        ImmutableSortedDictionary<string, string> Tags,
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)] int? Nodes
+)
 {
     /// <summary>How to choose when more nodes match than are needed.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm)]
     public PlacementPolicy Place { get; init; } = PlacementPolicy.Random;
 
-    /// <summary>How long past its due time an execution waits for a matching node before it is skipped. Null uses the cluster's setting.</summary>
+    /// <summary>
+    /// How long past its due time an execution waits for a matching node before it is skipped. Null uses the cluster's
+    /// setting.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public TimeSpan? Wait { get; init; }
 
@@ -21,9 +26,14 @@ public sealed record Target(
 
     public static readonly Target AnyOneNode = new(ImmutableSortedDictionary<string, string>.Empty, 1);
 
-    // Written without reflection, because the CLI compares targets whenever it writes a document, and reading attributes is slow.
+    // Written without reflection, because the CLI compares targets whenever it writes a document, and reading
+    // attributes is slow.
     public bool Equals(Target? other) =>
-        other is not null && Nodes == other.Nodes && Place == other.Place && Wait == other.Wait && Tags.SequenceEqual(other.Tags);
+        other is not null
+        && Nodes == other.Nodes
+        && Place == other.Place
+        && Wait == other.Wait
+        && Tags.SequenceEqual(other.Tags);
 
     public override int GetHashCode() => HashCode.Combine(Nodes, Tags.Count);
 }
@@ -37,6 +47,8 @@ public enum PlacementPolicy
     /// <summary>The node that follows the job's previous node in name order.</summary>
     RoundRobin = 1,
 
-    /// <summary>The less busy of two nodes drawn by hash, so that executions planned together do not all go to one idle node.</summary>
+    /// <summary>
+    /// The less busy of two nodes drawn by hash, so that executions planned together do not all go to one idle node.
+    /// </summary>
     LeastRunning = 2,
 }

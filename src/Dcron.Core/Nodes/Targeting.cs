@@ -2,21 +2,29 @@ using System.Globalization;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>Chooses the nodes of an execution. The choice is deterministic and stateless, and spreads many executions evenly.</summary>
+/// <summary>
+/// Chooses the nodes of an execution. The choice is deterministic and stateless, and spreads many executions evenly.
+/// </summary>
 public static class Targeting
 {
     /// <summary>Up to as many eligible nodes as the target requests. Empty if none is eligible.</summary>
     public static IReadOnlyList<NodeInfo> Choose(Target target, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
     {
         var eligible = GetEligibleNodes(target, nodes);
-        if (target.Nodes is not { } wanted || wanted >= eligible.Count) return eligible;
+        if (target.Nodes is not { } wanted || wanted >= eligible.Count)
+            return eligible;
 
         var start = (int)(HashOf(execution) % (ulong)eligible.Count);
         return wanted == 1 ? NodeList.AsSingleNodeList(eligible, start) : TakeWrapping(eligible, start, wanted);
     }
 
     /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
-    public static NodeInfo? ChooseOther(Target target, IReadOnlyList<NodeInfo> nodes, ExecutionId execution, IReadOnlyCollection<string> taken)
+    public static NodeInfo? ChooseOther(
+        Target target,
+        IReadOnlyList<NodeInfo> nodes,
+        ExecutionId execution,
+        IReadOnlyCollection<string> taken
+    )
     {
         var free = GetUnusedNodes(target, nodes, taken);
         return free.Count == 0 ? null : free[(int)(HashOf(execution) % (ulong)free.Count)];
@@ -31,50 +39,79 @@ public static class Targeting
     public static bool Matches(Target target, string node, ImmutableSortedDictionary<string, string> tags) =>
         target.AllowedNodes?.Contains(node) != false && HasAll(tags, target.Tags);
 
-    public static bool Matches(Target target, ImmutableSortedDictionary<string, string> tags) => HasAll(tags, target.Tags);
+    public static bool Matches(Target target, ImmutableSortedDictionary<string, string> tags) =>
+        HasAll(tags, target.Tags);
 
     /// <summary>Explains why no node matched: the requirements and the closest nodes.</summary>
-    public static string WhyNoEligibleNode(Target target, IReadOnlyList<NodeInfo> nodes) => $"no eligible node: {DescribeMismatch(target, nodes)}";
+    public static string WhyNoEligibleNode(Target target, IReadOnlyList<NodeInfo> nodes) =>
+        $"no eligible node: {DescribeMismatch(target, nodes)}";
 
-    /// <summary>The explanation of <see cref="WhyNoEligibleNode"/> without its prefix, to complete a sentence about the target.</summary>
+    /// <summary>
+    /// The explanation of <see cref="WhyNoEligibleNode"/> without its prefix, to complete a sentence about the target.
+    /// </summary>
     public static string DescribeMismatch(Target target, IReadOnlyList<NodeInfo> nodes)
     {
-        if (target.AllowedNodes is { } holders) return $"no node with this crontab line is up ({NameList.Summarize(holders)})";
-        if (target.Tags.IsEmpty || nodes.Count == 0) return "no executor is up";
+        if (target.AllowedNodes is { } holders)
+            return $"no node with this crontab line is up ({NameList.Summarize(holders)})";
+        if (target.Tags.IsEmpty || nodes.Count == 0)
+            return "no executor is up";
         return $"none of {nodes.Count} executors has {FormatTags(target.Tags)}{DescribeNearestNodes(target, nodes)}{ConnectorTag.Advice(target, nodes)}";
     }
 
     // Lists the nodes that lack the fewest tags, unless they lack all of them.
     private static string DescribeNearestNodes(Target target, IReadOnlyList<NodeInfo> nodes)
     {
-        if (target.Tags.Count == 1) return "";
-        var lacking = nodes.Select(n => (Node: n, Tags: target.Tags.Where(t => !(n.Tags.TryGetValue(t.Key, out var has) && has == t.Value)).ToList())).ToList();
+        if (target.Tags.Count == 1)
+            return "";
+        var lacking = nodes
+            .Select(n =>
+                (
+                    Node: n,
+                    Tags: target.Tags.Where(t => !(n.Tags.TryGetValue(t.Key, out var has) && has == t.Value)).ToList()
+                )
+            )
+            .ToList();
         var least = lacking.Min(l => l.Tags.Count);
-        if (least == target.Tags.Count) return "";
+        if (least == target.Tags.Count)
+            return "";
         var nearest = lacking.Where(l => l.Tags.Count == least).ToList();
         var more = nearest.Count > MaxNearest ? $" and {nearest.Count - MaxNearest} more" : "";
-        return "; nearest: " + string.Join(", ", nearest.Take(MaxNearest).Select(l => $"{l.Node.Name} (lacks {FormatTags(l.Tags)})")) + more;
+        return "; nearest: "
+            + string.Join(", ", nearest.Take(MaxNearest).Select(l => $"{l.Node.Name} (lacks {FormatTags(l.Tags)})"))
+            + more;
     }
 
     private const int MaxNearest = 3;
 
-    private static string FormatTags(IEnumerable<KeyValuePair<string, string>> tags) => string.Join(" and ", tags.Select(t => $"{t.Key}={t.Value}"));
+    private static string FormatTags(IEnumerable<KeyValuePair<string, string>> tags) =>
+        string.Join(" and ", tags.Select(t => $"{t.Key}={t.Value}"));
 
-    internal static bool HasAll(ImmutableSortedDictionary<string, string> tags, ImmutableSortedDictionary<string, string> wanted)
+    internal static bool HasAll(
+        ImmutableSortedDictionary<string, string> tags,
+        ImmutableSortedDictionary<string, string> wanted
+    )
     {
         foreach (var (key, value) in wanted)
-            if (!tags.TryGetValue(key, out var has) || has != value) return false;
+            if (!tags.TryGetValue(key, out var has) || has != value)
+                return false;
         return true;
     }
 
     internal static IReadOnlyList<NodeInfo> GetEligibleNodes(Target target, IReadOnlyList<NodeInfo> nodes)
     {
-        if (target.AllowedNodes is { } holders) return [.. holders.Select(name => Find(nodes, name)).OfType<NodeInfo>()];
+        if (target.AllowedNodes is { } holders)
+            return [.. holders.Select(name => Find(nodes, name)).OfType<NodeInfo>()];
         return nodes is NodeList indexed ? indexed.WithTags(target.Tags) : FilterMatching(target, nodes);
     }
 
-    internal static IReadOnlyList<NodeInfo> GetUnusedNodes(Target target, IReadOnlyList<NodeInfo> nodes, IReadOnlyCollection<string> taken) =>
-        taken.Count == 0 ? GetEligibleNodes(target, nodes) : [.. GetEligibleNodes(target, nodes).Where(n => !taken.Contains(n.Name))];
+    internal static IReadOnlyList<NodeInfo> GetUnusedNodes(
+        Target target,
+        IReadOnlyList<NodeInfo> nodes,
+        IReadOnlyCollection<string> taken
+    ) =>
+        taken.Count == 0
+            ? GetEligibleNodes(target, nodes)
+            : [.. GetEligibleNodes(target, nodes).Where(n => !taken.Contains(n.Name))];
 
     /// <summary>Takes consecutive nodes, wrapping around at the end of the list.</summary>
     internal static IReadOnlyList<NodeInfo> TakeWrapping(IReadOnlyList<NodeInfo> nodes, int start, int count) =>
@@ -86,19 +123,28 @@ public static class Targeting
         Span<char> text = stackalloc char[128];
         var ((year, month, day), time) = execution.Due.UtcDateTime;
         var date = year * 10_000 + month * 100 + day;
-var clock = time.Hour * 10_000 + time.Minute * 100 + time.Second;
-        return execution.Suffix is null or "" && text.TryWrite(CultureInfo.InvariantCulture, $"{execution.Job.Value}.{date:D8}T{clock:D6}Z", out var length)
+        var clock = time.Hour * 10_000 + time.Minute * 100 + time.Second;
+        return
+            execution.Suffix is null or ""
+            && text.TryWrite(
+                CultureInfo.InvariantCulture,
+                $"{execution.Job.Value}.{date:D8}T{clock:D6}Z",
+                out var length
+            )
             ? StableHash.Compute(text[..length])
             : StableHash.Compute(execution.ToString());
     }
 
-    private static IReadOnlyList<NodeInfo> FilterMatching(Target target, IReadOnlyList<NodeInfo> nodes) => [.. nodes.Where(n => Matches(target, n))];
+    private static IReadOnlyList<NodeInfo> FilterMatching(Target target, IReadOnlyList<NodeInfo> nodes) =>
+        [.. nodes.Where(n => Matches(target, n))];
 
     private static NodeList AsNodeList(IReadOnlyList<NodeInfo> nodes)
     {
-        if (nodes is NodeList indexed) return indexed;
+        if (nodes is NodeList indexed)
+            return indexed;
         indexed = new NodeList();
-        foreach (var node in nodes) indexed.Set(node);
+        foreach (var node in nodes)
+            indexed.Set(node);
         return indexed;
     }
 }

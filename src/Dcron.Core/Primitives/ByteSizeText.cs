@@ -3,21 +3,40 @@ using System.Globalization;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>Parses and formats sizes: a whole number and one of the units <c>B KiB MiB GiB TiB</c>, as in <c>512MiB</c>.</summary>
+/// <summary>
+/// Parses and formats sizes: a whole number and one of the units <c>B KiB MiB GiB TiB</c>, as in <c>512MiB</c>.
+/// </summary>
 public static class ByteSizeText
 {
     /// <summary>Describes the format, for error messages.</summary>
     public const string Rule = "a whole number with one of the units B, KiB, MiB, GiB, TiB";
 
-    private static readonly (string Name, long Bytes)[] LargestFirst = [("TiB", 1L << 40), ("GiB", 1L << 30), ("MiB", 1L << 20), ("KiB", 1L << 10), ("B", 1)];
+    private static readonly (string Name, long Bytes)[] LargestFirst =
+    [
+        ("TiB", 1L << 40),
+        ("GiB", 1L << 30),
+        ("MiB", 1L << 20),
+        ("KiB", 1L << 10),
+        ("B", 1),
+    ];
 
     public static bool TryParse([NotNullWhen(true)] string? text, out long bytes)
     {
         bytes = 0;
         foreach (var (name, size) in LargestFirst)
         {
-            if (text?.EndsWith(name, StringComparison.Ordinal) != true) continue;
-            if (!long.TryParse(text.AsSpan(0, text.Length - name.Length).TrimEnd(' '), NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number > long.MaxValue / size) return false;
+            if (text?.EndsWith(name, StringComparison.Ordinal) != true)
+                continue;
+            if (
+                !long.TryParse(
+                    text.AsSpan(0, text.Length - name.Length).TrimEnd(' '),
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out var number
+                )
+                || number > long.MaxValue / size
+            )
+                return false;
             bytes = number * size;
             return true;
         }

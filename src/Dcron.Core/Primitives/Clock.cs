@@ -1,6 +1,8 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>The current time in whole milliseconds, the journal's precision, so that decisions stay the same after a replay.</summary>
+/// <summary>
+/// The current time in whole milliseconds, the journal's precision, so that decisions stay the same after a replay.
+/// </summary>
 public static class Clock
 {
     public static DateTimeOffset Now(this TimeProvider clock)
@@ -9,6 +11,10 @@ public static class Clock
         return now.AddTicks(-(now.Ticks % TimeSpan.TicksPerMillisecond));
     }
 
-    /// <summary>Whether a wait until <paramref name="at"/> is over. It also ends if more than <paramref name="longest"/> remains, which means that the clock was set back.</summary>
-    public static bool HasReached(this DateTimeOffset now, DateTimeOffset at, TimeSpan longest) => now >= at || at - now > longest;
+    /// <summary>
+    /// Whether a wait until <paramref name="at"/> is over. It also ends if more than <paramref name="longest"/>
+    /// remains, which means that the clock was set back.
+    /// </summary>
+    public static bool HasReached(this DateTimeOffset now, DateTimeOffset at, TimeSpan longest) =>
+        now >= at || at - now > longest;
 }

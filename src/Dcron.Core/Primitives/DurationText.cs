@@ -4,7 +4,10 @@ using System.Text;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>Parses and formats durations: numbers with the units <c>w d h m s ms</c>, each at most once and largest first, as in <c>90s</c>, <c>1h30m</c> or <c>250ms</c>.</summary>
+/// <summary>
+/// Parses and formats durations: numbers with the units <c>w d h m s ms</c>, each at most once and largest first, as in
+/// <c>90s</c>, <c>1h30m</c> or <c>250ms</c>.
+/// </summary>
 public static class DurationText
 {
     /// <summary>Describes the format, for error messages.</summary>
@@ -25,30 +28,40 @@ public static class DurationText
     {
         duration = default;
         var rest = text.AsSpan().Trim();
-        if (rest.IsEmpty) return false;
+        if (rest.IsEmpty)
+            return false;
 
         var total = Int128.Zero;
         var nextUnit = 0;
         while (!rest.IsEmpty)
         {
-            if (!TryReadNumber(ref rest, out var number) || !TryReadUnit(ref rest, ref nextUnit, out var ticks)) return false;
+            if (!TryReadNumber(ref rest, out var number) || !TryReadUnit(ref rest, ref nextUnit, out var ticks))
+                return false;
             total += (Int128)number * ticks;
         }
 
-        if (total > TimeSpan.MaxValue.Ticks) return false;
+        if (total > TimeSpan.MaxValue.Ticks)
+            return false;
         duration = TimeSpan.FromTicks((long)total);
         return true;
     }
 
     /// <summary>An error message for a number without a unit, or null for any other text.</summary>
     public static string? GetMissingUnitHint(string? text) =>
-        uint.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var n) ? $"{n} has no unit; use {n}s, {n}m or {n}h" : null;
+        uint.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var n)
+            ? $"{n} has no unit; use {n}s, {n}m or {n}h"
+            : null;
 
     /// <exception cref="FormatException">The text is not a duration.</exception>
     public static TimeSpan Parse(string text) =>
-        TryParse(text, out var duration) ? duration : throw new FormatException($"'{text}' is not a duration: {Rule} (for example: 1h30m)");
+        TryParse(text, out var duration)
+            ? duration
+            : throw new FormatException($"'{text}' is not a duration: {Rule} (for example: 1h30m)");
 
-    /// <summary>The canonical form that <see cref="Parse"/> accepts, with each non-zero unit from days down. 90 seconds is <c>1m30s</c>, a week is <c>7d</c> and zero is <c>0s</c>. Fractions of a millisecond are truncated.</summary>
+    /// <summary>
+    /// The canonical form that <see cref="Parse"/> accepts, with each non-zero unit from days down. 90 seconds is
+    /// <c>1m30s</c>, a week is <c>7d</c> and zero is <c>0s</c>. Fractions of a millisecond are truncated.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The span is negative.</exception>
     public static string Format(TimeSpan duration)
     {
@@ -58,7 +71,8 @@ public static class DurationText
         var rest = duration.Ticks;
         foreach (var (name, ticks) in Units.AsSpan(1))
         {
-            if (rest >= ticks) text.Append(CultureInfo.InvariantCulture, $"{rest / ticks}{name}");
+            if (rest >= ticks)
+                text.Append(CultureInfo.InvariantCulture, $"{rest / ticks}{name}");
             rest %= ticks;
         }
 
@@ -69,7 +83,8 @@ public static class DurationText
     {
         var digits = rest.IndexOfAnyExceptInRange('0', '9');
         number = 0;
-        if (digits <= 0 || !long.TryParse(rest[..digits], NumberStyles.None, CultureInfo.InvariantCulture, out number)) return false;
+        if (digits <= 0 || !long.TryParse(rest[..digits], NumberStyles.None, CultureInfo.InvariantCulture, out number))
+            return false;
         rest = rest[digits..];
         return true;
     }
@@ -82,9 +97,10 @@ public static class DurationText
         ticks = 0;
         for (var unit = nextUnit; unit < Units.Length; unit++)
         {
-            if (!name.SequenceEqual(Units[unit].Name)) continue;
+            if (!name.SequenceEqual(Units[unit].Name))
+                continue;
             ticks = Units[unit].Ticks;
-nextUnit = unit + 1;
+            nextUnit = unit + 1;
             return true;
         }
 

@@ -7,11 +7,14 @@ public static class Excerpt
     public static string Shorten(string text) => Truncate(text, 80);
 
     /// <summary>At most <paramref name="length"/> characters, including a trailing "...".</summary>
-    public static string Truncate(string text, int length) => text.Length > length ? First(text, length - 3) + "..." : text;
+    public static string Truncate(string text, int length) =>
+        text.Length > length ? First(text, length - 3) + "..." : text;
 
     /// <summary>The first characters and an ellipsis.</summary>
-    public static string Head(string text, int maxLength) => text.Length <= maxLength ? text : First(text, maxLength) + "…";
+    public static string Head(string text, int maxLength) =>
+        text.Length <= maxLength ? text : First(text, maxLength) + "…";
 
     // Half of a surrogate pair cannot be encoded.
-    private static string First(string text, int count) => text[..(char.IsLowSurrogate(text[count]) ? count - 1 : count)];
+    private static string First(string text, int count) =>
+        text[..(char.IsLowSurrogate(text[count]) ? count - 1 : count)];
 }

@@ -3,7 +3,11 @@ using System.Globalization;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>Identifies an execution before it starts: the job, the due time and, for unscheduled runs, a suffix that distinguishes runs in the same second. Examples: <c>backup.20261124T070000Z</c>, <c>backup.20261124T070003Z.m4f1d09ab</c>.</summary>
+/// <summary>
+/// Identifies an execution before it starts: the job, the due time and, for unscheduled runs, a suffix that
+/// distinguishes runs in the same second. Examples: <c>backup.20261124T070000Z</c>,
+/// <c>backup.20261124T070003Z.m4f1d09ab</c>.
+/// </summary>
 public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string Suffix)
 {
     private const string DueFormat = "yyyyMMdd'T'HHmmss'Z'";
@@ -11,7 +15,11 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
     // Half the size of a DateTimeOffset, which matters because a dozen objects per execution hold this ID.
     private readonly long dueTicks = Due.UtcTicks;
 
-    public DateTimeOffset Due { get => new(dueTicks, TimeSpan.Zero); init => dueTicks = value.UtcTicks; }
+    public DateTimeOffset Due
+    {
+        get => new(dueTicks, TimeSpan.Zero);
+        init => dueTicks = value.UtcTicks;
+    }
 
     public static ExecutionId Scheduled(JobId job, DateTimeOffset due) => new(job, due, "");
 
@@ -19,16 +27,29 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
     {
         id = default;
         var parts = text?.Split('.') ?? [];
-        if (parts.Length is < 2 or > 3 || !JobId.TryOf(parts[0], out var job)) return false;
-        if (!DateTimeOffset.TryParseExact(parts[1], DueFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var due)) return false;
-        if (parts.Length == 3 && (parts[2].Length is 0 or > 40 || !parts[2].All(char.IsAsciiLetterOrDigit))) return false;
+        if (parts.Length is < 2 or > 3 || !JobId.TryOf(parts[0], out var job))
+            return false;
+        if (
+            !DateTimeOffset.TryParseExact(
+                parts[1],
+                DueFormat,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,
+                out var due
+            )
+        )
+            return false;
+        if (parts.Length == 3 && (parts[2].Length is 0 or > 40 || !parts[2].All(char.IsAsciiLetterOrDigit)))
+            return false;
         id = new ExecutionId(job, due, parts.Length == 3 ? parts[2] : "");
         return true;
     }
 
     /// <exception cref="FormatException">The text is not an execution ID.</exception>
     public static ExecutionId Parse(string text) =>
-        TryParse(text, out var id) ? id : throw new FormatException($"'{text}' is not an execution id such as backup.20261124T070000Z.");
+        TryParse(text, out var id)
+            ? id
+            : throw new FormatException($"'{text}' is not an execution id such as backup.20261124T070000Z.");
 
     public override string ToString()
     {
@@ -44,8 +65,13 @@ public readonly record struct AttemptId(ExecutionId Execution, string Node, int 
     public static bool TryParse([NotNullWhen(true)] string? text, out AttemptId id)
     {
         id = default;
-        if (text?.Split('/') is not [var execution, var node, var count] || node.Length == 0) return false;
-        if (!ExecutionId.TryParse(execution, out var of) || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return false;
+        if (text?.Split('/') is not [var execution, var node, var count] || node.Length == 0)
+            return false;
+        if (
+            !ExecutionId.TryParse(execution, out var of)
+            || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        )
+            return false;
         id = new AttemptId(of, node, number);
         return true;
     }

@@ -7,31 +7,45 @@ namespace Dcron.Core.Primitives;
 public static partial class Instants
 {
     /// <summary>In whole seconds, as <c>2026-11-24T07:00:00Z</c>.</summary>
-    public static string Text(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    public static string Text(DateTimeOffset at) =>
+        at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Formats with millisecond precision.</summary>
-    public static string TextInMilliseconds(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    public static string TextInMilliseconds(DateTimeOffset at) =>
+        at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Formats with full precision, omitting trailing zeros in the fraction.</summary>
-    public static string ExactText(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
+    public static string ExactText(DateTimeOffset at) =>
+        at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>Also accepts a space or a lower-case <c>t</c> between date and time, and any number of fractional digits, of which seven are used. The offset is required, because the meaning would otherwise depend on the machine.</summary>
+    /// <summary>
+    /// Also accepts a space or a lower-case <c>t</c> between date and time, and any number of fractional digits, of
+    /// which seven are used. The offset is required, because the meaning would otherwise depend on the machine.
+    /// </summary>
     public static bool TryParse(string? text, out DateTimeOffset at)
     {
         at = default;
-        if (text is null || TimestampRegex().Match(text) is not { Success: true } shape) return false;
+        if (text is null || TimestampRegex().Match(text) is not { Success: true } shape)
+            return false;
         var fraction = shape.Groups["fraction"].Value;
         var offset = shape.Groups["offset"].Value is "Z" or "z" ? "+00:00" : shape.Groups["offset"].Value;
         return DateTimeOffset.TryParseExact(
             $"{shape.Groups["date"].Value}T{shape.Groups["time"].Value}.{fraction[..Math.Min(7, fraction.Length)]}{offset}",
-            "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out at);
+            "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz",
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AdjustToUniversal,
+            out at
+        );
     }
 
     /// <summary>Whether the text has the syntax of a timestamp, even if the date does not exist.</summary>
     public static bool HasTimestampSyntax(string text) => TimestampRegex().IsMatch(text);
 
-    /// <summary>Like <see cref="TryParse"/>, but only for the years 1970 to 9000, so that date arithmetic cannot overflow.</summary>
-    public static bool TryParseInSafeRange(string? text, out DateTimeOffset at) => TryParse(text, out at) && at.Year is >= 1970 and <= 9000;
+    /// <summary>
+    /// Like <see cref="TryParse"/>, but only for the years 1970 to 9000, so that date arithmetic cannot overflow.
+    /// </summary>
+    public static bool TryParseInSafeRange(string? text, out DateTimeOffset at) =>
+        TryParse(text, out at) && at.Year is >= 1970 and <= 9000;
 
     public static DateTimeOffset Earlier(DateTimeOffset a, DateTimeOffset b) => a < b ? a : b;
 
@@ -42,7 +56,8 @@ public static partial class Instants
     {
         DateTimeOffset? earliest = null;
         foreach (var instant in instants)
-            if (instant is { } at && (earliest is null || at < earliest)) earliest = at;
+            if (instant is { } at && (earliest is null || at < earliest))
+                earliest = at;
         return earliest;
     }
 
@@ -51,12 +66,15 @@ public static partial class Instants
     {
         DateTimeOffset? latest = null;
         foreach (var instant in instants)
-            if (instant is { } at && (latest is null || at > latest)) latest = at;
+            if (instant is { } at && (latest is null || at > latest))
+                latest = at;
         return latest;
     }
 
     [GeneratedRegex(
         @"^(?<date>\d{4}-\d\d-\d\d)[Tt ](?<time>\d\d:\d\d:\d\d)(\.(?<fraction>\d+))?(?<offset>[Zz]|[+-]\d\d:\d\d)$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex TimestampRegex();
 }

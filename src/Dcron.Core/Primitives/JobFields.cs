@@ -4,8 +4,8 @@ using System.Collections.Concurrent;
 namespace Dcron.Core.Primitives;
 
 /// <summary>
-/// The fields of a job and of its parts that have one trait of <see cref="JobFieldAttribute"/>. The attributes of a type are read once, at
-/// its first use.
+/// The fields of a job and of its parts that have one trait of <see cref="JobFieldAttribute"/>. The attributes of a
+/// type are read once, at its first use.
 /// </summary>
 public sealed class JobFields
 {
@@ -21,69 +21,102 @@ public sealed class JobFields
 
     private JobFields(Func<JobFieldAttribute, bool> includes) => this.includes = includes;
 
-    /// <summary>Whether two jobs, or two parts, are equal in these fields. Collections are compared by content.</summary>
+    /// <summary>
+    /// Whether two jobs, or two parts, are equal in these fields. Collections are compared by content.
+    /// </summary>
     public bool AreEqual(object? one, object? other)
     {
-        if (ReferenceEquals(one, other)) return true;
-        if (one is null || one.GetType() != other?.GetType()) return false;
-        if (one is IList parts) return AreAllEqual(parts, (IList)other);
+        if (ReferenceEquals(one, other))
+            return true;
+        if (one is null || one.GetType() != other?.GetType())
+            return false;
+        if (one is IList parts)
+            return AreAllEqual(parts, (IList)other);
         foreach (var property in GetProperties(one.GetType()))
         {
-            if (property.PartType is null && property.IsEqualIn(one, other)) continue;
+            if (property.PartType is null && property.IsEqualIn(one, other))
+                continue;
             var a = property.ValueIn(one);
-var b = property.ValueIn(other);
-            if (!(property.PartType is null ? HaveEqualContent(a, b) : AreEqual(a, b))) return false;
+            var b = property.ValueIn(other);
+            if (!(property.PartType is null ? HaveEqualContent(a, b) : AreEqual(a, b)))
+                return false;
         }
 
         return true;
     }
 
-    /// <summary>The path of the first of these fields that is not false, zero or empty, such as <c>target.place</c>. Null if there is none.</summary>
+    /// <summary>
+    /// The path of the first of these fields that is not false, zero or empty, such as <c>target.place</c>. Null if
+    /// there is none.
+    /// </summary>
     public string? FindFirstSetField(object? part)
     {
-        if (part is null) return null;
-        if (part is IList parts) return Items(parts).Select(FindFirstSetField).FirstOrDefault(path => path is not null);
+        if (part is null)
+            return null;
+        if (part is IList parts)
+            return Items(parts).Select(FindFirstSetField).FirstOrDefault(path => path is not null);
         foreach (var property in GetProperties(part.GetType()))
         {
-            if (property.PartType is null && property.IsSetIn(part)) return property.Name;
-            if (property.PartType is not null && FindFirstSetField(property.ValueIn(part)) is { } path) return $"{property.Name}.{path}";
+            if (property.PartType is null && property.IsSetIn(part))
+                return property.Name;
+            if (property.PartType is not null && FindFirstSetField(property.ValueIn(part)) is { } path)
+                return $"{property.Name}.{path}";
         }
 
         return null;
     }
 
-    /// <summary>Each text in these fields with its path, such as <c>work.environment.HOME</c>. Lists are left out.</summary>
+    /// <summary>
+    /// Each text in these fields with its path, such as <c>work.environment.HOME</c>. Lists are left out.
+    /// </summary>
     public IEnumerable<(string Path, string Text)> Texts(object part, string prefix = "") =>
-        GetProperties(part.GetType()).SelectMany(property => property.ValueIn(part) switch
-        {
-            string text => [(prefix + property.Name, text)],
-            ImmutableSortedDictionary<string, string> map => map.Select(entry => ($"{prefix}{property.Name}.{entry.Key}", entry.Value)),
-            { } nested and not IList when property.PartType is not null => Texts(nested, $"{prefix}{property.Name}."),
-            _ => Enumerable.Empty<(string, string)>(),
-        });
+        GetProperties(part.GetType())
+            .SelectMany(property =>
+                property.ValueIn(part) switch
+                {
+                    string text => [(prefix + property.Name, text)],
+                    ImmutableSortedDictionary<string, string> map => map.Select(entry =>
+                        ($"{prefix}{property.Name}.{entry.Key}", entry.Value)
+                    ),
+                    { } nested and not IList when property.PartType is not null => Texts(
+                        nested,
+                        $"{prefix}{property.Name}."
+                    ),
+                    _ => Enumerable.Empty<(string, string)>(),
+                }
+            );
 
     /// <summary>A copy that has <paramref name="text"/> in place of each of its <see cref="Texts"/>.</summary>
-    public T WithTexts<T>(T part, string text) where T : class =>
-        GetProperties(part.GetType()).Aggregate(part, (copy, property) => property.ValueIn(copy) switch
-        {
-            string => (T)property.With(copy, text),
-            ImmutableSortedDictionary<string, string> map => (T)property.With(copy, map.SetItems(map.Keys.Select(key => KeyValuePair.Create(key, text)))),
-            { } nested and not IList when property.PartType is not null => (T)property.With(copy, WithTexts(nested, text)),
-            _ => copy,
-        });
+    public T WithTexts<T>(T part, string text)
+        where T : class =>
+        GetProperties(part.GetType())
+            .Aggregate(part, (copy, property) => property.ValueIn(copy) switch
+                {
+                    string => (T)property.With(copy, text),
+                    ImmutableSortedDictionary<string, string> map => (T)
+                        property.With(copy, map.SetItems(map.Keys.Select(key => KeyValuePair.Create(key, text)))),
+                    { } nested and not IList when property.PartType is not null => (T)
+                        property.With(copy, WithTexts(nested, text)),
+                    _ => copy,
+                });
 
-    private JobProperty[] GetProperties(Type type) => byType.GetOrAdd(type, static (key, self) => [.. JobProperty.ForType(key).Where(self.Includes)], this);
+    private JobProperty[] GetProperties(Type type) =>
+        byType.GetOrAdd(type, static (key, self) => [.. JobProperty.ForType(key).Where(self.Includes)], this);
 
     // An abstract part is always included, because its fields depend on the concrete type.
-    private bool Includes(JobProperty property) => property.PartType is { } part ? part.IsAbstract || GetProperties(part).Length > 0 : includes(property.Traits);
+    private bool Includes(JobProperty property) =>
+        property.PartType is { } part ? part.IsAbstract || GetProperties(part).Length > 0 : includes(property.Traits);
 
     private bool AreAllEqual(IList parts, IList others) =>
-        parts.Count == others.Count && (parts.Count == 0 || Items(parts).Zip(Items(others), AreEqual).All(equal => equal));
+        parts.Count == others.Count
+        && (parts.Count == 0 || Items(parts).Zip(Items(others), AreEqual).All(equal => equal));
 
     private static bool HaveEqualContent(object? a, object? b)
     {
-        if (a is not ICollection left || b is not ICollection right) return false;
-        if (left.Count != right.Count) return false;
+        if (a is not ICollection left || b is not ICollection right)
+            return false;
+        if (left.Count != right.Count)
+            return false;
         return left.Count == 0 || Items(left).SequenceEqual(Items(right));
     }
 

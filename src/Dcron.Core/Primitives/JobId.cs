@@ -3,7 +3,10 @@ using System.Globalization;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>The name of a job: 1 to 128 lower-case letters of any script, digits 0-9, <c>_</c> and <c>-</c>. Unique in the cluster.</summary>
+/// <summary>
+/// The name of a job: 1 to 128 lower-case letters of any script, digits 0-9, <c>_</c> and <c>-</c>. Unique in the
+/// cluster.
+/// </summary>
 public readonly record struct JobId : IComparable<JobId>
 {
     public const int MaxLength = 128;
@@ -15,7 +18,9 @@ public readonly record struct JobId : IComparable<JobId>
 
     /// <exception cref="ArgumentException">The text is not a valid job name.</exception>
     public static JobId Of(string text) =>
-        TryOf(text, out var id) ? id : throw new ArgumentException($"'{text}' is not a job name: {Rule}.", nameof(text));
+        TryOf(text, out var id)
+            ? id
+            : throw new ArgumentException($"'{text}' is not a job name: {Rule}.", nameof(text));
 
     public static bool TryOf([NotNullWhen(true)] string? text, out JobId id)
     {
@@ -27,15 +32,19 @@ public readonly record struct JobId : IComparable<JobId>
     /// <summary>Explains an invalid name: the naming rule, plus the excess length or a similar valid name.</summary>
     public static string WhyInvalid(string text)
     {
-        if (text.Length > MaxLength) return string.Create(CultureInfo.InvariantCulture, $"{Rule}; this name has {text.Length} characters");
+        if (text.Length > MaxLength)
+            return string.Create(CultureInfo.InvariantCulture, $"{Rule}; this name has {text.Length} characters");
         // A letter and its accent can be two characters that look like one, as in macOS file names.
         var letters = text.Trim().ToLowerInvariant().Where(c => !IsAccent(c));
         var near = new string([.. letters.Select(c => IsAllowed(c) ? c : '-')]).Trim('-');
-        if (near.Length == 0 || near == text) return Rule;
+        if (near.Length == 0 || near == text)
+            return Rule;
         return $"{Rule}; try '{near}'{(text.Any(IsAccent) ? ", which has no combining accents" : "")}";
     }
 
-    /// <summary>The job's partition, given the number of <paramref name="partitions"/>. The mapping must never change.</summary>
+    /// <summary>
+    /// The job's partition, given the number of <paramref name="partitions"/>. The mapping must never change.
+    /// </summary>
     public int PartitionOf(int partitions) => (int)(StableHash.Compute(Value) % (ulong)partitions);
 
     public int CompareTo(JobId other) => string.CompareOrdinal(Value, other.Value);
@@ -43,12 +52,16 @@ public readonly record struct JobId : IComparable<JobId>
     public override string ToString() => Value ?? "";
 
     public static bool operator <(JobId left, JobId right) => left.CompareTo(right) < 0;
+
     public static bool operator >(JobId left, JobId right) => left.CompareTo(right) > 0;
+
     public static bool operator <=(JobId left, JobId right) => left.CompareTo(right) <= 0;
+
     public static bool operator >=(JobId left, JobId right) => left.CompareTo(right) >= 0;
 
     private static bool IsAccent(char c) => char.GetUnicodeCategory(c) == UnicodeCategory.NonSpacingMark;
 
     private static bool IsAllowed(char c) =>
-        c is >= 'a' and <= 'z' or >= '0' and <= '9' or '_' or '-' || (c > 127 && char.GetUnicodeCategory(c) == UnicodeCategory.LowercaseLetter);
+        c is >= 'a' and <= 'z' or >= '0' and <= '9' or '_' or '-'
+        || (c > 127 && char.GetUnicodeCategory(c) == UnicodeCategory.LowercaseLetter);
 }

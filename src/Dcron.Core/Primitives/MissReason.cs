@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>Why a due time does not run. A reason is a problem unless <see cref="MissReasons.IsIntended"/> lists it.</summary>
+/// <summary>
+/// Why a due time does not run. A reason is a problem unless <see cref="MissReasons.IsIntended"/> lists it.
+/// </summary>
 public enum MissReason
 {
     /// <summary>A text or code that this release does not classify.</summary>
@@ -47,7 +49,9 @@ public enum MissReason
     LimitFull,
     Hung,
 
-    /// <summary>The job's cursor is far ahead of the clock, and due times before the cursor must not run again.</summary>
+    /// <summary>
+    /// The job's cursor is far ahead of the clock, and due times before the cursor must not run again.
+    /// </summary>
     ClockSetBack,
 }
 
@@ -55,31 +59,49 @@ public static class MissReasons
 {
     private static readonly Dictionary<string, MissReason> ByCode = Enum.GetValues<MissReason>().ToDictionary(Code);
 
-    public static bool IsIntended(this MissReason reason) => reason is MissReason.Paused or MissReason.Calendar or MissReason.Drained
-        or MissReason.Cooldown or MissReason.Overlap or MissReason.NotRequired or MissReason.Duplicate;
+    public static bool IsIntended(this MissReason reason) =>
+        reason
+            is MissReason.Paused
+                or MissReason.Calendar
+                or MissReason.Drained
+                or MissReason.Cooldown
+                or MissReason.Overlap
+                or MissReason.NotRequired
+                or MissReason.Duplicate;
 
-    /// <summary>Such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so released ones must not change.</summary>
+    /// <summary>
+    /// Such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so released ones must not change.
+    /// </summary>
     public static string Code(this MissReason reason) => JsonNamingPolicy.KebabCaseLower.ConvertName(reason.ToString());
 
     public static MissReason FromCode(string code) => ByCode.GetValueOrDefault(code);
 
     /// <summary>The next step for an operator.</summary>
-    public static string Remedy(this MissReason reason, string job) => reason switch
-    {
-        MissReason.Drained => "It runs again after 'dcron node undrain'.",
-        MissReason.NoNode => "Start or undrain a matching node, or correct target.tags of the job or dcron.node.tags of a node.",
-        MissReason.Misfire => $"If the run is still needed, start it with 'dcron run {job}'.",
-        MissReason.QueueFull => "Schedule the job less often, or give it more capacity.",
-        MissReason.Upstream => "Repair and rerun the upstream job.",
-        MissReason.UpstreamMissing => "Create the missing job ('dcron job restore' restores a deleted one), or remove it from `after`.",
-        MissReason.Quarantined => "Check the log of the active scheduler for the error, then edit or delete the job.",
-        MissReason.LineInactive => "Correct the crontab or its directory, or remove the line.",
-        MissReason.Unreported => "Check that dcrond runs there and can reach the cluster. Read its log, then restart it.",
-        MissReason.NoRecord => "Check the logs of the job's node and of the active scheduler. If it continues, restart them.",
-        MissReason.NotStarted => "If 'dcron doctor' reports its node as stalled, follow that remedy. Otherwise read the node's log, and restart it.",
-        MissReason.LimitFull => "Find the runs that hold the limit with 'dcron job list --state running'. Kill one, or raise the limit in dcron.limits.",
-        MissReason.Hung => $"Kill the run with 'dcron job kill {job}' and give the job a timeout, or schedule it less often.",
-        MissReason.ClockSetBack => "If the clock is correct now, run 'dcron cluster reset-clock'.",
-        _ => $"Run 'dcron why {job}' for its latest due times.",
-    };
+    public static string Remedy(this MissReason reason, string job) =>
+        reason switch
+        {
+            MissReason.Drained => "It runs again after 'dcron node undrain'.",
+            MissReason.NoNode =>
+                "Start or undrain a matching node, or correct target.tags of the job or dcron.node.tags of a node.",
+            MissReason.Misfire => $"If the run is still needed, start it with 'dcron run {job}'.",
+            MissReason.QueueFull => "Schedule the job less often, or give it more capacity.",
+            MissReason.Upstream => "Repair and rerun the upstream job.",
+            MissReason.UpstreamMissing =>
+                "Create the missing job ('dcron job restore' restores a deleted one), or remove it from `after`.",
+            MissReason.Quarantined =>
+                "Check the log of the active scheduler for the error, then edit or delete the job.",
+            MissReason.LineInactive => "Correct the crontab or its directory, or remove the line.",
+            MissReason.Unreported =>
+                "Check that dcrond runs there and can reach the cluster. Read its log, then restart it.",
+            MissReason.NoRecord =>
+                "Check the logs of the job's node and of the active scheduler. If it continues, restart them.",
+            MissReason.NotStarted =>
+                "If 'dcron doctor' reports its node as stalled, follow that remedy. Otherwise read the node's log, and restart it.",
+            MissReason.LimitFull =>
+                "Find the runs that hold the limit with 'dcron job list --state running'. Kill one, or raise the limit in dcron.limits.",
+            MissReason.Hung =>
+                $"Kill the run with 'dcron job kill {job}' and give the job a timeout, or schedule it less often.",
+            MissReason.ClockSetBack => "If the clock is correct now, run 'dcron cluster reset-clock'.",
+            _ => $"Run 'dcron why {job}' for its latest due times.",
+        };
 }

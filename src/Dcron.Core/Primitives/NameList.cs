@@ -9,5 +9,7 @@ public static class NameList
     public static string Summarize(IReadOnlyList<string> names) => Summarize(names, Max);
 
     public static string Summarize(IReadOnlyList<string> names, int max) =>
-        names.Count <= max ? string.Join(", ", names) : $"{string.Join(", ", names.Take(max))} and {names.Count - max} more";
+        names.Count <= max
+            ? string.Join(", ", names)
+            : $"{string.Join(", ", names.Take(max))} and {names.Count - max} more";
 }

@@ -1,6 +1,8 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>Lines that Dcron adds to a run's output. The command did not write them, so they are never the cause of its failure.</summary>
+/// <summary>
+/// Lines that Dcron adds to a run's output. The command did not write them, so they are never the cause of its failure.
+/// </summary>
 public static class OutputNotes
 {
     public const string NotMailed = "[the output was not mailed: ";
@@ -11,7 +13,17 @@ public static class OutputNotes
     public const string Deleted = "[output deleted]\n";
     public const string Truncated = "[... ";
 
-    private static readonly string[] Prefixes = [NotMailed, MailPending, NotCopied, NotMasked, Removed, Deleted.TrimEnd(), Truncated];
+    private static readonly string[] Prefixes =
+    [
+        NotMailed,
+        MailPending,
+        NotCopied,
+        NotMasked,
+        Removed,
+        Deleted.TrimEnd(),
+        Truncated,
+    ];
 
-    public static bool IsNote(string line) => Array.Exists(Prefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal));
+    public static bool IsNote(string line) =>
+        Array.Exists(Prefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal));
 }

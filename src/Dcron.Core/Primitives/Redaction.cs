@@ -11,11 +11,13 @@ public static partial class Redaction
     /// <summary>Masks the password in a connection string, or the whole string if it cannot be parsed.</summary>
     public static string HideInConnectionString(string text)
     {
-        if (text.Length == 0) return text;
+        if (text.Length == 0)
+            return text;
         try
         {
             var parts = new DbConnectionStringBuilder { ConnectionString = text };
-            foreach (var key in parts.Keys.Cast<string>().Where(SecretNames.IsSecret).ToList()) parts[key] = Mask;
+            foreach (var key in parts.Keys.Cast<string>().Where(SecretNames.IsSecret).ToList())
+                parts[key] = Mask;
             return parts.ConnectionString;
         }
         catch (ArgumentException)
@@ -29,12 +31,15 @@ public static partial class Redaction
 
     // This runs at every startup. The regex is expensive to create and rarely needed, so check cheaply first.
     public static string HideInAddress(string text) =>
-        text.LastIndexOf('@') is > 0 and var at && text.AsSpan(0, at).Count(':') > 1 ? UserInfo().Replace(text, "${user}" + Mask + "@") : text;
+        text.LastIndexOf('@') is > 0 and var at && text.AsSpan(0, at).Count(':') > 1
+            ? UserInfo().Replace(text, "${user}" + Mask + "@")
+            : text;
 
     // Keep these words in sync with SecretNames.
     [GeneratedRegex(
         @"(?<name>\b[\w-]*(password|passwd|passphrase|secret|token|pwd|(api|access|private)[_-]?key)[\w-]*""?\s*[=:]\s*""?)[^\s;,""]+",
-        RegexOptions.NonBacktracking | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+        RegexOptions.NonBacktracking | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture
+    )]
     private static partial Regex NamedValue();
 
     [GeneratedRegex(@"(?<user>://[^/@\s:]*:)[^/@\s]+@", RegexOptions.NonBacktracking)]

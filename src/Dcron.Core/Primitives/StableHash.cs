@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>A 64-bit hash that is identical across processes, nodes and releases: FNV-1a over UTF-8, then a finalizer that mixes the low bits. Partitioning, load spreading and placement depend on it, so its values must never change.</summary>
+/// <summary>
+/// A 64-bit hash that is identical across processes, nodes and releases: FNV-1a over UTF-8, then a finalizer that mixes
+/// the low bits. Partitioning, load spreading and placement depend on it, so its values must never change.
+/// </summary>
 public static class StableHash
 {
     public static ulong Compute(string text) => Compute(text.AsSpan());
@@ -14,7 +17,10 @@ public static class StableHash
 
         var hash = offset;
         Span<byte> buffer = stackalloc byte[512];
-        var bytes = text.Length <= 128 ? buffer[..Encoding.UTF8.GetBytes(text, buffer)] : Encoding.UTF8.GetBytes(text.ToArray());
+        var bytes =
+            text.Length <= 128
+                ? buffer[..Encoding.UTF8.GetBytes(text, buffer)]
+                : Encoding.UTF8.GetBytes(text.ToArray());
         foreach (var b in bytes)
         {
             hash ^= b;

@@ -2,7 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>The only place that interprets reason texts. The history stores nothing else about why a run was skipped or failed, and older releases still report these texts, so they must not change. <see cref="Display"/> rewords them for users.</summary>
+/// <summary>
+/// The only place that interprets reason texts. The history stores nothing else about why a run was skipped or failed,
+/// and older releases still report these texts, so they must not change. <see cref="Display"/> rewords them for users.
+/// </summary>
 public static class StoredReason
 {
     internal const string NotAllowedPrefix = "not allowed on node ";
@@ -21,28 +24,43 @@ public static class StoredReason
 
     private static readonly (string Prefix, MissReason Reason)[] ReasonsByPrefix =
     [
-        ("calendar '", MissReason.Calendar), ("blackout '", MissReason.Calendar),
-        ("the job was paused", MissReason.Paused), ("misfire: the job was paused", MissReason.Paused),
-        (CooldownPrefix, MissReason.Cooldown), ("overlap:", MissReason.Overlap), (DuplicatePrefix, MissReason.Duplicate),
-        ("no eligible node:", MissReason.NoNode), ("misfire:", MissReason.Misfire), (DependencyPrefix, MissReason.Upstream),
-        ("quarantined: ", MissReason.Quarantined), (DeclinedPrefix, MissReason.LineInactive), (InactivePrefix, MissReason.LineInactive),
+        ("calendar '", MissReason.Calendar),
+        ("blackout '", MissReason.Calendar),
+        ("the job was paused", MissReason.Paused),
+        ("misfire: the job was paused", MissReason.Paused),
+        (CooldownPrefix, MissReason.Cooldown),
+        ("overlap:", MissReason.Overlap),
+        (DuplicatePrefix, MissReason.Duplicate),
+        ("no eligible node:", MissReason.NoNode),
+        ("misfire:", MissReason.Misfire),
+        (DependencyPrefix, MissReason.Upstream),
+        ("quarantined: ", MissReason.Quarantined),
+        (DeclinedPrefix, MissReason.LineInactive),
+        (InactivePrefix, MissReason.LineInactive),
     ];
 
     /// <summary>In order of precedence.</summary>
     internal static readonly ReasonTemplate[] Templates = [.. SchedulerReasons.All, .. RunnerReasons.All];
 
-    /// <summary>Rewords a reason for display. Do not use it for JSON fields or piped output. Unknown text is returned unchanged.</summary>
+    /// <summary>
+    /// Rewords a reason for display. Do not use it for JSON fields or piped output. Unknown text is returned unchanged.
+    /// </summary>
     [return: NotNullIfNotNull(nameof(reason))]
-    public static string? Display(string? reason) => string.IsNullOrEmpty(reason) || HasPrefix(reason, MarkPrefix) ? reason : Reword(reason, MaxDepth);
+    public static string? Display(string? reason) =>
+        string.IsNullOrEmpty(reason) || HasPrefix(reason, MarkPrefix) ? reason : Reword(reason, MaxDepth);
 
     /// <summary>Why a due time was skipped with this text.</summary>
     public static MissReason Classify(string reason)
     {
-        if (IsUnrecorded(reason)) return MissReason.NoRecord;
-        if (reason.Contains(", and no more may", StringComparison.Ordinal)) return MissReason.QueueFull;
-        if (IsOutsideRun(reason) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal)) return MissReason.NotRequired;
+        if (IsUnrecorded(reason))
+            return MissReason.NoRecord;
+        if (reason.Contains(", and no more may", StringComparison.Ordinal))
+            return MissReason.QueueFull;
+        if (IsOutsideRun(reason) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal))
+            return MissReason.NotRequired;
         foreach (var (prefix, found) in ReasonsByPrefix)
-            if (HasPrefix(reason, prefix)) return found;
+            if (HasPrefix(reason, prefix))
+                return found;
         return MissReason.Unclassified;
     }
 
@@ -52,7 +70,8 @@ public static class StoredReason
     /// <summary>The node refused the attempt or could not start it, so there is no output.</summary>
     public static bool IsNotStarted(string reason) => IsNotAllowed(reason) || HasPrefix(reason, NotStartedPrefix);
 
-    public static string Declined(string node) => $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
+    public static string Declined(string node) =>
+        $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
 
     public static string Inactive(string node, string cause) => $"{InactivePrefix}{node}: {cause}";
 
@@ -61,18 +80,24 @@ public static class StoredReason
 
     public static string Overlap(ExecutionId open) => $"overlap: {open} was still open";
 
-    public static string Duplicate(JobId imported) => $"{DuplicatePrefix}the job {imported} runs this line; delete that job to let the line run";
+    public static string Duplicate(JobId imported) =>
+        $"{DuplicatePrefix}the job {imported} runs this line; delete that job to let the line run";
 
     /// <param name="by">Empty if unknown.</param>
     public static string Mark(string by, string why) => $"{MarkPrefix}{(by.Length > 0 ? $" by {by}" : "")}: {why}";
 
-    /// <summary>Whether the due time was marked as succeeded. The history records that as skipped, and the job's last outcomes as succeeded.</summary>
-    public static bool IsMark(Outcome? outcome, string? reason) => outcome is Outcome.Skipped or Outcome.Succeeded && HasPrefix(reason ?? "", MarkPrefix);
+    /// <summary>
+    /// Whether the due time was marked as succeeded. The history records that as skipped, and the job's last outcomes
+    /// as succeeded.
+    /// </summary>
+    public static bool IsMark(Outcome? outcome, string? reason) =>
+        outcome is Outcome.Skipped or Outcome.Succeeded && HasPrefix(reason ?? "", MarkPrefix);
 
     /// <summary>Why and by whom a due time was marked, such as <c>loaded manually (by ada)</c>.</summary>
     internal static string GetMarkNote(string reason)
     {
-        if (reason.Split(": ", 2) is not [var head, var why] || !HasPrefix(head, MarkPrefix)) return reason;
+        if (reason.Split(": ", 2) is not [var head, var why] || !HasPrefix(head, MarkPrefix))
+            return reason;
         var hasAuthor = head.Length > MarkPrefix.Length;
         return hasAuthor ? $"{why} ({head[(MarkPrefix.Length + 1)..]})" : why;
     }
@@ -86,16 +111,21 @@ public static class StoredReason
     /// <summary>The job was skipped because of an upstream job.</summary>
     internal static bool IsDependency(string reason) => HasPrefix(reason, DependencyPrefix);
 
-    internal static string WithoutDependencyPrefix(string reason) => IsDependency(reason) ? reason[DependencyPrefix.Length..] : reason;
+    internal static string WithoutDependencyPrefix(string reason) =>
+        IsDependency(reason) ? reason[DependencyPrefix.Length..] : reason;
 
     /// <summary>The upstream job that a dependency skip names as its root cause, if any.</summary>
     internal static JobId? UpstreamJobOfCause(string withoutPrefix) => UpstreamJob(DependencyPrefix + withoutPrefix);
 
     /// <inheritdoc cref="UpstreamJobOfCause"/>
-    internal static JobId? UpstreamJob(string reason) => reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
+    internal static JobId? UpstreamJob(string reason) =>
+        reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
 
-    /// <summary>Only one branch of a workflow was run, so a job that joins several branches was not part of the run.</summary>
-    private static bool IsOutsideRun(string reason) => IsDependency(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
+    /// <summary>
+    /// Only one branch of a workflow was run, so a job that joins several branches was not part of the run.
+    /// </summary>
+    private static bool IsOutsideRun(string reason) =>
+        IsDependency(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
 
     internal static bool IsOverlap(string reason) => HasPrefix(reason, "overlap:");
 
@@ -103,18 +133,24 @@ public static class StoredReason
 
     internal static bool IsCooldown(string reason) => HasPrefix(reason, CooldownPrefix);
 
-    /// <summary>Whether a skip without an execution can be omitted from a report. Single overlaps are intended, but still reported.</summary>
+    /// <summary>
+    /// Whether a skip without an execution can be omitted from a report. Single overlaps are intended, but still
+    /// reported.
+    /// </summary>
     internal static bool IsIntendedSkip(string reason) =>
-        (Classify(reason) is not MissReason.Overlap and var found && found.IsIntended()) || HasPrefix(reason, DependencyPrefix + "'");
+        (Classify(reason) is not MissReason.Overlap and var found && found.IsIntended())
+        || HasPrefix(reason, DependencyPrefix + "'");
 
     /// <summary>The node's execution policy forbids the attempt.</summary>
     internal static bool IsNotAllowed(string reason) => HasPrefix(reason, NotAllowedPrefix);
 
     /// <summary>The attempt failed to start because of its node, not its job.</summary>
     internal static bool IsNodeFault(string reason) =>
-        HasPrefix(reason, NotStartedPrefix + "the node ") || HasPrefix(reason, NotStartedPrefix + "the limits of dcron.executor.limits ");
+        HasPrefix(reason, NotStartedPrefix + "the node ")
+        || HasPrefix(reason, NotStartedPrefix + "the limits of dcron.executor.limits ");
 
-    internal static string WithoutNotStartedPrefix(string reason) => HasPrefix(reason, NotStartedPrefix) ? reason[NotStartedPrefix.Length..] : reason;
+    internal static string WithoutNotStartedPrefix(string reason) =>
+        HasPrefix(reason, NotStartedPrefix) ? reason[NotStartedPrefix.Length..] : reason;
 
     /// <summary>What release 0.1.0 reports for an attempt that was cut off by the shutdown of its node.</summary>
     internal static bool IsLegacyCutOff(string reason) => reason == "the node stopped before it had ended";
@@ -124,8 +160,10 @@ public static class StoredReason
     // An alert's cause is a dependency reason without its prefix, so the templates omit the prefix.
     private static string Reword(string reason, int depth)
     {
-        if (depth == 0) return reason;
-        if (IsDependency(reason) && ApplyTemplates(WithoutDependencyPrefix(reason), depth) is { } text) return text;
+        if (depth == 0)
+            return reason;
+        if (IsDependency(reason) && ApplyTemplates(WithoutDependencyPrefix(reason), depth) is { } text)
+            return text;
         return ApplyTemplates(reason, depth) ?? reason;
     }
 
@@ -133,7 +171,8 @@ public static class StoredReason
     {
         Func<string, string> nested = inner => Reword(inner, depth - 1);
         foreach (var template in Templates)
-            if (template.Reword(reason, nested) is { } text) return text;
+            if (template.Reword(reason, nested) is { } text)
+                return text;
         return null;
     }
 }

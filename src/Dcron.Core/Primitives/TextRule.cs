@@ -12,10 +12,13 @@ internal sealed record TextRule(int MaxBytes, string? Example = null, bool Lines
     /// <summary>Returns the validation error, or null if the text is valid.</summary>
     public string? Validate(string text)
     {
-        if (text.Length == 0) return Empty ? null : "must not be empty; leave the field out instead";
-        if (text.Length > MaxBytes || Encoding.UTF8.GetByteCount(text) > MaxBytes) return $"must not be longer than {MaxBytes} bytes";
+        if (text.Length == 0)
+            return Empty ? null : "must not be empty; leave the field out instead";
+        if (text.Length > MaxBytes || Encoding.UTF8.GetByteCount(text) > MaxBytes)
+            return $"must not be longer than {MaxBytes} bytes";
         foreach (var c in text)
-            if (IsForbidden(c)) return $"must not contain the control character U+{(int)c:X4}";
+            if (IsForbidden(c))
+                return $"must not contain the control character U+{(int)c:X4}";
 
         return null;
     }

@@ -11,25 +11,32 @@ public static class Backfills
     internal static Decision Begin(Decision decision, JobCommand.Backfill command)
     {
         var job = decision.Job;
-        if (job.Backfill?.Id == command.Id) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (job.Backfill?.Id == command.Id)
+            return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
         if (job.Backfill is { EndedAt: null } running)
         {
             var which = $"a backfill from {FormatInstant(running.From)} to {FormatInstant(running.To)}";
             var left = $"{running.Left.Length} of {running.Total} due times left";
-            return decision.WithReply(new JobReply.Refused($"{which} is in progress, with {left}; wait for it or cancel it"));
+            return decision.WithReply(
+                new JobReply.Refused($"{which} is in progress, with {left}; wait for it or cancel it")
+            );
         }
 
-        if (job.Revision != command.Revision) return decision.WithReply(new JobReply.Refused("the job was changed in the meantime; try again"));
+        if (job.Revision != command.Revision)
+            return decision.WithReply(new JobReply.Refused("the job was changed in the meantime; try again"));
         if (command.Due.Length > Backfill.MaxDueTimes)
         {
-            var reason = $"{command.Due.Length} due times exceed the limit of {Backfill.MaxDueTimes} per backfill; choose a shorter time range";
+            var reason =
+                $"{command.Due.Length} due times exceed the limit of {Backfill.MaxDueTimes} per backfill; choose a shorter time range";
             return decision.WithReply(new JobReply.Refused(reason));
         }
 
         // A due time after the cursor is not missing, because regular scheduling will still plan it.
-        bool IsMissing(DateTimeOffset due) => due <= job.Cursor && job.Open.All(o => o.Due != due || o.Trigger == Trigger.Manual);
+        bool IsMissing(DateTimeOffset due) =>
+            due <= job.Cursor && job.Open.All(o => o.Due != due || o.Trigger == Trigger.Manual);
         var due = command.Due.Where(IsMissing).Distinct().Order().ToImmutableArray();
-        if (due.IsEmpty) return decision.WithReply(new JobReply.Refused("there are no missed runs in that time range"));
+        if (due.IsEmpty)
+            return decision.WithReply(new JobReply.Refused("there are no missed runs in that time range"));
         var parallel = Math.Clamp(command.MaxParallel, 1, Backfill.ParallelLimit);
         var backfill = new Backfill(command.Id, command.From, command.To, parallel, decision.Now, due.Length, due);
         decision.Emit(new JobEvent.BackfillBegan(job.Name, decision.Now, backfill));
@@ -40,21 +47,30 @@ public static class Backfills
     internal static Decision Cancel(Decision decision)
     {
         var job = decision.Job;
-        if (!IsInProgress(job)) return decision.WithReply(new JobReply.Refused("no backfill is in progress"));
+        if (!IsInProgress(job))
+            return decision.WithReply(new JobReply.Refused("no backfill is in progress"));
         var change = job.Backfill!.Left.IsEmpty ? JobChange.None : JobChange.Updated;
-        if (change != JobChange.None) decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
+        if (change != JobChange.None)
+            decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
         return decision.WithReply(new JobReply.Accepted(change, job.Revision, []));
     }
 
-    /// <summary>Starts executions up to the backfill's parallelism limit. If the job forbids overlap, they run one at a time.</summary>
+    /// <summary>
+    /// Starts executions up to the backfill's parallelism limit. If the job forbids overlap, they run one at a time.
+    /// </summary>
     internal static void Plan(Decision decision)
     {
         while (decision.Job is var job && MayBegin(job, decision.Context))
         {
             var id = new ExecutionId(job.Name, job.Backfill!.Left[0], job.Backfill.Id);
-            if (OverlapRules.ChooseNodes(job, decision.Context, id, forced: false) is not { Count: > 0 } nodes) return;
-            if (decision.Context.Slots.IsLimited(job.Definition)) PendingPlacement.Plan(decision, id, Trigger.Backfill, decision.Now);
-            else decision.Emit(Planning.CreatePlannedEvent(job, decision.Now, id, Trigger.Backfill, nodes, decision.Now));
+            if (OverlapRules.ChooseNodes(job, decision.Context, id, forced: false) is not { Count: > 0 } nodes)
+                return;
+            if (decision.Context.Slots.IsLimited(job.Definition))
+                PendingPlacement.Plan(decision, id, Trigger.Backfill, decision.Now);
+            else
+                decision.Emit(
+                    Planning.CreatePlannedEvent(job, decision.Now, id, Trigger.Backfill, nodes, decision.Now)
+                );
         }
     }
 
@@ -62,14 +78,20 @@ public static class Backfills
     internal static bool IsWaitingForNode(JobState job, PlanningContext context) => MayBegin(job, context);
 
     private static bool MayBegin(JobState job, PlanningContext context) =>
-        job.Backfill is { Left.IsEmpty: false } backfill && job.Pause is null && backfill.Running < backfill.MaxParallel && IsUnblocked(job, context);
+        job.Backfill is { Left.IsEmpty: false } backfill
+        && job.Pause is null
+        && backfill.Running < backfill.MaxParallel
+        && IsUnblocked(job, context);
 
-    // Executions armed for later do not block a backfill if the executor enforces overlap, because it queues them together.
+    // Executions armed for later do not block a backfill if the executor enforces overlap, because it queues them
+    // together.
     private static bool IsUnblocked(JobState job, PlanningContext context)
     {
-        if (job.Definition.Overlap == OverlapPolicy.Allow) return FailureGuard.FindBlockingExecution(job, waiting: null) is null;
+        if (job.Definition.Overlap == OverlapPolicy.Allow)
+            return FailureGuard.FindBlockingExecution(job, waiting: null) is null;
         foreach (var open in job.Open)
-            if (open.Due <= context.Now || !OverlapRules.IsEnforcedByExecutor(job.Definition)) return false;
+            if (open.Due <= context.Now || !OverlapRules.IsEnforcedByExecutor(job.Definition))
+                return false;
         return true;
     }
 

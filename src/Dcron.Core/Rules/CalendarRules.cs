@@ -19,8 +19,17 @@ public static class CalendarRules
         return command switch
         {
             CalendarCommand.Put x => Put(known, present, x.Definition),
-            CalendarCommand.Import x => Put(known, present, (present ?? new CalendarDefinition { Name = x.Calendar }) with { Dates = x.Dates }),
-            CalendarCommand.Delete x => present is null ? new Decision(new CalendarReply.NotFound(x.Calendar), JobChange.None, null) : new Decision(null, JobChange.Deleted, null),
+            CalendarCommand.Import x => Put(
+                known,
+                present,
+                (present ?? new CalendarDefinition { Name = x.Calendar }) with
+                {
+                    Dates = x.Dates,
+                }
+            ),
+            CalendarCommand.Delete x => present is null
+                ? new Decision(new CalendarReply.NotFound(x.Calendar), JobChange.None, null)
+                : new Decision(null, JobChange.Deleted, null),
             _ => throw new InvalidOperationException($"Unknown command {command.GetType().Name}."),
         };
     }
@@ -30,7 +39,8 @@ public static class CalendarRules
     /// <param name="names">The names of at least the first few of those jobs.</param>
     public static string? WhyNotDelete(CalendarId calendar, int users, IEnumerable<JobId> names)
     {
-        if (users == 0) return null;
+        if (users == 0)
+            return null;
         var first = string.Join(", ", names.Order().Take(MaxListedJobs));
         var (jobs, them) = users == 1 ? ("job", "it") : ("jobs", "them");
         return $"calendar '{calendar}' is used by {users} {jobs}: {first}{(users > MaxListedJobs ? ", ..." : "")}; remove it from {them} first";
@@ -38,15 +48,20 @@ public static class CalendarRules
 
     private static Decision Put(CalendarCatalogue known, CalendarDefinition? present, CalendarDefinition wanted)
     {
-        if (wanted.Equals(present)) return new Decision(null, JobChange.None, null);
+        if (wanted.Equals(present))
+            return new Decision(null, JobChange.None, null);
         if (present is null && known.All.Count >= CalendarCatalogue.MaxCalendars)
             return Refuse($"the cluster has reached its limit of {known.All.Count} calendars; delete an unused one");
         if (wanted.Dates.Count > CalendarDefinition.MaxDates)
-            return Refuse($"calendar '{wanted.Name}' would have {wanted.Dates.Count} dates; the limit is {CalendarDefinition.MaxDates} per calendar");
+            return Refuse(
+                $"calendar '{wanted.Name}' would have {wanted.Dates.Count} dates; the limit is {CalendarDefinition.MaxDates} per calendar"
+            );
         var others = known.All.Values.Where(c => c.Name != wanted.Name).Sum(c => c.Dates.Count);
         if (others + wanted.Dates.Count > CalendarCatalogue.MaxDates)
-            return Refuse($"all calendars together would have {others + wanted.Dates.Count} dates; "
-                + $"the limit is {CalendarCatalogue.MaxDates} per cluster, so remove past dates");
+            return Refuse(
+                $"all calendars together would have {others + wanted.Dates.Count} dates; "
+                    + $"the limit is {CalendarCatalogue.MaxDates} per cluster, so remove past dates"
+            );
         return new Decision(null, present is null ? JobChange.Created : JobChange.Updated, wanted);
     }
 

@@ -2,7 +2,11 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>A job's cursor never moves back, so after the clock was far ahead, the job waits until real time catches up. A reset ends that wait. Only an operator may request it, because the due times that ran under the wrong clock will run again.</summary>
+/// <summary>
+/// A job's cursor never moves back, so after the clock was far ahead, the job waits until real time catches up. A reset
+/// ends that wait. Only an operator may request it, because the due times that ran under the wrong clock will run
+/// again.
+/// </summary>
 public static class ClockResets
 {
     /// <summary>A smaller lead disappears before an operator could react to it.</summary>
@@ -13,16 +17,20 @@ public static class ClockResets
     public static Decision Reset(Decision decision)
     {
         var job = decision.Job;
-        if (!IsAhead(job.Cursor, decision.Context.Horizon)) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (!IsAhead(job.Cursor, decision.Context.Horizon))
+            return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
         Rewind(decision, decision.Now);
         Planning.Plan(decision);
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
-    /// <summary>Moves the job's timestamps back. It stores the whole state as a restore does, so it needs no new storage format.</summary>
+    /// <summary>
+    /// Moves the job's timestamps back. It stores the whole state as a restore does, so it needs no new storage format.
+    /// </summary>
     public static void Rewind(Decision decision, DateTimeOffset now)
     {
-        if (decision.State is not { Deleted: false } job) return;
+        if (decision.State is not { Deleted: false } job)
+            return;
         var second = JobState.TruncateToSecond(now);
         var rewound = job with
         {
@@ -31,7 +39,12 @@ public static class ClockResets
             CreatedAt = Instants.Earlier(job.CreatedAt, now),
             UpdatedAt = Instants.Earlier(job.UpdatedAt, now),
             EndedAhead = [],
-            Open = [.. job.Open.Select(open => open.IsScheduled && open.Due > second ? open with { Withdrawn = true } : open)],
+            Open =
+            [
+                .. job.Open.Select(open =>
+                    open.IsScheduled && open.Due > second ? open with { Withdrawn = true } : open
+                ),
+            ],
             Last = job.Last.RemoveAll(end => IsAhead(end.At, now)),
             LastRunEnd = job.LastRunEnd > now ? now : job.LastRunEnd,
             Rate = JobRate.None,

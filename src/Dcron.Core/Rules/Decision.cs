@@ -4,7 +4,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The result of applying the rules to one job: the events to persist, the resulting state, and the reply to the client.</summary>
+/// <summary>
+/// The result of applying the rules to one job: the events to persist, the resulting state, and the reply to the
+/// client.
+/// </summary>
 /// <param name="context">The cluster state that the rules use. It does not change during the decision.</param>
 public sealed class Decision(JobState? state, PlanningContext context)
 {
@@ -35,7 +38,8 @@ public sealed class Decision(JobState? state, PlanningContext context)
     /// <summary>Applies these calendars for the rest of the decision.</summary>
     internal void Bind(CalendarCatalogue calendars)
     {
-        if (State is not null) State = State.BindCalendars(calendars);
+        if (State is not null)
+            State = State.BindCalendars(calendars);
     }
 
     internal Decision WithReply(JobReply reply)
@@ -50,9 +54,15 @@ public readonly record struct Step(JobState? Before, JobEvent Event);
 
 /// <summary>The time, settings and cluster state that the scheduling rules use.</summary>
 /// <param name="ArmAhead">How long before its due time an attempt is handed to its executor.</param>
-/// <param name="NoNodeGrace">How long past its due time an execution waits for an eligible node before it is skipped.</param>
+/// <param name="NoNodeGrace">How long past its due time an execution waits for an eligible node before it is
+/// skipped.</param>
 /// <param name="Nodes">Executors that can take work now, ordered by name.</param>
-public sealed record PlanningContext(DateTimeOffset Now, TimeSpan ArmAhead, TimeSpan NoNodeGrace, IReadOnlyList<NodeInfo> Nodes)
+public sealed record PlanningContext(
+    DateTimeOffset Now,
+    TimeSpan ArmAhead,
+    TimeSpan NoNodeGrace,
+    IReadOnlyList<NodeInfo> Nodes
+)
 {
     /// <summary>Due times up to this instant are planned now.</summary>
     public DateTimeOffset Horizon => Now + ArmAhead;
@@ -60,24 +70,36 @@ public sealed record PlanningContext(DateTimeOffset Now, TimeSpan ArmAhead, Time
     /// <summary>All calendars of the cluster.</summary>
     public CalendarCatalogue Calendars { get; init; } = CalendarCatalogue.Empty;
 
-    /// <summary>When this scheduler took over the job. The grace period for a missing node starts no earlier, because executors need time to report.</summary>
+    /// <summary>
+    /// When this scheduler took over the job. The grace period for a missing node starts no earlier, because executors
+    /// need time to report.
+    /// </summary>
     public DateTimeOffset ActiveSince { get; init; } = DateTimeOffset.MinValue;
 
     /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>
     public bool AwaitsNodes { get; init; }
 
-    /// <summary>Whether a due time should wait for the remaining executors. Otherwise the first to report would get all the work, and a job for all nodes would run only on them.</summary>
-    internal bool ShouldWaitForNodes(Target target, DateTimeOffset due) => AwaitsNodes && (target.Nodes != 1 || due > Now.AddSeconds(3));
+    /// <summary>
+    /// Whether a due time should wait for the remaining executors. Otherwise the first to report would get all the
+    /// work, and a job for all nodes would run only on them.
+    /// </summary>
+    internal bool ShouldWaitForNodes(Target target, DateTimeOffset due) =>
+        AwaitsNodes && (target.Nodes != 1 || due > Now.AddSeconds(3));
 
     /// <summary>Executors that are stopping or stopped, and have not returned.</summary>
     public ImmutableArray<StoppedNode> Stopped { get; init; } = [];
 
-    /// <summary>When a job's wait for a node begins, given that it needs one from <paramref name="from"/>. If a matching node shuts down gracefully, the wait begins only once it has left, because it cannot restart while it finishes its work.</summary>
+    /// <summary>
+    /// When a job's wait for a node begins, given that it needs one from <paramref name="from"/>. If a matching node
+    /// shuts down gracefully, the wait begins only once it has left, because it cannot restart while it finishes its
+    /// work.
+    /// </summary>
     internal DateTimeOffset GetNodeWaitStart(Target target, DateTimeOffset from)
     {
         var since = Instants.Later(from, ActiveSince);
         foreach (var stopped in Stopped)
-            if (stopped.LeftAt > since && Targeting.Matches(target, stopped.Node)) since = stopped.LeftAt;
+            if (stopped.LeftAt > since && Targeting.Matches(target, stopped.Node))
+                since = stopped.LeftAt;
         return since;
     }
 
@@ -85,11 +107,14 @@ public sealed record PlanningContext(DateTimeOffset Now, TimeSpan ArmAhead, Time
     public Func<AttemptId, bool> HasStarted { get; init; } = _ => false;
 
     /// <summary>The dependent jobs of each job.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; init; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; init; } =
+        ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     internal ImmutableArray<JobId> DependentsOf(JobId job) => Dependents.GetValueOrDefault(job, []);
 
-    /// <summary>Why the current job is quarantined, which means that its schedule cannot be evaluated. Null if it is not.</summary>
+    /// <summary>
+    /// Why the current job is quarantined, which means that its schedule cannot be evaluated. Null if it is not.
+    /// </summary>
     public string? Fault { get; init; }
 
     /// <summary>The known state of slots under concurrency limits.</summary>

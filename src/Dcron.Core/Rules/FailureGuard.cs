@@ -4,41 +4,68 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules of <see cref="JobDefinition.PauseAfterFailures"/>. An execution gets a node only if the job would not be paused even if all earlier open executions failed. So none starts after the last allowed failure, however late the scheduler learns of it.</summary>
+/// <summary>
+/// The rules of <see cref="JobDefinition.PauseAfterFailures"/>. An execution gets a node only if the job would not be
+/// paused even if all earlier open executions failed. So none starts after the last allowed failure, however late the
+/// scheduler learns of it.
+/// </summary>
 internal static class FailureGuard
 {
-    /// <summary>Call it in the decision that ends the execution, so that the failure and the pause are one journal write.</summary>
+    /// <summary>
+    /// Call it in the decision that ends the execution, so that the failure and the pause are one journal write.
+    /// </summary>
     public static void PauseIfReached(Decision decision, ExecutionId ended, Outcome outcome)
     {
-        if (!FailureStreak.IsFailure(outcome) || decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job) return;
+        if (
+            !FailureStreak.IsFailure(outcome)
+            || decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job
+        )
+            return;
         // Replace a pause that expires or belongs to a rule, because after it the job would fail again unattended.
-        if (job.ConsecutiveFailures < limit || job.Pause?.Outlasts(until: null) == true) return;
+        if (job.ConsecutiveFailures < limit || job.Pause?.Outlasts(until: null) == true)
+            return;
 
         var count = job.ConsecutiveFailures;
-        var failures = count == 1 ? $"execution {ended} failed" : $"{count} consecutive executions failed, most recently {ended}";
+        var failures =
+            count == 1 ? $"execution {ended} failed" : $"{count} consecutive executions failed, most recently {ended}";
         var reason = $"{failures} (pauseAfterFailures is {limit}); fix the cause, then resume the job";
-        Pauses.PauseAndRevoke(decision, new JobEvent.Paused(job.Name, decision.Now, reason) { By = Pause.ByFailureGuard });
+        Pauses.PauseAndRevoke(
+            decision,
+            new JobEvent.Paused(job.Name, decision.Now, reason) { By = Pause.ByFailureGuard }
+        );
     }
 
-    /// <summary>An execution whose outcome must be known before another may get a node, or null if there is none.</summary>
+    /// <summary>
+    /// An execution whose outcome must be known before another may get a node, or null if there is none.
+    /// </summary>
     /// <param name="waiting">The waiting execution, or null for a new one, which comes after all open ones.</param>
     public static OpenExecution? FindBlockingExecution(JobState job, OpenExecution? waiting)
     {
-        if (job.Definition.PauseAfterFailures == 0 || (waiting is not null && (waiting.Forced || WasEverPlaced(waiting)))) return null;
+        if (
+            job.Definition.PauseAfterFailures == 0
+            || (waiting is not null && (waiting.Forced || WasEverPlaced(waiting)))
+        )
+            return null;
 
         // At or above the limit, as with manual runs of the paused job, executions run one at a time.
         var room = Math.Max(1, job.Definition.PauseAfterFailures - job.ConsecutiveFailures);
         OpenExecution? first = null;
         foreach (var open in job.Open)
         {
-            if (job.IsOrphan(open) || (waiting is not null && !WasEverPlaced(open) && !OverlapRules.IsBefore(open, waiting))) continue;
+            if (
+                job.IsOrphan(open)
+                || (waiting is not null && !WasEverPlaced(open) && !OverlapRules.IsBefore(open, waiting))
+            )
+                continue;
 
             first ??= open;
-            if (--room == 0) return first;
+            if (--room == 0)
+                return first;
         }
 
         return null;
     }
 
-    private static bool WasEverPlaced(OpenExecution open) => open.Attempts.Any(attempt => !PendingPlacement.HasPlaceholderNode(attempt.Id));
+    private static bool WasEverPlaced(OpenExecution open) =>
+        open.Attempts.Any(attempt => !PendingPlacement.HasPlaceholderNode(attempt.Id));
 }

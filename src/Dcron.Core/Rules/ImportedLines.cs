@@ -8,47 +8,63 @@ using Dcron.Core.Work;
 namespace Dcron.Core.Rules;
 
 /// <summary>
-/// Recognizes a watched line that was imported earlier. The line yields to the imported job, which may have dependent jobs, and which a
-/// user's crontab must not be able to stop.
+/// Recognizes a watched line that was imported earlier. The line yields to the imported job, which may have dependent
+/// jobs, and which a user's crontab must not be able to stop.
 /// </summary>
 public static class ImportedLines
 {
     /// <summary>The key that a line shares with its imported job. Null if the job is not a shell command.</summary>
-    /// <remarks>Backslashes are removed, because cron collapses a doubled backslash while an import keeps both.</remarks>
+    /// <remarks>
+    /// Backslashes are removed, because cron collapses a doubled backslash while an import keeps both.
+    /// </remarks>
     public static (string Schedule, string Command)? KeyOf(JobDefinition job) =>
-        job.Work is ShellWork { Command: { } command } ? (job.Schedule.Text, command.Replace("\\", "", StringComparison.Ordinal)) : null;
+        job.Work is ShellWork { Command: { } command }
+            ? (job.Schedule.Text, command.Replace("\\", "", StringComparison.Ordinal))
+            : null;
 
     /// <param name="imported">An ordinary job with the same <see cref="KeyOf"/>.</param>
     public static Duplication Compare(JobDefinition line, JobState imported, LineSite site, DateTimeOffset now)
     {
         var job = imported.Definition;
         // Pausing the imported jobs is the documented rollback to a crontab.
-        if (imported is { Deleted: true } or { Pause: { Rule: null, Until: null } }) return Duplication.None;
+        if (imported is { Deleted: true } or { Pause: { Rule: null, Until: null } })
+            return Duplication.None;
         // Include a job that starts soon, so that the node learns of it before arming the same due time.
-        if (job.ExpiresAt <= now || job.StartsAt > now + MisfirePolicy.Threshold) return Duplication.None;
+        if (job.ExpiresAt <= now || job.StartsAt > now + MisfirePolicy.Threshold)
+            return Duplication.None;
         var user = ((ShellWork)job.Work).User;
-        if (user is not null && user != ((ShellWork)line.Work).User) return Duplication.None;
+        if (user is not null && user != ((ShellWork)line.Work).User)
+            return Duplication.None;
         var source = job.Labels.GetValueOrDefault(ImportRecord.SourceLabel, "");
         var kind = CompareMachines(line, job, source, site);
-        if (kind == Duplication.None) return kind;
-        if (line.Schedule is ClusterStartSchedule && !site.IsOnlyNode) return Duplication.OtherBoot;
+        if (kind == Duplication.None)
+            return kind;
+        if (line.Schedule is ClusterStartSchedule && !site.IsOnlyNode)
+            return Duplication.OtherBoot;
 
-        var isOfThisFile = $"{source} ".StartsWith($"{site.Host}:{line.Crontab!.File} ", StringComparison.OrdinalIgnoreCase);
+        var isOfThisFile = $"{source} ".StartsWith(
+            $"{site.Host}:{line.Crontab!.File} ",
+            StringComparison.OrdinalIgnoreCase
+        );
         return user is null && site.HasOtherAccounts && !isOfThisFile ? Duplication.UnknownAccount : kind;
     }
 
     private static Duplication CompareMachines(JobDefinition line, JobDefinition job, string source, LineSite site)
     {
-        if (source.StartsWith($"{site.Host}:/", StringComparison.OrdinalIgnoreCase)) return Duplication.Certain;
-        if (!Targeting.Matches(job.EffectiveTarget, site.Node)) return Duplication.None;
-        if (!line.IsLocal || job.Target.Nodes is null) return Duplication.Certain;
+        if (source.StartsWith($"{site.Host}:/", StringComparison.OrdinalIgnoreCase))
+            return Duplication.Certain;
+        if (!Targeting.Matches(job.EffectiveTarget, site.Node))
+            return Duplication.None;
+        if (!line.IsLocal || job.Target.Nodes is null)
+            return Duplication.Certain;
         return source.Contains(":/", StringComparison.Ordinal) ? Duplication.None : Duplication.UnknownMachine;
     }
 }
 
 /// <summary>The node and machine of a watched line.</summary>
 /// <param name="Host">The machine's name, as an import records it.</param>
-/// <param name="IsOnlyNode">Its node is the scheduler and the only executor, so the cluster starts when the machine boots.</param>
+/// <param name="IsOnlyNode">Its node is the scheduler and the only executor, so the cluster starts when the machine
+/// boots.</param>
 /// <param name="HasOtherAccounts">Another account on that machine has the same line.</param>
 public sealed record LineSite(NodeInfo Node, string Host, bool IsOnlyNode, bool HasOtherAccounts);
 
@@ -63,6 +79,9 @@ public enum Duplication
     /// <summary>The job does not record which account its line belonged to.</summary>
     UnknownAccount,
 
-    /// <summary>An imported <c>@reboot</c> job runs when the cluster starts, so it cannot replace the line at a boot of its machine.</summary>
+    /// <summary>
+    /// An imported <c>@reboot</c> job runs when the cluster starts, so it cannot replace the line at a boot of its
+    /// machine.
+    /// </summary>
     OtherBoot,
 }

@@ -6,9 +6,14 @@ public enum InDoubtPolicy
     /// <summary>None, because the wait for the node has expired.</summary>
     Expired,
 
-    /// <summary>The commands died with the process. An attempt without a reported start stays open if it may run at most once.</summary>
+    /// <summary>
+    /// The commands died with the process. An attempt without a reported start stays open if it may run at most once.
+    /// </summary>
     AwaitsUnconfirmed,
 
-    /// <summary>The commands outlive the process, so all may still be running. This applies to every job type, because an edit may have changed the type.</summary>
+    /// <summary>
+    /// The commands outlive the process, so all may still be running. This applies to every job type, because an edit
+    /// may have changed the type.
+    /// </summary>
     AwaitsAll,
 }

@@ -11,13 +11,20 @@ public sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId,
 
     public static readonly JobBlockers None = new([], _ => true, default);
 
-    /// <summary>The problem that blocks the job. Null if none is known, or if the job is paused or quarantined.</summary>
+    /// <summary>
+    /// The problem that blocks the job. Null if none is known, or if the job is paused or quarantined.
+    /// </summary>
     public JobProblem? Find(JobView job)
     {
-        if (job.Pause is not null || job.Fault is not null) return null;
-        if (job.Problem is not null) return job.Problem;
-        if (availability.FindProblem(job) is { } problem) return problem with { Cause = StoredReason.Display(problem.Cause) };
+        if (job.Pause is not null || job.Fault is not null)
+            return null;
+        if (job.Problem is not null)
+            return job.Problem;
+        if (availability.FindProblem(job) is { } problem)
+            return problem with { Cause = StoredReason.Display(problem.Cause) };
         var lost = MissingParentRules.Find(job.Definition, exists);
-        return MissingParentRules.PreventRun(job.Definition, lost) ? new(MissReason.UpstreamMissing, $"upstream job not found: {string.Join(", ", lost)}") : null;
+        return MissingParentRules.PreventRun(job.Definition, lost)
+            ? new(MissReason.UpstreamMissing, $"upstream job not found: {string.Join(", ", lost)}")
+            : null;
     }
 }

@@ -10,30 +10,53 @@ public static partial class JobDecisions
     internal static Decision Run(Decision decision, JobCommand.Run run, DateTimeOffset due)
     {
         var job = decision.Job;
-        if (GetReplyForRepeatedRun(job, run) is { } known) return decision.WithReply(known);
-        if (!run.Force && Runaway.CheckRequestedRun(decision) is { } runaway) return decision.WithReply(new JobReply.Refused(runaway));
-        if (WhyNotRun(job, run, decision.Context) is { } reason) return decision.WithReply(new JobReply.Refused(reason));
+        if (GetReplyForRepeatedRun(job, run) is { } known)
+            return decision.WithReply(known);
+        if (!run.Force && Runaway.CheckRequestedRun(decision) is { } runaway)
+            return decision.WithReply(new JobReply.Refused(runaway));
+        if (WhyNotRun(job, run, decision.Context) is { } reason)
+            return decision.WithReply(new JobReply.Refused(reason));
 
         var id = new ExecutionId(job.Name, due, run.Suffix);
         var nodes = job.Definition.IsLocal
-            ? [.. Placement.Choose(job, decision.Context, id).Select(node => node with { Incarnation = Incarnation.Local })]
+            ?
+            [
+                .. Placement
+                    .Choose(job, decision.Context, id)
+                    .Select(node => node with { Incarnation = Incarnation.Local }),
+            ]
             : OverlapRules.ChooseNodes(job, decision.Context, id, run.Force);
         if (nodes is { Count: 0 } && !(job.Definition.Target.Wait > TimeSpan.Zero))
-            return decision.WithReply(new JobReply.Refused(Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes)));
+            return decision.WithReply(
+                new JobReply.Refused(
+                    Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes)
+                )
+            );
         if (nodes is { Count: > 0 } && !decision.Context.Slots.IsLimited(job.Definition))
         {
             decision.Emit(CreateRunPlannedEvent(job, decision.Context, id, run, nodes));
             return decision.WithReply(new JobReply.RunAccepted(id));
         }
 
-        PendingPlacement.Plan(decision, CreateRunPlannedEvent(job, decision.Context, id, run, [PendingPlacement.PlaceholderNode]));
-        // The run has to wait, and attempts armed for later would overlap it. Revoke them, so that they queue behind it.
-        if (nodes is null && !OverlapRules.IsEnforcedByExecutor(job.Definition)) Revoke(decision, o => o.Due > decision.Now, "a run by hand comes before it");
+        PendingPlacement.Plan(
+            decision,
+            CreateRunPlannedEvent(job, decision.Context, id, run, [PendingPlacement.PlaceholderNode])
+        );
+        // The run has to wait, and attempts armed for later would overlap it. Revoke them, so that they queue behind
+        // it.
+        if (nodes is null && !OverlapRules.IsEnforcedByExecutor(job.Definition))
+            Revoke(decision, o => o.Due > decision.Now, "a run by hand comes before it");
         Planning.Plan(decision);
         return decision.WithReply(new JobReply.RunAccepted(id));
     }
 
-    private static JobEvent.ExecutionPlanned CreateRunPlannedEvent(JobState job, PlanningContext context, ExecutionId id, JobCommand.Run run, IReadOnlyList<NodeInfo> nodes)
+    private static JobEvent.ExecutionPlanned CreateRunPlannedEvent(
+        JobState job,
+        PlanningContext context,
+        ExecutionId id,
+        JobCommand.Run run,
+        IReadOnlyList<NodeInfo> nodes
+    )
     {
         var trigger = run.InPlaceOf is null ? Trigger.Manual : Trigger.Backfill;
         return Planning.CreatePlannedEvent(job, context.Now, id, trigger, nodes, context.Now) with
@@ -45,35 +68,49 @@ public static partial class JobDecisions
         };
     }
 
-    private static string? GetReplacedSuffix(JobCommand.Run run) => run.InPlaceOf is { } replaced ? replaced.Suffix ?? "" : null;
+    private static string? GetReplacedSuffix(JobCommand.Run run) =>
+        run.InPlaceOf is { } replaced ? replaced.Suffix ?? "" : null;
 
-    // The client chooses the suffix as an idempotency key, so a repeated request, even hours later, refers to the same run.
+    // The client chooses the suffix as an idempotency key, so a repeated request, even hours later, refers to the same
+    // run.
     private static JobReply? GetReplyForRepeatedRun(JobState job, JobCommand.Run run)
     {
         foreach (var recent in job.RecentRuns)
         {
-            if (recent.Execution.Suffix != run.Suffix) continue;
+            if (recent.Execution.Suffix != run.Suffix)
+                continue;
             return recent.Fingerprint == RecentRun.ComputeFingerprint(run.Force, run.Overrides, GetReplacedSuffix(run))
                 ? new JobReply.RunAccepted(recent.Execution)
-                : new JobReply.Refused($"this idempotency key was already used for {recent.Execution} with a different request; use another key");
+                : new JobReply.Refused(
+                    $"this idempotency key was already used for {recent.Execution} with a different request; use another key"
+                );
         }
 
         foreach (var open in job.Open)
-            if (open.Id.Suffix == run.Suffix) return new JobReply.RunAccepted(open.Id);
+            if (open.Id.Suffix == run.Suffix)
+                return new JobReply.RunAccepted(open.Id);
         foreach (var last in job.Last)
-            if (last.Execution.Suffix == run.Suffix) return new JobReply.RunAccepted(last.Execution);
+            if (last.Execution.Suffix == run.Suffix)
+                return new JobReply.RunAccepted(last.Execution);
         return null;
     }
 
     private static string? WhyNotRun(JobState job, JobCommand.Run run, PlanningContext context)
     {
-        if (job.IsRevoking) return "a change of the job is still being made known to its nodes; try again in a moment";
-        if (InputRules.WhyInvalid(job.Definition.Inputs, run.Overrides.Environment) is { } inputs) return inputs;
-        if (run.Overrides.WhyNotApplicable(job.Definition.Work) is { } kind) return kind;
-        if (run.InPlaceOf is { } replaced && WhyNotReplaceable(job, replaced, context) is { } place) return place;
-        if (run.Force) return null;
-        if (OverlapRules.IsFull(job)) return $"{job.Open.Length} executions of the job are open, and no more may wait; kill some, or force the run";
-        if (job.Definition.Overlap != OverlapPolicy.Skip || job.Open.IsEmpty) return null;
+        if (job.IsRevoking)
+            return "a change of the job is still being made known to its nodes; try again in a moment";
+        if (InputRules.WhyInvalid(job.Definition.Inputs, run.Overrides.Environment) is { } inputs)
+            return inputs;
+        if (run.Overrides.WhyNotApplicable(job.Definition.Work) is { } kind)
+            return kind;
+        if (run.InPlaceOf is { } replaced && WhyNotReplaceable(job, replaced, context) is { } place)
+            return place;
+        if (run.Force)
+            return null;
+        if (OverlapRules.IsFull(job))
+            return $"{job.Open.Length} executions of the job are open, and no more may wait; kill some, or force the run";
+        if (job.Definition.Overlap != OverlapPolicy.Skip || job.Open.IsEmpty)
+            return null;
         if (job.Open.FirstOrDefault(o => o.Due <= context.Now) is { } open)
             return $"{open.Id} is still running or queued, and the job's overlap policy is skip; wait for it to finish, or force the run";
         // No single executor would see both the run and the armed attempt, so none could prevent their overlap.
@@ -84,20 +121,29 @@ public static partial class JobDecisions
 
     private static string? WhyNotReplaceable(JobState job, ExecutionId replaced, PlanningContext context)
     {
-        if (replaced.Job != job.Name) return $"{replaced} is not an execution of job '{job.Name}'";
-        if (replaced.Due > context.Now) return $"{replaced} is not due yet and cannot be replaced; wait, or start a regular manual run";
-        return job.Open.FirstOrDefault(o => o.Due == replaced.Due && (o.Id == replaced || o.InPlaceOf == replaced.Suffix)) is { } open
+        if (replaced.Job != job.Name)
+            return $"{replaced} is not an execution of job '{job.Name}'";
+        if (replaced.Due > context.Now)
+            return $"{replaced} is not due yet and cannot be replaced; wait, or start a regular manual run";
+        return
+            job.Open.FirstOrDefault(o => o.Due == replaced.Due && (o.Id == replaced || o.InPlaceOf == replaced.Suffix))
+                is { } open
             ? $"{open.Id} is still running or queued; wait for it to finish, or kill it"
             : null;
     }
 
     private static Decision Kill(Decision decision, JobCommand.Kill kill)
     {
-        if (decision.State?.Find(kill.Execution) is not { } open) return decision.WithReply(new JobReply.NotFound(kill.Job));
-        // The caller's labels were checked against the current job of this name, not the deleted one that started this execution.
-        if (kill.Caller is { IsLimitedToLabels: true } && decision.Job.IsOrphan(open)) return decision.WithReply(new JobReply.NotFound(kill.Job));
+        if (decision.State?.Find(kill.Execution) is not { } open)
+            return decision.WithReply(new JobReply.NotFound(kill.Job));
+        // The caller's labels were checked against the current job of this name, not the deleted one that started this
+        // execution.
+        if (kill.Caller is { IsLimitedToLabels: true } && decision.Job.IsOrphan(open))
+            return decision.WithReply(new JobReply.NotFound(kill.Job));
         Kills.Kill(decision, kill.Execution, kill.Reason);
-        var nodes = open.Attempts.Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking).Select(a => a.Id.Node);
+        var nodes = open
+            .Attempts.Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
+            .Select(a => a.Id.Node);
         decision.WithReply(new JobReply.KillAccepted(kill.Execution, [.. nodes.Distinct(StringComparer.Ordinal)]));
         Planning.Plan(decision);
         return decision;

@@ -3,19 +3,27 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules for client commands on a job. They are deterministic: the same state, command and context give the same decision.</summary>
+/// <summary>
+/// The rules for client commands on a job. They are deterministic: the same state, command and context give the same
+/// decision.
+/// </summary>
 public static partial class JobDecisions
 {
     public static Decision Decide(JobState? state, JobCommand command, PlanningContext context)
     {
         var decision = new Decision(state, context);
-        if (command is JobCommand.Put { Saved: { } saved } back) return SavedJobs.Restore(decision, saved.BindCalendars(context.Calendars), back.CatchesUp);
-        if (command is JobCommand.Put put) return Put(decision, put with { Definition = put.Definition.BindCalendars(context.Calendars) });
-        if (command is JobCommand.Kill kill) return Kill(decision, kill);
-        if (state is null or { Deleted: true }) return decision.WithReply(new JobReply.NotFound(command.Job));
+        if (command is JobCommand.Put { Saved: { } saved } back)
+            return SavedJobs.Restore(decision, saved.BindCalendars(context.Calendars), back.CatchesUp);
+        if (command is JobCommand.Put put)
+            return Put(decision, put with { Definition = put.Definition.BindCalendars(context.Calendars) });
+        if (command is JobCommand.Kill kill)
+            return Kill(decision, kill);
+        if (state is null or { Deleted: true })
+            return decision.WithReply(new JobReply.NotFound(command.Job));
         return command switch
         {
-            JobCommand.Delete { Expected: { } expected } when expected != JobVersion.FromState(state) => decision.WithReply(new JobReply.Changed(command.Job, JobVersion.FromState(state))),
+            JobCommand.Delete { Expected: { } expected } when expected != JobVersion.FromState(state) =>
+                decision.WithReply(new JobReply.Changed(command.Job, JobVersion.FromState(state))),
             JobCommand.Delete => Delete(decision),
             JobCommand.Pause x => Pauses.Pause(decision, x),
             JobCommand.Resume x => Pauses.Resume(decision, x.SkipsMissed),
@@ -30,23 +38,36 @@ public static partial class JobDecisions
     }
 
     /// <summary>Runs a <c>@reboot</c> job after the cluster has started.</summary>
-    /// <param name="doubtGrace">How long it may take to learn that attempts from before the outage are no longer running.</param>
+    /// <param name="doubtGrace">How long it may take to learn that attempts from before the outage are no longer
+    /// running.</param>
     public static Decision ClusterStarted(JobState state, PlanningContext context, TimeSpan doubtGrace)
     {
         var decision = new Decision(state, context);
-        if (state.Definition is not { Schedule: ClusterStartSchedule, IsLocal: false } || state.Pause is not null || state.Deleted) return decision;
+        if (
+            state.Definition is not { Schedule: ClusterStartSchedule, IsLocal: false }
+            || state.Pause is not null
+            || state.Deleted
+        )
+            return decision;
         var id = ExecutionId.Scheduled(state.Name, JobState.TruncateToSecond(context.Now));
-        if (state.Find(id) is not null) return decision;
+        if (state.Find(id) is not null)
+            return decision;
         if (OverlapRules.WhySkipped(state) is not null)
         {
             PendingPlacement.Plan(decision, id, Trigger.Schedule, context.Now + doubtGrace);
             return decision;
         }
 
-        if (!context.Slots.IsLimited(state.Definition) && OverlapRules.ChooseNodes(state, context, id, forced: false) is { Count: > 0 } nodes)
-            return decision.Emit(Planning.CreatePlannedEvent(state, context.Now, id, Trigger.Schedule, nodes, context.Now));
+        if (
+            !context.Slots.IsLimited(state.Definition)
+            && OverlapRules.ChooseNodes(state, context, id, forced: false) is { Count: > 0 } nodes
+        )
+            return decision.Emit(
+                Planning.CreatePlannedEvent(state, context.Now, id, Trigger.Schedule, nodes, context.Now)
+            );
 
-        // The target node may start slightly later than the scheduler, so the execution waits as if its node had been lost.
+        // The target node may start slightly later than the scheduler, so the execution waits as if its node had been
+        // lost.
         PendingPlacement.Plan(decision, id, Trigger.Schedule, context.Now);
         return decision;
     }
@@ -54,21 +75,26 @@ public static partial class JobDecisions
     private static Decision Put(Decision decision, JobCommand.Put put)
     {
         var definition = put.Definition;
-var present = JobVersion.FromState(decision.State);
+        var present = JobVersion.FromState(decision.State);
         var isUnchanged = present != JobVersion.Absent && decision.State!.Definition.Equals(definition);
         if (put.Expected is { } expected && expected != present && (expected == JobVersion.Absent || !isUnchanged))
             return decision.WithReply(new JobReply.Changed(put.Job, present));
-        if (decision.State?.Definition.Equals(definition) != true && DescribeMissingCalendars(definition, decision.Context.Calendars) is { } unknown)
+        if (
+            decision.State?.Definition.Equals(definition) != true
+            && DescribeMissingCalendars(definition, decision.Context.Calendars) is { } unknown
+        )
             return decision.WithReply(new JobReply.Refused(unknown));
         if (decision.State is null or { Deleted: true })
         {
             var revision = Math.Max(decision.State?.Revision ?? 0, put.Restores?.Definitions[0].Revision ?? 0) + 1;
-            decision.Emit(new JobEvent.Put(definition.Name, decision.Now, definition, revision)
-            {
-                Restored = put.Restores is not null,
-                Earlier = put.Restores?.Definitions.RemoveAt(0) ?? [],
-                Record = put.Restores?.Record,
-            });
+            decision.Emit(
+                new JobEvent.Put(definition.Name, decision.Now, definition, revision)
+                {
+                    Restored = put.Restores is not null,
+                    Earlier = put.Restores?.Definitions.RemoveAt(0) ?? [],
+                    Record = put.Restores?.Record,
+                }
+            );
             Pauses.ApplyRequestedPause(decision, put.Paused);
             Pauses.ApplyPauseRules(decision);
             Planning.Plan(decision);
@@ -79,46 +105,70 @@ var present = JobVersion.FromState(decision.State);
         if (job.Definition.Equals(definition))
         {
             Pauses.ApplyRequestedPause(decision, put.Paused);
-            return decision.WithReply(new JobReply.Accepted(decision.Steps.Count > 0 ? JobChange.Updated : JobChange.None, job.Revision, []));
+            return decision.WithReply(
+                new JobReply.Accepted(decision.Steps.Count > 0 ? JobChange.Updated : JobChange.None, job.Revision, [])
+            );
         }
 
         var launchesLike = job.Definition.HasSameLaunches(definition);
         // New labels may subject the job to another blackout.
         var relabelled = launchesLike && !job.Definition.AppliedCalendars.SequenceEqual(definition.AppliedCalendars);
-        if (relabelled) ChangeCalendars(decision);
-        if (!launchesLike) SettleOldSchedule(decision, "the job was edited before it could start");
-        if (!job.Definition.Schedule.Equals(definition.Schedule)) Joins.SkipAll(decision, "the job was edited while it waited for its parents");
+        if (relabelled)
+            ChangeCalendars(decision);
+        if (!launchesLike)
+            SettleOldSchedule(decision, "the job was edited before it could start");
+        if (!job.Definition.Schedule.Equals(definition.Schedule))
+            Joins.SkipAll(decision, "the job was edited while it waited for its parents");
         decision.Emit(new JobEvent.Put(job.Name, decision.Now, definition, job.Revision + 1));
-        if (!launchesLike) Revoke(decision, _ => true, "the job was edited");
+        if (!launchesLike)
+            Revoke(decision, _ => true, "the job was edited");
         Pauses.ApplyRequestedPause(decision, put.Paused);
         Pauses.ApplyPauseRules(decision);
         Planning.Plan(decision);
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision + 1, []));
     }
 
-    // Due times up to now belong to the old definition. Plan them with it if possible, and skip the rest with the reason.
+    // Due times up to now belong to the old definition. Plan them with it if possible, and skip the rest with the
+    // reason.
     private static void SettleOldSchedule(Decision decision, string reason)
     {
-        if (decision.Context.Fault is null) Planning.PlanOnlyDue(decision);
+        if (decision.Context.Fault is null)
+            Planning.PlanOnlyDue(decision);
         SkipUnplanned(decision, reason);
     }
 
     private static void SkipUnplanned(Decision decision, string reason)
     {
         var job = decision.Job;
-var through = JobState.TruncateToSecond(decision.Now);
+        var through = JobState.TruncateToSecond(decision.Now);
         // The due times of a faulty schedule are unknown, so skip the whole range.
         if (decision.Context.Fault is { } fault)
-            decision.Emit(new JobEvent.DueTimesSkipped(job.Name, decision.Now, job.Cursor, Instants.Later(through, job.Cursor), $"quarantined: {fault}"));
+            decision.Emit(
+                new JobEvent.DueTimesSkipped(
+                    job.Name,
+                    decision.Now,
+                    job.Cursor,
+                    Instants.Later(through, job.Cursor),
+                    $"quarantined: {fault}"
+                )
+            );
         else
-            Planning.SkipThrough(decision, through, job.Pause is null ? reason : "the job was paused", unintended: false);
+            Planning.SkipThrough(
+                decision,
+                through,
+                job.Pause is null ? reason : "the job was paused",
+                unintended: false
+            );
     }
 
     private static Decision ResetCounters(Decision decision)
     {
         var job = decision.Job;
-        if (job.Counters == Counters.None) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        return decision.Emit(new JobEvent.CountersReset(job.Name, decision.Now)).WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+        if (job.Counters == Counters.None)
+            return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        return decision
+            .Emit(new JobEvent.CountersReset(job.Name, decision.Now))
+            .WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
     private static Decision Delete(Decision decision)
@@ -136,23 +186,29 @@ var through = JobState.TruncateToSecond(decision.Now);
         Joins.SkipAll(decision, "the job was deleted while it waited for its parents");
         decision.Emit(new JobEvent.Deleted(job.Name, decision.Now));
         // Revoke after the deletion, so that no attempt is placed again.
-        if (decision.State is not null) Revoke(decision, _ => true, "the job was deleted");
+        if (decision.State is not null)
+            Revoke(decision, _ => true, "the job was deleted");
     }
 
     internal static void Revoke(Decision decision, Func<OpenExecution, bool> which, string reason)
     {
         var job = decision.Job;
-        if (job.Definition.IsLocal) return;
+        if (job.Definition.IsLocal)
+            return;
         var armed = ImmutableArray.CreateBuilder<AttemptId>();
         var unplaced = new List<AttemptId>();
         foreach (var attempt in job.Open.Where(which).SelectMany(o => o.Attempts))
         {
-            if (attempt.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(attempt.Id)) armed.Add(attempt.Id);
-            else if (attempt.Phase == AttemptPhase.Unplaced) unplaced.Add(attempt.Id);
+            if (attempt.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(attempt.Id))
+                armed.Add(attempt.Id);
+            else if (attempt.Phase == AttemptPhase.Unplaced)
+                unplaced.Add(attempt.Id);
         }
 
-        if (armed.Count > 0) decision.Emit(new JobEvent.AttemptsRevoked(job.Name, decision.Now, armed.ToImmutable(), reason));
+        if (armed.Count > 0)
+            decision.Emit(new JobEvent.AttemptsRevoked(job.Name, decision.Now, armed.ToImmutable(), reason));
         // No executor holds these attempts, so they need no confirmation.
-        foreach (var id in unplaced) Results.HandleDisarmed(decision, id);
+        foreach (var id in unplaced)
+            Results.HandleDisarmed(decision, id);
     }
 }

@@ -6,48 +6,92 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Warnings about a valid job that may not run as intended, shared by the API, web UI, CLI and doctor. Each begins with the field that it concerns, such as <c>target:</c> or <c>schedule:</c>, which clients use to classify it.</summary>
+/// <summary>
+/// Warnings about a valid job that may not run as intended, shared by the API, web UI, CLI and doctor. Each begins with
+/// the field that it concerns, such as <c>target:</c> or <c>schedule:</c>, which clients use to classify it.
+/// </summary>
 public static class JobWarnings
 {
     /// <param name="nodes">All known nodes. Empty if they are not known.</param>
     /// <param name="exists">Whether there is a job of that name.</param>
-    public static ImmutableArray<string> Collect(Target target, Schedule schedule, IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> exists)
+    public static ImmutableArray<string> Collect(
+        Target target,
+        Schedule schedule,
+        IReadOnlyCollection<NodeView> nodes,
+        Func<JobId, bool> exists
+    )
     {
-        var warnings = schedule is AfterSchedule after ? MissingParentRules.ToWarnings(MissingParentRules.Find(after.Jobs, exists)) : ForSchedule(schedule);
+        var warnings = schedule is AfterSchedule after
+            ? MissingParentRules.ToWarnings(MissingParentRules.Find(after.Jobs, exists))
+            : ForSchedule(schedule);
         return nodes.Count > 0 && WhyNoNode(target, nodes) is { } why ? warnings.Insert(0, $"target: {why}") : warnings;
     }
 
-    /// <summary>The warnings of a stored job of a watched crontab. <c>crontab:</c> marks runs that are <see cref="Unreported"/>.</summary>
+    /// <summary>
+    /// The warnings of a stored job of a watched crontab. <c>crontab:</c> marks runs that are <see cref="Unreported"/>.
+    /// </summary>
     public static ImmutableArray<string> ForWatchedJob(JobView job, NodeAvailability nodes) =>
-        nodes.FindProblem(job) is { } problem ? [$"{(problem.Reason == MissReason.Unreported ? "crontab" : "target")}: {problem.Cause}"] : [];
+        nodes.FindProblem(job) is { } problem
+            ? [$"{(problem.Reason == MissReason.Unreported ? "crontab" : "target")}: {problem.Cause}"]
+            : [];
 
-    /// <summary>The warnings that depend only on the schedule. Such a job runs, but perhaps not at the intended times.</summary>
-    public static ImmutableArray<string> ForSchedule(Schedule schedule) => [.. ScheduleWarnings.Collect(schedule).Select(warning => $"schedule: {warning}")];
+    /// <summary>
+    /// The warnings that depend only on the schedule. Such a job runs, but perhaps not at the intended times.
+    /// </summary>
+    public static ImmutableArray<string> ForSchedule(Schedule schedule) =>
+        [.. ScheduleWarnings.Collect(schedule).Select(warning => $"schedule: {warning}")];
 
-    /// <summary>Warns of linked executors of release 0.2.0, which ignore new fields. The storage format protects only members of that release.</summary>
+    /// <summary>
+    /// Warns of linked executors of release 0.2.0, which ignore new fields. The storage format protects only members of
+    /// that release.
+    /// </summary>
     public static ImmutableArray<string> ForOldExecutors(JobDefinition job, IEnumerable<NodeView> nodes)
     {
-        if (job.Work is not ShellWork { SuccessExitCodes.IsEmpty: false }) return [];
+        if (job.Work is not ShellWork { SuccessExitCodes.IsEmpty: false })
+            return [];
 
-        var old = nodes.Where(n => n is { IsLinked: true, Version: "0.2.0" } && Targeting.Matches(job.EffectiveTarget, n.Name, n.Tags)).Select(n => n.Name).ToList();
-        return old.Count == 0 ? []
-            : [$"work.successExitCodes: executors of release 0.2.0 report these exit codes as failures; upgrade {NameList.Summarize([.. old])}"];
+        var old = nodes
+            .Where(n =>
+                n is { IsLinked: true, Version: "0.2.0" } && Targeting.Matches(job.EffectiveTarget, n.Name, n.Tags)
+            )
+            .Select(n => n.Name)
+            .ToList();
+        return old.Count == 0
+            ? []
+            :
+            [
+                $"work.successExitCodes: executors of release 0.2.0 report these exit codes as failures; upgrade {NameList.Summarize([.. old])}",
+            ];
     }
 
     /// <summary>Why no node can run a job with this target, or null if one can.</summary>
     public static string? WhyNoNode(Target target, IEnumerable<NodeView> nodes)
     {
-        // Fast path: this runs for each job in a list, with up to thousands of nodes, and one of the first usually matches.
-        if (nodes.Any(n => n.Roles.Contains(NodeRoles.Executor) && WhyUnavailable(n) is null && Targeting.Matches(target, n.Name, n.Tags))) return null;
-        var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not ("down" or "exiting")).ToList();
+        // Fast path: this runs for each job in a list, with up to thousands of nodes, and one of the first usually
+        // matches.
+        if (
+            nodes.Any(n =>
+                n.Roles.Contains(NodeRoles.Executor)
+                && WhyUnavailable(n) is null
+                && Targeting.Matches(target, n.Name, n.Tags)
+            )
+        )
+            return null;
+        var executors = nodes
+            .Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not ("down" or "exiting"))
+            .ToList();
         var fitting = executors.Where(n => Targeting.Matches(target, n.Name, n.Tags)).ToList();
-        if (fitting.Count == 0) return StoredReason.Display(Targeting.DescribeMismatch(target, [.. executors.Select(n => new NodeInfo(n.Name, default, n.Tags))]));
+        if (fitting.Count == 0)
+            return StoredReason.Display(
+                Targeting.DescribeMismatch(target, [.. executors.Select(n => new NodeInfo(n.Name, default, n.Tags))])
+            );
         return $"no node can run it now: {NameList.Summarize([.. fitting.Select(n => $"{n.Name} {WhyUnavailable(n)}")])}";
     }
 
     private static string? WhyUnavailable(NodeView node)
     {
-        if (node.Drain is not null) return "is drained";
+        if (node.Drain is not null)
+            return "is drained";
         return node.Status is "up" or "joining" ? null : $"is {node.Status}";
     }
 }

@@ -6,33 +6,77 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules for dependent jobs. Their executions inherit the due time and suffix of the execution that began the chain, so the results of several parents for one due time are collected in one join.</summary>
+/// <summary>
+/// The rules for dependent jobs. Their executions inherit the due time and suffix of the execution that began the
+/// chain, so the results of several parents for one due time are collected in one join.
+/// </summary>
 public static class Joins
 {
-    /// <summary>Applies a parent's results. Duplicates, and results from a job that is not a parent, are ignored.</summary>
-    public static void ApplyParentResults(Decision decision, JobId parent, long epoch, ImmutableArray<UndeliveredEnd> ends)
+    /// <summary>
+    /// Applies a parent's results. Duplicates, and results from a job that is not a parent, are ignored.
+    /// </summary>
+    public static void ApplyParentResults(
+        Decision decision,
+        JobId parent,
+        long epoch,
+        ImmutableArray<UndeliveredEnd> ends
+    )
     {
         foreach (var end in ends)
         {
-            if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent)) return;
+            if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent))
+                return;
             // Ignore executions that ended, or should have started, before this job was created.
-            if (end.At < job.CreatedAt || (end.Cause is { Ran: false } && end.Due < job.CreatedAt) || job.DependentInbox.HasReceived(parent, epoch, end.Number)) continue;
+            if (
+                end.At < job.CreatedAt
+                || (end.Cause is { Ran: false } && end.Due < job.CreatedAt)
+                || job.DependentInbox.HasReceived(parent, epoch, end.Number)
+            )
+                continue;
             var id = new ExecutionId(parent, end.Due, end.Suffix);
             var ended = new JobEvent.ParentEnded(job.Name, decision.Now, id, end.Outcome, epoch, end.Number);
             ApplyParentResult(decision, ended with { Cause = end.Cause, Again = end.Again, Inputs = end.Inputs });
         }
     }
 
-    /// <summary>Records that a parent will never deliver a result for a due time. See <see cref="UpstreamProbe"/>.</summary>
-    public static void ApplyMissingParentResult(Decision decision, JobId parent, DateTimeOffset due, string suffix, Cause cause)
+    /// <summary>
+    /// Records that a parent will never deliver a result for a due time. See <see cref="UpstreamProbe"/>.
+    /// </summary>
+    public static void ApplyMissingParentResult(
+        Decision decision,
+        JobId parent,
+        DateTimeOffset due,
+        string suffix,
+        Cause cause
+    )
     {
-        if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent)) return;
+        if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent))
+            return;
         // The parent's result may have arrived in the meantime.
-        if (job.DependentInbox.Find(due, suffix) is not { Settled: false } join || !GetMissingParents(job, join).Contains(parent)) return;
-        ApplyParentResult(decision, new JobEvent.ParentEnded(job.Name, decision.Now, new ExecutionId(parent, due, suffix), Outcome.Skipped, Epoch: 0, Number: 0) { Cause = cause });
+        if (
+            job.DependentInbox.Find(due, suffix) is not { Settled: false } join
+            || !GetMissingParents(job, join).Contains(parent)
+        )
+            return;
+        ApplyParentResult(
+            decision,
+            new JobEvent.ParentEnded(
+                job.Name,
+                decision.Now,
+                new ExecutionId(parent, due, suffix),
+                Outcome.Skipped,
+                Epoch: 0,
+                Number: 0
+            )
+            {
+                Cause = cause,
+            }
+        );
     }
 
-    /// <summary>Records that a dependent job has acknowledged this job's results through <paramref name="number"/>.</summary>
+    /// <summary>
+    /// Records that a dependent job has acknowledged this job's results through <paramref name="number"/>.
+    /// </summary>
     public static Decision RecordDelivery(JobState job, PlanningContext context, JobId dependent, long number) =>
         new Decision(job, context).Emit(new JobEvent.DependentNotified(job.Name, context.Now, dependent, number));
 
@@ -40,78 +84,116 @@ public static class Joins
     /// <param name="cause">Why a join may be late, for the skip reason.</param>
     internal static void Plan(Decision decision, string cause)
     {
-        if (decision.Job.Pause is not null || decision.Job.DependentInbox.Joins.IsEmpty) return;
-        SettleReady(decision, decision.Job.Definition.Misfire, cause, readyBefore: decision.Now - MisfirePolicy.Threshold, expected: false);
-        foreach (var join in GetReadyJoins(decision.Job, decision.Now)) Start(decision, join);
+        if (decision.Job.Pause is not null || decision.Job.DependentInbox.Joins.IsEmpty)
+            return;
+        SettleReady(
+            decision,
+            decision.Job.Definition.Misfire,
+            cause,
+            readyBefore: decision.Now - MisfirePolicy.Threshold,
+            expected: false
+        );
+        foreach (var join in GetReadyJoins(decision.Job, decision.Now))
+            Start(decision, join);
     }
 
-    /// <summary>Joins that became ready during a pause are misfires, so the misfire policy decides which still run.</summary>
+    /// <summary>
+    /// Joins that became ready during a pause are misfires, so the misfire policy decides which still run.
+    /// </summary>
     internal static void SettlePause(Decision decision, MisfirePolicy misfire, string cause) =>
         SettleReady(decision, misfire, cause, readyBefore: DateTimeOffset.MaxValue, expected: true);
 
     /// <summary>Skips all waiting joins, because the job or its parents have changed.</summary>
     internal static void SkipAll(Decision decision, string reason)
     {
-        foreach (var join in decision.Job.DependentInbox.Joins.Where(j => !j.Settled)) Skip(decision, join, reason, expected: true);
+        foreach (var join in decision.Job.DependentInbox.Joins.Where(j => !j.Settled))
+            Skip(decision, join, reason, expected: true);
     }
 
     /// <summary>Whether a join is ready but could not be started yet.</summary>
-    internal static bool HasReadyJoin(JobState job) => job.Pause is null && !job.DependentInbox.Joins.IsEmpty && GetReadyJoins(job, DateTimeOffset.MaxValue).Any();
+    internal static bool HasReadyJoin(JobState job) =>
+        job.Pause is null && !job.DependentInbox.Joins.IsEmpty && GetReadyJoins(job, DateTimeOffset.MaxValue).Any();
 
     /// <summary>Whether any due time is waiting for unfinished parents.</summary>
     public static bool WaitsForParents(JobState job)
     {
         foreach (var join in job.DependentInbox.Joins)
-            if (IsAwaiting(job, join)) return true;
+            if (IsAwaiting(job, join))
+                return true;
         return false;
     }
 
     /// <summary>Each parent that a join is still waiting for, with that join.</summary>
     public static IEnumerable<(JobId Parent, Join Join)> GetAwaitedParents(JobState job) =>
-        job.DependentInbox.Joins.Where(join => IsAwaiting(job, join)).SelectMany(join => GetMissingParents(job, join).Select(parent => (parent, join)));
+        job
+            .DependentInbox.Joins.Where(join => IsAwaiting(job, join))
+            .SelectMany(join => GetMissingParents(job, join).Select(parent => (parent, join)));
 
     private static bool IsAwaiting(JobState job, Join join) =>
-        !join.Settled && join.Ends.Length < job.Parents.Length && !IsReady((AfterSchedule)job.Definition.Schedule, join);
+        !join.Settled
+        && join.Ends.Length < job.Parents.Length
+        && !IsReady((AfterSchedule)job.Definition.Schedule, join);
 
-    public static ImmutableArray<JobId> GetMissingParents(JobState job, Join join) => [.. job.Parents.Where(p => join.Ends.All(end => end.Parent != p))];
+    public static ImmutableArray<JobId> GetMissingParents(JobState job, Join join) =>
+        [.. job.Parents.Where(p => join.Ends.All(end => end.Parent != p))];
 
     private static void ApplyParentResult(Decision decision, JobEvent.ParentEnded end)
     {
         var due = end.Parent.Due;
-var suffix = end.Parent.Suffix;
-var inbox = decision.Job.DependentInbox;
+        var suffix = end.Parent.Suffix;
+        var inbox = decision.Job.DependentInbox;
         if (inbox.FindMissed(due, suffix) is { } missed)
         {
             // Only a requested rerun revives a missed due time. A parent that is merely late does not.
-            var updated = missed.WithResult(new ParentEnd(end.Parent.Job, end.Outcome) { Cause = end.Cause }, decision.Now);
-            var revives = end.Again && FindDisqualifyingResult((AfterSchedule)decision.Job.Definition.Schedule, updated) is null;
-            if (revives) EvictOldestJoinIfFull(decision, due, suffix);
+            var updated = missed.WithResult(
+                new ParentEnd(end.Parent.Job, end.Outcome) { Cause = end.Cause },
+                decision.Now
+            );
+            var revives =
+                end.Again && FindDisqualifyingResult((AfterSchedule)decision.Job.Definition.Schedule, updated) is null;
+            if (revives)
+                EvictOldestJoinIfFull(decision, due, suffix);
             decision.Emit(end with { Revives = revives });
             return;
         }
 
         var late = !end.Again && inbox.IsTooLate(due, suffix);
-        if (!late && !end.Again) EvictOldestJoinIfFull(decision, due, suffix);
+        if (!late && !end.Again)
+            EvictOldestJoinIfFull(decision, due, suffix);
         decision.Emit(end);
-        if (late) SkipLate(decision, end.Parent);
-        else if (decision.Job.DependentInbox.Find(due, suffix) is { Settled: false } join) SkipIfUnsatisfiable(decision, join, end.Parent);
+        if (late)
+            SkipLate(decision, end.Parent);
+        else if (decision.Job.DependentInbox.Find(due, suffix) is { Settled: false } join)
+            SkipIfUnsatisfiable(decision, join, end.Parent);
     }
 
     // Dependent jobs are not notified, because this job may already have run for this due time.
     private static void SkipLate(Decision decision, ExecutionId parent)
     {
-        var reason = $"after: {parent} ended too late; the job has settled this due time, or too many later ones, already";
+        var reason =
+            $"after: {parent} ended too late; the job has settled this due time, or too many later ones, already";
         var cause = Cause.FromSkip(decision.Job.Name, reason) with { Ran = true, Expected = true };
-        decision.Emit(new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, parent.Due, parent.Suffix, reason) { Cause = cause });
+        decision.Emit(
+            new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, parent.Due, parent.Suffix, reason)
+            {
+                Cause = cause,
+            }
+        );
     }
 
     // Evicts the oldest join for a new one, and records that as a skip.
     private static void EvictOldestJoinIfFull(Decision decision, DateTimeOffset due, string suffix)
     {
         var job = decision.Job;
-        if (job.DependentInbox.Joins.Length < DependencyInbox.MaxJoins || job.DependentInbox.Find(due, suffix) is not null
-            || job.DependentInbox.Joins[0] is not { Settled: false } oldest) return;
-        var why = job.Pause is null ? $"{FormatJobNames(GetMissingParents(job, oldest))} had not ended" : "the job was paused";
+        if (
+            job.DependentInbox.Joins.Length < DependencyInbox.MaxJoins
+            || job.DependentInbox.Find(due, suffix) is not null
+            || job.DependentInbox.Joins[0] is not { Settled: false } oldest
+        )
+            return;
+        var why = job.Pause is null
+            ? $"{FormatJobNames(GetMissingParents(job, oldest))} had not ended"
+            : "the job was paused";
         Skip(decision, oldest, $"after: {why}, and {DependencyInbox.MaxJoins} later due times wait");
     }
 
@@ -119,7 +201,12 @@ var inbox = decision.Job.DependentInbox;
     {
         var job = decision.Job;
         if (job.Definition.StartsAt > join.Due || job.Definition.ExpiresAt <= join.Due)
-            Skip(decision, join, $"after: {latest} ended, but its due time is outside the job's startsAt and expiresAt", expected: true);
+            Skip(
+                decision,
+                join,
+                $"after: {latest} ended, but its due time is outside the job's startsAt and expiresAt",
+                expected: true
+            );
         else if (FindDisqualifyingResult((AfterSchedule)job.Definition.Schedule, join) is { } end)
             SkipBecauseOfParent(decision, join, end);
     }
@@ -130,12 +217,16 @@ var inbox = decision.Job.DependentInbox;
         return others.Count >= (after.Join == AfterJoin.All ? 1 : after.Jobs.Length) ? others[^1] : null;
     }
 
-    // A parent that did not run has neither succeeded nor failed. It counts as done if an upstream job ran, so a cleanup job runs however far the chain got, but not if the chain never started.
-    private static bool MeetsCondition(AfterSchedule after, ParentEnd end) => after.IsTriggeredBy(end.Outcome) || (after.On == AfterOn.Done && end.Ran);
+    // A parent that did not run has neither succeeded nor failed. It counts as done if an upstream job ran, so a
+    // cleanup job runs however far the chain got, but not if the chain never started.
+    private static bool MeetsCondition(AfterSchedule after, ParentEnd end) =>
+        after.IsTriggeredBy(end.Outcome) || (after.On == AfterOn.Done && end.Ran);
 
     // A parent killed before its due time ends early, but its dependent jobs must not start before that time.
     private static IEnumerable<Join> GetReadyJoins(JobState job, DateTimeOffset now) =>
-        job.Definition.Schedule is AfterSchedule after ? job.DependentInbox.Joins.Where(join => !join.Settled && join.Due <= now && IsReady(after, join)) : [];
+        job.Definition.Schedule is AfterSchedule after
+            ? job.DependentInbox.Joins.Where(join => !join.Settled && join.Due <= now && IsReady(after, join))
+            : [];
 
     private static bool IsReady(AfterSchedule after, Join join) =>
         join.Ends.Count(end => MeetsCondition(after, end)) >= (after.Join == AfterJoin.All ? after.Jobs.Length : 1);
@@ -150,7 +241,8 @@ var inbox = decision.Job.DependentInbox;
             return;
         }
 
-        // The parent may be exempt from a blackout that applies to this job. Chains started by a manual run ignore calendars.
+        // The parent may be exempt from a blackout that applies to this job. Chains started by a manual run ignore
+        // calendars.
         if (join.Suffix.Length == 0 && job.Definition.WhyExcluded(join.Due) is { } excluded)
         {
             Skip(decision, join, excluded, expected: true);
@@ -171,24 +263,40 @@ var inbox = decision.Job.DependentInbox;
         }
 
         var nodes = OverlapRules.ChooseNodes(job, decision.Context, id, forced: false);
-        // If the due time was skipped before, dependent jobs have been notified of the skip, so this run must replace it.
+        // If the due time was skipped before, dependent jobs have been notified of the skip, so this run must replace
+        // it.
         var inPlaceOf = join.Again ? join.Suffix : null;
         if (nodes is null || decision.Context.Slots.IsLimited(job.Definition))
             PendingPlacement.Plan(decision, PlannedOn([PendingPlacement.PlaceholderNode]));
         else if (nodes.Count > 0)
             decision.Emit(PlannedOn(nodes));
-        else if (decision.Now >= decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, join.ReadyAt) + PendingPlacement.GetNodeGrace(job, decision.Context))
+        else if (
+            decision.Now
+            >= decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, join.ReadyAt)
+                + PendingPlacement.GetNodeGrace(job, decision.Context)
+        )
             Skip(decision, join, Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes));
 
         JobEvent.ExecutionPlanned PlannedOn(IReadOnlyList<NodeInfo> chosen) =>
-            Planning.CreatePlannedEvent(job, decision.Now, id, Trigger.After, chosen, decision.Now) with { InPlaceOf = inPlaceOf, Overrides = inputs };
+            Planning.CreatePlannedEvent(job, decision.Now, id, Trigger.After, chosen, decision.Now) with
+            {
+                InPlaceOf = inPlaceOf,
+                Overrides = inputs,
+            };
     }
 
-    private static void SettleReady(Decision decision, MisfirePolicy misfire, string cause, DateTimeOffset readyBefore, bool expected)
+    private static void SettleReady(
+        Decision decision,
+        MisfirePolicy misfire,
+        string cause,
+        DateTimeOffset readyBefore,
+        bool expected
+    )
     {
         var job = decision.Job;
         var late = GetReadyJoins(job, decision.Now).Where(join => join.ReadyAt < readyBefore).ToList();
-        if (late.Count == 0) return;
+        if (late.Count == 0)
+            return;
         var within = late.Where(join => join.ReadyAt >= decision.Now - misfire.Window);
         HashSet<Join> runs = misfire.Policy switch
         {
@@ -197,14 +305,18 @@ var inbox = decision.Job.DependentInbox;
             CatchUp.All => [.. within],
             _ => throw new InvalidOperationException($"Unknown misfire policy {misfire.Policy}."),
         };
-        foreach (var join in late.Where(join => !runs.Contains(join))) Skip(decision, join, Misfires.Reason(misfire, cause), expected);
+        foreach (var join in late.Where(join => !runs.Contains(join)))
+            Skip(decision, join, Misfires.Reason(misfire, cause), expected);
     }
 
     // A parent did not meet the condition or did not run. Every downstream skip names the root cause.
     private static void SkipBecauseOfParent(Decision decision, Join join, ParentEnd end)
     {
         var job = decision.Job;
-        var cause = end.Outcome == Outcome.Skipped ? end.Cause ?? Cause.FromSkip(end.Parent, "") : Cause.FromUpstreamOutcome(end.Parent, end.Outcome);
+        var cause =
+            end.Outcome == Outcome.Skipped
+                ? end.Cause ?? Cause.FromSkip(end.Parent, "")
+                : Cause.FromUpstreamOutcome(end.Parent, end.Outcome);
         var on = ((AfterSchedule)job.Definition.Schedule).On;
         var unless = on == AfterOn.Success ? "" : $": it runs on {JobDocumentWords.AfterOn.Format(on)}";
         Skip(decision, join, $"after: {cause.Text}, so '{job.Name}' did not run{unless}", cause);
@@ -214,12 +326,14 @@ var inbox = decision.Job.DependentInbox;
         Skip(decision, join, reason, Cause.FromSkip(decision.Job.Name, reason) with { Expected = expected });
 
     private static void Skip(Decision decision, Join join, string reason, Cause cause) =>
-        decision.Emit(new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, join.Due, join.Suffix, reason)
-        {
-            Cause = cause with { Ran = join.Ends.Any(end => end.Ran) },
-            Dependents = decision.Context.DependentsOf(decision.Job.Name),
-            Again = join.Again,
-        });
+        decision.Emit(
+            new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, join.Due, join.Suffix, reason)
+            {
+                Cause = cause with { Ran = join.Ends.Any(end => end.Ran) },
+                Dependents = decision.Context.DependentsOf(decision.Job.Name),
+                Again = join.Again,
+            }
+        );
 
     private static string FormatJobNames(ImmutableArray<JobId> jobs) => string.Join(", ", jobs.Select(j => $"'{j}'"));
 }

@@ -15,59 +15,111 @@ public static class LocalJobs
     public static void SkipOverdue(Decision decision, string cause)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), Misfires.Reason(job.Definition.Misfire, cause), unintended: true);
+            Planning.SkipThrough(
+                decision,
+                JobState.TruncateToSecond(decision.Now),
+                Misfires.Reason(job.Definition.Misfire, cause),
+                unintended: true
+            );
     }
 
-    /// <summary>The saved state may be outdated, so an earlier process may have started any due time up to now.</summary>
+    /// <summary>
+    /// The saved state may be outdated, so an earlier process may have started any due time up to now.
+    /// </summary>
     public static void SkipUnrecorded(Decision decision)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), StoredReason.Unrecorded(job.Definition.Crontab!.Nodes[0]), unintended: true);
+            Planning.SkipThrough(
+                decision,
+                JobState.TruncateToSecond(decision.Now),
+                StoredReason.Unrecorded(job.Definition.Crontab!.Nodes[0]),
+                unintended: true
+            );
     }
 
     /// <summary>Marks an attempt that was open in an outdated saved state as lost.</summary>
     public static void EndUnrecorded(Decision decision, AttemptId id)
     {
         if (decision.State?.Definition.Crontab is { Nodes: [var node] })
-            Results.Finish(decision, id, new AttemptResult(Outcome.Lost, null, StoredReason.Unrecorded(node), null, decision.Now));
+            Results.Finish(
+                decision,
+                id,
+                new AttemptResult(Outcome.Lost, null, StoredReason.Unrecorded(node), null, decision.Now)
+            );
     }
 
-    /// <summary>The clock has jumped forward, or the machine was suspended. As in cron, a line with fixed times catches up once.</summary>
+    /// <summary>
+    /// The clock has jumped forward, or the machine was suspended. As in cron, a line with fixed times catches up once.
+    /// </summary>
     public static void CatchUp(Decision decision, TimeSpan jump, string cause)
     {
-        if (jump > LongestCatchUp || decision.State is not { Pause: null, Deleted: false, IsRevoking: false } job || !HasFixedTimes(job.Definition.Schedule))
+        if (
+            jump > LongestCatchUp
+            || decision.State is not { Pause: null, Deleted: false, IsRevoking: false } job
+            || !HasFixedTimes(job.Definition.Schedule)
+        )
             return;
-        if (DueTimes.LatestRunnable(job.Definition, job.Cursor, JobState.TruncateToSecond(decision.Now), 1) is not [var due] || job.IsPlanned(due)) return;
-        Planning.SkipThrough(decision, Planning.SecondBefore(due), Misfires.Reason(job.Definition.Misfire, cause), unintended: true);
+        if (
+            DueTimes.LatestRunnable(job.Definition, job.Cursor, JobState.TruncateToSecond(decision.Now), 1)
+                is not [var due]
+            || job.IsPlanned(due)
+        )
+            return;
+        Planning.SkipThrough(
+            decision,
+            Planning.SecondBefore(due),
+            Misfires.Reason(job.Definition.Misfire, cause),
+            unintended: true
+        );
         Planning.PlanOne(decision, due, Trigger.CatchUp);
     }
 
     /// <summary>Applies the pause of the job's mirror, or resumes the job if the mirror is not paused.</summary>
     public static void SyncPause(Decision decision, Pause? pause)
     {
-        if (decision.State is not { Deleted: false } job) return;
-        if (pause is null || pause.Until <= decision.Now) Pauses.Resume(decision);
-        else Pauses.Pause(decision, new JobCommand.Pause(job.Name, pause.Reason) { By = pause.By, Until = pause.Until });
+        if (decision.State is not { Deleted: false } job)
+            return;
+        if (pause is null || pause.Until <= decision.Now)
+            Pauses.Resume(decision);
+        else
+            Pauses.Pause(decision, new JobCommand.Pause(job.Name, pause.Reason) { By = pause.By, Until = pause.Until });
     }
 
-    /// <summary>Starts a manual run of the job's mirror under the same ID, or kills an execution. Repeating it changes nothing.</summary>
+    /// <summary>
+    /// Starts a manual run of the job's mirror under the same ID, or kills an execution. Repeating it changes nothing.
+    /// </summary>
     public static void SyncExecution(Decision decision, OpenExecution wanted)
     {
         var id = wanted.Id;
-        if (wanted.IsManual && decision.State is { Deleted: false } job && job.Find(id) is null && !job.RecentRuns.Any(run => run.Execution == id))
+        if (
+            wanted.IsManual
+            && decision.State is { Deleted: false } job
+            && job.Find(id) is null
+            && !job.RecentRuns.Any(run => run.Execution == id)
+        )
         {
-            JobDecisions.Run(decision, new JobCommand.Run(id.Job, id.Suffix) { Force = wanted.Forced, By = wanted.By }, id.Due);
+            JobDecisions.Run(
+                decision,
+                new JobCommand.Run(id.Job, id.Suffix) { Force = wanted.Forced, By = wanted.By },
+                id.Due
+            );
             // The user already has the execution's ID, so a refusal must become its outcome.
             if (decision.Reply is JobReply.Refused refused)
             {
                 PendingPlacement.Plan(decision, id, wanted.Trigger, decision.Now);
-                Results.Finish(decision, decision.Job.Find(id)!.Attempts[0].Id, new AttemptResult(Outcome.Skipped, null, refused.Reason, null, decision.Now));
+                Results.Finish(
+                    decision,
+                    decision.Job.Find(id)!.Attempts[0].Id,
+                    new AttemptResult(Outcome.Skipped, null, refused.Reason, null, decision.Now)
+                );
             }
         }
 
-        if (wanted.KillReason is { } reason) Kills.Kill(decision, id, reason);
+        if (wanted.KillReason is { } reason)
+            Kills.Kill(decision, id, reason);
     }
 
     private static bool HasFixedTimes(Schedule schedule) =>
-        schedule is CronSchedule { IsWildcard: false } || (schedule is UnionSchedule union && union.Parts.All(HasFixedTimes));
+        schedule is CronSchedule { IsWildcard: false }
+        || (schedule is UnionSchedule union && union.Parts.All(HasFixedTimes));
 }

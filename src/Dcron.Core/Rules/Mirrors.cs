@@ -5,7 +5,11 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The scheduler's rules for a per-node crontab line. The node plans and runs it, and the scheduler's job is a mirror that records the node's reports. A mirror's attempts are on <see cref="Incarnation.Local"/>, so no order reaches an executor.</summary>
+/// <summary>
+/// The scheduler's rules for a per-node crontab line. The node plans and runs it, and the scheduler's job is a mirror
+/// that records the node's reports. A mirror's attempts are on <see cref="Incarnation.Local"/>, so no order reaches an
+/// executor.
+/// </summary>
 public static class Mirrors
 {
     /// <summary>A node settles each due time within this period, unless the line is paused there.</summary>
@@ -15,55 +19,101 @@ public static class Mirrors
     public static void Record(Decision decision, LocalRun run, DateTimeOffset nodeClock)
     {
         var reported = run.Execution;
-var id = run.Execution.Id;
-        if (decision.State is not { } job || reported.Attempts.IsEmpty) return;
+        var id = run.Execution.Id;
+        if (decision.State is not { } job || reported.Attempts.IsEmpty)
+            return;
         if (job.Find(id) is null)
         {
-            if (job.Deleted || HasEnded(job, run, nodeClock)) return;
+            if (job.Deleted || HasEnded(job, run, nodeClock))
+                return;
             var first = reported.Attempts[0];
-            decision.Emit(new JobEvent.ExecutionPlanned(id.Job, first.StartAt, id, reported.Trigger, [ToPlannedAttempt(job, first)])
-            {
-                Forced = reported.Forced,
-                By = reported.By,
-            });
+            decision.Emit(
+                new JobEvent.ExecutionPlanned(
+                    id.Job,
+                    first.StartAt,
+                    id,
+                    reported.Trigger,
+                    [ToPlannedAttempt(job, first)]
+                )
+                {
+                    Forced = reported.Forced,
+                    By = reported.By,
+                }
+            );
         }
 
         foreach (var attempt in reported.Attempts)
         {
             var attemptId = new AttemptId(id, NodeOf(job), attempt.Id.Number);
             var known = decision.Job.Find(id)!.Attempts.FirstOrDefault(one => one.Id == attemptId);
-            if (known is null) decision.Emit(new JobEvent.AttemptPlanned(id.Job, attempt.PlannedAt ?? attempt.StartAt, id, ToPlannedAttempt(job, attempt)));
+            if (known is null)
+                decision.Emit(
+                    new JobEvent.AttemptPlanned(
+                        id.Job,
+                        attempt.PlannedAt ?? attempt.StartAt,
+                        id,
+                        ToPlannedAttempt(job, attempt)
+                    )
+                );
             if (attempt.Result is { } result && known?.IsFinished != true)
                 decision.Emit(new JobEvent.AttemptFinished(id.Job, result.FinishedAt, attemptId, result));
         }
 
-        if (run.End is { } end) decision.Emit(new JobEvent.ExecutionEnded(id.Job, end.At, id, end.Outcome, end.Reason));
+        if (run.End is { } end)
+            decision.Emit(new JobEvent.ExecutionEnded(id.Job, end.At, id, end.Outcome, end.Reason));
     }
 
-    public static void Record(Decision decision, SkipRecord skip) => Skip(decision, skip.After, skip.Through, skip.Reason, skip.At);
+    public static void Record(Decision decision, SkipRecord skip) =>
+        Skip(decision, skip.After, skip.Through, skip.Reason, skip.At);
 
-    /// <summary>Creates skips for due times missing from the reported results. Later results would otherwise move the cursor past them silently.</summary>
-    public static IEnumerable<SkipRecord> FindGaps(JobState job, IEnumerable<SkipRecord> skips, IEnumerable<LocalRun> runs)
+    /// <summary>
+    /// Creates skips for due times missing from the reported results. Later results would otherwise move the cursor
+    /// past them silently.
+    /// </summary>
+    public static IEnumerable<SkipRecord> FindGaps(
+        JobState job,
+        IEnumerable<SkipRecord> skips,
+        IEnumerable<LocalRun> runs
+    )
     {
-        var reported = runs.Select(run => run.Execution).Where(open => open.IsScheduled).Select(open => (After: Planning.SecondBefore(open.Due), Through: open.Due))
+        var reported = runs.Select(run => run.Execution)
+            .Where(open => open.IsScheduled)
+            .Select(open => (After: Planning.SecondBefore(open.Due), Through: open.Due))
             .Concat(skips.Select(skip => (skip.After, skip.Through)));
         var cursor = job.Cursor;
-var schedule = job.Definition.Schedule;
+        var schedule = job.Definition.Schedule;
         foreach (var (after, through) in reported.OrderBy(span => span.After))
         {
             if (after > cursor && job.Definition.NextDue(cursor) <= after)
-                yield return new SkipRecord(job.Name, cursor, after, StoredReason.Unrecorded(NodeOf(job)), schedule.Text, schedule.TimeZone, after);
+                yield return new SkipRecord(
+                    job.Name,
+                    cursor,
+                    after,
+                    StoredReason.Unrecorded(NodeOf(job)),
+                    schedule.Text,
+                    schedule.TimeZone,
+                    after
+                );
             cursor = Instants.Later(cursor, through);
         }
     }
 
-    /// <summary>Ends the executions that the node does not know, for example because its data directory was lost.</summary>
+    /// <summary>
+    /// Ends the executions that the node does not know, for example because its data directory was lost.
+    /// </summary>
     public static void EndUnknown(Decision decision, Func<OpenExecution, bool> isUnknown, DateTimeOffset at)
     {
         foreach (var open in (decision.State?.Open ?? []).Where(isUnknown))
         {
-            var lost = new AttemptResult(Outcome.Lost, null, $"node {NodeOf(decision.Job)} has reported no result", null, at);
-            foreach (var attempt in open.Attempts.Where(one => !one.IsFinished)) decision.Emit(new JobEvent.AttemptFinished(open.Id.Job, at, attempt.Id, lost));
+            var lost = new AttemptResult(
+                Outcome.Lost,
+                null,
+                $"node {NodeOf(decision.Job)} has reported no result",
+                null,
+                at
+            );
+            foreach (var attempt in open.Attempts.Where(one => !one.IsFinished))
+                decision.Emit(new JobEvent.AttemptFinished(open.Id.Job, at, attempt.Id, lost));
             decision.Emit(new JobEvent.ExecutionEnded(open.Id.Job, at, open.Id, lost.Outcome, lost.Reason));
         }
     }
@@ -72,29 +122,47 @@ var schedule = job.Definition.Schedule;
     public static void SettleUnreported(Decision decision, DateTimeOffset nodeClock, bool isPausedOnNode)
     {
         var through = JobState.TruncateToSecond(Instants.Earlier(nodeClock, decision.Now) - SettledWithin);
-        if (decision.State is not { Pause: null } job || !(job.Definition.NextDue(job.Cursor) <= through)) return;
-        var reason = isPausedOnNode ? $"the job was paused on node {NodeOf(job)}" : StoredReason.Unrecorded(NodeOf(job));
+        if (decision.State is not { Pause: null } job || !(job.Definition.NextDue(job.Cursor) <= through))
+            return;
+        var reason = isPausedOnNode
+            ? $"the job was paused on node {NodeOf(job)}"
+            : StoredReason.Unrecorded(NodeOf(job));
         Skip(decision, job.Cursor, through, reason, decision.Now);
     }
 
-    /// <summary>Whether a manual run should still be sent to the node. It must not start when the node returns days later.</summary>
-    public static bool IsRequested(OpenExecution open, DateTimeOffset now) => open.IsManual && !Misfires.IsMisfire(open.Due, now);
+    /// <summary>
+    /// Whether a manual run should still be sent to the node. It must not start when the node returns days later.
+    /// </summary>
+    public static bool IsRequested(OpenExecution open, DateTimeOffset now) =>
+        open.IsManual && !Misfires.IsMisfire(open.Due, now);
 
-    private static void Skip(Decision decision, DateTimeOffset after, DateTimeOffset through, string reason, DateTimeOffset at)
+    private static void Skip(
+        Decision decision,
+        DateTimeOffset after,
+        DateTimeOffset through,
+        string reason,
+        DateTimeOffset at
+    )
     {
-        if (decision.State is not { Deleted: false } job || through <= job.Cursor) return;
-        decision.Emit(new JobEvent.DueTimesSkipped(job.Name, at, Instants.Later(after, job.Cursor), through, reason)
-        {
-            Unintended = !StoredReason.IsIntendedSkip(reason),
-        });
+        if (decision.State is not { Deleted: false } job || through <= job.Cursor)
+            return;
+        decision.Emit(
+            new JobEvent.DueTimesSkipped(job.Name, at, Instants.Later(after, job.Cursor), through, reason)
+            {
+                Unintended = !StoredReason.IsIntendedSkip(reason),
+            }
+        );
     }
 
     // Results arrive in order, so one older than the latest is a duplicate, unless the node's clock was reset.
     private static bool HasEnded(JobState job, LocalRun run, DateTimeOffset nodeClock) =>
         job.Last.Any(last => last.Execution == run.Execution.Id)
-        || (job.Last is [var latest, ..] && run.End?.At < latest.At && latest.At <= nodeClock + MisfirePolicy.Threshold);
+        || (
+            job.Last is [var latest, ..] && run.End?.At < latest.At && latest.At <= nodeClock + MisfirePolicy.Threshold
+        );
 
-    private static PlannedAttempt ToPlannedAttempt(JobState job, OpenAttempt attempt) => new(NodeOf(job), Incarnation.Local, attempt.Id.Number, attempt.StartAt);
+    private static PlannedAttempt ToPlannedAttempt(JobState job, OpenAttempt attempt) =>
+        new(NodeOf(job), Incarnation.Local, attempt.Id.Number, attempt.StartAt);
 
     private static string NodeOf(JobState job) => job.Definition.Crontab!.Nodes[0];
 }

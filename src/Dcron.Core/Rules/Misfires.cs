@@ -8,12 +8,19 @@ public static class Misfires
 {
     public static bool IsMisfire(DateTimeOffset due, DateTimeOffset now) => due < now - MisfirePolicy.Threshold;
 
-    /// <summary>Settles all misfires, so that the next due time is at most <see cref="MisfirePolicy.Threshold"/> old. Returns false if it must wait for a node.</summary>
+    /// <summary>
+    /// Settles all misfires, so that the next due time is at most <see cref="MisfirePolicy.Threshold"/> old. Returns
+    /// false if it must wait for a node.
+    /// </summary>
     internal static bool Settle(Decision decision, string cause) =>
-        SettleThrough(
-            decision, LastMisfire(decision.Now), cause, unintended: true, due => IsMisfire(decision.Job.Definition.GetPlannedStart(due), decision.Now));
+        SettleThrough(decision, LastMisfire(decision.Now), cause, unintended: true, due =>
+            IsMisfire(decision.Job.Definition.GetPlannedStart(due), decision.Now)
+        );
 
-    /// <summary>Settles the due times of a pause. A pause is intentional, so the misfire policy applies to all of them, even those only slightly late.</summary>
+    /// <summary>
+    /// Settles the due times of a pause. A pause is intentional, so the misfire policy applies to all of them, even
+    /// those only slightly late.
+    /// </summary>
     internal static bool SettlePause(Decision decision, string cause)
     {
         Rollbacks.Settle(decision);
@@ -23,29 +30,50 @@ public static class Misfires
     /// <summary>Skips every due time of a pause that has just ended.</summary>
     internal static void SkipPause(Decision decision, string reason)
     {
-        if (!decision.Job.IsRevoking) Rollbacks.Settle(decision);
+        if (!decision.Job.IsRevoking)
+            Rollbacks.Settle(decision);
         Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), reason, unintended: false);
     }
 
     private static bool SettleThrough(
-        Decision decision, DateTimeOffset last, string cause, bool unintended, Func<DateTimeOffset, bool> isMisfire)
+        Decision decision,
+        DateTimeOffset last,
+        string cause,
+        bool unintended,
+        Func<DateTimeOffset, bool> isMisfire
+    )
     {
         var job = decision.Job;
         var reason = Reason(job.Definition.Misfire, cause);
         var misfires = GetCatchUpDueTimes(job.Definition, job.Cursor, last, decision.Now, isMisfire).ToHashSet();
-        foreach (var due in misfires.Concat(GetDueTimesWithinJitter(job, last, isMisfire)).Order().Where(d => !job.IsPlanned(d)))
+        foreach (
+            var due in misfires
+                .Concat(GetDueTimesWithinJitter(job, last, isMisfire))
+                .Order()
+                .Where(d => !job.IsPlanned(d))
+        )
         {
             Planning.SkipThrough(decision, Planning.SecondBefore(due), reason, unintended);
-            if (!Planning.PlanOne(decision, due, misfires.Contains(due) ? Trigger.CatchUp : Trigger.Schedule)) return false;
+            if (!Planning.PlanOne(decision, due, misfires.Contains(due) ? Trigger.CatchUp : Trigger.Schedule))
+                return false;
         }
 
         Planning.SkipThrough(decision, last, reason, unintended);
         return true;
     }
 
-    /// <summary>Misfires after <paramref name="after"/> and through <paramref name="last"/> that the policy runs, oldest first.</summary>
-    /// <param name="isMisfire">Selects the due times that count, or null for all. Due times excluded by a calendar never count.</param>
-    public static IReadOnlyList<DateTimeOffset> GetCatchUpDueTimes(JobDefinition job, DateTimeOffset after, DateTimeOffset last, DateTimeOffset now, Func<DateTimeOffset, bool>? isMisfire = null)
+    /// <summary>
+    /// Misfires after <paramref name="after"/> and through <paramref name="last"/> that the policy runs, oldest first.
+    /// </summary>
+    /// <param name="isMisfire">Selects the due times that count, or null for all. Due times excluded by a calendar
+    /// never count.</param>
+    public static IReadOnlyList<DateTimeOffset> GetCatchUpDueTimes(
+        JobDefinition job,
+        DateTimeOffset after,
+        DateTimeOffset last,
+        DateTimeOffset now,
+        Func<DateTimeOffset, bool>? isMisfire = null
+    )
     {
         var windowStart = now - job.Misfire.Window;
         var from = windowStart > after ? windowStart.AddTicks(-1) : after;
@@ -59,14 +87,24 @@ public static class Misfires
     }
 
     // Past due times that are not misfires yet, because jitter delays their start.
-    private static IEnumerable<DateTimeOffset> GetDueTimesWithinJitter(JobState job, DateTimeOffset last, Func<DateTimeOffset, bool> isMisfire)
+    private static IEnumerable<DateTimeOffset> GetDueTimesWithinJitter(
+        JobState job,
+        DateTimeOffset last,
+        Func<DateTimeOffset, bool> isMisfire
+    )
     {
-        if (job.Definition.Jitter == TimeSpan.Zero) return [];
+        if (job.Definition.Jitter == TimeSpan.Zero)
+            return [];
         var after = last - job.Definition.Jitter;
-        return DueTimes.RunnableBetween(job.Definition, Instants.Later(after, job.Cursor), last).Where(due => !isMisfire(due));
+        return DueTimes
+            .RunnableBetween(job.Definition, Instants.Later(after, job.Cursor), last)
+            .Where(due => !isMisfire(due));
     }
 
-    /// <summary>The latest time at which a delayed due time may still start on its own. After that, it is settled together with the other misfires.</summary>
+    /// <summary>
+    /// The latest time at which a delayed due time may still start on its own. After that, it is settled together with
+    /// the other misfires.
+    /// </summary>
     public static DateTimeOffset LatestStart(JobDefinition job, DateTimeOffset due)
     {
         var start = job.GetPlannedStart(due);
@@ -74,12 +112,16 @@ public static class Misfires
         var latest = job.Misfire.Policy switch
         {
             CatchUp.Skip => start,
-            CatchUp.Latest => DueTimes.FirstRunnable(job, due, inWindow) is { } next ? job.GetPlannedStart(next) : inWindow,
+            CatchUp.Latest => DueTimes.FirstRunnable(job, due, inWindow) is { } next
+                ? job.GetPlannedStart(next)
+                : inWindow,
             CatchUp.All => inWindow,
             _ => throw new ArgumentOutOfRangeException(nameof(job), job.Misfire.Policy, "Unknown misfire policy."),
         };
         var merelyLate = start + MisfirePolicy.Threshold;
-        return latest < merelyLate ? merelyLate : latest < inWindow ? latest : inWindow;
+        return latest < merelyLate ? merelyLate
+            : latest < inWindow ? latest
+            : inWindow;
     }
 
     /// <summary>The latest start of one attempt, whose start time may include its node's offset.</summary>
@@ -99,11 +141,12 @@ public static class Misfires
         return second == limit ? Planning.SecondBefore(second) : second;
     }
 
-    private static string FormatPolicy(CatchUp policy) => policy switch
-    {
-        CatchUp.Skip => "skip",
-        CatchUp.Latest => "latest",
-        CatchUp.All => $"all (at most {MisfirePolicy.MaxCatchUp} at once)",
-        _ => policy.ToString(),
-    };
+    private static string FormatPolicy(CatchUp policy) =>
+        policy switch
+        {
+            CatchUp.Skip => "skip",
+            CatchUp.Latest => "latest",
+            CatchUp.All => $"all (at most {MisfirePolicy.MaxCatchUp} at once)",
+            _ => policy.ToString(),
+        };
 }

@@ -3,29 +3,40 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Handles dependencies on jobs that do not exist. These are allowed, so that a set of jobs can be saved and deleted in any order. They are reported in the responses to both, in lists, and by <c>why</c> and <c>dcron doctor</c>.</summary>
+/// <summary>
+/// Handles dependencies on jobs that do not exist. These are allowed, so that a set of jobs can be saved and deleted in
+/// any order. They are reported in the responses to both, in lists, and by <c>why</c> and <c>dcron doctor</c>.
+/// </summary>
 public static class MissingParentRules
 {
     /// <summary>The job's parents that do not exist, in declaration order.</summary>
     public static ImmutableArray<JobId> Find(JobDefinition job, Func<JobId, bool> exists) =>
         job.Schedule is AfterSchedule after ? Find(after.Jobs, exists) : [];
 
-    public static ImmutableArray<JobId> Find(IEnumerable<JobId> parents, Func<JobId, bool> exists) => [.. parents.Where(parent => !exists(parent))];
+    public static ImmutableArray<JobId> Find(IEnumerable<JobId> parents, Func<JobId, bool> exists) =>
+        [.. parents.Where(parent => !exists(parent))];
 
-    /// <summary>Whether these missing parents prevent the job from running. With <c>any</c>, one existing parent is enough.</summary>
+    /// <summary>
+    /// Whether these missing parents prevent the job from running. With <c>any</c>, one existing parent is enough.
+    /// </summary>
     public static bool PreventRun(JobDefinition job, ImmutableArray<JobId> lost) =>
-        job.Schedule is AfterSchedule after && !lost.IsEmpty && (after.Join == AfterJoin.All || lost.Length == after.Jobs.Length);
+        job.Schedule is AfterSchedule after
+        && !lost.IsEmpty
+        && (after.Join == AfterJoin.All || lost.Length == after.Jobs.Length);
 
     /// <summary>One warning per missing parent, for responses that save or show the job.</summary>
-    public static ImmutableArray<string> ToWarnings(ImmutableArray<JobId> lost) => [.. lost.Select(parent => $"after: job '{parent}' does not exist yet")];
+    public static ImmutableArray<string> ToWarnings(ImmutableArray<JobId> lost) =>
+        [.. lost.Select(parent => $"after: job '{parent}' does not exist yet")];
 
     /// <summary>The warning for the response to a deletion, or null if the job has no dependent jobs.</summary>
     /// <param name="dependents"><see cref="JobView.Dependents"/> from before the deletion.</param>
-    public static string? GetDeletionWarning(JobId deleted, ImmutableArray<JobId> dependents) => dependents switch
-    {
-        [] => null,
-        [var one] => $"after: '{one}' depends on the deleted job '{deleted}'; change its `after`, or recreate '{deleted}'",
-        _ => $"after: {string.Join(", ", dependents.Select(f => $"'{f}'"))} depend on the deleted job '{deleted}'; "
-            + $"change their `after`, or recreate '{deleted}'",
-    };
+    public static string? GetDeletionWarning(JobId deleted, ImmutableArray<JobId> dependents) =>
+        dependents switch
+        {
+            [] => null,
+            [var one] =>
+                $"after: '{one}' depends on the deleted job '{deleted}'; change its `after`, or recreate '{deleted}'",
+            _ => $"after: {string.Join(", ", dependents.Select(f => $"'{f}'"))} depend on the deleted job '{deleted}'; "
+                + $"change their `after`, or recreate '{deleted}'",
+        };
 }

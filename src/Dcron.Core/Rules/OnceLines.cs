@@ -2,34 +2,51 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Chooses the definition of a <c># dcron: once</c> line while its nodes disagree, as in a rolling deploy. The variant on the most working nodes wins, and a tie keeps the current one. Choosing the newest would let one stale machine decide.</summary>
+/// <summary>
+/// Chooses the definition of a <c># dcron: once</c> line while its nodes disagree, as in a rolling deploy. The variant
+/// on the most working nodes wins, and a tie keeps the current one. Choosing the newest would let one stale machine
+/// decide.
+/// </summary>
 public static class OnceLines
 {
     /// <param name="current">Null if the job does not exist yet.</param>
     /// <param name="holders">Each connected node's version of the line.</param>
     /// <param name="hasDeclared">Whether the scheduler knows the node's lines.</param>
-    /// <param name="awaitsNodes">The scheduler is new, so a node that has not reported probably still has the line.</param>
+    /// <param name="awaitsNodes">The scheduler is new, so a node that has not reported probably still has the
+    /// line.</param>
     /// <returns>Null if no node has the line.</returns>
     public static JobDefinition? Elect(
-        JobDefinition? current, IReadOnlyDictionary<string, JobDefinition> holders,
-        Func<string, bool> hasDeclared, Func<string, bool> isWorking, bool awaitsNodes)
+        JobDefinition? current,
+        IReadOnlyDictionary<string, JobDefinition> holders,
+        Func<string, bool> hasDeclared,
+        Func<string, bool> isWorking,
+        bool awaitsNodes
+    )
     {
         var active = current?.Crontab;
         var variants = holders.ToLookup(holder => holder.Value.Crontab!.Digest, holder => holder.Key);
         var silent = active?.Nodes.RemoveAll(node => hasDeclared(node)) ?? [];
         // A restart alone must not create a revision, so absent nodes are dropped only when the list changes anyway.
-        if (active is not null && !awaitsNodes && !NodesOf(active.Digest).SequenceEqual(active.Nodes)) silent = [];
+        if (active is not null && !awaitsNodes && !NodesOf(active.Digest).SequenceEqual(active.Nodes))
+            silent = [];
 
-        var winner = variants.Select(variant => variant.Key).Concat(silent.IsEmpty ? [] : [active!.Digest])
-            .OrderByDescending(Votes).ThenByDescending(digest => digest == active?.Digest).ThenBy(digest => digest, StringComparer.Ordinal)
+        var winner = variants
+            .Select(variant => variant.Key)
+            .Concat(silent.IsEmpty ? [] : [active!.Digest])
+            .OrderByDescending(Votes)
+            .ThenByDescending(digest => digest == active?.Digest)
+            .ThenBy(digest => digest, StringComparer.Ordinal)
             .FirstOrDefault();
-        if (winner is null) return null;
+        if (winner is null)
+            return null;
         var nodes = NodesOf(winner);
         var elected = holders.GetValueOrDefault(nodes[0]) ?? current!;
         return elected with { Crontab = elected.Crontab! with { Nodes = nodes } };
 
-        ImmutableArray<string> NodesOf(string digest) => [.. variants[digest].Concat(digest == active?.Digest ? silent : []).Order(StringComparer.Ordinal)];
+        ImmutableArray<string> NodesOf(string digest) =>
+            [.. variants[digest].Concat(digest == active?.Digest ? silent : []).Order(StringComparer.Ordinal)];
 
-        int Votes(string digest) => variants[digest].Count(isWorking) + (awaitsNodes && digest == active?.Digest ? silent.Length : 0);
+        int Votes(string digest) =>
+            variants[digest].Count(isWorking) + (awaitsNodes && digest == active?.Digest ? silent.Length : 0);
     }
 }

@@ -3,22 +3,43 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>One-off schedules whose time has passed when they are saved. A job has no due time before it was saved, so they never run.</summary>
+/// <summary>
+/// One-off schedules whose time has passed when they are saved. A job has no due time before it was saved, so they
+/// never run.
+/// </summary>
 public static class OneOffs
 {
-    /// <param name="stored">The stored job with this name, before or after the schedule was saved. Null if there is none.</param>
+    /// <param name="stored">The stored job with this name, before or after the schedule was saved. Null if there is
+    /// none.</param>
     public static ImmutableArray<string> Warnings(Schedule schedule, JobView? stored, DateTimeOffset now)
     {
-        if (schedule is not OnceSchedule once || once.At > now) return [];
-        var wasInTime = stored is { Definition.Schedule: OnceSchedule saved } && saved.At == once.At && (stored.UpdatedAt < once.At || !IsMissed(stored));
-        return wasInTime ? [] : [$"schedule: {Instants.Text(once.At)} has passed, so the job will not run. Set a later time, or run it manually"];
+        if (schedule is not OnceSchedule once || once.At > now)
+            return [];
+        var wasInTime =
+            stored is { Definition.Schedule: OnceSchedule saved }
+            && saved.At == once.At
+            && (stored.UpdatedAt < once.At || !IsMissed(stored));
+        return wasInTime
+            ? []
+            :
+            [
+                $"schedule: {Instants.Text(once.At)} has passed, so the job will not run. Set a later time, or run it manually",
+            ];
     }
 
-    /// <summary>Whether the scheduler is past the job's only due time, and neither that nor a manual run after it has an execution.</summary>
+    /// <summary>
+    /// Whether the scheduler is past the job's only due time, and neither that nor a manual run after it has an
+    /// execution.
+    /// </summary>
     public static bool IsMissed(JobView job) =>
-        job.Definition.Schedule is OnceSchedule once && job.Cursor >= once.At
-        && !job.Open.Select(open => open.Id).Concat(job.Last.Select(last => last.Execution)).Any(run => CoversDueTime(run, once.At));
+        job.Definition.Schedule is OnceSchedule once
+        && job.Cursor >= once.At
+        && !job
+            .Open.Select(open => open.Id)
+            .Concat(job.Last.Select(last => last.Execution))
+            .Any(run => CoversDueTime(run, once.At));
 
     // A later run without a suffix belongs to the schedule that the job had before.
-    private static bool CoversDueTime(ExecutionId run, DateTimeOffset due) => run.Due == due || (run.Due > due && !string.IsNullOrEmpty(run.Suffix));
+    private static bool CoversDueTime(ExecutionId run, DateTimeOffset due) =>
+        run.Due == due || (run.Due > due && !string.IsNullOrEmpty(run.Suffix));
 }

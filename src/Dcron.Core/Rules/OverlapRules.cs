@@ -4,95 +4,146 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules for jobs that forbid overlap. If one executor holds all open attempts of a single-node job, that executor decides at each start time. Otherwise the scheduler decides at the due time, and queues the executions that must wait.</summary>
+/// <summary>
+/// The rules for jobs that forbid overlap. If one executor holds all open attempts of a single-node job, that executor
+/// decides at each start time. Otherwise the scheduler decides at the due time, and queues the executions that must
+/// wait.
+/// </summary>
 public static class OverlapRules
 {
     /// <summary>With overlap <c>queue</c>, a due time is skipped if this many executions are open.</summary>
     public const int MaxQueued = 100;
 
-    /// <summary>With overlap <c>allow</c>, a due time is skipped if this many executions are waiting for a slot or a node.</summary>
+    /// <summary>
+    /// With overlap <c>allow</c>, a due time is skipped if this many executions are waiting for a slot or a node.
+    /// </summary>
     public const int MaxWaiting = 1000;
 
-    /// <summary>Whether the executor enforces this job's overlap policy. It cannot if a retry goes to another node.</summary>
-    /// <remarks>The failure guard also rules it out: an executor would start the next execution right after the failure that pauses the job.</remarks>
+    /// <summary>
+    /// Whether the executor enforces this job's overlap policy. It cannot if a retry goes to another node.
+    /// </summary>
+    /// <remarks>
+    /// The failure guard also rules it out: an executor would start the next execution right after the failure that
+    /// pauses the job.
+    /// </remarks>
     public static bool IsEnforcedByExecutor(JobDefinition job) =>
-        job is { Overlap: not OverlapPolicy.Allow, Target.Nodes: 1, PauseAfterFailures: 0 } and not { Retry: { OtherNode: true, Attempts: > 1 } };
+        job
+            is { Overlap: not OverlapPolicy.Allow, Target.Nodes: 1, PauseAfterFailures: 0 }
+                and not { Retry: { OtherNode: true, Attempts: > 1 } };
 
     /// <summary>The overlap policy that the executor applies to an execution's attempts.</summary>
     public static OverlapPolicy PolicyAtExecutor(JobDefinition job, OpenExecution open) =>
         IsEnforcedByExecutor(job) && !open.Forced ? job.Overlap : OverlapPolicy.Allow;
 
-    /// <summary>Whether the next execution cannot be planned ahead, because only at its due time is it known whether it may run.</summary>
+    /// <summary>
+    /// Whether the next execution cannot be planned ahead, because only at its due time is it known whether it may run.
+    /// </summary>
     internal static bool IsDecidedWhenDue(JobState job, PlanningContext context)
     {
         // A manual run may yet start a cooldown, and an executor forgets the attempts that have ended.
-        if (job.Definition.Cooldown > TimeSpan.Zero) return true;
+        if (job.Definition.Cooldown > TimeSpan.Zero)
+            return true;
         // An armed attempt starts by its node's clock, even if the job should have been paused meanwhile.
-        if (job.Definition.PauseAfterFailures > 0) return true;
-        if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty) return false;
+        if (job.Definition.PauseAfterFailures > 0)
+            return true;
+        if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty)
+            return false;
         return FindQueueNode(job, context) is null || IsFull(job);
     }
 
     /// <summary>Why the overlap policy skips a due time that has arrived, or null if it does not.</summary>
-    internal static string? WhySkipped(JobState job) => job switch
-    {
-        { Definition.Overlap: OverlapPolicy.Skip, Open: [var first, ..] } => $"overlap: {first.Id} was still open",
-        { Definition.Overlap: OverlapPolicy.Queue } when IsFull(job) => $"overlap: {MaxQueued} executions of the job are open, and no more may wait",
-        { Definition.Overlap: OverlapPolicy.Allow } when IsFull(job) => $"{MaxWaiting} executions of the job wait already, and no more may",
-        _ => null,
-    };
+    internal static string? WhySkipped(JobState job) =>
+        job switch
+        {
+            { Definition.Overlap: OverlapPolicy.Skip, Open: [var first, ..] } => $"overlap: {first.Id} was still open",
+            { Definition.Overlap: OverlapPolicy.Queue } when IsFull(job) =>
+                $"overlap: {MaxQueued} executions of the job are open, and no more may wait",
+            { Definition.Overlap: OverlapPolicy.Allow } when IsFull(job) =>
+                $"{MaxWaiting} executions of the job wait already, and no more may",
+            _ => null,
+        };
 
-    /// <summary>Why the job's cooldown skips a due time that has arrived, or null if it does not. Due times during a run count too: such a job is meant to be due more often than it runs, so they are not reported as overlaps.</summary>
-    internal static string? WhyCoolingDown(JobState job, DateTimeOffset due) => job switch
-    {
-        _ when job.Definition.Cooldown == TimeSpan.Zero => null,
-        { Open: [var first, ..] } => $"{StoredReason.CooldownPrefix}the previous run, {first.Id}, had not finished",
-        { LastRunEnd: { } end, CooldownUntil: { } until } when due < until =>
-            $"{StoredReason.CooldownPrefix}the previous run ended at {Instants.Text(end)}, so runs due before {Instants.Text(until)} are skipped",
-        _ => null,
-    };
+    /// <summary>
+    /// Why the job's cooldown skips a due time that has arrived, or null if it does not. Due times during a run count
+    /// too: such a job is meant to be due more often than it runs, so they are not reported as overlaps.
+    /// </summary>
+    internal static string? WhyCoolingDown(JobState job, DateTimeOffset due) =>
+        job switch
+        {
+            _ when job.Definition.Cooldown == TimeSpan.Zero => null,
+            { Open: [var first, ..] } => $"{StoredReason.CooldownPrefix}the previous run, {first.Id}, had not finished",
+            { LastRunEnd: { } end, CooldownUntil: { } until } when due < until =>
+                $"{StoredReason.CooldownPrefix}the previous run ended at {Instants.Text(end)}, so runs due before {Instants.Text(until)} are skipped",
+            _ => null,
+        };
 
-    internal static bool IsFull(JobState job) => job.Definition.Overlap switch
-    {
-        OverlapPolicy.Queue => job.Open.Length >= MaxQueued,
-        OverlapPolicy.Allow => job.Open.Length >= MaxWaiting && job.Open.Count(o => o.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)) >= MaxWaiting,
-        _ => false,
-    };
+    internal static bool IsFull(JobState job) =>
+        job.Definition.Overlap switch
+        {
+            OverlapPolicy.Queue => job.Open.Length >= MaxQueued,
+            OverlapPolicy.Allow => job.Open.Length >= MaxWaiting
+                && job.Open.Count(o => o.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)) >= MaxWaiting,
+            _ => false,
+        };
 
-    /// <summary>Chooses up to the target's number of nodes for a new execution. Null if it must wait for an earlier execution.</summary>
-    internal static IReadOnlyList<NodeInfo>? ChooseNodes(JobState job, PlanningContext context, ExecutionId id, bool forced)
+    /// <summary>
+    /// Chooses up to the target's number of nodes for a new execution. Null if it must wait for an earlier execution.
+    /// </summary>
+    internal static IReadOnlyList<NodeInfo>? ChooseNodes(
+        JobState job,
+        PlanningContext context,
+        ExecutionId id,
+        bool forced
+    )
     {
-        if (!forced && FailureGuard.FindBlockingExecution(job, waiting: null) is not null) return null;
-        if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty) return Placement.Choose(job, context, id);
-        if (FindQueueNode(job, context) is { } node) return [node];
+        if (!forced && FailureGuard.FindBlockingExecution(job, waiting: null) is not null)
+            return null;
+        if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty)
+            return Placement.Choose(job, context, id);
+        if (FindQueueNode(job, context) is { } node)
+            return [node];
         return forced ? Placement.Choose(job, context, id) : null;
     }
 
     /// <summary>Where an attempt of an existing execution may be placed now.</summary>
-    internal static PlacementConstraint GetPlacementConstraint(JobState job, PlanningContext context, OpenExecution open, AttemptId attempt)
+    internal static PlacementConstraint GetPlacementConstraint(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        AttemptId attempt
+    )
     {
-        if (job.Definition.Overlap == OverlapPolicy.Allow) return new PlacementConstraint(null, FailureGuard.FindBlockingExecution(job, open));
+        if (job.Definition.Overlap == OverlapPolicy.Allow)
+            return new PlacementConstraint(null, FailureGuard.FindBlockingExecution(job, open));
         // An attempt queued on an executor would hold a concurrency slot without running.
         var atExecutor = IsEnforcedByExecutor(job.Definition) && !context.Slots.IsLimited(job.Definition);
         var live = FindArmedExecution(job, attempt, open, others: !atExecutor);
         if (live is { } first)
         {
-            if (atExecutor && FindQueueNode(job, context, besides: attempt) is { } node) return new PlacementConstraint(node, null);
+            if (atExecutor && FindQueueNode(job, context, besides: attempt) is { } node)
+                return new PlacementConstraint(node, null);
             return open.Forced ? PlacementConstraint.Anywhere : new PlacementConstraint(null, first);
         }
 
         // If the scheduler enforces overlap, only the earliest execution proceeds.
-        if (atExecutor || open.Forced) return PlacementConstraint.Anywhere;
-        return FindEarlierUnplaced(job, open) is { } earlier ? new PlacementConstraint(null, earlier) : PlacementConstraint.Anywhere;
+        if (atExecutor || open.Forced)
+            return PlacementConstraint.Anywhere;
+        return FindEarlierUnplaced(job, open) is { } earlier
+            ? new PlacementConstraint(null, earlier)
+            : PlacementConstraint.Anywhere;
     }
 
     /// <summary>Explains why an overdue attempt has not started. Null if the cause is unrelated to overlap.</summary>
     public static string? WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt, DateTimeOffset now)
     {
-        if (open.Forced || attempt.IsFinished) return null;
+        if (open.Forced || attempt.IsFinished)
+            return null;
         if (job.Definition.Overlap == OverlapPolicy.Allow)
-            return FailureGuard.FindBlockingExecution(job, open) is { } awaited ? $"pauseAfterFailures: waiting for {awaited.Id}, whose failure could pause the job" : null;
-        if (attempt.Phase != AttemptPhase.Unplaced && attempt.StartAt > now) return null;
+            return FailureGuard.FindBlockingExecution(job, open) is { } awaited
+                ? $"pauseAfterFailures: waiting for {awaited.Id}, whose failure could pause the job"
+                : null;
+        if (attempt.Phase != AttemptPhase.Unplaced && attempt.StartAt > now)
+            return null;
         var before = job.Open.Where(o => o.Id != open.Id && (IsBefore(o, open) || o.Forced)).MinBy(o => o.Due);
         return before is null ? null : $"overlap: waiting for {before.Id} to finish";
     }
@@ -100,21 +151,25 @@ public static class OverlapRules
     /// <summary>The node that holds all open attempts, if there is exactly one and it is still eligible.</summary>
     private static NodeInfo? FindQueueNode(JobState job, PlanningContext context, AttemptId? besides = null)
     {
-        if (!IsEnforcedByExecutor(job.Definition)) return null;
+        if (!IsEnforcedByExecutor(job.Definition))
+            return null;
         Incarnation? on = null;
         foreach (var open in job.Open)
         {
             foreach (var attempt in open.Attempts)
             {
-                if (attempt.Id == besides || attempt.IsFinished) continue;
+                if (attempt.Id == besides || attempt.IsFinished)
+                    continue;
                 if (attempt.Phase == AttemptPhase.Unplaced)
                 {
                     // Unplaced attempts are placed in due time order, and a new execution must not overtake them.
-                    if (besides is null) return null;
+                    if (besides is null)
+                        return null;
                     continue;
                 }
 
-                if (on is { } known && known != attempt.On) return null;
+                if (on is { } known && known != attempt.On)
+                    return null;
                 on = attempt.On;
             }
         }
@@ -124,15 +179,21 @@ public static class OverlapRules
 
     /// <summary>The node of a process, if it is eligible for the job.</summary>
     internal static NodeInfo? EligibleNode(JobDefinition job, PlanningContext context, Incarnation? on) =>
-        on is { } process && Targeting.Find(context.Nodes, process) is { } node && Targeting.Matches(job.EffectiveTarget, node) ? node : null;
+        on is { } process
+        && Targeting.Find(context.Nodes, process) is { } node
+        && Targeting.Matches(job.EffectiveTarget, node)
+            ? node
+            : null;
 
     private static OpenExecution? FindArmedExecution(JobState job, AttemptId besides, OpenExecution own, bool others)
     {
         foreach (var open in job.Open)
         {
-            if (others && open.Id == own.Id) continue;
+            if (others && open.Id == own.Id)
+                continue;
             foreach (var attempt in open.Attempts)
-                if (attempt.Id != besides && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking) return open;
+                if (attempt.Id != besides && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
+                    return open;
         }
 
         return null;
@@ -141,7 +202,13 @@ public static class OverlapRules
     private static OpenExecution? FindEarlierUnplaced(JobState job, OpenExecution own)
     {
         foreach (var open in job.Open)
-            if (open.Id != own.Id && !open.Forced && IsBefore(open, own) && open.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)) return open;
+            if (
+                open.Id != own.Id
+                && !open.Forced
+                && IsBefore(open, own)
+                && open.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)
+            )
+                return open;
         return null;
     }
 

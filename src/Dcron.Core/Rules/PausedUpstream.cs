@@ -15,14 +15,18 @@ public static class PausedUpstream
 
         ImmutableArray<JobId> FindUpstreamPauses(JobView step)
         {
-            if (step.Definition.Schedule is not AfterSchedule after) return [];
+            if (step.Definition.Schedule is not AfterSchedule after)
+                return [];
             var parents = after.Jobs.Select(FindPauses).ToList();
-            return after.Join == AfterJoin.Any && parents.Exists(paused => paused.IsEmpty) ? [] : [.. parents.SelectMany(paused => paused).Distinct()];
+            return after.Join == AfterJoin.Any && parents.Exists(paused => paused.IsEmpty)
+                ? []
+                : [.. parents.SelectMany(paused => paused).Distinct()];
         }
 
         ImmutableArray<JobId> FindPauses(JobId name)
         {
-            if (known.TryAdd(name, []) && find(name) is { } step) known[name] = step.Pause is null ? FindUpstreamPauses(step) : [name];
+            if (known.TryAdd(name, []) && find(name) is { } step)
+                known[name] = step.Pause is null ? FindUpstreamPauses(step) : [name];
             return known[name];
         }
     }

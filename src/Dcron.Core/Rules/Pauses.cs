@@ -4,15 +4,24 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules for a job's own pause and for pause rules, which cover a label or all jobs. A job has one pause at a time, and its own takes precedence. When a pause ends, the job resumes only if no other applies.</summary>
+/// <summary>
+/// The rules for a job's own pause and for pause rules, which cover a label or all jobs. A job has one pause at a time,
+/// and its own takes precedence. When a pause ends, the job resumes only if no other applies.
+/// </summary>
 public static class Pauses
 {
     internal static Decision Pause(Decision decision, JobCommand.Pause command)
     {
         var job = decision.Job;
-        var same = job.Pause is { Rule: null } own && own.Reason == command.Reason && own.By == command.By && own.Until == command.Until;
-        if (same) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        if (command.OnlyExtends && WhyKept(job.Pause, command.Until) is { } kept) return decision.WithReply(new JobReply.Refused(kept));
+        var same =
+            job.Pause is { Rule: null } own
+            && own.Reason == command.Reason
+            && own.By == command.By
+            && own.Until == command.Until;
+        if (same)
+            return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (command.OnlyExtends && WhyKept(job.Pause, command.Until) is { } kept)
+            return decision.WithReply(new JobReply.Refused(kept));
         var paused = new JobEvent.Paused(job.Name, decision.Now, command.Reason)
         {
             By = command.By,
@@ -23,10 +32,14 @@ public static class Pauses
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
-    /// <summary>Why a bulk pause that ends at <paramref name="until"/> leaves a job's pause unchanged, or null if it replaces it.</summary>
+    /// <summary>
+    /// Why a bulk pause that ends at <paramref name="until"/> leaves a job's pause unchanged, or null if it replaces
+    /// it.
+    /// </summary>
     public static string? WhyKept(Pause? present, DateTimeOffset? until)
     {
-        if (present?.Outlasts(until) != true) return null;
+        if (present?.Outlasts(until) != true)
+            return null;
         var end = present.Until is { } at ? $"until {Instants.Text(at)}" : "indefinitely";
         return $"it is already paused {end}{(present.Reason.Length > 0 ? $" ({present.Reason})" : "")}";
     }
@@ -35,19 +48,27 @@ public static class Pauses
     /// <param name="asked">The requested pause, or null.</param>
     internal static void ApplyRequestedPause(Decision decision, Pause? asked)
     {
-        if (asked is null || asked.Until <= decision.Now || decision.State is not { Deleted: false, Pause: null } job) return;
-        var paused = new JobEvent.Paused(job.Name, decision.Now, asked.Reason) { By = asked.By, Until = asked.Until, ByAdministrator = asked.ByAdministrator };
+        if (asked is null || asked.Until <= decision.Now || decision.State is not { Deleted: false, Pause: null } job)
+            return;
+        var paused = new JobEvent.Paused(job.Name, decision.Now, asked.Reason)
+        {
+            By = asked.By,
+            Until = asked.Until,
+            ByAdministrator = asked.ByAdministrator,
+        };
         PlanDueThenPause(decision, paused);
     }
 
     internal static Decision Resume(Decision decision, bool skipsMissed = false)
     {
         var job = decision.Job;
-        if (job.Pause is null) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (job.Pause is null)
+            return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
         if (decision.Context.PauseRules.FindFor(job.Definition) is { } rule)
         {
             var command = rule.Label is { } label ? $"dcron job resume --label {label}" : "dcron cluster resume";
-            var why = $"job '{job.Name}' is held by the pause of {rule.ScopeDescription} (rule {rule.Id}); lift that first, with '{command}'";
+            var why =
+                $"job '{job.Name}' is held by the pause of {rule.ScopeDescription} (rule {rule.Id}); lift that first, with '{command}'";
             return decision.WithReply(new JobReply.Refused(why));
         }
 
@@ -58,12 +79,20 @@ public static class Pauses
     /// <summary>Applies the pause rules to a job, after the rules or the job have changed.</summary>
     public static void ApplyPauseRules(Decision decision)
     {
-        if (decision.State is not { Deleted: false } job) return;
-        if (job.Pause is { Rule: null }) return;
+        if (decision.State is not { Deleted: false } job)
+            return;
+        if (job.Pause is { Rule: null })
+            return;
         if (decision.Context.PauseRules.FindFor(job.Definition) is { } rule)
         {
             var held = CreateRulePausedEvent(decision, rule);
-            if (job.Pause is not { } now || now.Rule != held.Rule || now.Reason != held.Reason || now.By != held.By || now.Until != held.Until)
+            if (
+                job.Pause is not { } now
+                || now.Rule != held.Rule
+                || now.Reason != held.Reason
+                || now.By != held.By
+                || now.Until != held.Until
+            )
                 PlanDueThenPause(decision, held);
         }
         else if (job.Pause is not null)
@@ -75,20 +104,30 @@ public static class Pauses
     /// <summary>Ends a job's own pause if it has expired. Pause rules are expired by their owner, not here.</summary>
     internal static void EndIfExpired(Decision decision)
     {
-        if (decision.Job.Pause is not { Rule: null, Until: { } until } || decision.Now < until) return;
-        if (decision.Context.PauseRules.FindFor(decision.Job.Definition) is { } rule) decision.Emit(CreateRulePausedEvent(decision, rule));
-        else ResumeAndSettle(decision);
+        if (decision.Job.Pause is not { Rule: null, Until: { } until } || decision.Now < until)
+            return;
+        if (decision.Context.PauseRules.FindFor(decision.Job.Definition) is { } rule)
+            decision.Emit(CreateRulePausedEvent(decision, rule));
+        else
+            ResumeAndSettle(decision);
     }
 
     internal static JobEvent.Paused CreateRulePausedEvent(Decision decision, PauseRule rule) =>
-        new(decision.Job.Name, decision.Now, rule.Reason) { By = rule.By, Until = rule.Until, Rule = rule.Id };
+        new(decision.Job.Name, decision.Now, rule.Reason)
+        {
+            By = rule.By,
+            Until = rule.Until,
+            Rule = rule.Id,
+        };
 
     private static void PlanDueThenPause(Decision decision, JobEvent.Paused paused)
     {
         // A pause does not stop executions that were already due.
-        if (decision.Job.Pause is null) Planning.PlanOnlyDue(decision);
+        if (decision.Job.Pause is null)
+            Planning.PlanOnlyDue(decision);
         // That planning may have made a guard pause the job, and a rule must not replace the job's own pause.
-        if (decision.State is { Deleted: false } job && (paused.Rule is null || job.Pause is not { Rule: null })) PauseAndRevoke(decision, paused);
+        if (decision.State is { Deleted: false } job && (paused.Rule is null || job.Pause is not { Rule: null }))
+            PauseAndRevoke(decision, paused);
     }
 
     internal static void PauseAndRevoke(Decision decision, JobEvent.Paused paused)
@@ -105,7 +144,9 @@ public static class Pauses
         var policy = skipsMissed ? job.Definition.Misfire with { Policy = CatchUp.Skip } : job.Definition.Misfire;
         Joins.SettlePause(decision, policy, cause);
         // Skip now, because a pending revocation defers planning, which would then apply the job's own misfire policy.
-        if (skipsMissed) Misfires.SkipPause(decision, Misfires.Reason(policy, cause));
-        if (decision.Job.IsRevoking || Misfires.SettlePause(decision, cause)) Planning.Plan(decision, cause);
+        if (skipsMissed)
+            Misfires.SkipPause(decision, Misfires.Reason(policy, cause));
+        if (decision.Job.IsRevoking || Misfires.SettlePause(decision, cause))
+            Planning.Plan(decision, cause);
     }
 }

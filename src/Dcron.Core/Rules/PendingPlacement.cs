@@ -5,81 +5,144 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules for unplaced attempts. They wait for earlier executions, then for a concurrency slot, then for an eligible node.</summary>
+/// <summary>
+/// The rules for unplaced attempts. They wait for earlier executions, then for a concurrency slot, then for an eligible
+/// node.
+/// </summary>
 public static class PendingPlacement
 {
     /// <summary>The placeholder node of an execution that has not been placed yet.</summary>
-    internal static readonly NodeInfo PlaceholderNode = new("", default, ImmutableSortedDictionary<string, string>.Empty);
+    internal static readonly NodeInfo PlaceholderNode = new(
+        "",
+        default,
+        ImmutableSortedDictionary<string, string>.Empty
+    );
 
     /// <summary>Whether the attempt has never had a node.</summary>
     internal static bool HasPlaceholderNode(AttemptId id) => id.Node == PlaceholderNode.Name;
 
     /// <summary>Opens an execution that is to start at <paramref name="startAt"/> and has no node yet.</summary>
     internal static void Plan(Decision decision, ExecutionId id, Trigger trigger, DateTimeOffset startAt) =>
-        Plan(decision, Planning.CreatePlannedEvent(decision.Job, decision.Now, id, trigger, [PlaceholderNode], startAt));
+        Plan(
+            decision,
+            Planning.CreatePlannedEvent(decision.Job, decision.Now, id, trigger, [PlaceholderNode], startAt)
+        );
 
     /// <param name="planned">Must have one attempt, on <see cref="PlaceholderNode"/>.</param>
     internal static void Plan(Decision decision, JobEvent.ExecutionPlanned planned)
     {
         decision.Emit(planned);
-        decision.Emit(new JobEvent.AttemptMoved(planned.Job, decision.Now, new AttemptId(planned.Execution, PlaceholderNode.Name, 1), null));
+        decision.Emit(
+            new JobEvent.AttemptMoved(
+                planned.Job,
+                decision.Now,
+                new AttemptId(planned.Execution, PlaceholderNode.Name, 1),
+                null
+            )
+        );
     }
 
     internal static void PlaceAll(Decision decision)
     {
-        if (!decision.Job.HasAttempt(AttemptPhase.Unplaced)) return;
+        if (!decision.Job.HasAttempt(AttemptPhase.Unplaced))
+            return;
         var seen = decision.Job;
         foreach (var open in seen.Open.OrderBy(o => o.Due).ThenBy(o => o.Id.Suffix, StringComparer.Ordinal))
         {
             foreach (var attempt in open.Attempts)
             {
                 // Placing another attempt may have ended this one.
-                if (attempt.Phase == AttemptPhase.Unplaced && FindIfStillUnplaced(decision, seen, open, attempt) is { } still) PlaceOrSkip(decision, still, attempt);
-                if (decision.State is null) return;
+                if (
+                    attempt.Phase == AttemptPhase.Unplaced
+                    && FindIfStillUnplaced(decision, seen, open, attempt) is { } still
+                )
+                    PlaceOrSkip(decision, still, attempt);
+                if (decision.State is null)
+                    return;
             }
         }
     }
 
     // A thousand attempts may be waiting, so search the state only if it has changed, which is rare.
-    private static OpenExecution? FindIfStillUnplaced(Decision decision, JobState seen, OpenExecution open, OpenAttempt attempt)
+    private static OpenExecution? FindIfStillUnplaced(
+        Decision decision,
+        JobState seen,
+        OpenExecution open,
+        OpenAttempt attempt
+    )
     {
-        if (ReferenceEquals(decision.State, seen)) return open;
-        if (decision.State?.Find(open.Id) is not { } current) return null;
+        if (ReferenceEquals(decision.State, seen))
+            return open;
+        if (decision.State?.Find(open.Id) is not { } current)
+            return null;
         return current.Attempts.Any(a => a.Id == attempt.Id && a.Phase == AttemptPhase.Unplaced) ? current : null;
     }
 
     private static void PlaceOrSkip(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;
-        if (OverlapRules.GetPlacementConstraint(job, decision.Context, open, attempt.Id).WaitsFor is { } before) ApplyOverlapPolicy(decision, open, attempt, before);
-        if (FindIfStillUnplaced(decision, job, open, attempt) is not { } still) return;
+        if (OverlapRules.GetPlacementConstraint(job, decision.Context, open, attempt.Id).WaitsFor is { } before)
+            ApplyOverlapPolicy(decision, open, attempt, before);
+        if (FindIfStillUnplaced(decision, job, open, attempt) is not { } still)
+            return;
 
         job = decision.Job;
         var place = OverlapRules.GetPlacementConstraint(job, decision.Context, still, attempt.Id);
-        if (place.WaitsFor is not null) return;
+        if (place.WaitsFor is not null)
+            return;
         if (place.RequiredNode is { } only)
         {
-            if (Results.GetExcludedNodes(still, attempt.Id).Contains(only.Name) || WaitsForSlot(job, decision.Context, still, attempt)) return;
-            decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, new PlannedAttempt(only.Name, only.Incarnation, attempt.Id.Number, attempt.StartAt)));
+            if (
+                Results.GetExcludedNodes(still, attempt.Id).Contains(only.Name)
+                || WaitsForSlot(job, decision.Context, still, attempt)
+            )
+                return;
+            decision.Emit(
+                new JobEvent.AttemptMoved(
+                    job.Name,
+                    decision.Now,
+                    attempt.Id,
+                    new PlannedAttempt(only.Name, only.Incarnation, attempt.Id.Number, attempt.StartAt)
+                )
+            );
         }
-        else if (!WaitsForSlot(job, decision.Context, still, attempt) && !TryPlace(decision, still, attempt) && IsGraceOver(job, decision.Context, attempt))
+        else if (
+            !WaitsForSlot(job, decision.Context, still, attempt)
+            && !TryPlace(decision, still, attempt)
+            && IsGraceOver(job, decision.Context, attempt)
+        )
         {
             var reason = Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes);
             Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
         }
     }
 
-    // Handles a due attempt that an earlier execution blocks. A retry belongs to a started execution, so it waits under any policy.
-    private static void ApplyOverlapPolicy(Decision decision, OpenExecution open, OpenAttempt attempt, OpenExecution before)
+    // Handles a due attempt that an earlier execution blocks. A retry belongs to a started execution, so it waits under
+    // any policy.
+    private static void ApplyOverlapPolicy(
+        Decision decision,
+        OpenExecution open,
+        OpenAttempt attempt,
+        OpenExecution before
+    )
     {
-        if (attempt.Id.Number > 1 || attempt.StartAt > decision.Now) return;
+        if (attempt.Id.Number > 1 || attempt.StartAt > decision.Now)
+            return;
         switch (decision.Job.Definition.Overlap)
         {
             case OverlapPolicy.Skip:
-                Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, $"overlap: {before.Id} was still open", null, decision.Now));
+                Results.Finish(
+                    decision,
+                    attempt.Id,
+                    new AttemptResult(Outcome.Skipped, null, $"overlap: {before.Id} was still open", null, decision.Now)
+                );
                 break;
             case OverlapPolicy.Replace:
-                foreach (var other in decision.Job.Open.Where(o => o.Id != open.Id && (OverlapRules.IsBefore(o, open) || o.Forced)))
+                foreach (
+                    var other in decision.Job.Open.Where(o =>
+                        o.Id != open.Id && (OverlapRules.IsBefore(o, open) || o.Forced)
+                    )
+                )
                     Kills.Kill(decision, other.Id, $"replaced by {open.Id}");
                 break;
         }
@@ -90,12 +153,24 @@ public static class PendingPlacement
 
     // The wait for a node begins only after the waits for earlier executions and for a slot.
     private static DateTimeOffset WaitsForNodeSince(JobState job, PlanningContext context, OpenAttempt attempt) =>
-        context.GetNodeWaitStart(job.Definition.EffectiveTarget, GetUnblockedTime(job.Definition, job.Last, context.Slots.GetLastRequestTime(attempt.Id), attempt.StartAt) ?? attempt.StartAt);
+        context.GetNodeWaitStart(
+            job.Definition.EffectiveTarget,
+            GetUnblockedTime(job.Definition, job.Last, context.Slots.GetLastRequestTime(attempt.Id), attempt.StartAt)
+                ?? attempt.StartAt
+        );
 
-    /// <summary>When an overdue attempt was unblocked by the previous execution, or last requested a slot. Null if it waited for neither.</summary>
+    /// <summary>
+    /// When an overdue attempt was unblocked by the previous execution, or last requested a slot. Null if it waited for
+    /// neither.
+    /// </summary>
     /// <param name="last">The outcomes of the job's latest executions.</param>
     /// <param name="asked">When the attempt last requested a slot, or null if it never did.</param>
-    public static DateTimeOffset? GetUnblockedTime(JobDefinition job, ImmutableArray<LastOutcome> last, DateTimeOffset? asked, DateTimeOffset startAt)
+    public static DateTimeOffset? GetUnblockedTime(
+        JobDefinition job,
+        ImmutableArray<LastOutcome> last,
+        DateTimeOffset? asked,
+        DateTimeOffset startAt
+    )
     {
         var neverWaits = job is { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 };
         DateTimeOffset? ended = neverWaits ? null : last.FirstOrDefault(l => l.Outcome != Outcome.Skipped)?.At;
@@ -103,41 +178,71 @@ public static class PendingPlacement
         return turn > startAt ? turn : null;
     }
 
-    /// <summary>Whether an unplaced attempt must first wait for a slot. Its grace period for a node does not elapse meanwhile.</summary>
+    /// <summary>
+    /// Whether an unplaced attempt must first wait for a slot. Its grace period for a node does not elapse meanwhile.
+    /// </summary>
     private static bool WaitsForSlot(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
-        context.Slots.IsLimited(job.Definition) && !context.Slots.IsGranted(attempt.Id) && CountAttemptsWhenPlaced(job, context, open, attempt) > 0;
+        context.Slots.IsLimited(job.Definition)
+        && !context.Slots.IsGranted(attempt.Id)
+        && CountAttemptsWhenPlaced(job, context, open, attempt) > 0;
 
     /// <summary>Explains what an unplaced attempt is waiting for.</summary>
-    public static string WhyUnplaced(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => WaitsForSlot(job, context, open, attempt)
-        ? $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.LimitsOf(job.Definition))}"
-        : "waiting for a node: " + Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
+    public static string WhyUnplaced(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
+        WaitsForSlot(job, context, open, attempt)
+            ? $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.LimitsOf(job.Definition))}"
+            : "waiting for a node: " + Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
 
     /// <summary>The number of attempts that placing it would create, or 0 if no node is eligible.</summary>
-    internal static int CountAttemptsWhenPlaced(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => ChooseNodes(job, context, open, attempt).Count;
+    internal static int CountAttemptsWhenPlaced(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        OpenAttempt attempt
+    ) => ChooseNodes(job, context, open, attempt).Count;
 
-    private static IReadOnlyList<NodeInfo> ChooseNodes(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt)
+    private static IReadOnlyList<NodeInfo> ChooseNodes(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        OpenAttempt attempt
+    )
     {
         var isFirstPlacement = HasPlaceholderNode(attempt.Id) && open.Attempts.Length == 1;
-        if (isFirstPlacement) return Placement.Choose(job, context, open.Id);
-        if (Placement.ChooseOther(job, context, open.Id, Results.GetExcludedNodes(open, attempt.Id)) is { } other) return [other];
+        if (isFirstPlacement)
+            return Placement.Choose(job, context, open.Id);
+        if (Placement.ChooseOther(job, context, open.Id, Results.GetExcludedNodes(open, attempt.Id)) is { } other)
+            return [other];
         return [];
     }
 
     /// <summary>How long an execution of the job waits for a node.</summary>
-    internal static TimeSpan GetNodeGrace(JobState job, PlanningContext context) => job.Definition.Target.Wait ?? context.NoNodeGrace;
+    internal static TimeSpan GetNodeGrace(JobState job, PlanningContext context) =>
+        job.Definition.Target.Wait ?? context.NoNodeGrace;
 
-    /// <summary>Assigns a node to an unplaced attempt. The first placement of a multi-node execution adds an attempt per node. Returns false if no node is eligible.</summary>
+    /// <summary>
+    /// Assigns a node to an unplaced attempt. The first placement of a multi-node execution adds an attempt per node.
+    /// Returns false if no node is eligible.
+    /// </summary>
     private static bool TryPlace(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;
         var nodes = ChooseNodes(job, decision.Context, open, attempt);
-        if (nodes.Count == 0) return false;
+        if (nodes.Count == 0)
+            return false;
         decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, PlanOnNode(nodes[0])));
-        foreach (var node in nodes.Skip(1)) decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, open.Id, PlanOnNode(node)));
+        foreach (var node in nodes.Skip(1))
+            decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, open.Id, PlanOnNode(node)));
         return true;
 
         // An attempt that has had a node keeps its start time, which includes that node's offset.
-        PlannedAttempt PlanOnNode(NodeInfo node) => new(node.Name, node.Incarnation, attempt.Id.Number,
-            HasPlaceholderNode(attempt.Id) ? Planning.GetStartTimeOn(node, job, open.Trigger, attempt.StartAt, decision.Now) : attempt.StartAt);
+        PlannedAttempt PlanOnNode(NodeInfo node) =>
+            new(
+                node.Name,
+                node.Incarnation,
+                attempt.Id.Number,
+                HasPlaceholderNode(attempt.Id)
+                    ? Planning.GetStartTimeOn(node, job, open.Trigger, attempt.StartAt, decision.Now)
+                    : attempt.StartAt
+            );
     }
 }

@@ -3,7 +3,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Chooses the nodes of a job's executions according to its target. It is deterministic, because the nodes' load is an input.</summary>
+/// <summary>
+/// Chooses the nodes of a job's executions according to its target. It is deterministic, because the nodes' load is an
+/// input.
+/// </summary>
 public static class Placement
 {
     /// <summary>Assumed for a node that has not reported its capacity.</summary>
@@ -15,66 +18,97 @@ public static class Placement
     public static IReadOnlyList<NodeInfo> Choose(JobState job, PlanningContext context, ExecutionId execution)
     {
         var target = job.Definition.EffectiveTarget;
-        if (target.Place == PlacementPolicy.Random) return Targeting.Choose(target, context.Nodes, execution);
+        if (target.Place == PlacementPolicy.Random)
+            return Targeting.Choose(target, context.Nodes, execution);
         var eligible = Targeting.GetEligibleNodes(target, context.Nodes);
-        if (target.Nodes is not { } wanted || wanted >= eligible.Count) return eligible;
-        if (wanted == 1) return [ChooseOne(job, eligible, execution)];
+        if (target.Nodes is not { } wanted || wanted >= eligible.Count)
+            return eligible;
+        if (wanted == 1)
+            return [ChooseOne(job, eligible, execution)];
         return target.Place == PlacementPolicy.LeastRunning
             ? LeastBusy(job, eligible, execution, wanted)
             : Targeting.TakeWrapping(eligible, IndexAfter(job.LastNode, eligible), wanted);
     }
 
     /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
-    public static NodeInfo? ChooseOther(JobState job, PlanningContext context, ExecutionId execution, IReadOnlyCollection<string> taken)
+    public static NodeInfo? ChooseOther(
+        JobState job,
+        PlanningContext context,
+        ExecutionId execution,
+        IReadOnlyCollection<string> taken
+    )
     {
         var target = job.Definition.EffectiveTarget;
-        if (target.Place == PlacementPolicy.Random) return Targeting.ChooseOther(target, context.Nodes, execution, taken);
+        if (target.Place == PlacementPolicy.Random)
+            return Targeting.ChooseOther(target, context.Nodes, execution, taken);
         var free = Targeting.GetUnusedNodes(target, context.Nodes, taken);
         return free.Count == 0 ? null : ChooseOne(job, free, execution);
     }
 
     private static NodeInfo ChooseOne(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
     {
-        if (job.Definition.Target.Place == PlacementPolicy.RoundRobin) return nodes[IndexAfter(job.LastNode, nodes)];
-        if (nodes.Count == 1) return nodes[0];
+        if (job.Definition.Target.Place == PlacementPolicy.RoundRobin)
+            return nodes[IndexAfter(job.LastNode, nodes)];
+        if (nodes.Count == 1)
+            return nodes[0];
         var hash = Targeting.HashOf(execution);
         var count = (ulong)nodes.Count;
         var first = hash % count;
         var second = (first + 1 + hash / count % (count - 1)) % count;
         var a = nodes[(int)first];
-var b = nodes[(int)second];
+        var b = nodes[(int)second];
         return GetLoad(job, b) < GetLoad(job, a) ? b : a;
     }
 
-    // The index of the first node whose name sorts after the last used one, wrapping around to 0. The nodes are sorted by name.
+    // The index of the first node whose name sorts after the last used one, wrapping around to 0. The nodes are sorted
+    // by name.
     private static int IndexAfter(string last, IReadOnlyList<NodeInfo> nodes)
     {
         var low = 0;
-var high = nodes.Count;
+        var high = nodes.Count;
         while (low < high)
         {
             var middle = (low + high) / 2;
-            if (string.CompareOrdinal(nodes[middle].Name, last) > 0) high = middle;
-            else low = middle + 1;
+            if (string.CompareOrdinal(nodes[middle].Name, last) > 0)
+                high = middle;
+            else
+                low = middle + 1;
         }
 
         return low % nodes.Count;
     }
 
     // With many nodes, only a sample is compared, starting at a position chosen by the hash.
-    private static IReadOnlyList<NodeInfo> LeastBusy(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution, int wanted)
+    private static IReadOnlyList<NodeInfo> LeastBusy(
+        JobState job,
+        IReadOnlyList<NodeInfo> nodes,
+        ExecutionId execution,
+        int wanted
+    )
     {
-        var drawn = Targeting.TakeWrapping(nodes, (int)(Targeting.HashOf(execution) % (ulong)nodes.Count), Math.Min(nodes.Count, Math.Max(MinSampleSize, 2 * wanted)));
-        return [.. drawn.OrderBy(n => GetLoad(job, n)).ThenBy(n => StableHash.Compute($"{execution} {n.Name}")).Take(wanted)];
+        var drawn = Targeting.TakeWrapping(
+            nodes,
+            (int)(Targeting.HashOf(execution) % (ulong)nodes.Count),
+            Math.Min(nodes.Count, Math.Max(MinSampleSize, 2 * wanted))
+        );
+        return
+        [
+            .. drawn
+                .OrderBy(n => GetLoad(job, n))
+                .ThenBy(n => StableHash.Compute($"{execution} {n.Name}"))
+                .Take(wanted),
+        ];
     }
 
-    // The job's own open attempts count before their node reports them, so that attempts planned in one decision are spread too.
+    // The job's own open attempts count before their node reports them, so that attempts planned in one decision are
+    // spread too.
     private static double GetLoad(JobState job, NodeInfo node)
     {
         var own = 0;
         foreach (var open in job.Open)
-            foreach (var attempt in open.Attempts)
-                if (!attempt.IsFinished && attempt.Id.Node == node.Name) own++;
+        foreach (var attempt in open.Attempts)
+            if (!attempt.IsFinished && attempt.Id.Node == node.Name)
+                own++;
         return (double)(node.Busy + own) / (node.Capacity > 0 ? node.Capacity : DefaultCapacity);
     }
 }

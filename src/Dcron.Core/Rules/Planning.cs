@@ -4,9 +4,9 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.Rules;
 
 /// <summary>
-/// Turns due times into executions, or into skips with a reason. Every due time up to the cursor has become one or the other.
-/// The cursor moves when <see cref="JobState"/> applies their events. <see cref="SteadyJob"/> plans frequent jobs and moves its own copy of
-/// the cursor, and <see cref="SavedJobs"/> sets the cursor of a restored job.
+/// Turns due times into executions, or into skips with a reason. Every due time up to the cursor has become one or the
+/// other. The cursor moves when <see cref="JobState"/> applies their events. <see cref="SteadyJob"/> plans frequent
+/// jobs and moves its own copy of the cursor, and <see cref="SavedJobs"/> sets the cursor of a restored job.
 /// </summary>
 public static class Planning
 {
@@ -14,84 +14,120 @@ public static class Planning
 
     /// <summary>Plans all due times up to the horizon.</summary>
     /// <param name="cause">Why due times may be late, for the skip reason.</param>
-    public static void Plan(Decision decision, string cause = SchedulerUnavailableCause) => PlanThrough(decision, decision.Context.Horizon, cause);
+    public static void Plan(Decision decision, string cause = SchedulerUnavailableCause) =>
+        PlanThrough(decision, decision.Context.Horizon, cause);
 
-    /// <summary>Plans only past due times and arms nothing ahead, because later ones are subject to the change being applied.</summary>
-    internal static void PlanOnlyDue(Decision decision) => PlanThrough(decision, decision.Now, SchedulerUnavailableCause);
+    /// <summary>
+    /// Plans only past due times and arms nothing ahead, because later ones are subject to the change being applied.
+    /// </summary>
+    internal static void PlanOnlyDue(Decision decision) =>
+        PlanThrough(decision, decision.Now, SchedulerUnavailableCause);
 
     private static void PlanThrough(Decision decision, DateTimeOffset horizon, string cause)
     {
-        if (decision.State is null || decision.Job.IsRevoking) return;
+        if (decision.State is null || decision.Job.IsRevoking)
+            return;
         if (decision.Job is { Deleted: true, Open.IsEmpty: true } ended)
         {
-            if (ended.StartedThrough <= decision.Now && ended.ParentOutbox.Undelivered.IsEmpty) decision.Emit(new JobEvent.Deleted(ended.Name, decision.Now));
+            if (ended.StartedThrough <= decision.Now && ended.ParentOutbox.Undelivered.IsEmpty)
+                decision.Emit(new JobEvent.Deleted(ended.Name, decision.Now));
             return;
         }
 
         Rollbacks.Settle(decision);
         Pauses.EndIfExpired(decision);
-        if (decision.State is { Definition.IsLocal: true }) return;
+        if (decision.State is { Definition.IsLocal: true })
+            return;
         Runaway.PauseIfRunaway(decision);
         PendingPlacement.PlaceAll(decision);
         while (decision.State is { } job && job.NextDue is { } due && due <= horizon)
         {
             if (job.Definition.WhyExcluded(due) is not null)
             {
-                if (!SkipExcluded(decision, due)) break;
+                if (!SkipExcluded(decision, due))
+                    break;
                 continue;
             }
 
-            if (SkipCooldown(decision, due)) continue;
+            if (SkipCooldown(decision, due))
+                continue;
             var settled = Misfires.IsMisfire(job.Definition.GetPlannedStart(due), decision.Now)
                 ? Misfires.Settle(decision, cause)
                 : PlanOne(decision, due, Trigger.Schedule);
-            if (!settled) break;
+            if (!settled)
+                break;
         }
 
-        if (decision.State is not { Deleted: false }) return;
+        if (decision.State is not { Deleted: false })
+            return;
         Joins.Plan(decision, cause);
         Backfills.Plan(decision);
     }
 
-    /// <summary>When <see cref="Plan"/> next has work for this job. Null if it has none until the job's state changes.</summary>
-    /// <param name="nextDue">The job's <see cref="JobState.NextDue"/>, passed in because it is expensive to compute and the caller has it.</param>
+    /// <summary>
+    /// When <see cref="Plan"/> next has work for this job. Null if it has none until the job's state changes.
+    /// </summary>
+    /// <param name="nextDue">The job's <see cref="JobState.NextDue"/>, passed in because it is expensive to compute and
+    /// the caller has it.</param>
     public static DateTimeOffset? GetWakeTime(JobState job, DateTimeOffset? nextDue, PlanningContext context)
     {
-        if (job.IsRevoking) return null;
-        if (job is { Deleted: true, Open.IsEmpty: true }) return job.ParentOutbox.Undelivered.IsEmpty ? job.StartedThrough : null;
+        if (job.IsRevoking)
+            return null;
+        if (job is { Deleted: true, Open.IsEmpty: true })
+            return job.ParentOutbox.Undelivered.IsEmpty ? job.StartedThrough : null;
         var again = context.Now + NodeRetryInterval;
-        var waits = Joins.HasReadyJoin(job) || Backfills.IsWaitingForNode(job, context) ? again : GetPlacementRetryTime(job, context, again);
-        if (nextDue is not { } due) return Instants.Earliest(waits, job.Pause is { Rule: null } own ? own.Until : null);
-        var isDecidedWhenDue = OverlapRules.IsDecidedWhenDue(job, context)
-            || context.Slots.IsLimited(job.Definition) || job.Definition.WhyExcluded(due) is not null;
+        var waits =
+            Joins.HasReadyJoin(job) || Backfills.IsWaitingForNode(job, context)
+                ? again
+                : GetPlacementRetryTime(job, context, again);
+        if (nextDue is not { } due)
+            return Instants.Earliest(waits, job.Pause is { Rule: null } own ? own.Until : null);
+        var isDecidedWhenDue =
+            OverlapRules.IsDecidedWhenDue(job, context)
+            || context.Slots.IsLimited(job.Definition)
+            || job.Definition.WhyExcluded(due) is not null;
         var wake = isDecidedWhenDue ? due : due - context.ArmAhead;
         // An overdue due time that is still unplanned is waiting for a node.
         return wake > context.Now ? Instants.Earliest(waits, wake) : again;
     }
 
-    // When to retry placing unplaced attempts. Under a concurrency limit, none is placed before its start time, which jitter may delay.
+    // When to retry placing unplaced attempts. Under a concurrency limit, none is placed before its start time, which
+    // jitter may delay.
     private static DateTimeOffset? GetPlacementRetryTime(JobState job, PlanningContext context, DateTimeOffset again)
     {
-        if (!job.HasAttempt(AttemptPhase.Unplaced)) return null;
-        if (!context.Slots.IsLimited(job.Definition)) return again;
-        var start = job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Unplaced).Min(a => a.StartAt);
+        if (!job.HasAttempt(AttemptPhase.Unplaced))
+            return null;
+        if (!context.Slots.IsLimited(job.Definition))
+            return again;
+        var start = job
+            .Open.SelectMany(o => o.Attempts)
+            .Where(a => a.Phase == AttemptPhase.Unplaced)
+            .Min(a => a.StartAt);
         return Instants.Later(start, again);
     }
 
-    /// <summary>Plans or skips one execution at <paramref name="due"/>. Returns false if that must wait for a later call.</summary>
+    /// <summary>
+    /// Plans or skips one execution at <paramref name="due"/>. Returns false if that must wait for a later call.
+    /// </summary>
     internal static bool PlanOne(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
         // Placing the previous catch-up may have ended an execution, and with it paused the job.
-        if (job.Pause is not null) return false;
-        if (due > decision.Now && decision.Context.ShouldWaitForNodes(job.Definition.EffectiveTarget, due)) return false;
-        if (due > decision.Now && OverlapRules.IsDecidedWhenDue(job, decision.Context)) return false;
-        if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown) return SkipOne(decision, due, cooldown, unintended: false);
-        if (due <= decision.Now && OverlapRules.WhySkipped(job) is { } overlap) return SkipOne(decision, due, overlap);
+        if (job.Pause is not null)
+            return false;
+        if (due > decision.Now && decision.Context.ShouldWaitForNodes(job.Definition.EffectiveTarget, due))
+            return false;
+        if (due > decision.Now && OverlapRules.IsDecidedWhenDue(job, decision.Context))
+            return false;
+        if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown)
+            return SkipOne(decision, due, cooldown, unintended: false);
+        if (due <= decision.Now && OverlapRules.WhySkipped(job) is { } overlap)
+            return SkipOne(decision, due, overlap);
 
         var id = ExecutionId.Scheduled(job.Name, due);
         // Jitter may start later due times before this one, so it must not block their planning.
-        if (decision.Context.Slots.IsLimited(job.Definition)) return PlanWithoutNode(decision, id, trigger);
+        if (decision.Context.Slots.IsLimited(job.Definition))
+            return PlanWithoutNode(decision, id, trigger);
         if (OverlapRules.ChooseNodes(job, decision.Context, id, forced: false) is not { } nodes)
         {
             PendingPlacement.Plan(decision, id, trigger, job.Definition.GetPlannedStart(due));
@@ -101,14 +137,22 @@ public static class Planning
 
         if (nodes.Count > 0)
         {
-            decision.Emit(CreatePlannedEvent(job, decision.Now, id, trigger, nodes, job.Definition.GetPlannedStart(due)));
+            decision.Emit(
+                CreatePlannedEvent(job, decision.Now, id, trigger, nodes, job.Definition.GetPlannedStart(due))
+            );
             return true;
         }
 
         // The job's own wait may exceed the misfire threshold, and must not delay later due times.
-        if (job.Definition.Target.Wait > TimeSpan.Zero) return PlanWithoutNode(decision, id, trigger);
-        if (MayFindNode(decision, due, trigger)) return false;
-        return SkipOne(decision, due, Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes));
+        if (job.Definition.Target.Wait > TimeSpan.Zero)
+            return PlanWithoutNode(decision, id, trigger);
+        if (MayFindNode(decision, due, trigger))
+            return false;
+        return SkipOne(
+            decision,
+            due,
+            Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes)
+        );
     }
 
     private static bool SkipOne(Decision decision, DateTimeOffset due, string reason, bool unintended = true)
@@ -120,17 +164,30 @@ public static class Planning
     // Checked before the misfire policy, because due times missed during a cooldown would not have run anyway.
     private static bool SkipCooldown(Decision decision, DateTimeOffset due)
     {
-        if (due > decision.Now || decision.Job is not { Open.IsEmpty: true, CooldownUntil: { } until } job) return false;
-        if (OverlapRules.WhyCoolingDown(job, due) is not { } reason) return false;
-        SkipThrough(decision, Instants.Earlier(JobState.TruncateToSecond(decision.Now), SecondBefore(until)), reason, unintended: false);
+        if (due > decision.Now || decision.Job is not { Open.IsEmpty: true, CooldownUntil: { } until } job)
+            return false;
+        if (OverlapRules.WhyCoolingDown(job, due) is not { } reason)
+            return false;
+        SkipThrough(
+            decision,
+            Instants.Earlier(JobState.TruncateToSecond(decision.Now), SecondBefore(until)),
+            reason,
+            unintended: false
+        );
         return true;
     }
 
     // Opens an execution that then waits for a node or a slot.
     private static bool PlanWithoutNode(Decision decision, ExecutionId id, Trigger trigger)
     {
-        if (id.Due > decision.Now) return false;
-        PendingPlacement.Plan(decision, id, trigger, trigger == Trigger.CatchUp ? decision.Now : decision.Job.Definition.GetPlannedStart(id.Due));
+        if (id.Due > decision.Now)
+            return false;
+        PendingPlacement.Plan(
+            decision,
+            id,
+            trigger,
+            trigger == Trigger.CatchUp ? decision.Now : decision.Job.Definition.GetPlannedStart(id.Due)
+        );
         return true;
     }
 
@@ -139,20 +196,30 @@ public static class Planning
     {
         var job = decision.Job;
         var wantedFrom = trigger == Trigger.CatchUp ? DateTimeOffset.MinValue : job.Definition.GetPlannedStart(due);
-        return decision.Now < decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, wantedFrom) + PendingPlacement.GetNodeGrace(job, decision.Context);
+        return decision.Now
+            < decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, wantedFrom)
+                + PendingPlacement.GetNodeGrace(job, decision.Context);
     }
 
     // Never skip ahead of time: the calendar, schedule or pause may still change, and a due time is settled only once.
     private static bool SkipExcluded(Decision decision, DateTimeOffset due)
     {
-        if (due > decision.Now) return false;
-        var (reason, through) = decision.Job.Definition.Exclusions!.GetExclusionSpan(due, JobState.TruncateToSecond(decision.Now));
+        if (due > decision.Now)
+            return false;
+        var (reason, through) = decision.Job.Definition.Exclusions!.GetExclusionSpan(
+            due,
+            JobState.TruncateToSecond(decision.Now)
+        );
         SkipThrough(decision, through, reason!, unintended: false);
         return true;
     }
 
-    /// <summary>Skips every due time through <paramref name="through"/> that has no execution. Calendar exclusions get their own reason.</summary>
-    /// <param name="unintended">See <see cref="JobEvent.DueTimesSkipped.Unintended"/>. It does not apply to calendar exclusions.</param>
+    /// <summary>
+    /// Skips every due time through <paramref name="through"/> that has no execution. Calendar exclusions get their own
+    /// reason.
+    /// </summary>
+    /// <param name="unintended">See <see cref="JobEvent.DueTimesSkipped.Unintended"/>. It does not apply to calendar
+    /// exclusions.</param>
     internal static void SkipThrough(Decision decision, DateTimeOffset through, string reason, bool unintended)
     {
         while (decision.Job.NextUnsettled is { } next && next <= through)
@@ -162,17 +229,40 @@ public static class Planning
             var after = job.PlannedDueTimes.Where(t => t < next).Append(job.Cursor).Max();
             var upTo = job.PlannedDueTimes.Where(t => t > next).Select(SecondBefore).Append(through).Min();
             var (excluded, last) = job.Definition.Exclusions?.GetExclusionSpan(next, upTo) ?? (null, upTo);
-            decision.Emit(CreateSkippedEvent(job, decision.Context, after, last, excluded ?? reason, unintended && excluded is null));
+            decision.Emit(
+                CreateSkippedEvent(
+                    job,
+                    decision.Context,
+                    after,
+                    last,
+                    excluded ?? reason,
+                    unintended && excluded is null
+                )
+            );
         }
     }
 
-    // Dependent jobs are notified of only the latest due times, because an outage or a pause may have skipped a million.
+    // Dependent jobs are notified of only the latest due times, because an outage or a pause may have skipped a
+    // million.
     private static JobEvent.DueTimesSkipped CreateSkippedEvent(
-        JobState job, PlanningContext context, DateTimeOffset after, DateTimeOffset through, string reason, bool unintended)
+        JobState job,
+        PlanningContext context,
+        DateTimeOffset after,
+        DateTimeOffset through,
+        string reason,
+        bool unintended
+    )
     {
-        var skipped = new JobEvent.DueTimesSkipped(job.Name, context.Now, after, through, reason) { Unintended = unintended };
+        var skipped = new JobEvent.DueTimesSkipped(job.Name, context.Now, after, through, reason)
+        {
+            Unintended = unintended,
+        };
         return context.DependentsOf(job.Name) is { IsEmpty: false } dependents
-            ? skipped with { Dependents = dependents, NotifiedDueTimes = [.. DueTimes.LatestBetween(job.Definition, after, through, MaxPropagatedSkips)] }
+            ? skipped with
+            {
+                Dependents = dependents,
+                NotifiedDueTimes = [.. DueTimes.LatestBetween(job.Definition, after, through, MaxPropagatedSkips)],
+            }
             : skipped;
     }
 
@@ -180,19 +270,42 @@ public static class Planning
     public const int MaxPropagatedSkips = 20;
 
     internal static JobEvent.ExecutionPlanned CreatePlannedEvent(
-        JobState job, DateTimeOffset now, ExecutionId id, Trigger trigger, IReadOnlyList<NodeInfo> nodes, DateTimeOffset startAt)
+        JobState job,
+        DateTimeOffset now,
+        ExecutionId id,
+        Trigger trigger,
+        IReadOnlyList<NodeInfo> nodes,
+        DateTimeOffset startAt
+    )
     {
         var attempts = ImmutableArray.CreateBuilder<PlannedAttempt>(nodes.Count);
         for (var i = 0; i < nodes.Count; i++)
-            attempts.Add(new PlannedAttempt(nodes[i].Name, nodes[i].Incarnation, 1, GetStartTimeOn(nodes[i], job, trigger, startAt, now)));
+            attempts.Add(
+                new PlannedAttempt(
+                    nodes[i].Name,
+                    nodes[i].Incarnation,
+                    1,
+                    GetStartTimeOn(nodes[i], job, trigger, startAt, now)
+                )
+            );
         return new JobEvent.ExecutionPlanned(job.Name, now, id, trigger, attempts.MoveToImmutable());
     }
 
-    /// <summary>When the first attempt on a node starts, for an execution that is to start at <paramref name="startAt"/> and gets its nodes now.</summary>
-    internal static DateTimeOffset GetStartTimeOn(NodeInfo node, JobState job, Trigger trigger, DateTimeOffset startAt, DateTimeOffset now)
+    /// <summary>
+    /// When the first attempt on a node starts, for an execution that is to start at <paramref name="startAt"/> and
+    /// gets its nodes now.
+    /// </summary>
+    internal static DateTimeOffset GetStartTimeOn(
+        NodeInfo node,
+        JobState job,
+        Trigger trigger,
+        DateTimeOffset startAt,
+        DateTimeOffset now
+    )
     {
         var hasOffset = job.Definition.HasNodeOffsets && trigger is Trigger.Schedule or Trigger.CatchUp;
-        if (!hasOffset || node.Name == PendingPlacement.PlaceholderNode.Name) return startAt;
+        if (!hasOffset || node.Name == PendingPlacement.PlaceholderNode.Name)
+            return startAt;
         // After an outage or a wait, offsets from the due time would have passed, and all nodes would start together.
         return Instants.Later(startAt, JobState.TruncateToSecond(now)) + job.Definition.GetNodeOffset(node.Name);
     }

@@ -9,28 +9,40 @@ namespace Dcron.Core.Rules;
 /// <summary>The rules for attempt results from executors, and for executors that leave the cluster.</summary>
 public static class Results
 {
-    /// <summary>The assumed maximum clock skew. An attempt on a lost node counts as not started only if its start time is further ahead than this.</summary>
+    /// <summary>
+    /// The assumed maximum clock skew. An attempt on a lost node counts as not started only if its start time is
+    /// further ahead than this.
+    /// </summary>
     public static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
 
     /// <summary>Records an attempt's result. A result for an unknown or finished attempt is ignored.</summary>
     public static void Finish(Decision decision, AttemptId id, AttemptResult result)
     {
-        if (Find(decision.State, id) is not { IsFinished: false }) return;
+        if (Find(decision.State, id) is not { IsFinished: false })
+            return;
         result = CutOff.UpgradeLegacyResult(id, result);
         decision.Emit(new JobEvent.AttemptFinished(id.Execution.Job, decision.Now, id, result));
-        if (!TryPlanRetry(decision, id, result)) EndExecutionIfFinished(decision, id.Execution);
+        if (!TryPlanRetry(decision, id, result))
+            EndExecutionIfFinished(decision, id.Execution);
     }
 
     /// <summary>Handles the confirmation that a revoked attempt has not started and never will.</summary>
     public static void HandleDisarmed(Decision decision, AttemptId id)
     {
         var attempt = Find(decision.State, id);
-        if (attempt is not { Phase: AttemptPhase.Revoking or AttemptPhase.Unplaced } || Rollbacks.EndIfInDoubt(decision, attempt)) return;
+        if (
+            attempt is not { Phase: AttemptPhase.Revoking or AttemptPhase.Unplaced }
+            || Rollbacks.EndIfInDoubt(decision, attempt)
+        )
+            return;
         decision.Emit(new JobEvent.AttemptDisarmed(id.Execution.Job, decision.Now, id));
-        if (decision.State?.Find(id.Execution) is not { } open) return;
+        if (decision.State?.Find(id.Execution) is not { } open)
+            return;
 
-        if (MayRunElsewhere(decision, open, id)) Replan(decision, open, attempt);
-        else EndExecutionIfFinished(decision, id.Execution);
+        if (MayRunElsewhere(decision, open, id))
+            Replan(decision, open, attempt);
+        else
+            EndExecutionIfFinished(decision, id.Execution);
     }
 
     /// <summary>Handles a revoked attempt that had already started. It keeps running.</summary>
@@ -40,20 +52,34 @@ public static class Results
             decision.Emit(new JobEvent.RevocationRefused(id.Execution.Job, decision.Now, id));
     }
 
-    /// <summary>Revokes the unstarted attempts of a drained or stopping executor. They move to other nodes once it confirms.</summary>
-    public static void HandleNodeLeaving(Decision decision, Incarnation on) => RevokeUnstarted(decision, on, "its node is drained");
+    /// <summary>
+    /// Revokes the unstarted attempts of a drained or stopping executor. They move to other nodes once it confirms.
+    /// </summary>
+    public static void HandleNodeLeaving(Decision decision, Incarnation on) =>
+        RevokeUnstarted(decision, on, "its node is drained");
 
-    /// <summary>Revokes the armed attempts that have not started. Each is placed again when its executor has confirmed.</summary>
+    /// <summary>
+    /// Revokes the armed attempts that have not started. Each is placed again when its executor has confirmed.
+    /// </summary>
     /// <param name="on">Restricts the revocation to this process. Null revokes on all processes.</param>
     public static void RevokeUnstarted(Decision decision, Incarnation? on, string reason)
     {
-        var armed = decision.Job.Open.SelectMany(o => o.Attempts)
-            .Where(a => a.On == (on ?? a.On) && a.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(a.Id)).Select(a => a.Id).ToImmutableArray();
-        if (!armed.IsEmpty) decision.Emit(new JobEvent.AttemptsRevoked(decision.Job.Name, decision.Now, armed, reason));
+        var armed = decision
+            .Job.Open.SelectMany(o => o.Attempts)
+            .Where(a => a.On == (on ?? a.On) && a.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(a.Id))
+            .Select(a => a.Id)
+            .ToImmutableArray();
+        if (!armed.IsEmpty)
+            decision.Emit(new JobEvent.AttemptsRevoked(decision.Job.Name, decision.Now, armed, reason));
     }
 
-    /// <summary>Handles an executor that is gone and can start nothing more. Attempts scheduled for after it stopped move to another node. Attempts that started, or may have, are lost, unless <paramref name="doubt"/> keeps them open for <see cref="HandleNodeReturned"/>.</summary>
-    /// <param name="stoppedBy">The time, by the executor's clock, after which it started nothing. If null, it may have started attempts until now.</param>
+    /// <summary>
+    /// Handles an executor that is gone and can start nothing more. Attempts scheduled for after it stopped move to
+    /// another node. Attempts that started, or may have, are lost, unless <paramref name="doubt"/> keeps them open for
+    /// <see cref="HandleNodeReturned"/>.
+    /// </summary>
+    /// <param name="stoppedBy">The time, by the executor's clock, after which it started nothing. If null, it may have
+    /// started attempts until now.</param>
     public static void HandleNodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, InDoubtPolicy doubt)
     {
         var doubtfulThrough = stoppedBy ?? decision.Now + ClockTolerance;
@@ -61,59 +87,84 @@ public static class Results
         {
             foreach (var attempt in open.Attempts)
             {
-                if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking)) continue;
+                if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking))
+                    continue;
                 var hasStarted = decision.Context.HasStarted(attempt.Id);
-                if (attempt.StartAt > doubtfulThrough && !hasStarted) MoveOffNode(decision, attempt);
-                else if (StaysOpen(decision.Job, attempt, hasStarted, doubt)) continue;
-                else if (hasStarted || !Rollbacks.EndIfInDoubt(decision, attempt)) Finish(decision, attempt.Id, CreateLostResult(attempt, hasStarted, decision.Now));
-                if (decision.State is null) return;
+                if (attempt.StartAt > doubtfulThrough && !hasStarted)
+                    MoveOffNode(decision, attempt);
+                else if (StaysOpen(decision.Job, attempt, hasStarted, doubt))
+                    continue;
+                else if (hasStarted || !Rollbacks.EndIfInDoubt(decision, attempt))
+                    Finish(decision, attempt.Id, CreateLostResult(attempt, hasStarted, decision.Now));
+                if (decision.State is null)
+                    return;
             }
         }
     }
 
-    /// <summary>Handles a restarted node that reports what its previous process <paramref name="on"/> had started. Attempts unknown to it never started, so they are placed again, if the misfire policy still allows it.</summary>
+    /// <summary>
+    /// Handles a restarted node that reports what its previous process <paramref name="on"/> had started. Attempts
+    /// unknown to it never started, so they are placed again, if the misfire policy still allows it.
+    /// </summary>
     public static void HandleNodeReturned(Decision decision, Incarnation on, Func<AttemptId, bool> isKnown)
     {
         foreach (var open in decision.State?.Open ?? [])
         {
             foreach (var attempt in open.Attempts)
             {
-                if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking) || isKnown(attempt.Id)) continue;
-                if (attempt.Phase == AttemptPhase.Revoking || TryPrepareRearm(decision, attempt)) MoveOffNode(decision, attempt);
-                if (decision.State is null) return;
+                if (
+                    attempt.On != on
+                    || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking)
+                    || isKnown(attempt.Id)
+                )
+                    continue;
+                if (attempt.Phase == AttemptPhase.Revoking || TryPrepareRearm(decision, attempt))
+                    MoveOffNode(decision, attempt);
+                if (decision.State is null)
+                    return;
             }
         }
     }
 
-    /// <summary>Handles an armed attempt that never reached its live executor. Returns true if the caller should arm it again. Otherwise it ends the attempt, for example as skipped if it is too late for the misfire policy.</summary>
+    /// <summary>
+    /// Handles an armed attempt that never reached its live executor. Returns true if the caller should arm it again.
+    /// Otherwise it ends the attempt, for example as skipped if it is too late for the misfire policy.
+    /// </summary>
     public static bool TryPrepareRearm(Decision decision, OpenAttempt attempt)
     {
-        if (Rollbacks.EndIfInDoubt(decision, attempt)) return false;
+        if (Rollbacks.EndIfInDoubt(decision, attempt))
+            return false;
         if (decision.Job.Find(attempt.Id.Execution)?.KillReason is { } killed)
         {
             Finish(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
             return false;
         }
 
-        // An attempt that waited for an earlier execution, a slot or a node was placed late, so measure from its placement.
+        // An attempt that waited for an earlier execution, a slot or a node was placed late, so measure from its
+        // placement.
         var late = decision.Now - Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
         var misfire = decision.Job.Definition.Misfire;
-        if (late <= MisfirePolicy.Threshold || (misfire.Policy != CatchUp.Skip && late <= misfire.Window)) return true;
+        if (late <= MisfirePolicy.Threshold || (misfire.Policy != CatchUp.Skip && late <= misfire.Window))
+            return true;
         var reason = $"misfire: it never reached node {attempt.Id.Node}, and is now {late:c} late";
         Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
         return false;
     }
 
-    private static bool StaysOpen(JobState job, OpenAttempt attempt, bool hasStarted, InDoubtPolicy doubt) => doubt switch
-    {
-        InDoubtPolicy.AwaitsAll => true,
-        InDoubtPolicy.AwaitsUnconfirmed => !hasStarted && attempt.Phase == AttemptPhase.Armed && job.Definition.OnLost != OnLost.Rerun,
-        _ => false,
-    };
+    private static bool StaysOpen(JobState job, OpenAttempt attempt, bool hasStarted, InDoubtPolicy doubt) =>
+        doubt switch
+        {
+            InDoubtPolicy.AwaitsAll => true,
+            InDoubtPolicy.AwaitsUnconfirmed => !hasStarted
+                && attempt.Phase == AttemptPhase.Armed
+                && job.Definition.OnLost != OnLost.Rerun,
+            _ => false,
+        };
 
     private static void MoveOffNode(Decision decision, OpenAttempt attempt)
     {
-        if (Rollbacks.EndIfInDoubt(decision, attempt)) return;
+        if (Rollbacks.EndIfInDoubt(decision, attempt))
+            return;
         if (attempt.Phase == AttemptPhase.Revoking)
         {
             HandleDisarmed(decision, attempt.Id);
@@ -135,67 +186,120 @@ public static class Results
             return;
         }
 
-        // If overlap is forbidden, leave the attempt unplaced: all of the job's attempts move to one other node together, once none is left on this one.
-        var node = job.Definition.Overlap == OverlapPolicy.Allow ? Placement.ChooseOther(job, decision.Context, attempt.Id.Execution, GetExcludedNodes(open, attempt.Id)) : null;
-        var to = node is null ? null : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
+        // If overlap is forbidden, leave the attempt unplaced: all of the job's attempts move to one other node
+        // together, once none is left on this one.
+        var node =
+            job.Definition.Overlap == OverlapPolicy.Allow
+                ? Placement.ChooseOther(job, decision.Context, attempt.Id.Execution, GetExcludedNodes(open, attempt.Id))
+                : null;
+        var to = node is null
+            ? null
+            : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
         decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
     }
 
     private static AttemptResult CreateLostResult(OpenAttempt attempt, bool started, DateTimeOffset now) =>
-        new(Outcome.Lost, null,
+        new(
+            Outcome.Lost,
+            null,
             started
                 ? $"node {attempt.Id.Node} left the cluster while it ran"
                 : $"node {attempt.Id.Node} left the cluster; whether it had started by {Instants.Text(attempt.StartAt)} is not known",
-            null, now);
+            null,
+            now
+        );
 
     // A retry is part of its execution. It uses the current definition and does not shift any due time.
     private static bool TryPlanRetry(Decision decision, AttemptId id, AttemptResult result)
     {
         var job = decision.Job;
         var open = job.Find(id.Execution)!;
-        if (!MayStart(job, open)) return false;
+        if (!MayStart(job, open))
+            return false;
         var definition = job.Definition;
         var retry = IsRetryable(definition.Work, result) ? definition.Retry.DelayAfter(id) : null;
-        var rerun = result.Outcome == Outcome.Lost && definition.OnLost == OnLost.Rerun
-            && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns) && !IsLostAndExcluded(job, open);
+        var rerun =
+            result.Outcome == Outcome.Lost
+            && definition.OnLost == OnLost.Rerun
+            && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns)
+            && !IsLostAndExcluded(job, open);
         // A declined attempt never started. The delay lets the node's new crontab lines reach the scheduler.
-        var isDeclined = result.Outcome == Outcome.Skipped && StoredReason.IsDeclined(result.Reason) && id.Number < definition.Retry.Attempts + MaxReruns;
-        if (isDeclined) {
-retry = TimeSpan.FromSeconds(1);
-rerun = true;
-}
-        if (retry is null && !rerun) return false;
+        var isDeclined =
+            result.Outcome == Outcome.Skipped
+            && StoredReason.IsDeclined(result.Reason)
+            && id.Number < definition.Retry.Attempts + MaxReruns;
+        if (isDeclined)
+        {
+            retry = TimeSpan.FromSeconds(1);
+            rerun = true;
+        }
+        if (retry is null && !rerun)
+            return false;
 
         var next = id with { Number = id.Number + 1 };
         var taken = GetExcludedNodes(open, next);
         // If another attempt already has this ID, the two could not be distinguished.
-        if (open.Find(next) is not null) return false;
-        var node = NodeForRetry(job, decision.Context, open, next, taken, elsewhere: rerun || definition.Retry.OtherNode);
-        if (node is null && NotAllowed.Matches(result)) return false;
-        // By this node's clock, the start time of a possibly started attempt on a lost node may still be slightly ahead.
+        if (open.Find(next) is not null)
+            return false;
+        var node = NodeForRetry(
+            job,
+            decision.Context,
+            open,
+            next,
+            taken,
+            elsewhere: rerun || definition.Retry.OtherNode
+        );
+        if (node is null && NotAllowed.Matches(result))
+            return false;
+        // By this node's clock, the start time of a possibly started attempt on a lost node may still be slightly
+        // ahead.
         var previous = open.Find(id)!;
         var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, previous.StartAt);
         // If no node is available, the retry is recorded under the old node's name and waits unplaced.
         var place = node ?? new NodeInfo(id.Node, previous.On, definition.Target.Tags);
-        decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, id.Execution, new PlannedAttempt(place.Name, place.Incarnation, next.Number, startAt)));
-        if (node is null) decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, next, null));
+        decision.Emit(
+            new JobEvent.AttemptPlanned(
+                job.Name,
+                decision.Now,
+                id.Execution,
+                new PlannedAttempt(place.Name, place.Incarnation, next.Number, startAt)
+            )
+        );
+        if (node is null)
+            decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, next, null));
         return true;
     }
 
-    // After a timeout, the exit code only shows how the command reacted to the signal. A linked executor of release 0.2.0 reports a success code as a failure; that work is done and must not be repeated.
-    private static bool IsRetryable(WorkSpec work, AttemptResult result) => (result, work) switch
-    {
-        ({ Outcome: Outcome.Failed, ExitCode: { } code }, ShellWork shell) => !shell.NoRetryExitCodes.Contains(code) && !shell.SuccessExitCodes.Contains(code),
-        _ => result.Outcome is Outcome.Failed or Outcome.TimedOut,
-    };
+    // After a timeout, the exit code only shows how the command reacted to the signal. A linked executor of release
+    // 0.2.0 reports a success code as a failure; that work is done and must not be repeated.
+    private static bool IsRetryable(WorkSpec work, AttemptResult result) =>
+        (result, work) switch
+        {
+            ({ Outcome: Outcome.Failed, ExitCode: { } code }, ShellWork shell) => !shell.NoRetryExitCodes.Contains(code)
+                && !shell.SuccessExitCodes.Contains(code),
+            _ => result.Outcome is Outcome.Failed or Outcome.TimedOut,
+        };
 
     private static NodeInfo? NodeForRetry(
-        JobState job, PlanningContext context, OpenExecution open, AttemptId next, IReadOnlyCollection<string> taken, bool elsewhere)
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        AttemptId next,
+        IReadOnlyCollection<string> taken,
+        bool elsewhere
+    )
     {
         var place = OverlapRules.GetPlacementConstraint(job, context, open, next);
-        if (place.WaitsFor is not null) return null;
-        if (place.RequiredNode is { } only) return taken.Contains(only.Name) ? null : only;
-        var same = SameNode(context, next) is { } own && !taken.Contains(own.Name) && Targeting.Matches(job.Definition.EffectiveTarget, own) ? own : null;
+        if (place.WaitsFor is not null)
+            return null;
+        if (place.RequiredNode is { } only)
+            return taken.Contains(only.Name) ? null : only;
+        var same =
+            SameNode(context, next) is { } own
+            && !taken.Contains(own.Name)
+            && Targeting.Matches(job.Definition.EffectiveTarget, own)
+                ? own
+                : null;
         return elsewhere
             ? Placement.ChooseOther(job, context, next.Execution, [next.Node, .. taken]) ?? same
             : same ?? Placement.ChooseOther(job, context, next.Execution, taken);
@@ -204,20 +308,29 @@ rerun = true;
     private static bool MayRunElsewhere(Decision decision, OpenExecution open, AttemptId id)
     {
         var job = decision.Job;
-        // A withdrawn execution's first attempt is planned again from the schedule. A retry belongs to a started execution, so it is not.
+        // A withdrawn execution's first attempt is planned again from the schedule. A retry belongs to a started
+        // execution, so it is not.
         var isPlannedAnew = open.Withdrawn && id.Number == 1;
-        return MayStart(job, open) && !isPlannedAnew && !IsLostAndExcluded(job, open) && IsWithinNodeCount(job, open, id) && !IsDroppedWithNode(job, decision.Context, open, id);
+        return MayStart(job, open)
+            && !isPlannedAnew
+            && !IsLostAndExcluded(job, open)
+            && IsWithinNodeCount(job, open, id)
+            && !IsDroppedWithNode(job, decision.Context, open, id);
     }
 
     // Whether an unstarted attempt of this execution may still start.
     private static bool MayStart(JobState job, OpenExecution open)
     {
-        if (job.Deleted || open.KillReason is not null) return false;
+        if (job.Deleted || open.KillReason is not null)
+            return false;
         var isPaused = job.Pause is not null && open.StopsWithPause;
         return !isPaused && !job.IsOrphan(open);
     }
 
-    /// <summary>Whether the execution may have started on a lost node, and a calendar has since excluded its due time. Such an execution is not rerun.</summary>
+    /// <summary>
+    /// Whether the execution may have started on a lost node, and a calendar has since excluded its due time. Such an
+    /// execution is not rerun.
+    /// </summary>
     internal static bool IsLostAndExcluded(JobState job, OpenExecution open) =>
         open.IsScheduled
         && open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost })
@@ -227,66 +340,111 @@ rerun = true;
     // An edit may ask for fewer nodes than the execution was planned for.
     private static bool IsWithinNodeCount(JobState job, OpenExecution open, AttemptId id) =>
         job.Definition.Target.Nodes is not { } wanted
-        || open.Attempts.Count(a => a.Id.Number == id.Number && a.Phase is AttemptPhase.Armed or AttemptPhase.Unplaced or AttemptPhase.Ended) < wanted;
+        || open.Attempts.Count(a =>
+            a.Id.Number == id.Number && a.Phase is AttemptPhase.Armed or AttemptPhase.Unplaced or AttemptPhase.Ended
+        ) < wanted;
 
     // A job for all nodes need not run on a node that is gone. Only its last remaining attempt waits for a node.
     private static bool IsDroppableAllNodesAttempt(JobState job, OpenExecution open, AttemptId id) =>
-        job.Definition.Target.Nodes is null && open.Attempts.Any(a => a.Id != id && a.Phase != AttemptPhase.Unplaced && !a.NeverStarted);
+        job.Definition.Target.Nodes is null
+        && open.Attempts.Any(a => a.Id != id && a.Phase != AttemptPhase.Unplaced && !a.NeverStarted);
 
-    // A job for all nodes need not run on a drained or stopping node either. A retry belongs to a started execution, so it moves instead.
+    // A job for all nodes need not run on a drained or stopping node either. A retry belongs to a started execution, so
+    // it moves instead.
     private static bool IsDroppedWithNode(JobState job, PlanningContext context, OpenExecution open, AttemptId id) =>
-        id.Number == 1 && IsDroppableAllNodesAttempt(job, open, id) && !(SameNode(context, id) is { } node && Targeting.Matches(job.Definition.EffectiveTarget, node));
+        id.Number == 1
+        && IsDroppableAllNodesAttempt(job, open, id)
+        && !(SameNode(context, id) is { } node && Targeting.Matches(job.Definition.EffectiveTarget, node));
 
     // Limits at-least-once reruns, so that a job that crashes its node cannot take down the whole cluster.
     private const int MaxReruns = 3;
 
     private static NodeInfo? SameNode(PlanningContext context, AttemptId id) => Targeting.Find(context.Nodes, id.Node);
 
-    /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even an unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy forbids it.</summary>
+    /// <summary>
+    /// Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even an
+    /// unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy
+    /// forbids it.
+    /// </summary>
     internal static IReadOnlyCollection<string> GetExcludedNodes(OpenExecution open, AttemptId moving) =>
-    [
-        .. from a in open.Attempts
-           where a.Id != moving && (a.Id.Number >= moving.Number || a is { IsFinished: false, Phase: not AttemptPhase.Unplaced } || NotAllowed.Matches(a.Result))
-           select a.Id.Node,
-    ];
+        [
+            .. from a in open.Attempts
+            where
+                a.Id != moving
+                && (
+                    a.Id.Number >= moving.Number
+                    || a is { IsFinished: false, Phase: not AttemptPhase.Unplaced }
+                    || NotAllowed.Matches(a.Result)
+                )
+            select a.Id.Node,
+        ];
 
     // The job was edited between arming and start. The execution remains and uses the current definition.
     private static void Replan(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;
-        // The attempt stays unplaced if it never had a node, must queue because overlap is forbidden, or needs a slot under a possibly new limit.
-        var waits = PendingPlacement.HasPlaceholderNode(attempt.Id) || job.Definition.Overlap != OverlapPolicy.Allow || decision.Context.Slots.IsLimited(job.Definition);
-        var node = waits ? null
-            : SameNode(decision.Context, attempt.Id) is { } same && Targeting.Matches(job.Definition.EffectiveTarget, same) ? same
+        // The attempt stays unplaced if it never had a node, must queue because overlap is forbidden, or needs a slot
+        // under a possibly new limit.
+        var waits =
+            PendingPlacement.HasPlaceholderNode(attempt.Id)
+            || job.Definition.Overlap != OverlapPolicy.Allow
+            || decision.Context.Slots.IsLimited(job.Definition);
+        var node =
+            waits ? null
+            : SameNode(decision.Context, attempt.Id) is { } same
+            && Targeting.Matches(job.Definition.EffectiveTarget, same)
+                ? same
             : Placement.ChooseOther(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
-        var to = node is null ? null : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
+        var to = node is null
+            ? null
+            : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
         decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
     }
 
     private static void EndExecutionIfFinished(Decision decision, ExecutionId id)
     {
-        if (decision.State?.Find(id) is not { } open || !open.Attempts.All(a => a.IsFinished)) return;
-        var (outcome, reason) = open.Attempts is [{ Result: { } only }] ? (only.Outcome, only.Reason) : Summarize(open, decision.Job);
+        if (decision.State?.Find(id) is not { } open || !open.Attempts.All(a => a.IsFinished))
+            return;
+        var (outcome, reason) = open.Attempts is [{ Result: { } only }]
+            ? (only.Outcome, only.Reason)
+            : Summarize(open, decision.Job);
         // An execution of a deleted job must not affect a new job with the same name.
         var orphan = decision.Job.IsOrphan(open);
         var dependents = decision.Context.DependentsOf(id.Job);
-        decision.Emit(new JobEvent.ExecutionEnded(id.Job, decision.Now, id, outcome, reason) { Dependents = dependents, IsOrphan = orphan });
-        if (!orphan) FailureGuard.PauseIfReached(decision, id, outcome);
-        if (!orphan && outcome == Outcome.Succeeded && decision.State is { Deleted: false, Definition.Ephemeral: true } job && !Backfills.IsInProgress(job))
+        decision.Emit(
+            new JobEvent.ExecutionEnded(id.Job, decision.Now, id, outcome, reason)
+            {
+                Dependents = dependents,
+                IsOrphan = orphan,
+            }
+        );
+        if (!orphan)
+            FailureGuard.PauseIfReached(decision, id, outcome);
+        if (
+            !orphan
+            && outcome == Outcome.Succeeded
+            && decision.State is { Deleted: false, Definition.Ephemeral: true } job
+            && !Backfills.IsInProgress(job)
+        )
             JobDecisions.Remove(decision);
     }
 
     private static (Outcome Outcome, string Reason) Summarize(OpenExecution open, JobState job)
     {
         var ended = open.Attempts.Where(a => a.Result is not null).ToList();
-        if (ended.Count == 0) return (Outcome.Cancelled, open.KillReason ?? $"the job was {GetCancellationCause(job, open)} before it started");
+        if (ended.Count == 0)
+            return (
+                Outcome.Cancelled,
+                open.KillReason ?? $"the job was {GetCancellationCause(job, open)} before it started"
+            );
         var outcome = Outcomes.FromAttempts(ended.Select(a => (a.Id.Node, a.Id.Number, a.Result!.Outcome)));
         return (outcome, ended.LastOrDefault(a => a.Result!.Outcome == outcome)?.Result!.Reason ?? "");
     }
 
     private static string GetCancellationCause(JobState job, OpenExecution open)
     {
-        if (job.Deleted || job.IsOrphan(open)) return "deleted";
+        if (job.Deleted || job.IsOrphan(open))
+            return "deleted";
         return job.Pause is not null && open.StopsWithPause ? "paused" : "edited";
     }
 

@@ -5,8 +5,9 @@ using Dcron.Core.Jobs;
 namespace Dcron.Core.Rules;
 
 /// <summary>
-/// Keeps at-most-once jobs from repeating work after a <see cref="StoreRollback"/>. Jobs with <c>onLost: rerun</c> follow their misfire policy.
-/// The rules compare timestamps only, so every later term applies them too: a paused job needs them when it is resumed.
+/// Keeps at-most-once jobs from repeating work after a <see cref="StoreRollback"/>. Jobs with <c>onLost: rerun</c>
+/// follow their misfire policy. The rules compare timestamps only, so every later term applies them too: a paused job
+/// needs them when it is resumed.
 /// </summary>
 public static class Rollbacks
 {
@@ -15,46 +16,68 @@ public static class Rollbacks
     /// <summary>Settles all work that has no executor and may have started during the missing window.</summary>
     internal static void Settle(Decision decision)
     {
-        if (FindApplicableRollback(decision) is { } rollback) Settle(decision, rollback);
+        if (FindApplicableRollback(decision) is { } rollback)
+            Settle(decision, rollback);
     }
 
     private static void Settle(Decision decision, StoreRollback rollback)
     {
         var name = decision.Job.Name;
-        if (decision.Job.Pause is null && decision.Job.Cursor < rollback.Through) Planning.SkipThrough(decision, rollback.Through, Reason, unintended: true);
+        if (decision.Job.Pause is null && decision.Job.Cursor < rollback.Through)
+            Planning.SkipThrough(decision, rollback.Through, Reason, unintended: true);
         if (decision.Job.Backfill is { EndedAt: null, Left.IsEmpty: false } backfill && backfill.At <= rollback.At)
             decision.Emit(new JobEvent.BackfillCancelled(name, decision.Now));
-        foreach (var join in decision.Job.DependentInbox.Joins.Where(join => !join.Settled && MayHaveRun(join, rollback)))
+        foreach (
+            var join in decision.Job.DependentInbox.Joins.Where(join => !join.Settled && MayHaveRun(join, rollback))
+        )
         {
-            decision.Emit(new JobEvent.JoinSkipped(name, decision.Now, join.Due, join.Suffix, Reason)
-            {
-                Cause = Cause.FromSkip(name, Reason),
-                Dependents = decision.Context.DependentsOf(name),
-                Again = join.Again,
-            });
+            decision.Emit(
+                new JobEvent.JoinSkipped(name, decision.Now, join.Due, join.Suffix, Reason)
+                {
+                    Cause = Cause.FromSkip(name, Reason),
+                    Dependents = decision.Context.DependentsOf(name),
+                    Again = join.Again,
+                }
+            );
         }
 
-        if (!decision.Job.HasAttempt(AttemptPhase.Unplaced)) return;
-        foreach (var attempt in decision.Job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Unplaced))
+        if (!decision.Job.HasAttempt(AttemptPhase.Unplaced))
+            return;
+        foreach (
+            var attempt in decision
+                .Job.Open.SelectMany(open => open.Attempts)
+                .Where(attempt => attempt.Phase == AttemptPhase.Unplaced)
+        )
             EndIfInDoubt(decision, attempt);
     }
 
-    /// <summary>Handles an attempt that its executor does not know. Normally it never started, but after a rollback it may have finished and been acknowledged.</summary>
+    /// <summary>
+    /// Handles an attempt that its executor does not know. Normally it never started, but after a rollback it may have
+    /// finished and been acknowledged.
+    /// </summary>
     /// <returns>True if the attempt was ended as lost and must not be armed again.</returns>
     internal static bool EndIfInDoubt(Decision decision, OpenAttempt attempt)
     {
-        if (FindApplicableRollback(decision) is not { } rollback || attempt.StartAt > rollback.Through || attempt.PlannedAt > rollback.At) return false;
+        if (
+            FindApplicableRollback(decision) is not { } rollback
+            || attempt.StartAt > rollback.Through
+            || attempt.PlannedAt > rollback.At
+        )
+            return false;
         Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Lost, null, Reason, null, decision.Now));
         return true;
     }
 
     private static StoreRollback? FindApplicableRollback(Decision decision) =>
-        decision.Context.Rollback is { } rollback && decision.State is { Deleted: false } job
-        && job.CreatedAt <= rollback.At && job.Definition.OnLost != OnLost.Rerun
+        decision.Context.Rollback is { } rollback
+        && decision.State is { Deleted: false } job
+        && job.CreatedAt <= rollback.At
+        && job.Definition.OnLost != OnLost.Rerun
             ? rollback
             : null;
 
-    // A parent that runs again for the missing window must not repeat this job. A manual run after the rollback does trigger it.
+    // A parent that runs again for the missing window must not repeat this job. A manual run after the rollback does
+    // trigger it.
     private static bool MayHaveRun(Join join, StoreRollback rollback) =>
         join.At <= rollback.At || (join is { Suffix.Length: 0, Again: false } && join.Due <= rollback.Through);
 }

@@ -3,7 +3,10 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Pauses a job that runs far more often than its schedule allows, whatever the cause. Catch-ups are already bounded and do not count, nor do backfills, forced runs or retries.</summary>
+/// <summary>
+/// Pauses a job that runs far more often than its schedule allows, whatever the cause. Catch-ups are already bounded
+/// and do not count, nor do backfills, forced runs or retries.
+/// </summary>
 public static class Runaway
 {
     /// <summary>The author recorded for such a pause.</summary>
@@ -12,7 +15,8 @@ public static class Runaway
     /// <summary>Pauses the job if it exceeds its rate limit.</summary>
     internal static void PauseIfRunaway(Decision decision)
     {
-        if (decision.State is { Deleted: false } job && WhyOverLimit(job, decision.Context, job.Rate) is { } reason) Pause(decision, reason);
+        if (decision.State is { Deleted: false } job && WhyOverLimit(job, decision.Context, job.Rate) is { } reason)
+            Pause(decision, reason);
     }
 
     /// <summary>Checks a requested run against the rate limit, and pauses the job if the run would exceed it.</summary>
@@ -20,9 +24,11 @@ public static class Runaway
     internal static string? CheckRequestedRun(Decision decision)
     {
         var job = decision.Job;
-        if (job.Pause is { By: PausedBy } pause) return $"the {PausedBy} has paused it: {pause.Reason}";
+        if (job.Pause is { By: PausedBy } pause)
+            return $"the {PausedBy} has paused it: {pause.Reason}";
         var rate = job.Rate.GetWindowAt(decision.Now);
-        if (WhyOverLimit(job, decision.Context, rate with { Count = rate.Count + 1 }) is not { } reason) return null;
+        if (WhyOverLimit(job, decision.Context, rate with { Count = rate.Count + 1 }) is not { } reason)
+            return null;
         Pause(decision, reason);
         return $"the {PausedBy} stops it: {reason}";
     }
@@ -30,24 +36,27 @@ public static class Runaway
     private static void Pause(Decision decision, string reason)
     {
         // Keep the job's own pause, which is more informative than this one.
-        if (decision.Job.Pause is { Rule: null }) return;
+        if (decision.Job.Pause is { Rule: null })
+            return;
         Pauses.PauseAndRevoke(decision, new JobEvent.Paused(decision.Job.Name, decision.Now, reason) { By = PausedBy });
     }
 
-    private static string? WhyOverLimit(JobState job, PlanningContext context, JobRate rate) => IsOverLimit(job, context, rate.Count, out var limit)
-        ? $"{rate.Count} executions in the minute from {Instants.Text(rate.Since)}, more than the {limit} that its schedule and dcron.scheduler.runaway allow; resume it when the cause is found"
-        : null;
+    private static string? WhyOverLimit(JobState job, PlanningContext context, JobRate rate) =>
+        IsOverLimit(job, context, rate.Count, out var limit)
+            ? $"{rate.Count} executions in the minute from {Instants.Text(rate.Since)}, more than the {limit} that its schedule and dcron.scheduler.runaway allow; resume it when the cause is found"
+            : null;
 
     private static bool IsOverLimit(JobState job, PlanningContext context, int count, out int limit)
     {
         limit = context.Runaway.Floor;
-        if (limit == 0 || count <= limit) return false;
+        if (limit == 0 || count <= limit)
+            return false;
 
         // Evaluate the schedule only above the floor, and only for as many due times as would justify the count.
         var factor = context.Runaway.Factor;
         var enough = (count + factor - 1) / factor;
         var from = job.Rate.Since - MisfirePolicy.Threshold;
-var through = context.Horizon;
+        var through = context.Horizon;
         limit = Math.Max(limit, factor * DueTimes.Between(job.Definition, from, through).Take(enough).Count());
         return count > limit;
     }

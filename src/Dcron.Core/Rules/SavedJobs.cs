@@ -7,19 +7,36 @@ namespace Dcron.Core.Rules;
 /// <summary>Converts a job's state for a backup, and restores it in another cluster.</summary>
 public static class SavedJobs
 {
-    public const string SkipReason = "the job was restored from a backup that is older than this due time; it may have run before the restore";
+    public const string SkipReason =
+        "the job was restored from a backup that is older than this due time; it may have run before the restore";
 
-    /// <summary>Executions that may have started, including those of dependent jobs with an undelivered result. A restore never starts them again.</summary>
-    public static IEnumerable<ExecutionId> GetPossiblyStarted(JobState job, DateTimeOffset now) => job.Open.Where(open => open.Due <= now).Select(open => open.Id)
-        .Concat(job.ParentOutbox.Undelivered.SelectMany(end => end.Dependents, (end, dependent) => new ExecutionId(dependent, end.Due, end.Suffix)));
+    /// <summary>
+    /// Executions that may have started, including those of dependent jobs with an undelivered result. A restore never
+    /// starts them again.
+    /// </summary>
+    public static IEnumerable<ExecutionId> GetPossiblyStarted(JobState job, DateTimeOffset now) =>
+        job
+            .Open.Where(open => open.Due <= now)
+            .Select(open => open.Id)
+            .Concat(
+                job.ParentOutbox.Undelivered.SelectMany(
+                    end => end.Dependents,
+                    (end, dependent) => new ExecutionId(dependent, end.Due, end.Suffix)
+                )
+            );
 
-    /// <summary>The job's state without references to nodes or messages. Due times that are only armed return to the schedule, and the rest count as settled.</summary>
+    /// <summary>
+    /// The job's state without references to nodes or messages. Due times that are only armed return to the schedule,
+    /// and the rest count as settled.
+    /// </summary>
     public static JobState FromJob(JobState job, DateTimeOffset now)
     {
         var scheduled = job.Open.Where(open => open.IsScheduled).ToList();
         var started = scheduled.Select(open => open.Due).Where(due => due <= now).Append(job.StartedThrough).Max();
         var cursor = Instants.Earlier(job.Cursor, Instants.Later(JobState.TruncateToSecond(now), started));
-        var taken = scheduled.Where(open => open.Due > cursor && (open.Due <= started || open.KillReason is not null)).Select(open => open.Due);
+        var taken = scheduled
+            .Where(open => open.Due > cursor && (open.Due <= started || open.KillReason is not null))
+            .Select(open => open.Due);
         return job with
         {
             Cursor = cursor,
@@ -28,53 +45,78 @@ public static class SavedJobs
             Open = [],
             Rate = JobRate.None,
             Backfill = job.Backfill is { EndedAt: null } open
-                ? open with { Cancelled = open.Cancelled + open.Running, EndedAt = open.Left.IsEmpty ? now : null }
+                ? open with
+                {
+                    Cancelled = open.Cancelled + open.Running,
+                    EndedAt = open.Left.IsEmpty ? now : null,
+                }
                 : job.Backfill,
-            // Partitions are read one after another, so a dependent job may have seen a result number that its parent would reuse.
+            // Partitions are read one after another, so a dependent job may have seen a result number that its parent
+            // would reuse.
             ParentOutbox = ParentOutbox.None,
             DependentInbox = job.DependentInbox with { UpstreamOffsets = [] },
         };
     }
 
-    /// <summary>The state of a job in the trash, with its deletion as the update time. Null if its document is unreadable, so it cannot be restored.</summary>
+    /// <summary>
+    /// The state of a job in the trash, with its deletion as the update time. Null if its document is unreadable, so it
+    /// cannot be restored.
+    /// </summary>
     public static JobState? FromDeletedJob(DeletedJob job)
     {
         using var document = JsonDocument.Parse(job.Definitions[0].Document.AsMemory());
-        return !JobDocument.TryRead(document.RootElement, job.Name, out var definition, out _) ? null : new JobState
-        {
-            Definition = definition,
-            Revision = job.Definitions[0].Revision,
-            EarlierDefinitions = job.Definitions.RemoveAt(0),
-            CreatedAt = job.At,
-            UpdatedAt = job.At,
-            Cursor = job.At,
-            Deleted = true,
-            Pause = job.Pause,
-            Counters = job.Record?.Counters ?? Counters.None,
-            Last = job.Record?.Last ?? [],
-            Recent = job.Record?.Recent ?? RecentOutcomes.None,
-            ConsecutiveFailures = job.Record?.ConsecutiveFailures ?? 0,
-        };
+        return !JobDocument.TryRead(document.RootElement, job.Name, out var definition, out _)
+            ? null
+            : new JobState
+            {
+                Definition = definition,
+                Revision = job.Definitions[0].Revision,
+                EarlierDefinitions = job.Definitions.RemoveAt(0),
+                CreatedAt = job.At,
+                UpdatedAt = job.At,
+                Cursor = job.At,
+                Deleted = true,
+                Pause = job.Pause,
+                Counters = job.Record?.Counters ?? Counters.None,
+                Last = job.Record?.Last ?? [],
+                Recent = job.Record?.Recent ?? RecentOutcomes.None,
+                ConsecutiveFailures = job.Record?.ConsecutiveFailures ?? 0,
+            };
     }
 
     /// <summary>Restores a job. An existing job is left unchanged, so an interrupted restore can be repeated.</summary>
     internal static Decision Restore(Decision decision, JobState saved, bool catchesUp)
     {
         var name = saved.Name;
-var now = decision.Now;
-var present = decision.State;
-        if (present is { Deleted: true } && !saved.Deleted) return decision.WithReply(new JobReply.Refused("a deleted job with this name is still running"));
-        if (present is not null) return decision.WithReply(new JobReply.Accepted(JobChange.None, present.Revision, []));
+        var now = decision.Now;
+        var present = decision.State;
+        if (present is { Deleted: true } && !saved.Deleted)
+            return decision.WithReply(new JobReply.Refused("a deleted job with this name is still running"));
+        if (present is not null)
+            return decision.WithReply(new JobReply.Accepted(JobChange.None, present.Revision, []));
 
-        decision.Emit(new JobEvent.Put(name, now, saved.Definition, saved.Revision) { Saved = saved with { Deleted = false } });
+        decision.Emit(
+            new JobEvent.Put(name, now, saved.Definition, saved.Revision) { Saved = saved with { Deleted = false } }
+        );
         decision.WithReply(new JobReply.Accepted(JobChange.Created, saved.Revision, []));
-        if (saved.Deleted) return decision.Emit(new JobEvent.Deleted(name, saved.UpdatedAt));
+        if (saved.Deleted)
+            return decision.Emit(new JobEvent.Deleted(name, saved.UpdatedAt));
 
-        if (!catchesUp) SkipPastDueTimes(decision);
-        // Emit a Paused event, which releases without backup support also read. Bypass the usual pause rules, which first plan overdue due times.
+        if (!catchesUp)
+            SkipPastDueTimes(decision);
+        // Emit a Paused event, which releases without backup support also read. Bypass the usual pause rules, which
+        // first plan overdue due times.
         if (saved.Pause is { Rule: null } own)
-            decision.Emit(new JobEvent.Paused(name, now, own.Reason) { By = own.By, Until = own.Until, ByAdministrator = own.ByAdministrator });
-        else if (decision.Context.PauseRules.FindFor(saved.Definition) is { } rule) decision.Emit(Pauses.CreateRulePausedEvent(decision, rule));
+            decision.Emit(
+                new JobEvent.Paused(name, now, own.Reason)
+                {
+                    By = own.By,
+                    Until = own.Until,
+                    ByAdministrator = own.ByAdministrator,
+                }
+            );
+        else if (decision.Context.PauseRules.FindFor(saved.Definition) is { } rule)
+            decision.Emit(Pauses.CreateRulePausedEvent(decision, rule));
         Pauses.ApplyPauseRules(decision);
         Planning.Plan(decision);
         return decision;
@@ -84,10 +126,13 @@ var present = decision.State;
     {
         var job = decision.Job;
         Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), SkipReason, unintended: false);
-        if (job.Backfill is { EndedAt: null }) decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
+        if (job.Backfill is { EndedAt: null })
+            decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
         // Do not notify dependent jobs, because one that runs on any outcome would start.
         var cause = Cause.FromSkip(job.Name, SkipReason) with { Expected = true };
         foreach (var join in job.DependentInbox.Joins.Where(join => !join.Settled))
-            decision.Emit(new JobEvent.JoinSkipped(job.Name, decision.Now, join.Due, join.Suffix, SkipReason) { Cause = cause });
+            decision.Emit(
+                new JobEvent.JoinSkipped(job.Name, decision.Now, join.Due, join.Suffix, SkipReason) { Cause = cause }
+            );
     }
 }

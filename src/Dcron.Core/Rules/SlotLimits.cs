@@ -14,16 +14,21 @@ public sealed record SlotLimits(int Cluster, ImmutableArray<(JobLabel Label, int
 
     /// <summary>Every limit by its name.</summary>
     public IEnumerable<(string Name, int Max)> All =>
-        (Cluster > 0 ? [(AllJobs, Cluster)] : Enumerable.Empty<(string, int)>()).Concat(Labels.Select(l => (l.Label.ToString(), l.Max)));
+        (Cluster > 0 ? [(AllJobs, Cluster)] : Enumerable.Empty<(string, int)>()).Concat(
+            Labels.Select(l => (l.Label.ToString(), l.Max))
+        );
 
     /// <summary>The names of the limits that apply to a job. Usually empty.</summary>
     public ImmutableArray<string> GetLimitNames(JobDefinition job)
     {
-        if ((Cluster == 0 && Labels.IsEmpty) || job.IsLocal) return [];
+        if ((Cluster == 0 && Labels.IsEmpty) || job.IsLocal)
+            return [];
         var names = ImmutableArray.CreateBuilder<string>();
-        if (Cluster > 0) names.Add(AllJobs);
+        if (Cluster > 0)
+            names.Add(AllJobs);
         foreach (var (label, _) in Labels)
-            if (job.Labels.TryGetValue(label.Name, out var value) && value == label.Value) names.Add(label.ToString());
+            if (job.Labels.TryGetValue(label.Name, out var value) && value == label.Value)
+                names.Add(label.ToString());
         return names.ToImmutable();
     }
 }
@@ -32,10 +37,21 @@ public sealed record SlotLimits(int Cluster, ImmutableArray<(JobLabel Label, int
 /// <param name="Limits">The names of its limits.</param>
 /// <param name="Taken">The number of placed, unfinished attempts.</param>
 /// <param name="Waiting">The attempts that are waiting only for a slot.</param>
-public sealed record JobSlots(JobId Job, ImmutableArray<string> Limits, int Priority, int Taken, ImmutableArray<SlotRequest> Waiting)
+public sealed record JobSlots(
+    JobId Job,
+    ImmutableArray<string> Limits,
+    int Priority,
+    int Taken,
+    ImmutableArray<SlotRequest> Waiting
+)
 {
     public bool Equals(JobSlots? other) =>
-        other is not null && Job == other.Job && Priority == other.Priority && Taken == other.Taken && Limits.SequenceEqual(other.Limits) && Waiting.SequenceEqual(other.Waiting);
+        other is not null
+        && Job == other.Job
+        && Priority == other.Priority
+        && Taken == other.Taken
+        && Limits.SequenceEqual(other.Limits)
+        && Waiting.SequenceEqual(other.Waiting);
 
     public override int GetHashCode() => HashCode.Combine(Job, Taken, Waiting.Length);
 }

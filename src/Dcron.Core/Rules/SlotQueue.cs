@@ -1,29 +1,46 @@
 namespace Dcron.Core.Rules;
 
-/// <summary>Grants concurrency slots by priority, then start time, then name. It has no durable state: each new scheduler rebuilds it from the partitions' reports, and grants nothing until all of them have reported their running attempts.</summary>
+/// <summary>
+/// Grants concurrency slots by priority, then start time, then name. It has no durable state: each new scheduler
+/// rebuilds it from the partitions' reports, and grants nothing until all of them have reported their running attempts.
+/// </summary>
 public sealed class SlotQueue(SlotLimits limits, int partitions)
 {
-    // How long free slots are reserved for a request that needs several. It is limited because the attempts that it waits for may hang.
+    // How long free slots are reserved for a request that needs several. It is limited because the attempts that it
+    // waits for may hang.
     private static readonly TimeSpan MaxReservationTime = TimeSpan.FromMinutes(10);
 
     private readonly ImmutableArray<(string Name, int Max)> all = [.. limits.All];
     private readonly Dictionary<JobId, JobSlots> jobs = [];
-    private readonly Dictionary<string, int> taken = limits.All.ToDictionary(l => l.Name, _ => 0, StringComparer.Ordinal);
-    private readonly Dictionary<string, int> waitingCounts = limits.All.ToDictionary(l => l.Name, _ => 0, StringComparer.Ordinal);
+    private readonly Dictionary<string, int> taken = limits.All.ToDictionary(
+        l => l.Name,
+        _ => 0,
+        StringComparer.Ordinal
+    );
+    private readonly Dictionary<string, int> waitingCounts = limits.All.ToDictionary(
+        l => l.Name,
+        _ => 0,
+        StringComparer.Ordinal
+    );
     private readonly SortedSet<QueueEntry> waiting = [];
     private readonly HashSet<int> reportedPartitions = [];
     private readonly List<Grant> granted = [];
 
-    // Per limit, since when free slots have been reserved, and for which attempt first. That attempt may have been queued long before.
-    private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = new(StringComparer.Ordinal);
+    // Per limit, since when free slots have been reserved, and for which attempt first. That attempt may have been
+    // queued long before.
+    private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = new(
+        StringComparer.Ordinal
+    );
     private long lastGrant;
 
     /// <summary>Discards a partition's state when it starts, before it reports all its jobs.</summary>
     public void ResetPartition(int partition)
     {
         reportedPartitions.Add(partition);
-        foreach (var grant in granted.Where(g => g.Partition == partition).ToList()) ReleaseGrant(grant);
-        foreach (var job in jobs.Keys.Where(j => j.PartitionOf(partitions) == partition).ToList()) RemoveJob(job);
+        foreach (var grant in granted.Where(g => g.Partition == partition).ToList())
+            ReleaseGrant(grant);
+        foreach (var job in jobs.Keys.Where(j => j.PartitionOf(partitions) == partition).ToList())
+            RemoveJob(job);
     }
 
     /// <summary>Applies a partition's report of changed jobs and of the last grant that it received.</summary>
@@ -32,33 +49,41 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         foreach (var job in changed)
         {
             RemoveJob(job.Job);
-            if (job.Taken == 0 && job.Waiting.IsEmpty) continue;
+            if (job.Taken == 0 && job.Waiting.IsEmpty)
+                continue;
             jobs[job.Job] = job;
             AdjustCounts(job, 1);
-            foreach (var request in job.Waiting) waiting.Add(new QueueEntry(job.Priority, request, job.Limits));
+            foreach (var request in job.Waiting)
+                waiting.Add(new QueueEntry(job.Priority, request, job.Limits));
         }
 
         // The report already reflects these grants.
-        foreach (var grant in granted.Where(g => g.Partition == partition && g.Number <= lastReceivedGrant).ToList()) ReleaseGrant(grant);
+        foreach (var grant in granted.Where(g => g.Partition == partition && g.Number <= lastReceivedGrant).ToList())
+            ReleaseGrant(grant);
     }
 
     /// <summary>Grants free slots to the next waiting requests.</summary>
     public ImmutableArray<Grant> GrantNext(DateTimeOffset now)
     {
-        if (reportedPartitions.Count < partitions || waiting.Count == 0) return [];
+        if (reportedPartitions.Count < partitions || waiting.Count == 0)
+            return [];
         foreach (var (limit, (attempt, _)) in reservations)
-            if (!IsWaiting(attempt)) reservations.Remove(limit);
+            if (!IsWaiting(attempt))
+                reservations.Remove(limit);
         var given = ImmutableArray.CreateBuilder<Grant>();
         var kept = new Dictionary<string, AttemptId>(StringComparer.Ordinal);
         foreach (var place in waiting)
         {
-            if (all.All(l => taken[l.Name] >= l.Max || kept.ContainsKey(l.Name))) break;
-            if (IsGranted(place) || FindBlockingLimits(place, kept, now).Count > 0) continue;
+            if (all.All(l => taken[l.Name] >= l.Max || kept.ContainsKey(l.Name)))
+                break;
+            if (IsGranted(place) || FindBlockingLimits(place, kept, now).Count > 0)
+                continue;
             var grant = new Grant(place.Request.Attempt.Execution.Job.PartitionOf(partitions), ++lastGrant, place);
             foreach (var limit in place.Limits)
             {
                 taken[limit] += place.Request.Weight;
-                if (reservations.TryGetValue(limit, out var stands) && stands.For == place.Request.Attempt) reservations.Remove(limit);
+                if (reservations.TryGetValue(limit, out var stands) && stands.For == place.Request.Attempt)
+                    reservations.Remove(limit);
             }
 
             granted.Add(grant);
@@ -66,7 +91,8 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         }
 
         foreach (var (limit, attempt) in kept)
-            if (taken[limit] < MaxOf(limit)) reservations.TryAdd(limit, (attempt, now));
+            if (taken[limit] < MaxOf(limit))
+                reservations.TryAdd(limit, (attempt, now));
         return given.ToImmutable();
     }
 
@@ -80,29 +106,44 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         var kept = new Dictionary<string, AttemptId>(StringComparer.Ordinal);
         foreach (var place in waiting)
         {
-            if (IsGranted(place)) continue;
+            if (IsGranted(place))
+                continue;
             var full = FindBlockingLimits(place, kept, now);
-            var reason = reportedPartitions.Count < partitions ? "the new active scheduler is still counting running attempts"
+            var reason =
+                reportedPartitions.Count < partitions ? "the new active scheduler is still counting running attempts"
                 : full.Count == 0 ? "being assigned to a node"
                 : "waiting for a slot under the concurrency limit "
-                    + string.Join(" and ", full.Select(l => $"{l} ({taken[l]} of {MaxOf(l)} in use{DescribeReservation(l, place, kept)})"));
-            yield return new QueuedView(++position, place.Request.Attempt.Execution, place.Priority, place.Request.StartAt, reason);
+                    + string.Join(
+                        " and ",
+                        full.Select(l => $"{l} ({taken[l]} of {MaxOf(l)} in use{DescribeReservation(l, place, kept)})")
+                    );
+            yield return new QueuedView(
+                ++position,
+                place.Request.Attempt.Execution,
+                place.Priority,
+                place.Request.StartAt,
+                reason
+            );
         }
     }
 
-    private bool IsWaiting(AttemptId attempt) => jobs.TryGetValue(attempt.Execution.Job, out var job) && job.Waiting.Any(r => r.Attempt == attempt);
+    private bool IsWaiting(AttemptId attempt) =>
+        jobs.TryGetValue(attempt.Execution.Job, out var job) && job.Waiting.Any(r => r.Attempt == attempt);
 
     private bool IsGranted(QueueEntry place) => granted.Exists(g => g.Place.Request.Attempt == place.Request.Attempt);
 
-    // The limits that block an entry. Slots that become free under a full limit are reserved for it, or smaller jobs could starve a multi-node job.
+    // The limits that block an entry. Slots that become free under a full limit are reserved for it, or smaller jobs
+    // could starve a multi-node job.
     private List<string> FindBlockingLimits(QueueEntry place, Dictionary<string, AttemptId> kept, DateTimeOffset now)
     {
         var lacking = new List<string>();
         foreach (var limit in place.Limits)
         {
             var full = !Fits(limit, place.Request.Weight);
-            if (full || kept.ContainsKey(limit)) lacking.Add(limit);
-            if (full && now - GetReservationStart(limit, place, now) < MaxReservationTime) kept.TryAdd(limit, place.Request.Attempt);
+            if (full || kept.ContainsKey(limit))
+                lacking.Add(limit);
+            if (full && now - GetReservationStart(limit, place, now) < MaxReservationTime)
+                kept.TryAdd(limit, place.Request.Attempt);
         }
 
         return lacking;
@@ -111,12 +152,15 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
     // Requests that waited alongside the first share its reservation period.
     private DateTimeOffset GetReservationStart(string limit, QueueEntry place, DateTimeOffset now)
     {
-        if (!reservations.TryGetValue(limit, out var reservation)) return now;
+        if (!reservations.TryGetValue(limit, out var reservation))
+            return now;
         return reservation.Since > place.Request.StartAt ? reservation.Since : place.Request.StartAt;
     }
 
     private string DescribeReservation(string limit, QueueEntry place, Dictionary<string, AttemptId> kept) =>
-        Fits(limit, place.Request.Weight) ? $", the rest reserved for {kept[limit].Execution.Job}, which needs more slots" : "";
+        Fits(limit, place.Request.Weight)
+            ? $", the rest reserved for {kept[limit].Execution.Job}, which needs more slots"
+            : "";
 
     // A request larger than the limit takes all slots, or it would wait forever.
     private bool Fits(string limit, int weight) => taken[limit] + Math.Min(weight, MaxOf(limit)) <= MaxOf(limit);
@@ -124,21 +168,25 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
     private int MaxOf(string limit)
     {
         foreach (var (name, most) in all)
-            if (name == limit) return most;
+            if (name == limit)
+                return most;
         return int.MaxValue;
     }
 
     private void ReleaseGrant(Grant grant)
     {
         granted.Remove(grant);
-        foreach (var limit in grant.Place.Limits) taken[limit] -= grant.Place.Request.Weight;
+        foreach (var limit in grant.Place.Limits)
+            taken[limit] -= grant.Place.Request.Weight;
     }
 
     private void RemoveJob(JobId job)
     {
-        if (!jobs.Remove(job, out var known)) return;
+        if (!jobs.Remove(job, out var known))
+            return;
         AdjustCounts(known, -1);
-        foreach (var request in known.Waiting) waiting.Remove(new QueueEntry(known.Priority, request, known.Limits));
+        foreach (var request in known.Waiting)
+            waiting.Remove(new QueueEntry(known.Priority, request, known.Limits));
     }
 
     private void AdjustCounts(JobSlots job, int sign)
@@ -150,19 +198,25 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         }
     }
 
-    public sealed record QueueEntry(int Priority, SlotRequest Request, ImmutableArray<string> Limits) : IComparable<QueueEntry>
+    public sealed record QueueEntry(int Priority, SlotRequest Request, ImmutableArray<string> Limits)
+        : IComparable<QueueEntry>
     {
         public int CompareTo(QueueEntry? other)
         {
-            if (other is null) return 1;
+            if (other is null)
+                return 1;
             var order = other.Priority.CompareTo(Priority);
-            if (order == 0) order = Request.StartAt.CompareTo(other.Request.StartAt);
-            return order != 0 ? order : string.CompareOrdinal(Request.Attempt.ToString(), other.Request.Attempt.ToString());
+            if (order == 0)
+                order = Request.StartAt.CompareTo(other.Request.StartAt);
+            return order != 0
+                ? order
+                : string.CompareOrdinal(Request.Attempt.ToString(), other.Request.Attempt.ToString());
         }
     }
 
     /// <summary>A slot granted to a waiting request.</summary>
-    /// <param name="Number">Increases with each grant. A partition reports the highest number that it has received.</param>
+    /// <param name="Number">Increases with each grant. A partition reports the highest number that it has
+    /// received.</param>
     public sealed record Grant(int Partition, long Number, QueueEntry Place);
 }
 

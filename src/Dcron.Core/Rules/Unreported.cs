@@ -3,7 +3,10 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Past due times of a per-node crontab line that its node has not reported. The node runs them without the scheduler, so only it knows whether they ran. These texts are never stored.</summary>
+/// <summary>
+/// Past due times of a per-node crontab line that its node has not reported. The node runs them without the scheduler,
+/// so only it knows whether they ran. These texts are never stored.
+/// </summary>
 public static class Unreported
 {
     /// <summary>A shorter reporting gap is normal during a restart or a failover.</summary>
@@ -15,13 +18,17 @@ public static class Unreported
 
     internal static string Reason(JobDefinition mirror) => Prefix + mirror.Crontab!.Nodes[0];
 
-    /// <summary>The first unreported due time, which may be in the future. Null if there is none, or the job is not a mirror.</summary>
+    /// <summary>
+    /// The first unreported due time, which may be in the future. Null if there is none, or the job is not a mirror.
+    /// </summary>
     public static DateTimeOffset? FirstDue(JobDefinition job, DateTimeOffset cursor, DateTimeOffset updatedAt) =>
         job.IsLocal ? job.NextDue(Instants.Later(cursor, updatedAt)) : null;
 
     /// <summary>Null if no report is overdue.</summary>
     internal static string? WhyOverdue(JobView job, DateTimeOffset now) =>
-        job is { Pause: null, Fault: null } && FirstDue(job.Definition, job.Cursor, job.UpdatedAt) is { } due && now - due > Tolerance
+        job is { Pause: null, Fault: null }
+        && FirstDue(job.Definition, job.Cursor, job.UpdatedAt) is { } due
+        && now - due > Tolerance
             ? $"{Reason(job.Definition)}: runs due since {Instants.Text(due)}"
             : null;
 }

@@ -3,18 +3,25 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Determines whether a parent can still deliver a result for a due time that a dependent job waits for. It visits the parent and all its upstream jobs, each in its own partition. It stops at the first that may still produce a result, which will then arrive normally. If there is none, the dependent job would wait forever.</summary>
-/// <remarks>Upstream jobs are checked before their dependents. A result in transit is therefore either found further down the chain, or has reached the dependent job.</remarks>
+/// <summary>
+/// Determines whether a parent can still deliver a result for a due time that a dependent job waits for. It visits the
+/// parent and all its upstream jobs, each in its own partition. It stops at the first that may still produce a result,
+/// which will then arrive normally. If there is none, the dependent job would wait forever.
+/// </summary>
+/// <remarks>
+/// Upstream jobs are checked before their dependents. A result in transit is therefore either found further down the
+/// chain, or has reached the dependent job.
+/// </remarks>
 public sealed record UpstreamProbe
 {
     public UpstreamProbe(JobId dependent, JobId parent, DateTimeOffset due, string suffix)
     {
         Dependent = dependent;
-Parent = parent;
-Due = due;
-Suffix = suffix;
+        Parent = parent;
+        Due = due;
+        Suffix = suffix;
         Remaining = [(parent, false)];
-Seen = [parent];
+        Seen = [parent];
     }
 
     public JobId Dependent { get; }
@@ -35,20 +42,34 @@ Seen = [parent];
     /// <summary>Why no result will arrive. Null until a job has been checked.</summary>
     public Cause? Cause { get; private init; }
 
-    /// <summary>Checks the job <see cref="Next"/> and returns the advanced state, or null if that job may still produce a result.</summary>
+    /// <summary>
+    /// Checks the job <see cref="Next"/> and returns the advanced state, or null if that job may still produce a
+    /// result.
+    /// </summary>
     /// <param name="job">Null if no job has that name.</param>
     public UpstreamProbe? CheckNext(JobState? job, PlanningContext context)
     {
         var rest = Remaining.Pop(out var asked);
-        if (job is not null && (IsPending(job) || MayYetBegin(job, context))) return null;
+        if (job is not null && (IsPending(job) || MayYetBegin(job, context)))
+            return null;
         if (job is { Deleted: false, Parents: { IsEmpty: false } parents } && !asked.ParentsAsked)
         {
             // Check the parents first, so that the cause names the most upstream job without a result.
             var further = parents.Where(parent => !Seen.Contains(parent)).ToList();
-            return this with { Remaining = further.Aggregate(rest.Push((asked.Job, true)), (stack, parent) => stack.Push((parent, false))), Seen = Seen.Union(further) };
+            return this with
+            {
+                Remaining = further.Aggregate(rest.Push((asked.Job, true)), (stack, parent) =>
+                    stack.Push((parent, false))
+                ),
+                Seen = Seen.Union(further),
+            };
         }
 
-        return this with { Remaining = rest, Cause = Cause ?? WhyNoResult(asked.Job, job, context) };
+        return this with
+        {
+            Remaining = rest,
+            Cause = Cause ?? WhyNoResult(asked.Job, job, context),
+        };
     }
 
     // Whether the job has an open execution for the due time, or a result not yet delivered to its dependent jobs.
@@ -58,11 +79,18 @@ Seen = [parent];
 
     private bool MayYetBegin(JobState job, PlanningContext context)
     {
-        if (job.Deleted || context.Fault is not null) return false;
-        if (!job.Parents.IsEmpty) return job.DependentInbox.Find(Due, Suffix) is { Settled: false } join && (job.Pause is null || WouldCatchUpAfterPause(job, join.ReadyAt, context));
-        if (Suffix.Length > 0) return job.Backfill is { } backfill && backfill.Id == Suffix && backfill.Left.Contains(Due);
-        if (Due > context.Now) return true;
-        return Due > job.Cursor && IsDue(job) && (job.Pause is null || WouldCatchUpAfterPause(job, job.Definition.GetPlannedStart(Due), context));
+        if (job.Deleted || context.Fault is not null)
+            return false;
+        if (!job.Parents.IsEmpty)
+            return job.DependentInbox.Find(Due, Suffix) is { Settled: false } join
+                && (job.Pause is null || WouldCatchUpAfterPause(job, join.ReadyAt, context));
+        if (Suffix.Length > 0)
+            return job.Backfill is { } backfill && backfill.Id == Suffix && backfill.Left.Contains(Due);
+        if (Due > context.Now)
+            return true;
+        return Due > job.Cursor
+            && IsDue(job)
+            && (job.Pause is null || WouldCatchUpAfterPause(job, job.Definition.GetPlannedStart(Due), context));
     }
 
     private static bool WouldCatchUpAfterPause(JobState job, DateTimeOffset since, PlanningContext context) =>
@@ -72,10 +100,14 @@ Seen = [parent];
 
     private Cause WhyNoResult(JobId name, JobState? job, PlanningContext context)
     {
-        if (job is null or { Deleted: true }) return new Cause($"there is no job '{name}'");
-        if (context.Fault is not null) return new Cause($"'{name}' is quarantined");
-        if (Suffix.Length > 0) return new Cause($"'{name}' has no part in this run");
-        if (job.Parents.IsEmpty && !IsDue(job)) return new Cause($"'{name}' is not due then") { Expected = true };
+        if (job is null or { Deleted: true })
+            return new Cause($"there is no job '{name}'");
+        if (context.Fault is not null)
+            return new Cause($"'{name}' is quarantined");
+        if (Suffix.Length > 0)
+            return new Cause($"'{name}' has no part in this run");
+        if (job.Parents.IsEmpty && !IsDue(job))
+            return new Cause($"'{name}' is not due then") { Expected = true };
         return new Cause(job.Pause is null ? $"'{name}' did not run for this due time" : $"'{name}' is paused");
     }
 }

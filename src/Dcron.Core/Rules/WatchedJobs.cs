@@ -9,9 +9,13 @@ namespace Dcron.Core.Rules;
 /// <summary>Restricts changes to the job of a watched crontab line.</summary>
 public static class WatchedJobs
 {
-    /// <summary>Copies only the fields that a node may declare. Returns null if the job is not a valid line of this node.</summary>
+    /// <summary>
+    /// Copies only the fields that a node may declare. Returns null if the job is not a valid line of this node.
+    /// </summary>
     public static JobDefinition? SanitizeDeclaration(JobDefinition job, string node) =>
-        job is not { Crontab.Nodes: [var holder], Work: ShellWork work, Schedule: not AfterSchedule } || holder != node || !WatchedNames.IsValid(job)
+        job is not { Crontab.Nodes: [var holder], Work: ShellWork work, Schedule: not AfterSchedule }
+        || holder != node
+        || !WatchedNames.IsValid(job)
             ? null
             : new JobDefinition
             {
@@ -21,7 +25,14 @@ public static class WatchedJobs
                 Labels = job.Labels,
                 Owner = job.Owner,
                 Schedule = job.Schedule,
-                Work = new ShellWork { Command = work.Command, User = work.User, Shell = work.Shell, WorkingDirectory = work.WorkingDirectory, Pam = work.Pam },
+                Work = new ShellWork
+                {
+                    Command = work.Command,
+                    User = work.User,
+                    Shell = work.Shell,
+                    WorkingDirectory = work.WorkingDirectory,
+                    Pam = work.Pam,
+                },
                 Overlap = job.Overlap,
                 Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
                 Retry = job.Retry,
@@ -53,7 +64,8 @@ public static class WatchedJobs
         return why is null ? null : new JobReply.Refused(why);
     }
 
-    // Previews and bulk changes use these reasons without sending a command. Each is null if the restriction does not apply.
+    // Previews and bulk changes use these reasons without sending a command. Each is null if the restriction does not
+    // apply.
     public static string? WhyReadOnly(JobDefinition job) =>
         job.Crontab is null ? null : $"job '{job.Name}' is defined by {job.Crontab}; edit that file instead";
 
@@ -61,15 +73,22 @@ public static class WatchedJobs
         job.Crontab is null ? null : $"job '{job.Name}' is defined by {job.Crontab}; remove that line instead";
 
     public static string? WhyNoOverrides(JobDefinition job) =>
-        job.Crontab is null ? null : $"job '{job.Name}' runs exactly as {job.Crontab} defines it; run it without variables or arguments";
+        job.Crontab is null
+            ? null
+            : $"job '{job.Name}' runs exactly as {job.Crontab} defines it; run it without variables or arguments";
 
-    public static string? WhyNoRerun(JobDefinition job) => job.IsLocal
-        ? $"job '{job.Name}' is planned by its node and cannot rerun a past due time; start a manual run, or add '# dcron: once' above {job.Crontab}"
-        : null;
+    public static string? WhyNoRerun(JobDefinition job) =>
+        job.IsLocal
+            ? $"job '{job.Name}' is planned by its node and cannot rerun a past due time; start a manual run, or add '# dcron: once' above {job.Crontab}"
+            : null;
 
     public static string? WhyNoMark(JobDefinition job) =>
-        job.IsLocal ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}), whose results only its node records; start a manual run instead" : null;
+        job.IsLocal
+            ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}), whose results only its node records; start a manual run instead"
+            : null;
 
     public static string? WhyNoDependents(JobDefinition job) =>
-        job.IsLocal ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}); dependent jobs require '# dcron: once' above the line" : null;
+        job.IsLocal
+            ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}); dependent jobs require '# dcron: once' above the line"
+            : null;
 }

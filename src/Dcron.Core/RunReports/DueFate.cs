@@ -46,7 +46,9 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     /// <summary>Whether an upstream job prevented it from running.</summary>
     public bool IsBlockedByUpstream => Fate == Fate.NeverRan && StoredReason.IsDependency(Entry.Reason);
 
-    /// <summary>Excludes blocked due times, which would run without their dependencies, and unknown ones, which may have run.</summary>
+    /// <summary>
+    /// Excludes blocked due times, which would run without their dependencies, and unknown ones, which may have run.
+    /// </summary>
     public bool CanRunAgain => IsFailure && !IsBlockedByUpstream && !IsLocal;
 
     /// <summary>Whether it ended unsuccessfully or was finally skipped, and so can be marked as succeeded.</summary>
@@ -58,44 +60,88 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     /// <summary>The upstream job that the reason names, in the format of <see cref="Cause.Text"/>.</summary>
     public JobId? BlockingJob => IsBlockedByUpstream ? StoredReason.UpstreamJob(Entry.Reason) : null;
 
-    /// <summary>One outcome per due time. Runs triggered by a manual run are ignored; runs triggered by a backfill replace the skip.</summary>
-    public static IEnumerable<DueFate> FromEntries(JobView job, IEnumerable<AccountingEntry> entries, DateTimeOffset now)
+    /// <summary>
+    /// One outcome per due time. Runs triggered by a manual run are ignored; runs triggered by a backfill replace the
+    /// skip.
+    /// </summary>
+    public static IEnumerable<DueFate> FromEntries(
+        JobView job,
+        IEnumerable<AccountingEntry> entries,
+        DateTimeOffset now
+    )
     {
         foreach (var same in entries.GroupBy(entry => entry.Due))
         {
-            if (same.FirstOrDefault(entry => entry.Suffix.Length == 0) is not { } own) continue;
+            if (same.FirstOrDefault(entry => entry.Suffix.Length == 0) is not { } own)
+                continue;
             var ran = same.Where(entry => entry.StartedAt is not null || entry.IsMarkedSucceeded());
-            var latest = own.Outcome == nameof(Outcome.Skipped) ? ran.MaxBy(entry => entry.StartedAt ?? entry.DecidedAt) ?? own : own;
+            var latest =
+                own.Outcome == nameof(Outcome.Skipped)
+                    ? ran.MaxBy(entry => entry.StartedAt ?? entry.DecidedAt) ?? own
+                    : own;
             yield return FromEntry(job, latest, now);
         }
     }
 
-    /// <summary>The job's state in a workflow run started manually or by a backfill, or null if the job is not part of it.</summary>
+    /// <summary>
+    /// The job's state in a workflow run started manually or by a backfill, or null if the job is not part of it.
+    /// </summary>
     /// <param name="runs">The job's executions of that due time, open ones first.</param>
-    public static DueFate? ForWorkflowRun(JobView job, string suffix, IReadOnlyList<ExecutionView> runs, DateTimeOffset now)
+    public static DueFate? ForWorkflowRun(
+        JobView job,
+        string suffix,
+        IReadOnlyList<ExecutionView> runs,
+        DateTimeOffset now
+    )
     {
         var own = runs.Where(run => (run.InPlaceOf ?? run.Id).Suffix == suffix).ToList();
-        if (own.Count == 0) return null;
+        if (own.Count == 0)
+            return null;
         // As in Accounting, only a later rerun overrides a mark.
         var isMarked = own.Exists(IsMark);
         // An unfinished rerun does not record which execution it replaces.
         var latest = own.Concat(runs.Where(run => run is { Outcome: null, Trigger: Trigger.Backfill }))
             .MaxBy(run => (run.Outcome is null, run.Outcome != Outcome.Skipped || IsMark(run), TimeOf(run)))!;
         var node = RunComparison.FindDecidingAttempt(latest)?.Id.Node;
-        var entry = new AccountingEntry(latest.Id.Due, latest.Outcome?.ToString() ?? "Open", latest.Reason, node is "" ? null : node, latest.Id);
-        return FromEntry(job, entry with { Suffix = suffix, StartedAt = latest.Attempts.Min(attempt => attempt.StartedAt) }, now);
+        var entry = new AccountingEntry(
+            latest.Id.Due,
+            latest.Outcome?.ToString() ?? "Open",
+            latest.Reason,
+            node is "" ? null : node,
+            latest.Id
+        );
+        return FromEntry(
+            job,
+            entry with
+            {
+                Suffix = suffix,
+                StartedAt = latest.Attempts.Min(attempt => attempt.StartedAt),
+            },
+            now
+        );
 
         static bool IsMark(ExecutionView run) => StoredReason.IsMark(run.Outcome, run.Reason);
 
-        DateTimeOffset? TimeOf(ExecutionView run) => isMarked ? run.Attempts.Min(one => one.PlannedAt) : run.Attempts.Max(one => one.Result?.FinishedAt);
+        DateTimeOffset? TimeOf(ExecutionView run) =>
+            isMarked ? run.Attempts.Min(one => one.PlannedAt) : run.Attempts.Max(one => one.Result?.FinishedAt);
     }
 
     private static DueFate FromEntry(JobView job, AccountingEntry entry, DateTimeOffset now)
     {
         if (entry.Outcome == "Pending" && job.Pause is { } pause && entry.Due > pause.At)
         {
-            var reason = "paused" + (pause.By.Length > 0 ? $" by {pause.By}" : "") + (pause.Reason.Length > 0 ? $": {pause.Reason}" : "");
-            return new DueFate(job.Definition.Name, pause.IsAutomatic ? Fate.NeverRan : Fate.LeftOut, entry with { Reason = reason });
+            var reason =
+                "paused"
+                + (pause.By.Length > 0 ? $" by {pause.By}" : "")
+                + (pause.Reason.Length > 0 ? $": {pause.Reason}" : "");
+            return new DueFate(
+                job.Definition.Name,
+                pause.IsAutomatic ? Fate.NeverRan : Fate.LeftOut,
+                entry with
+                {
+                    Reason = reason,
+                }
+            );
         }
 
         var fate = entry.Outcome switch
@@ -104,7 +150,9 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
             nameof(Outcome.Skipped) when entry.IsMarkedSucceeded() => Fate.Marked,
             nameof(Outcome.Failed) or nameof(Outcome.TimedOut) or nameof(Outcome.Lost) => Fate.Failed,
             nameof(Outcome.Cancelled) => entry.StartedAt is null ? Fate.NeverRan : Fate.Failed,
-            nameof(Outcome.Skipped) => entry.Execution is null && StoredReason.IsIntendedSkip(entry.Reason) ? Fate.LeftOut : Fate.NeverRan,
+            nameof(Outcome.Skipped) => entry.Execution is null && StoredReason.IsIntendedSkip(entry.Reason)
+                ? Fate.LeftOut
+                : Fate.NeverRan,
             "Pending" when job.Definition.IsLocal && now - entry.Due > Unreported.Tolerance => Fate.Unknown,
             "Open" or "Pending" => Fate.Open,
             "Unknown" when entry.Due > now - ExecutionFacts.RecordingGrace => Fate.Open,

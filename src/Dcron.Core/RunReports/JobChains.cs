@@ -17,7 +17,8 @@ public sealed class JobChains(Func<JobId, JobView?> find)
     public IEnumerable<JobId> GetAncestors(IEnumerable<JobId> jobs) => Walk(jobs, Parents);
 
     /// <summary>The job and all jobs connected to it by dependencies in either direction, nearest first.</summary>
-    public IEnumerable<JobId> Workflow(JobId job) => Walk([job], step => Parents(step).Concat(Dependents(step))).Prepend(job);
+    public IEnumerable<JobId> Workflow(JobId job) =>
+        Walk([job], step => Parents(step).Concat(Dependents(step))).Prepend(job);
 
     /// <summary>Sorts jobs so that each comes after its upstream jobs.</summary>
     public IEnumerable<JobId> InRunOrder(IEnumerable<JobId> jobs) => jobs.OrderBy(DepthOf).ThenBy(job => job);
@@ -26,57 +27,91 @@ public sealed class JobChains(Func<JobId, JobView?> find)
     public IEnumerable<JobId> ByWorkflow(IReadOnlyList<JobId> jobs)
     {
         var left = jobs.ToHashSet();
-        return jobs.SelectMany(job => left.Contains(job) ? InRunOrder(Workflow(job).Where(left.Remove).ToList()) : []).ToList();
+        return jobs.SelectMany(job => left.Contains(job) ? InRunOrder(Workflow(job).Where(left.Remove).ToList()) : [])
+            .ToList();
     }
 
-    /// <summary>The latest due time that the job or an upstream job has reached, or null if there is none yet.</summary>
-    public DateTimeOffset? LatestDue(JobId job, DateTimeOffset now) => GetAncestors([job]).Append(job).Select(find).OfType<JobView>()
-        .SelectMany(view => view.Open.Select(open => open.Id).Concat(view.Last.Select(last => last.Execution)))
-        .Where(id => string.IsNullOrEmpty(id.Suffix) && id.Due <= now).Max(id => (DateTimeOffset?)id.Due);
+    /// <summary>
+    /// The latest due time that the job or an upstream job has reached, or null if there is none yet.
+    /// </summary>
+    public DateTimeOffset? LatestDue(JobId job, DateTimeOffset now) =>
+        GetAncestors([job])
+            .Append(job)
+            .Select(find)
+            .OfType<JobView>()
+            .SelectMany(view => view.Open.Select(open => open.Id).Concat(view.Last.Select(last => last.Execution)))
+            .Where(id => string.IsNullOrEmpty(id.Suffix) && id.Due <= now)
+            .Max(id => (DateTimeOffset?)id.Due);
 
     /// <summary>The job's workflow, without step states. A large workflow is truncated to the nearest steps.</summary>
     /// <param name="isImportant">Selects steps to keep regardless of distance, up to half of the step limit.</param>
     public WorkflowRun GetWorkflowAround(JobId job, Func<JobId, bool> isImportant)
     {
         var all = Workflow(job).ToList();
-        if (all.Count == 1) return WorkflowRun.None;
+        if (all.Count == 1)
+            return WorkflowRun.None;
         var kept = all.Where(isImportant).Take(WorkflowRun.MaxSteps / 2).Union(all).Take(WorkflowRun.MaxSteps).ToList();
-        var steps = InRunOrder(kept).Select(step => new ChainStep(step, DepthOf(step), null)
-        {
-            Parents = [.. Parents(step)],
-            HiddenParents = (find(step)?.Definition.Schedule as AfterSchedule)?.Jobs.Count(parent => !IsVisible(parent)) ?? 0,
-        });
+        var steps = InRunOrder(kept)
+            .Select(step => new ChainStep(step, DepthOf(step), null)
+            {
+                Parents = [.. Parents(step)],
+                HiddenParents = (find(step)?.Definition.Schedule as AfterSchedule)?.Jobs.Count(parent =>
+                    !IsVisible(parent)
+                )
+                    ?? 0,
+            });
         return new WorkflowRun([.. steps], all.Count - kept.Count);
     }
 
     /// <summary>Removes the name of an upstream job that the user cannot see from a recorded reason.</summary>
-    public string Redact(string reason) => StoredReason.UpstreamJob(reason) is { } upstream && !IsVisible(upstream)
-        ? "an upstream job outside your label scope did not succeed"
-        : reason;
+    public string Redact(string reason) =>
+        StoredReason.UpstreamJob(reason) is { } upstream && !IsVisible(upstream)
+            ? "an upstream job outside your label scope did not succeed"
+            : reason;
 
-    public ExecutionView Redact(ExecutionView run) => run with
-    {
-        Reason = Redact(run.Reason),
-        Attempts = [.. run.Attempts.Select(one => one.Result is { } result ? one with { Result = result with { Reason = Redact(result.Reason) } } : one)],
-    };
+    public ExecutionView Redact(ExecutionView run) =>
+        run with
+        {
+            Reason = Redact(run.Reason),
+            Attempts =
+            [
+                .. run.Attempts.Select(one =>
+                    one.Result is { } result
+                        ? one with
+                        {
+                            Result = result with { Reason = Redact(result.Reason) },
+                        }
+                        : one
+                ),
+            ],
+        };
 
     /// <summary>The length of the longest dependency path to the job.</summary>
     public int DepthOf(JobId job)
     {
-        // Iterative, because a chain may have thousands of jobs, and a read model taken during edits may contain a dependency cycle.
+        // Iterative, because a chain may have thousands of jobs, and a read model taken during edits may contain a
+        // dependency cycle.
         var open = new Stack<JobId>([job]);
-var entered = new HashSet<JobId>();
+        var entered = new HashSet<JobId>();
         while (open.TryPeek(out var top))
         {
-            if (depths.ContainsKey(top)) open.Pop();
-            else if (!entered.Add(top)) depths[top] = Parents(top).Select(parent => depths.GetValueOrDefault(parent) + 1).DefaultIfEmpty().Max();
-            else foreach (var parent in Parents(top)) open.Push(parent);
+            if (depths.ContainsKey(top))
+                open.Pop();
+            else if (!entered.Add(top))
+                depths[top] = Parents(top)
+                    .Select(parent => depths.GetValueOrDefault(parent) + 1)
+                    .DefaultIfEmpty()
+                    .Max();
+            else
+                foreach (var parent in Parents(top))
+                    open.Push(parent);
         }
 
         return depths[job];
     }
 
-    internal IEnumerable<JobId> Parents(JobId job) => find(job)?.Definition.Schedule is AfterSchedule after ? after.Jobs.Where(IsVisible) : [];
+    internal IEnumerable<JobId> Parents(JobId job) =>
+        find(job)?.Definition.Schedule is AfterSchedule after ? after.Jobs.Where(IsVisible) : [];
 
     internal IEnumerable<JobId> Dependents(JobId job) => find(job)?.Dependents.Where(IsVisible) ?? [];
 

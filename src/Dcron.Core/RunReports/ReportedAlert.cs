@@ -4,40 +4,67 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.RunReports;
 
-/// <summary>Alerts of one kind and cause that the outcomes in a run report do not show, such as a missed deadline of a run that succeeded.</summary>
+/// <summary>
+/// Alerts of one kind and cause that the outcomes in a run report do not show, such as a missed deadline of a run that
+/// succeeded.
+/// </summary>
 /// <param name="IsFiring">False if the alerts have since resolved.</param>
 public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, string Cause, bool IsFiring)
 {
     /// <summary>With job names in backticks, as in <see cref="RunReportWords"/>.</summary>
-    public string Sentence => $"{(IsFiring ? "Firing" : "Resolved")}: "
-        + $"{Headline} ({StoredReason.Display(Cause).Replace('`', '\'')}).";
+    public string Sentence =>
+        $"{(IsFiring ? "Firing" : "Resolved")}: " + $"{Headline} ({StoredReason.Display(Cause).Replace('`', '\'')}).";
 
-    private string Headline => (IsFiring, Kind) switch
-    {
-        (false, AlertKind.TooLong) => $"{RunReportWords.FormatJobNames(Jobs)} took too long",
-        (false, AlertKind.Late) => $"{RunReportWords.FormatJobNames(Jobs)} started late",
-        _ => AlertWords.Headline(new Alert(Kind, "", default, ""), RunReportWords.FormatJobNames(Jobs), isPlural: Jobs.Length > 1),
-    };
+    private string Headline =>
+        (IsFiring, Kind) switch
+        {
+            (false, AlertKind.TooLong) => $"{RunReportWords.FormatJobNames(Jobs)} took too long",
+            (false, AlertKind.Late) => $"{RunReportWords.FormatJobNames(Jobs)} started late",
+            _ => AlertWords.Headline(
+                new Alert(Kind, "", default, ""),
+                RunReportWords.FormatJobNames(Jobs),
+                isPlural: Jobs.Length > 1
+            ),
+        };
 
     /// <param name="history">Alerts of all jobs and times, latest first.</param>
     /// <param name="groups">Failures and skips in these groups are not reported again.</param>
-    public static List<ReportedAlert> Collect(IEnumerable<JobView> jobs, IEnumerable<Alert> history, IEnumerable<RunReportGroup> groups, RunReportWindow window)
+    public static List<ReportedAlert> Collect(
+        IEnumerable<JobView> jobs,
+        IEnumerable<Alert> history,
+        IEnumerable<RunReportGroup> groups,
+        RunReportWindow window
+    )
     {
-        var explained = groups.Where(group => group.NeedsAttention).SelectMany(group => group.Roots.Concat(group.Downstream))
-            .Where(due => due.IsFailure).Select(due => due.Job).ToHashSet();
-        var breaches = history.Where(alert => alert.Kind.IsSlaBreach() && alert.At >= window.From && alert.At < window.To).ToLookup(alert => alert.Subject);
-        List<Alert> firing = [], resolved = [];
+        var explained = groups
+            .Where(group => group.NeedsAttention)
+            .SelectMany(group => group.Roots.Concat(group.Downstream))
+            .Where(due => due.IsFailure)
+            .Select(due => due.Job)
+            .ToHashSet();
+        var breaches = history
+            .Where(alert => alert.Kind.IsSlaBreach() && alert.At >= window.From && alert.At < window.To)
+            .ToLookup(alert => alert.Subject);
+        List<Alert> firing = [],
+            resolved = [];
         foreach (var job in jobs.Where(job => !JobFindings.IsStoppedOnPurpose(job)))
         {
             var name = job.Definition.Name;
-            var open = job.Alerts.Where(alert => alert.At < window.To).Select(a => new Alert(AlertWords.ParseKind(a.Kind), name.Value, a.At, a.Cause)).ToList();
+            var open = job
+                .Alerts.Where(alert => alert.At < window.To)
+                .Select(a => new Alert(AlertWords.ParseKind(a.Kind), name.Value, a.At, a.Cause))
+                .ToList();
 
             // A failed job has usually missed its deadline too. Do not count that as a second problem.
             bool IsSeparateProblem(Alert alert) =>
-                !explained.Contains(name) || alert.Kind is AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort or AlertKind.Paused;
+                !explained.Contains(name)
+                || alert.Kind is AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort or AlertKind.Paused;
             firing.AddRange(open.Where(IsSeparateProblem));
-            resolved.AddRange(breaches[name.Value].Where(alert => alert.At >= job.CreatedAt && IsSeparateProblem(alert))
-                .ExceptBy(open.Select(alert => alert.Kind), alert => alert.Kind));
+            resolved.AddRange(
+                breaches[name.Value]
+                    .Where(alert => alert.At >= job.CreatedAt && IsSeparateProblem(alert))
+                    .ExceptBy(open.Select(alert => alert.Kind), alert => alert.Kind)
+            );
         }
 
         return [.. Group(firing, isFiring: true), .. Group(resolved, isFiring: false)];
@@ -46,5 +73,10 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
     private static IEnumerable<ReportedAlert> Group(List<Alert> alerts, bool isFiring) =>
         from ofKind in alerts.GroupBy(alert => alert.Kind).OrderBy(ofKind => ofKind.Key)
         from same in AlertWords.GroupByReason(ofKind)
-        select new ReportedAlert(ofKind.Key, [.. same.Select(alert => JobId.Of(alert.Subject))], same[0].Cause, isFiring);
+        select new ReportedAlert(
+            ofKind.Key,
+            [.. same.Select(alert => JobId.Of(alert.Subject))],
+            same[0].Cause,
+            isFiring
+        );
 }

@@ -4,36 +4,55 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.RunReports;
 
-/// <summary>Decides when a workflow is ready for the rerun of its next due time. It uses only the jobs' state, so it also sees another node's reruns.</summary>
+/// <summary>
+/// Decides when a workflow is ready for the rerun of its next due time. It uses only the jobs' state, so it also sees
+/// another node's reruns.
+/// </summary>
 public static class RerunOrder
 {
-    /// <summary>How long to wait for a dependent step to start. It never starts if its job has forgotten that due time.</summary>
+    /// <summary>
+    /// How long to wait for a dependent step to start. It never starts if its job has forgotten that due time.
+    /// </summary>
     public static readonly TimeSpan DependentStartTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether every job of the workflow has finished all due times before this one.</summary>
     public static bool IsReady(IReadOnlyList<JobView> workflow, DateTimeOffset due, DateTimeOffset now)
     {
         var jobs = workflow.ToDictionary(job => job.Definition.Name);
-        return !workflow.Any(job => job.Open.Any(open => open.Id.Due < due) || (job.Pause is null && IsAboutToStart(job, jobs, due, now)));
+        return !workflow.Any(job =>
+            job.Open.Any(open => open.Id.Due < due) || (job.Pause is null && IsAboutToStart(job, jobs, due, now))
+        );
     }
 
     /// <summary>Whether a rerun would now be skipped, or would kill a running execution.</summary>
     public static bool WouldOverlap(JobView job, DateTimeOffset now) =>
-        job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Replace && job.Open.Any(open => open.Id.Due <= now);
+        job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Replace
+        && job.Open.Any(open => open.Id.Due <= now);
 
     // No execution is open between the end of a parent and the start of its dependent job.
-    private static bool IsAboutToStart(JobView job, Dictionary<JobId, JobView> jobs, DateTimeOffset before, DateTimeOffset now)
+    private static bool IsAboutToStart(
+        JobView job,
+        Dictionary<JobId, JobView> jobs,
+        DateTimeOffset before,
+        DateTimeOffset now
+    )
     {
-        if (job.Definition.Schedule is not AfterSchedule after) return false;
-        if (job.Waiting.Any(join => join.Due < before && join.Missing.IsEmpty)) return true;
-        var ends = after.Jobs.SelectMany(parent => jobs.GetValueOrDefault(parent)?.Last.DistinctBy(last => last.Execution.Due) ?? []);
+        if (job.Definition.Schedule is not AfterSchedule after)
+            return false;
+        if (job.Waiting.Any(join => join.Due < before && join.Missing.IsEmpty))
+            return true;
+        var ends = after.Jobs.SelectMany(parent =>
+            jobs.GetValueOrDefault(parent)?.Last.DistinctBy(last => last.Execution.Due) ?? []
+        );
         foreach (var same in ends.Where(end => end.Execution.Due < before).GroupBy(end => end.Execution.Due))
         {
             var due = same.Key;
-var at = same.Max(end => end.At);
+            var at = same.Max(end => end.At);
             var wanted = same.Count(end => after.On == AfterOn.Done || after.IsTriggeredBy(end.Outcome));
-            if (now - at > DependentStartTimeout || wanted < (after.Join == AfterJoin.All ? same.Count() : 1)) continue;
-            if (!job.Last.Any(last => last.Execution.Due == due && (last.Outcome != Outcome.Skipped || last.At >= at))) return true;
+            if (now - at > DependentStartTimeout || wanted < (after.Join == AfterJoin.All ? same.Count() : 1))
+                continue;
+            if (!job.Last.Any(last => last.Execution.Due == due && (last.Outcome != Outcome.Skipped || last.At >= at)))
+                return true;
         }
 
         return false;

@@ -5,7 +5,8 @@ using Dcron.Core.Rules;
 namespace Dcron.Core.RunReports;
 
 /// <summary>Why a due time went wrong.</summary>
-/// <param name="IsShared">Whether the same text from other jobs implies the same cause. That is not true of "exit code 1".</param>
+/// <param name="IsShared">Whether the same text from other jobs implies the same cause. That is not true of "exit code
+/// 1".</param>
 public sealed record Diagnosis(string Text, bool IsShared)
 {
     /// <param name="attempt">The attempt that determined the outcome, with its output.</param>
@@ -19,38 +20,75 @@ public sealed record Diagnosis(string Text, bool IsShared)
 /// <summary>Traces blocked due times to their upstream failures, and groups failures with the same cause.</summary>
 public static class RootCauses
 {
-    /// <summary>Failures first, ordered by the number of jobs that they block and then by the number of jobs that failed.</summary>
+    /// <summary>
+    /// Failures first, ordered by the number of jobs that they block and then by the number of jobs that failed.
+    /// </summary>
     /// <param name="diagnose">Returns null if only the recorded reason is known.</param>
-    public static List<RunReportGroup> GroupByCause(IReadOnlyList<DueFate> notable, JobChains chains, Func<DueFate, Diagnosis?> diagnose)
+    public static List<RunReportGroup> GroupByCause(
+        IReadOnlyList<DueFate> notable,
+        JobChains chains,
+        Func<DueFate, Diagnosis?> diagnose
+    )
     {
         var known = new Dictionary<(JobId, DateTimeOffset), DueFate>(notable.Count);
-        foreach (var due in notable) known.TryAdd((due.Job, due.Due), due);
+        foreach (var due in notable)
+            known.TryAdd((due.Job, due.Due), due);
         var anyDownstream = notable.Any(due => due.IsBlockedByUpstream);
         var traced = known.Values.Select(due => (Due: due, Root: FindRootCause(due, known, chains))).ToList();
-        var downstream = traced.Where(one => !ReferenceEquals(one.Due, one.Root)).ToLookup(one => one.Root.RerunTarget, one => one.Due);
+        var downstream = traced
+            .Where(one => !ReferenceEquals(one.Due, one.Root))
+            .ToLookup(one => one.Root.RerunTarget, one => one.Due);
         var shapes = new Dictionary<(JobId, string), string>();
-        var groups = traced.Where(one => ReferenceEquals(one.Due, one.Root)).Select(one => one.Due)
-            .OrderByDescending(root => anyDownstream ? downstream[root.RerunTarget].Count() : 0).ThenByDescending(root => root.Due).ThenBy(root => root.Job)
+        var groups = traced
+            .Where(one => ReferenceEquals(one.Due, one.Root))
+            .Select(one => one.Due)
+            .OrderByDescending(root => anyDownstream ? downstream[root.RerunTarget].Count() : 0)
+            .ThenByDescending(root => root.Due)
+            .ThenBy(root => root.Job)
             .GroupBy(KeyOf)
             .Select(roots => new RunReportGroup(
                 CauseOf(roots),
                 [.. roots],
-                anyDownstream ? [.. roots.SelectMany(root => downstream[root.RerunTarget]).OrderBy(due => chains.DepthOf(due.Job)).ThenBy(due => due.Job)] : []))
+                anyDownstream
+                    ?
+                    [
+                        .. roots
+                            .SelectMany(root => downstream[root.RerunTarget])
+                            .OrderBy(due => chains.DepthOf(due.Job))
+                            .ThenBy(due => due.Job),
+                    ]
+                    : []
+            ))
             .Select(group => anyDownstream ? WithBlocked(group, known, chains) : group);
-        return [.. groups.OrderBy(Rank).ThenByDescending(group => group.BlockedJobs.Count()).ThenByDescending(group => group.Jobs.Length)];
+        return
+        [
+            .. groups
+                .OrderBy(Rank)
+                .ThenByDescending(group => group.BlockedJobs.Count())
+                .ThenByDescending(group => group.Jobs.Length),
+        ];
 
-        Diagnosis Diagnose(DueFate root) => diagnose(root) ?? root.Fate switch
-        {
-            Fate.Ran or Fate.Open => new Diagnosis(root.Entry.StartedAt is null && !root.IsRerun ? root.Entry.Reason : "", chains.IsStandalone(root.Job)),
-            Fate.Marked => new Diagnosis(StoredReason.GetMarkNote(root.Entry.Reason), IsShared: true),
-            _ => new Diagnosis(root.Entry.Reason, root.Entry.Outcome != nameof(Outcome.TimedOut) && !StoredReason.IsOverlap(root.Entry.Reason)),
-        };
+        Diagnosis Diagnose(DueFate root) =>
+            diagnose(root)
+            ?? root.Fate switch
+            {
+                Fate.Ran or Fate.Open => new Diagnosis(
+                    root.Entry.StartedAt is null && !root.IsRerun ? root.Entry.Reason : "",
+                    chains.IsStandalone(root.Job)
+                ),
+                Fate.Marked => new Diagnosis(StoredReason.GetMarkNote(root.Entry.Reason), IsShared: true),
+                _ => new Diagnosis(
+                    root.Entry.Reason,
+                    root.Entry.Outcome != nameof(Outcome.TimedOut) && !StoredReason.IsOverlap(root.Entry.Reason)
+                ),
+            };
 
         // Skips caused by different runs of a job form one group, so its cause must not name a single run.
         string CauseOf(IEnumerable<DueFate> roots)
         {
             var cause = Diagnose(roots.First()).Text;
-            var blamesOneOfMany = StoredReason.Classify(cause) == MissReason.Overlap && roots.Any(root => root.Entry.Reason != cause);
+            var blamesOneOfMany =
+                StoredReason.Classify(cause) == MissReason.Overlap && roots.Any(root => root.Entry.Reason != cause);
             return blamesOneOfMany ? "overlap: earlier runs were still running or queued" : cause;
         }
 
@@ -58,28 +96,43 @@ public static class RootCauses
         {
             var (text, isShared) = Diagnose(root);
             // A mark's note is written by a user, so it is compared verbatim.
-            if (root.Fate == Fate.Marked) return (RunReportWords.State(root), false, text, null);
+            if (root.Fate == Fate.Marked)
+                return (RunReportWords.State(root), false, text, null);
 
             // The normalized shape ignores digits, which would group reasons about web1 with those about web2.
-            if (Unreported.IsReason(text) || StoredReason.IsUnrecorded(text)) return (RunReportWords.State(root), false, text, null);
+            if (Unreported.IsReason(text) || StoredReason.IsUnrecorded(text))
+                return (RunReportWords.State(root), false, text, null);
             if (!shapes.TryGetValue((root.Job, text), out var shape))
-                shapes[(root.Job, text)] = shape = OutputLines.ToGroupingKey(text.Replace($"'{root.Job}'", "", StringComparison.Ordinal));
-            return (RunReportWords.State(root), root is { Fate: Fate.Open, IsRerun: true }, shape, isShared ? null : root.Job);
+                shapes[(root.Job, text)] = shape = OutputLines.ToGroupingKey(
+                    text.Replace($"'{root.Job}'", "", StringComparison.Ordinal)
+                );
+            return (
+                RunReportWords.State(root),
+                root is { Fate: Fate.Open, IsRerun: true },
+                shape,
+                isShared ? null : root.Job
+            );
         }
     }
 
     private static int Rank(RunReportGroup group)
     {
-        if (group.Root.IsFailure) return 0;
-        if (group.NeedsAttention) return 1;
+        if (group.Root.IsFailure)
+            return 0;
+        if (group.NeedsAttention)
+            return 1;
         return group.Root.Fate is Fate.Ran or Fate.Marked ? 2 : 3;
     }
 
     // Walks down through the skipped steps, then up from them to every failure that they wait for.
-    private static RunReportGroup WithBlocked(RunReportGroup group, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)
+    private static RunReportGroup WithBlocked(
+        RunReportGroup group,
+        Dictionary<(JobId, DateTimeOffset), DueFate> known,
+        JobChains chains
+    )
     {
         var blocked = new List<DueFate>();
-var others = new List<DueFate>();
+        var others = new List<DueFate>();
         foreach (var roots in RunReportGroup.Latest(group.Roots).GroupBy(root => root.Due, root => root.Job))
         {
             var skipped = JobChains.Walk(roots, job => chains.Dependents(job).Where(IsSkipped)).ToList();
@@ -95,13 +148,24 @@ var others = new List<DueFate>();
         return blocked.Count == 0 ? group : group with { Blocked = [.. blocked], OtherBlockers = [.. others] };
     }
 
-    // The reason names the original cause. If that has since been repaired, the cause is an upstream job that is still failing.
-    private static DueFate FindRootCause(DueFate due, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)
+    // The reason names the original cause. If that has since been repaired, the cause is an upstream job that is still
+    // failing.
+    private static DueFate FindRootCause(
+        DueFate due,
+        Dictionary<(JobId, DateTimeOffset), DueFate> known,
+        JobChains chains
+    )
     {
-        if (!due.IsBlockedByUpstream) return due;
+        if (!due.IsBlockedByUpstream)
+            return due;
         var blamed = due.BlockingJob is { } name ? known.GetValueOrDefault((name, due.Due)) : null;
-        if (blamed is { CanRunAgain: true }) return blamed;
-        var before = chains.GetAncestors([due.Job]).Select(job => known.GetValueOrDefault((job, due.Due))).OfType<DueFate>().ToList();
+        if (blamed is { CanRunAgain: true })
+            return blamed;
+        var before = chains
+            .GetAncestors([due.Job])
+            .Select(job => known.GetValueOrDefault((job, due.Due)))
+            .OfType<DueFate>()
+            .ToList();
         return before.Find(one => one.CanRunAgain)
             ?? before.Find(one => one is { IsRerun: true, IsBlockedByUpstream: false })
             ?? before.Where(one => one.IsBlockedByUpstream).MinBy(one => chains.DepthOf(one.Job))

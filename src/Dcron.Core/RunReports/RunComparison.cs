@@ -9,8 +9,14 @@ public sealed record Difference(string What, string Before, string After);
 /// <summary>How a failed run differs from the last successful one.</summary>
 /// <param name="LastGood">Null if no earlier successful run is recorded.</param>
 /// <param name="Same">Names of the compared properties that are unchanged.</param>
-/// <param name="Lines">The first output lines that the successful run did not write, or the last lines if there is no successful run.</param>
-public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Difference> Differences, ImmutableArray<string> Same, ImmutableArray<string> Lines)
+/// <param name="Lines">The first output lines that the successful run did not write, or the last lines if there is no
+/// successful run.</param>
+public sealed record RunComparison(
+    ExecutionId? LastGood,
+    ImmutableArray<Difference> Differences,
+    ImmutableArray<string> Same,
+    ImmutableArray<string> Lines
+)
 {
     public const string Revision = "Revision";
 
@@ -22,20 +28,25 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
     /// <summary>Authors of the edits, if the audit log has them.</summary>
     public ImmutableArray<string> Authors { get; init; } = [];
 
-    /// <summary>When the failed run's revision was saved. Null if unknown, or if both runs have the same revision.</summary>
+    /// <summary>
+    /// When the failed run's revision was saved. Null if unknown, or if both runs have the same revision.
+    /// </summary>
     public DateTimeOffset? EditedAt { get; init; }
 
-    public string Title => LastGood is null ? "No earlier successful run is recorded" : "Changes since the last successful run";
+    public string Title =>
+        LastGood is null ? "No earlier successful run is recorded" : "Changes since the last successful run";
 
     public string LinesTitle => LastGood is null ? "Last lines of output" : "First new lines of output";
 
     /// <summary>Such as <c>edited by Ada, Thu 24 Dec 17:42</c>. Empty if neither author nor time is known.</summary>
-    public string DescribeEdit(RunReportWindow window) => (Authors.IsEmpty, EditedAt) switch
-    {
-        (true, null) => "",
-        (true, { } at) => $"edited {window.FormatTime(at)}",
-        (false, var at) => $"edited by {string.Join(" and ", Authors)}{(at is null ? "" : $", {window.FormatTime(at.Value)}")}",
-    };
+    public string DescribeEdit(RunReportWindow window) =>
+        (Authors.IsEmpty, EditedAt) switch
+        {
+            (true, null) => "",
+            (true, { } at) => $"edited {window.FormatTime(at)}",
+            (false, var at) =>
+                $"edited by {string.Join(" and ", Authors)}{(at is null ? "" : $", {window.FormatTime(at.Value)}")}",
+        };
 
     /// <summary>Whether the lines contain more than the cause, which is already displayed.</summary>
     public bool HasLinesBeyond(string cause) => Lines.Any(line => line.Trim() != cause);
@@ -45,7 +56,12 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
     {
         var failedAttempt = FindDecidingAttempt(failed);
         var lines = OutputLines.Split(failedAttempt?.Output);
-        if (failedAttempt is null || good is null || FindDecidingAttempt(good, failedAttempt.Id.Node) is not { } goodAttempt) return new RunComparison(null, [], [], [.. lines.TakeLast(MaxLines)]);
+        if (
+            failedAttempt is null
+            || good is null
+            || FindDecidingAttempt(good, failedAttempt.Id.Node) is not { } goodAttempt
+        )
+            return new RunComparison(null, [], [], [.. lines.TakeLast(MaxLines)]);
 
         List<Difference> all =
         [
@@ -54,7 +70,8 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
             new(Revision, good.Revision.ToString(), failed.Revision.ToString()),
         ];
         // Do not report the arguments as unchanged, because the edit may have changed the job's default arguments.
-        if (good.Revision != failed.Revision && all[1].Before == all[1].After) all.RemoveAt(1);
+        if (good.Revision != failed.Revision && all[1].Before == all[1].After)
+            all.RemoveAt(1);
         if ((GetDurationSeconds(goodAttempt), GetDurationSeconds(failedAttempt)) is ({ } was, { } took))
         {
             // Durations always vary, so small differences are ignored.
@@ -66,18 +83,27 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
             good.Id,
             [.. all.Where(one => one.Before != one.After)],
             [.. all.Where(one => one.Before == one.After).Select(one => one.What.ToLowerInvariant())],
-            [.. OutputLines.FindNewLines(lines, OutputLines.Split(goodAttempt.Output)).Take(MaxLines)]);
+            [.. OutputLines.FindNewLines(lines, OutputLines.Split(goodAttempt.Output)).Take(MaxLines)]
+        );
     }
 
     /// <summary>The last attempt with the execution's outcome, preferably on the given node.</summary>
     public static AttemptView? FindDecidingAttempt(ExecutionView run, string? node = null) =>
-        run.Attempts.Where(attempt => attempt.Result?.Outcome == run.Outcome).MaxBy(attempt => (attempt.Id.Node == node, attempt.Id.Number));
+        run
+            .Attempts.Where(attempt => attempt.Result?.Outcome == run.Outcome)
+            .MaxBy(attempt => (attempt.Id.Node == node, attempt.Id.Number));
 
-    private static string FormatOverrides(ExecutionView run) => run.Request.Overrides is { IsEmpty: false } given
-        ? string.Join(' ', given.Environment.Select(variable => $"{variable.Key}={variable.Value}").Concat(given.Arguments))
-        : "job defaults";
+    private static string FormatOverrides(ExecutionView run) =>
+        run.Request.Overrides is { IsEmpty: false } given
+            ? string.Join(
+                ' ',
+                given.Environment.Select(variable => $"{variable.Key}={variable.Value}").Concat(given.Arguments)
+            )
+            : "job defaults";
 
-    private static double? GetDurationSeconds(AttemptView attempt) => (attempt.Result?.FinishedAt - attempt.Result?.StartedAt)?.TotalSeconds;
+    private static double? GetDurationSeconds(AttemptView attempt) =>
+        (attempt.Result?.FinishedAt - attempt.Result?.StartedAt)?.TotalSeconds;
 
-    private static string FormatDuration(double seconds) => seconds < 10 ? $"{Math.Max(0, seconds):0.##}s" : DurationText.Format(TimeSpan.FromSeconds((long)seconds));
+    private static string FormatDuration(double seconds) =>
+        seconds < 10 ? $"{Math.Max(0, seconds):0.##}s" : DurationText.Format(TimeSpan.FromSeconds((long)seconds));
 }

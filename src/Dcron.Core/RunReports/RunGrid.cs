@@ -1,6 +1,7 @@
 namespace Dcron.Core.RunReports;
 
-/// <param name="Cells">One per column. A cell is null if the job was not due then, or its workflow has not reached it.</param>
+/// <param name="Cells">One per column. A cell is null if the job was not due then, or its workflow has not reached
+/// it.</param>
 public sealed record RunGridRow(JobId Job, ImmutableArray<DueFate?> Cells);
 
 /// <summary>A grid of outcomes, with a row per job and a column per recent due time.</summary>
@@ -19,7 +20,10 @@ public sealed record RunGrid(ImmutableArray<DateTimeOffset> Columns, ImmutableAr
         var cells = fates.ToLookup(fate => (fate.Job, fate.Due));
         var dueTimes = cells.Select(cell => cell.Key.Due).Distinct().OrderDescending().ToList();
         ImmutableArray<DateTimeOffset> columns = [.. dueTimes.Take(MaxColumns)];
-        var rows = jobs.Select(job => new RunGridRow(job, [.. columns.Select(due => cells[(job, due)].FirstOrDefault())]));
+        var rows = jobs.Select(job => new RunGridRow(
+            job,
+            [.. columns.Select(due => cells[(job, due)].FirstOrDefault())]
+        ));
         return new RunGrid(columns, [.. rows], dueTimes.Count > MaxColumns);
     }
 }

@@ -8,15 +8,25 @@ namespace Dcron.Core.RunReports;
 /// <param name="Notes">Sentences that explain what the counts or groups omit.</param>
 /// <param name="IsComplete">False if some jobs could not be counted.</param>
 public sealed record RunReport(
-    RunReportQuestion Question, RunReportCounts Counts, ImmutableArray<RunReportStep> Steps, ImmutableArray<RunReportGroup> Groups,
-    ImmutableArray<string> Notes, bool IsComplete)
+    RunReportQuestion Question,
+    RunReportCounts Counts,
+    ImmutableArray<RunReportStep> Steps,
+    ImmutableArray<RunReportGroup> Groups,
+    ImmutableArray<string> Notes,
+    bool IsComplete
+)
 {
     public const int MaxGroups = 50;
 
-    /// <summary>The number of problems: groups that need attention plus other alerts, including unlisted ones.</summary>
+    /// <summary>
+    /// The number of problems: groups that need attention plus other alerts, including unlisted ones.
+    /// </summary>
     public int ProblemCount { get; init; }
 
-    /// <summary>How many of <see cref="ProblemCount"/> have since recovered, because their jobs succeeded or their alerts resolved.</summary>
+    /// <summary>
+    /// How many of <see cref="ProblemCount"/> have since recovered, because their jobs succeeded or their alerts
+    /// resolved.
+    /// </summary>
     public int Recovered { get; init; }
 
     /// <summary>At most <see cref="MaxGroups"/>.</summary>
@@ -24,16 +34,18 @@ public sealed record RunReport(
 
     public bool IsAllClear => IsComplete && ProblemCount == 0;
 
-    public string Verdict => ProblemCount switch
-    {
-        0 when !IsComplete => "The report is incomplete",
-        0 when Counts.Due == 0 => "No runs were scheduled",
-        0 => Counts[Fate.Ran] == Counts.Due ? "All runs succeeded" : "Nothing needs attention",
-        1 when Recovered == 1 => "1 problem, since recovered",
-        1 => "1 problem needs attention",
-        _ when Recovered > 0 => $"{ProblemCount:N0} problems, {(Recovered == ProblemCount ? "all" : $"{Recovered:N0}")} since recovered",
-        _ => $"{ProblemCount:N0} problems need attention",
-    };
+    public string Verdict =>
+        ProblemCount switch
+        {
+            0 when !IsComplete => "The report is incomplete",
+            0 when Counts.Due == 0 => "No runs were scheduled",
+            0 => Counts[Fate.Ran] == Counts.Due ? "All runs succeeded" : "Nothing needs attention",
+            1 when Recovered == 1 => "1 problem, since recovered",
+            1 => "1 problem needs attention",
+            _ when Recovered > 0 =>
+                $"{ProblemCount:N0} problems, {(Recovered == ProblemCount ? "all" : $"{Recovered:N0}")} since recovered",
+            _ => $"{ProblemCount:N0} problems need attention",
+        };
 }
 
 /// <summary>The number of due times per outcome.</summary>
@@ -46,9 +58,14 @@ public sealed class RunReportCounts
     public long this[Fate fate] => counts[(int)fate];
 
     /// <summary>The first three outcomes always, and the others if their count is not zero.</summary>
-    public IEnumerable<Fate> DisplayedFates => Enum.GetValues<Fate>().Where(fate => fate <= Fate.NeverRan || this[fate] > 0);
+    public IEnumerable<Fate> DisplayedFates =>
+        Enum.GetValues<Fate>().Where(fate => fate <= Fate.NeverRan || this[fate] > 0);
 
-    public override string ToString() => string.Join(", ", DisplayedFates.Select(fate => $"{this[fate]:N0} {fate.DisplayName()}").Prepend($"{Due:N0} scheduled"));
+    public override string ToString() =>
+        string.Join(
+            ", ",
+            DisplayedFates.Select(fate => $"{this[fate]:N0} {fate.DisplayName()}").Prepend($"{Due:N0} scheduled")
+        );
 
     internal void Add(Fate fate, int count = 1) => counts[(int)fate] += count;
 }
@@ -57,7 +74,8 @@ public sealed record RunReportStep(DateTimeOffset From, RunReportCounts Counts);
 
 /// <summary>All due times affected by one cause.</summary>
 /// <param name="Cause">A line of output, or the recorded reason; may be empty.</param>
-/// <param name="Roots">The root failures. The first represents the group: it is the latest of those that blocked the most runs.</param>
+/// <param name="Roots">The root failures. The first represents the group: it is the latest of those that blocked the
+/// most runs.</param>
 /// <param name="Downstream">The due times that the roots blocked, nearest first.</param>
 public sealed record RunReportGroup(string Cause, ImmutableArray<DueFate> Roots, ImmutableArray<DueFate> Downstream)
 {
@@ -68,18 +86,28 @@ public sealed record RunReportGroup(string Cause, ImmutableArray<DueFate> Roots,
 
     public ImmutableArray<JobId> Jobs { get; } = [.. Roots.Select(root => root.Job).Distinct()];
 
-    /// <summary>The roots to rerun: the latest of each job, up to the number of missed due times that dependent jobs retain.</summary>
+    /// <summary>
+    /// The roots to rerun: the latest of each job, up to the number of missed due times that dependent jobs retain.
+    /// </summary>
     public ImmutableArray<ExecutionId> Reruns =>
-        field.IsDefault ? field = [.. Latest(Roots.Where(root => root.CanRunAgain)).Select(root => root.RerunTarget)] : field;
+        field.IsDefault
+            ? field = [.. Latest(Roots.Where(root => root.CanRunAgain)).Select(root => root.RerunTarget)]
+            : field;
 
-    /// <summary>Steps waiting for the latest roots. Unlike <see cref="Downstream"/>, it includes steps counted under another failed parent.</summary>
+    /// <summary>
+    /// Steps waiting for the latest roots. Unlike <see cref="Downstream"/>, it includes steps counted under another
+    /// failed parent.
+    /// </summary>
     public ImmutableArray<DueFate> Blocked { get; init; } = [];
 
-    /// <summary>Failures with another cause that <see cref="Blocked"/> also waits for, such as the second branch of a diamond.</summary>
+    /// <summary>
+    /// Failures with another cause that <see cref="Blocked"/> also waits for, such as the second branch of a diamond.
+    /// </summary>
     public ImmutableArray<DueFate> OtherBlockers { get; init; } = [];
 
     /// <summary>All executions that must be rerun for the blocked steps to run.</summary>
-    public IEnumerable<ExecutionId> Repairs => Reruns.IsEmpty ? [] : Reruns.Concat(OtherBlockers.Select(due => due.RerunTarget)).Take(MaxReruns);
+    public IEnumerable<ExecutionId> Repairs =>
+        Reruns.IsEmpty ? [] : Reruns.Concat(OtherBlockers.Select(due => due.RerunTarget)).Take(MaxReruns);
 
     /// <summary>The jobs that did not run as a result.</summary>
     public IEnumerable<JobId> BlockedJobs => Downstream.Concat(Blocked).Select(due => due.Job).Distinct();
@@ -91,14 +119,19 @@ public sealed record RunReportGroup(string Cause, ImmutableArray<DueFate> Roots,
 
     public ImmutableArray<ChainStep> Chain => Workflow.Steps;
 
-    /// <summary>Compares <see cref="Root"/> with the last successful run. Null if it did not run or did not fail.</summary>
+    /// <summary>
+    /// Compares <see cref="Root"/> with the last successful run. Null if it did not run or did not fail.
+    /// </summary>
     public RunComparison? Comparison { get; init; }
 
     /// <summary>Sentences about later events of the job of <see cref="Root"/>. May be empty.</summary>
     public string Since { get; init; } = "";
 
     internal static IEnumerable<DueFate> Latest(IEnumerable<DueFate> roots) =>
-        roots.GroupBy(root => root.Job).SelectMany(job => job.OrderByDescending(root => root.Due).Take(DependencyInbox.MaxMissed)).Take(MaxReruns);
+        roots
+            .GroupBy(root => root.Job)
+            .SelectMany(job => job.OrderByDescending(root => root.Due).Take(DependencyInbox.MaxMissed))
+            .Take(MaxReruns);
 }
 
 /// <summary>Jobs that are connected by dependencies, for one due time.</summary>
@@ -124,12 +157,13 @@ public sealed record ChainStep(JobId Job, int Depth, DueFate? Due)
     public string State => Due is null ? "not reached" : RunReportWords.State(Due);
 
     /// <summary>The state in the HTTP API, which keeps its released values.</summary>
-    public string ApiState => Due?.Fate switch
-    {
-        Fate.Ran => "ran",
-        Fate.NeverRan => "never ran",
-        Fate.LeftOut => "left out",
-        Fate.Unknown => "not on record",
-        _ => State,
-    };
+    public string ApiState =>
+        Due?.Fate switch
+        {
+            Fate.Ran => "ran",
+            Fate.NeverRan => "never ran",
+            Fate.LeftOut => "left out",
+            Fate.Unknown => "not on record",
+            _ => State,
+        };
 }

@@ -18,21 +18,31 @@ public sealed class RunReportTally
     public RunReportTally(RunReportQuestion question, DateTimeOffset now)
     {
         this.question = question;
-this.now = now;
+        this.now = now;
         var from = question.Window.From;
-var length = question.Window.To - question.Window.From;
-        stepTicks = TimeSpan.TicksPerMinute * StepMinutes.FirstOrDefault(minutes => length.TotalMinutes <= minutes * MaxSteps, 7 * 1440);
+        var length = question.Window.To - question.Window.From;
+        stepTicks =
+            TimeSpan.TicksPerMinute
+            * StepMinutes.FirstOrDefault(minutes => length.TotalMinutes <= minutes * MaxSteps, 7 * 1440);
         // Steps are aligned to round times in the report's time zone.
         var first = from.AddTicks(-(TimeZoneInfo.ConvertTime(from, question.Window.Zone).Ticks % stepTicks));
         var count = 1 + (int)(Math.Max(0, (question.Window.Through - first).Ticks) / stepTicks);
-        Steps = [.. Enumerable.Range(0, count).Select(i => new RunReportStep(first.AddTicks(i * stepTicks), new RunReportCounts()))];
+        Steps =
+        [
+            .. Enumerable
+                .Range(0, count)
+                .Select(i => new RunReportStep(first.AddTicks(i * stepTicks), new RunReportCounts())),
+        ];
     }
 
     public RunReportCounts Counts { get; } = new();
 
     public ImmutableArray<RunReportStep> Steps { get; }
 
-    /// <summary>Due times to describe individually. Includes jobs outside the query, because they may have blocked a job within it.</summary>
+    /// <summary>
+    /// Due times to describe individually. Includes jobs outside the query, because they may have blocked a job within
+    /// it.
+    /// </summary>
     public List<DueFate> Notable { get; } = [];
 
     /// <summary>Jobs with due times older than their history retention.</summary>
@@ -44,13 +54,15 @@ var length = question.Window.To - question.Window.From;
     /// <param name="dueTimes">In Unix seconds, ascending.</param>
     internal void AddSuccesses(JobDefinition job, ReadOnlySpan<long> dueTimes)
     {
-        if (question.Covers(job)) Count(dueTimes, Fate.Ran);
+        if (question.Covers(job))
+            Count(dueTimes, Fate.Ran);
     }
 
     /// <inheritdoc cref="AddSuccesses"/>
     internal void AddTrimmed(JobDefinition job, ReadOnlySpan<long> dueTimes)
     {
-        if (dueTimes.IsEmpty || !question.Covers(job)) return;
+        if (dueTimes.IsEmpty || !question.Covers(job))
+            return;
         Count(dueTimes, Fate.Unknown);
         Trimmed.Add(job.Name);
     }
@@ -60,32 +72,40 @@ var length = question.Window.To - question.Window.From;
         var covered = question.Covers(job);
         foreach (var due in dueTimes.Where(due => due.Due >= question.Window.From && due.Due < question.Window.To))
         {
-            if (covered) Count(due.Due, due.Fate);
-            if (covered && due.Entry.Outcome == "Trimmed") Trimmed.Add(job.Name);
-            if (IsNotable(job, due)) Notable.Add(due);
+            if (covered)
+                Count(due.Due, due.Fate);
+            if (covered && due.Entry.Outcome == "Trimmed")
+                Trimmed.Add(job.Name);
+            if (IsNotable(job, due))
+                Notable.Add(due);
         }
     }
 
     // The last node may start a whole jitter after the first.
-    private static TimeSpan GetLongOpenThreshold(JobDefinition job) => job.HasNodeOffsets ? LongOpenThreshold + job.Jitter : LongOpenThreshold;
+    private static TimeSpan GetLongOpenThreshold(JobDefinition job) =>
+        job.HasNodeOffsets ? LongOpenThreshold + job.Jitter : LongOpenThreshold;
 
-    internal bool IsNotable(JobDefinition job, DueFate due) => due.Fate switch
-    {
-        Fate.Ran => due.IsRerun,
-        Fate.Open => due.IsRerun || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.GetPlannedStart(due.Due))) > GetLongOpenThreshold(job),
-        Fate.LeftOut => !StoredReason.IsDependency(due.Entry.Reason) && !StoredReason.IsCooldown(due.Entry.Reason),
-        _ => due.Entry.Outcome != "Trimmed",
-    };
+    internal bool IsNotable(JobDefinition job, DueFate due) =>
+        due.Fate switch
+        {
+            Fate.Ran => due.IsRerun,
+            Fate.Open => due.IsRerun
+                || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.GetPlannedStart(due.Due)))
+                    > GetLongOpenThreshold(job),
+            Fate.LeftOut => !StoredReason.IsDependency(due.Entry.Reason) && !StoredReason.IsCooldown(due.Entry.Reason),
+            _ => due.Entry.Outcome != "Trimmed",
+        };
 
     private void Count(ReadOnlySpan<long> dueTimes, Fate fate)
     {
         Counts.Add(fate, dueTimes.Length);
         var first = Steps[0].From.ToUnixTimeSeconds();
-var seconds = stepTicks / TimeSpan.TicksPerSecond;
+        var seconds = stepTicks / TimeSpan.TicksPerSecond;
         for (int from = 0, to = 0; from < dueTimes.Length; from = to)
         {
             var number = (dueTimes[from] - first) / seconds;
-            while (to < dueTimes.Length && dueTimes[to] < first + ((number + 1) * seconds)) to++;
+            while (to < dueTimes.Length && dueTimes[to] < first + ((number + 1) * seconds))
+                to++;
             Steps[(int)number].Counts.Add(fate, to - from);
         }
     }

@@ -31,12 +31,20 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
 
     /// <param name="problem">A sentence without its full stop.</param>
     public static bool TryParse(
-        string words, DateTimeOffset now, TimeZoneInfo zone, [NotNullWhen(true)] out RunReportWindow? window, [NotNullWhen(false)] out string? problem)
+        string words,
+        DateTimeOffset now,
+        TimeZoneInfo zone,
+        [NotNullWhen(true)] out RunReportWindow? window,
+        [NotNullWhen(false)] out string? problem
+    )
     {
         var text = string.Join(' ', words.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-        text = text.Length == 0 ? Default : text.Length > MaxLength ? text[..MaxLength] + "..." : text;
+        text =
+            text.Length == 0 ? Default
+            : text.Length > MaxLength ? text[..MaxLength] + "..."
+            : text;
         window = null;
-now = JobState.TruncateToSecond(now);
+        now = JobState.TruncateToSecond(now);
         if (new TimeRangeParser(now, zone).Parse(text.ToLowerInvariant()) is not var (from, to))
         {
             problem = text.All(char.IsAsciiDigit)
@@ -45,12 +53,20 @@ now = JobState.TruncateToSecond(now);
             return false;
         }
 
-        problem = from > now ? $"'{text}' is in the future"
+        problem =
+            from > now ? $"'{text}' is in the future"
             : to < from ? $"'{text}' ends before it begins"
-            : (Instants.Earlier(to, now) - from).TotalDays > MaxDays ? $"'{text}' is longer than a year; choose a shorter time range"
+            : (Instants.Earlier(to, now) - from).TotalDays > MaxDays
+                ? $"'{text}' is longer than a year; choose a shorter time range"
             : null;
-        if (problem is not null) return false;
-        window = new RunReportWindow(TimeRangeParser.Title(text.ToLowerInvariant()), from, Instants.Earlier(to, now), zone);
+        if (problem is not null)
+            return false;
+        window = new RunReportWindow(
+            TimeRangeParser.Title(text.ToLowerInvariant()),
+            from,
+            Instants.Earlier(to, now),
+            zone
+        );
         return true;
     }
 }
@@ -66,7 +82,8 @@ public sealed record RunReportQuestion(RunReportWindow Window)
     /// <summary>The label and owner filters as text. Empty if the report covers all jobs.</summary>
     public string Scope => string.Join(", ", new[] { Label?.ToString(), Owner }.OfType<string>());
 
-    public bool Covers(JobDefinition job) => Label?.IsSetOn(job) != false && (Owner is null || IsOwner(job.Owner.Name) || IsOwner(job.Owner.Email));
+    public bool Covers(JobDefinition job) =>
+        Label?.IsSetOn(job) != false && (Owner is null || IsOwner(job.Owner.Name) || IsOwner(job.Owner.Email));
 
     private bool IsOwner(string text) => text.Equals(Owner, StringComparison.OrdinalIgnoreCase);
 }

@@ -5,31 +5,33 @@ public static class RunReportWords
 {
     private const int MaxNamedJobs = 4;
 
-    public static string DisplayName(this Fate fate) => fate switch
-    {
-        Fate.Ran => "succeeded",
-        Fate.Failed => "failed",
-        Fate.NeverRan => "did not run",
-        Fate.Open => "running or queued",
-        Fate.LeftOut => "skipped",
-        Fate.Marked => "marked as succeeded",
-        _ => "not recorded",
-    };
+    public static string DisplayName(this Fate fate) =>
+        fate switch
+        {
+            Fate.Ran => "succeeded",
+            Fate.Failed => "failed",
+            Fate.NeverRan => "did not run",
+            Fate.Open => "running or queued",
+            Fate.LeftOut => "skipped",
+            Fate.Marked => "marked as succeeded",
+            _ => "not recorded",
+        };
 
-    public static string State(DueFate due) => (due.Fate, due.Entry.Outcome) switch
-    {
-        (Fate.Failed, nameof(Outcome.TimedOut)) => "timed out",
-        (Fate.Failed, nameof(Outcome.Lost)) => "lost",
-        (Fate.Failed, nameof(Outcome.Cancelled)) => "killed",
-        (Fate.Open, _) => due.Entry.StartedAt is null ? "waiting" : "running",
-        _ => due.Fate.DisplayName(),
-    };
+    public static string State(DueFate due) =>
+        (due.Fate, due.Entry.Outcome) switch
+        {
+            (Fate.Failed, nameof(Outcome.TimedOut)) => "timed out",
+            (Fate.Failed, nameof(Outcome.Lost)) => "lost",
+            (Fate.Failed, nameof(Outcome.Cancelled)) => "killed",
+            (Fate.Open, _) => due.Entry.StartedAt is null ? "waiting" : "running",
+            _ => due.Fate.DisplayName(),
+        };
 
     /// <summary>Such as <c>`transform` failed</c>.</summary>
     public static string Title(this RunReportGroup group)
     {
         var root = group.Root;
-var many = group.Jobs.Length > 1;
+        var many = group.Jobs.Length > 1;
         var (was, @is) = many ? ("were", "are") : ("was", "is");
         var verb = root.Fate switch
         {
@@ -37,17 +39,23 @@ var many = group.Jobs.Length > 1;
             Fate.Open => root.IsRerun ? $"{@is} being rerun" : $"{@is} still {State(root)}",
             Fate.NeverRan => "did not run",
             Fate.Unknown => $"{(many ? "have" : "has")} no recorded result",
-            _ => root.Entry.Outcome is nameof(Outcome.Failed) or nameof(Outcome.TimedOut) ? State(root) : $"{was} {State(root)}",
+            _ => root.Entry.Outcome is nameof(Outcome.Failed) or nameof(Outcome.TimedOut)
+                ? State(root)
+                : $"{was} {State(root)}",
         };
-        return $"{FormatJobNames(group.Jobs)} {verb}" + (group.Roots.Length > group.Jobs.Length ? $" ({group.Roots.Length:N0} scheduled runs)" : "");
+        return $"{FormatJobNames(group.Jobs)} {verb}"
+            + (group.Roots.Length > group.Jobs.Length ? $" ({group.Roots.Length:N0} scheduled runs)" : "");
     }
 
     /// <summary>Such as <c>As a result, `load` and `report` did not run.</c> Empty if no job was blocked.</summary>
     public static string Consequence(this RunReportGroup group)
     {
         List<JobId> jobs = [.. group.Downstream.Select(due => due.Job).Distinct()];
-        if (jobs.Count == 0) return "";
-        return group.Root.IsFailure ? $"As a result, {FormatJobNames(jobs)} did not run." : $"{FormatJobNames(jobs)} {(jobs.Count > 1 ? "have" : "has")} not run yet.";
+        if (jobs.Count == 0)
+            return "";
+        return group.Root.IsFailure
+            ? $"As a result, {FormatJobNames(jobs)} did not run."
+            : $"{FormatJobNames(jobs)} {(jobs.Count > 1 ? "have" : "has")} not run yet.";
     }
 
     public static string Sentence(this RunReportGroup group)
@@ -61,12 +69,13 @@ var many = group.Jobs.Length > 1;
     public static string Circumstances(this RunReportGroup group, RunReportWindow window)
     {
         var first = window.FormatTime(group.Roots.Min(root => root.Due));
-var last = window.FormatTime(group.Roots.Max(root => root.Due));
+        var last = window.FormatTime(group.Roots.Max(root => root.Due));
         var entry = group.Root.Entry;
         var node = entry.Node is { } name && group.Roots.All(root => root.Entry.Node == name) ? $" · on {name}" : "";
-        var reason = group.Root.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause
-            ? $" · {StoredReason.Display(entry.Reason)}"
-            : "";
+        var reason =
+            group.Root.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause
+                ? $" · {StoredReason.Display(entry.Reason)}"
+                : "";
         // Without the rerun time, a rerun that fails immediately would look as if it had never started.
         var again = group.Root is { IsRerun: true, Entry.StartedAt: { } at } ? $" · rerun {window.FormatTime(at)}" : "";
         return $"Due {first}{(first == last ? "" : $" to {last}")}{again}{node}{reason}";
@@ -74,8 +83,11 @@ var last = window.FormatTime(group.Roots.Max(root => root.Due));
 
     public static string FormatJobNames(IReadOnlyList<JobId> jobs)
     {
-        var names = jobs.Take(jobs.Count > MaxNamedJobs ? MaxNamedJobs - 1 : MaxNamedJobs).Select(job => $"`{job}`").ToList();
-        if (jobs.Count > MaxNamedJobs) names.Add($"{jobs.Count - names.Count:N0} more jobs");
+        var names = jobs.Take(jobs.Count > MaxNamedJobs ? MaxNamedJobs - 1 : MaxNamedJobs)
+            .Select(job => $"`{job}`")
+            .ToList();
+        if (jobs.Count > MaxNamedJobs)
+            names.Add($"{jobs.Count - names.Count:N0} more jobs");
         return names.Count == 1 ? names[0] : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
     }
 }

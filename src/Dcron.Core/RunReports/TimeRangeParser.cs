@@ -1,10 +1,11 @@
 using System.Globalization;
-
 using Stretch = (System.DateTimeOffset From, System.DateTimeOffset To);
 
 namespace Dcron.Core.RunReports;
 
-/// <summary>Parses a natural-language past time range, given in lower case with single spaces. An instant is an empty range.</summary>
+/// <summary>
+/// Parses a natural-language past time range, given in lower case with single spaces. An instant is an empty range.
+/// </summary>
 internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
 {
     private static readonly TimeOnly EveningStart = new(18, 0);
@@ -12,28 +13,44 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
     private static readonly string[] RangeSeparators = [" to ", " until ", " till ", " - "];
     private static readonly string[] Units = ["second", "minute", "hour", "day", "week"];
     private static readonly string[] TimeFormats = ["H:mm", "H:mm:ss", "htt", "h:mmtt"];
-    private static readonly string[] DateFormats = ["yyyy-M-d", "d MMM yyyy", "d MMMM yyyy", "MMM d yyyy", "MMMM d yyyy"];
+    private static readonly string[] DateFormats =
+    [
+        "yyyy-M-d",
+        "d MMM yyyy",
+        "d MMMM yyyy",
+        "MMM d yyyy",
+        "MMMM d yyyy",
+    ];
 
     private readonly DateOnly today = DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, zone).DateTime);
 
     public Stretch? Parse(string text)
     {
-        var ends = RemovePrefix(RemovePrefix(text, "since "), "from ").Replace(" am", "am", StringComparison.Ordinal).Replace(" pm", "pm", StringComparison.Ordinal)
+        var ends = RemovePrefix(RemovePrefix(text, "since "), "from ")
+            .Replace(" am", "am", StringComparison.Ordinal)
+            .Replace(" pm", "pm", StringComparison.Ordinal)
             .Split(RangeSeparators, StringSplitOptions.None);
-        if (ends.Length > 2 || ParseTerm(ends[0]) is not var (from, to)) return null;
-        if (ends.Length == 1) return (from, from == to || text.Split(' ')[0] is "since" or "from" ? now : to);
+        if (ends.Length > 2 || ParseTerm(ends[0]) is not var (from, to))
+            return null;
+        if (ends.Length == 1)
+            return (from, from == to || text.Split(' ')[0] is "since" or "from" ? now : to);
         // A time of day or weekday as the end of the range means its first occurrence after the start.
         var local = TimeZoneInfo.ConvertTime(from, zone).DateTime;
-        var days = ParseTimeOfDay(ends[1]) is not null ? 1 : ParseWeekday(ends[1].Split(' ')[0]) is not null ? 7 : 0;
+        var days =
+            ParseTimeOfDay(ends[1]) is not null ? 1
+            : ParseWeekday(ends[1].Split(' ')[0]) is not null ? 7
+            : 0;
         var anchor = days == 0 ? now : ToUtc(DateOnly.FromDateTime(local).AddDays(days), TimeOnly.FromDateTime(local));
         return new TimeRangeParser(anchor, zone).ParseTerm(ends[1]) is { } end ? (from, end.To) : null;
     }
 
     public static string Title(string text)
     {
-        if (char.IsAsciiDigit(text[0]) && ParseDuration(text) is not null) return "Last " + text;
+        if (char.IsAsciiDigit(text[0]) && ParseDuration(text) is not null)
+            return "Last " + text;
         var words = text.Split(' ');
-        if (words.Any(word => Instants.HasTimestampSyntax(word.ToUpperInvariant()))) return "Run report";
+        if (words.Any(word => Instants.HasTimestampSyntax(word.ToUpperInvariant())))
+            return "Run report";
         var title = string.Join(' ', words.Select(word => ParseWeekday(word)?.ToString() ?? word));
         return char.ToUpperInvariant(title[0]) + title[1..];
     }
@@ -44,65 +61,117 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
         var monday = PreviousWeekday(DayOfWeek.Monday, today.AddDays(1));
         switch (text)
         {
-            case "now": return (now, now);
-            case "last night" or "night" or "overnight": return OvernightRange(today.AddDays(-1));
-            case "tonight": return OvernightRange(now < ToUtc(today, MorningEnd) ? today.AddDays(-1) : today);
-            case "this morning": return (ToUtc(today), ToUtc(today, new TimeOnly(12, 0)));
-            case "this week": return (ToUtc(monday), now);
-            case "last week": return (ToUtc(monday.AddDays(-7)), ToUtc(monday));
-            case "this month": return (ToUtc(today.AddDays(1 - today.Day)), now);
-            case "last month": return (ToUtc(today.AddDays(1 - today.Day).AddMonths(-1)), ToUtc(today.AddDays(1 - today.Day)));
+            case "now":
+                return (now, now);
+            case "last night" or "night" or "overnight":
+                return OvernightRange(today.AddDays(-1));
+            case "tonight":
+                return OvernightRange(now < ToUtc(today, MorningEnd) ? today.AddDays(-1) : today);
+            case "this morning":
+                return (ToUtc(today), ToUtc(today, new TimeOnly(12, 0)));
+            case "this week":
+                return (ToUtc(monday), now);
+            case "last week":
+                return (ToUtc(monday.AddDays(-7)), ToUtc(monday));
+            case "this month":
+                return (ToUtc(today.AddDays(1 - today.Day)), now);
+            case "last month":
+                return (ToUtc(today.AddDays(1 - today.Day).AddMonths(-1)), ToUtc(today.AddDays(1 - today.Day)));
             case "weekend" or "this weekend" or "last weekend":
                 var friday = PreviousWeekday(DayOfWeek.Friday, today);
                 return (ToUtc(friday, EveningStart), ToUtc(friday.AddDays(3), MorningEnd));
         }
 
-        if (Instants.TryParseInSafeRange(text.ToUpperInvariant(), out var instant)) return (instant, instant);
-        if (ParseDuration(text.EndsWith(" ago", StringComparison.Ordinal) ? text[..^4] : RemovePrefix(RemovePrefix(text, "last "), "past ")) is { } length)
+        if (Instants.TryParseInSafeRange(text.ToUpperInvariant(), out var instant))
+            return (instant, instant);
+        if (
+            ParseDuration(
+                text.EndsWith(" ago", StringComparison.Ordinal)
+                    ? text[..^4]
+                    : RemovePrefix(RemovePrefix(text, "last "), "past ")
+            ) is
+            { } length
+        )
             return (now - length, now - length);
-        if (ParseDay(text) is { } whole) return (ToUtc(whole), ToUtc(whole.AddDays(1)));
-        if (ParseTimeOfDay(text) is { } lately) return Instant(ToUtc(today, lately) <= now ? today : today.AddDays(-1), lately);
+        if (ParseDay(text) is { } whole)
+            return (ToUtc(whole), ToUtc(whole.AddDays(1)));
+        if (ParseTimeOfDay(text) is { } lately)
+            return Instant(ToUtc(today, lately) <= now ? today : today.AddDays(-1), lately);
 
         text = text.Replace(" at ", " ", StringComparison.Ordinal);
         var blank = text.LastIndexOf(' ');
-        if (blank < 0 || ParseDay(text[..blank]) is not { } day) return null;
-        if (text[(blank + 1)..] is "night" or "evening") return OvernightRange(day);
+        if (blank < 0 || ParseDay(text[..blank]) is not { } day)
+            return null;
+        if (text[(blank + 1)..] is "night" or "evening")
+            return OvernightRange(day);
         return ParseTimeOfDay(text[(blank + 1)..]) is { } time ? Instant(day, time) : null;
     }
 
     private DateOnly? ParseDay(string text)
     {
-        if (text is "today" or "yesterday") return today.AddDays(text == "today" ? 0 : -1);
-        if (ParseWeekday(RemovePrefix(text, "last ")) is { } weekday) return PreviousWeekday(weekday, today);
-        return ParseDate(text) ?? (ParseDate($"{text} {today.Year}") is { } past && past <= today ? past : ParseDate($"{text} {today.Year - 1}"));
+        if (text is "today" or "yesterday")
+            return today.AddDays(text == "today" ? 0 : -1);
+        if (ParseWeekday(RemovePrefix(text, "last ")) is { } weekday)
+            return PreviousWeekday(weekday, today);
+        return ParseDate(text)
+            ?? (
+                ParseDate($"{text} {today.Year}") is { } past && past <= today
+                    ? past
+                    : ParseDate($"{text} {today.Year - 1}")
+            );
     }
 
     private static DateOnly? ParseDate(string text) =>
-        DateOnly.TryParseExact(text, DateFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day) && day.Year is >= 1970 and <= 9000 ? day : null;
+        DateOnly.TryParseExact(text, DateFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day)
+        && day.Year is >= 1970 and <= 9000
+            ? day
+            : null;
 
-    private static DayOfWeek? ParseWeekday(string word) => word.Length < 3
-        ? null
-        : Enum.GetValues<DayOfWeek>().Where(day => day.ToString().StartsWith(word, StringComparison.OrdinalIgnoreCase)).Cast<DayOfWeek?>().FirstOrDefault();
+    private static DayOfWeek? ParseWeekday(string word) =>
+        word.Length < 3
+            ? null
+            : Enum.GetValues<DayOfWeek>()
+                .Where(day => day.ToString().StartsWith(word, StringComparison.OrdinalIgnoreCase))
+                .Cast<DayOfWeek?>()
+                .FirstOrDefault();
 
-    private static TimeOnly? ParseTimeOfDay(string text) => text switch
-    {
-        "midnight" => TimeOnly.MinValue,
-        "noon" => new TimeOnly(12, 0),
-        _ => TimeOnly.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null,
-    };
+    private static TimeOnly? ParseTimeOfDay(string text) =>
+        text switch
+        {
+            "midnight" => TimeOnly.MinValue,
+            "noon" => new TimeOnly(12, 0),
+            _ => TimeOnly.TryParseExact(
+                text,
+                TimeFormats,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.None,
+                out var time
+            )
+                ? time
+                : null,
+        };
 
-    // Caps the duration above the allowed maximum, so that it is still rejected but subtracting it from now cannot overflow.
+    // Caps the duration above the allowed maximum, so that it is still rejected but subtracting it from now cannot
+    // overflow.
     private static TimeSpan? ParseDuration(string text)
     {
         var words = text.Split(' ');
-        if (words.Length <= 2 && words[^1].TrimEnd('s') is { Length: > 0 } unit && Units.Any(known => known.StartsWith(unit, StringComparison.Ordinal)))
+        if (
+            words.Length <= 2
+            && words[^1].TrimEnd('s') is { Length: > 0 } unit
+            && Units.Any(known => known.StartsWith(unit, StringComparison.Ordinal))
+        )
             text = (words.Length == 1 || words[0] is "a" or "an" ? "1" : words[0]) + unit[0];
-        return DurationText.TryParse(text, out var length) ? TimeSpan.FromTicks(Math.Min(length.Ticks, 2 * RunReportWindow.MaxDays * TimeSpan.TicksPerDay)) : null;
+        return DurationText.TryParse(text, out var length)
+            ? TimeSpan.FromTicks(Math.Min(length.Ticks, 2 * RunReportWindow.MaxDays * TimeSpan.TicksPerDay))
+            : null;
     }
 
-    private static DateOnly PreviousWeekday(DayOfWeek weekday, DateOnly day) => day.AddDays(-1 - ((day.DayOfWeek - weekday + 6) % 7));
+    private static DateOnly PreviousWeekday(DayOfWeek weekday, DateOnly day) =>
+        day.AddDays(-1 - ((day.DayOfWeek - weekday + 6) % 7));
 
-    private static string RemovePrefix(string text, string start) => text.StartsWith(start, StringComparison.Ordinal) ? text[start.Length..] : text;
+    private static string RemovePrefix(string text, string start) =>
+        text.StartsWith(start, StringComparison.Ordinal) ? text[start.Length..] : text;
 
     private Stretch OvernightRange(DateOnly day) => (ToUtc(day, EveningStart), ToUtc(day.AddDays(1), MorningEnd));
 

@@ -28,12 +28,23 @@ public static class WorkflowLayout
             // Sorting by the mean position of the sources keeps most edges from crossing.
             ImmutableArray<GraphSlot> slots =
             [
-                .. steps.Where(step => step.Depth == depth).Select(step => new GraphSlot(step.Job, step))
+                .. steps
+                    .Where(step => step.Depth == depth)
+                    .Select(step => new GraphSlot(step.Job, step))
                     .Concat(previous.Keys.Where(neededLater.Contains).Select(job => new GraphSlot(job, null)))
                     .OrderBy(slot => Sources(slot).Select(job => previous[job]).DefaultIfEmpty(50).Average()),
             ];
             var positions = Positions(slots);
-            layers.Add(new(slots, [.. slots.SelectMany(slot => Sources(slot).Select(job => new GraphEdge(job, previous[job], positions[slot.Job])))]));
+            layers.Add(
+                new(
+                    slots,
+                    [
+                        .. slots.SelectMany(slot =>
+                            Sources(slot).Select(job => new GraphEdge(job, previous[job], positions[slot.Job]))
+                        ),
+                    ]
+                )
+            );
             previous = positions;
         }
 
@@ -45,8 +56,8 @@ public static class WorkflowLayout
     private static Dictionary<JobId, double> Positions(ImmutableArray<GraphSlot> slots)
     {
         var positions = new Dictionary<JobId, double>();
-var total = slots.Sum(slot => slot.Weight);
-var used = 0;
+        var total = slots.Sum(slot => slot.Weight);
+        var used = 0;
         foreach (var slot in slots)
         {
             positions[slot.Job] = Math.Round(100 * (used + (slot.Weight / 2.0)) / total, 2);

@@ -22,7 +22,10 @@ public enum AfterJoin
     Any = 1,
 }
 
-/// <summary>The <c>after</c> schedule, which has no due times of its own. The job runs when its parents have ended, for their due time. Its text is only for display: a job document stores it as an object.</summary>
+/// <summary>
+/// The <c>after</c> schedule, which has no due times of its own. The job runs when its parents have ended, for their
+/// due time. Its text is only for display: a job document stores it as an object.
+/// </summary>
 public sealed class AfterSchedule : Schedule
 {
     /// <summary>The maximum number of parents.</summary>
@@ -31,12 +34,13 @@ public sealed class AfterSchedule : Schedule
     private const string TextPrefix = "after ";
 
     /// <param name="jobs">At least one, without duplicates.</param>
-    public AfterSchedule(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join) : base(Describe(jobs, on, join), null) 
-{
-Jobs = jobs;
-On = on;
-Join = join;
-}
+    public AfterSchedule(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join)
+        : base(Describe(jobs, on, join), null)
+    {
+        Jobs = jobs;
+        On = on;
+        Join = join;
+    }
 
     /// <summary>The parents, in the order in which the user named them.</summary>
     public ImmutableArray<JobId> Jobs { get; }
@@ -50,19 +54,22 @@ Join = join;
 
     public override DateTimeOffset? Next(DateTimeOffset after) => null;
 
-    public bool IsTriggeredBy(Outcome outcome) => On switch
-    {
-        AfterOn.Success => outcome == Outcome.Succeeded,
-        AfterOn.Failure => outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost,
-        AfterOn.Done => outcome is not Outcome.Skipped,
-        _ => throw new InvalidOperationException($"Unknown dependency condition {On}."),
-    };
+    public bool IsTriggeredBy(Outcome outcome) =>
+        On switch
+        {
+            AfterOn.Success => outcome == Outcome.Succeeded,
+            AfterOn.Failure => outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost,
+            AfterOn.Done => outcome is not Outcome.Skipped,
+            _ => throw new InvalidOperationException($"Unknown dependency condition {On}."),
+        };
 
     private static string Describe(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join)
     {
         var words = new List<string>();
-        if (on != AfterOn.Success) words.Add(on == AfterOn.Failure ? "failure" : "done");
-        if (join == AfterJoin.Any) words.Add("any");
+        if (on != AfterOn.Success)
+            words.Add(on == AfterOn.Failure ? "failure" : "done");
+        if (join == AfterJoin.Any)
+            words.Add("any");
         return TextPrefix + string.Join(", ", jobs) + (words.Count > 0 ? $" ({string.Join(", ", words)})" : "");
     }
 }

@@ -3,8 +3,9 @@ using System.Text.RegularExpressions;
 namespace Dcron.Core.Schedules;
 
 /// <summary>
-/// <c>@every 2w from 2027-01-08T06:00</c>: due at the start and after each further period. Whole days are calendar days in the schedule's time
-/// zone, with the daylight-saving rules of a fixed time in a <see cref="CronSchedule"/>. Any other period is elapsed time.
+/// <c>@every 2w from 2027-01-08T06:00</c>: due at the start and after each further period. Whole days are calendar days
+/// in the schedule's time zone, with the daylight-saving rules of a fixed time in a <see cref="CronSchedule"/>. Any
+/// other period is elapsed time.
 /// </summary>
 public sealed partial class AnchoredSchedule : Schedule
 {
@@ -12,13 +13,14 @@ public sealed partial class AnchoredSchedule : Schedule
 
     private readonly ZoneClock zone;
 
-    private AnchoredSchedule(string text, ScheduleParser.Context context, TimeSpan period, long start, long localStart) : base(text, context.TimeZone) 
-{
-this.zone = context.Zone;
-Period = period;
-Start = new DateTimeOffset(start, TimeSpan.Zero);
-LocalStart = new DateTime(localStart);
-}
+    private AnchoredSchedule(string text, ScheduleParser.Context context, TimeSpan period, long start, long localStart)
+        : base(text, context.TimeZone)
+    {
+        this.zone = context.Zone;
+        Period = period;
+        Start = new DateTimeOffset(start, TimeSpan.Zero);
+        LocalStart = new DateTime(localStart);
+    }
 
     /// <summary>Whole seconds, at least one.</summary>
     public TimeSpan Period { get; }
@@ -31,32 +33,48 @@ LocalStart = new DateTime(localStart);
 
     public override DateTimeOffset? Next(DateTimeOffset after)
     {
-        if (after < Start) return Start;
+        if (after < Start)
+            return Start;
 
-        // The zone's offset may have moved by a day since the start, so a count of calendar days can be behind the elapsed time.
+        // The zone's offset may have moved by a day since the start, so a count of calendar days can be behind the
+        // elapsed time.
         var inDays = Period.Ticks % TimeSpan.TicksPerDay == 0;
         var elapsed = (after - Start).Ticks / Period.Ticks;
         for (var count = inDays ? Math.Max(1, elapsed - 1) : elapsed + 1; ; count++)
         {
             var ticks = (inDays ? LocalStart.Ticks : Start.UtcTicks) + ((Int128)count * Period.Ticks);
-            if (ticks > ZoneClock.LastTick) return null;
+            if (ticks > ZoneClock.LastTick)
+                return null;
             var due = inDays ? this.zone.ToUtcTicks((long)ticks) : (long)ticks;
-            if (due > after.UtcTicks) return new DateTimeOffset(due, TimeSpan.Zero);
+            if (due > after.UtcTicks)
+                return new DateTimeOffset(due, TimeSpan.Zero);
         }
     }
 
     /// <param name="start">The text after <c>from</c>.</param>
-    internal static Schedule? Parse(string text, TimeSpan period, string start, ScheduleParser.Context context, List<Problem> problems)
+    internal static Schedule? Parse(
+        string text,
+        TimeSpan period,
+        string start,
+        ScheduleParser.Context context,
+        List<Problem> problems
+    )
     {
         if (StartRegex().Match(start) is not { Success: true } shape)
             return Refuse("'from' must be followed by a date, optionally with a time in whole seconds and an offset");
 
         var time = shape.Groups["time"].Value;
-var offset = shape.Groups["offset"].Value;
-        var clock = time.Length switch { 0 => "00:00:00", 5 => time + ":00", _ => time };
+        var offset = shape.Groups["offset"].Value;
+        var clock = time.Length switch
+        {
+            0 => "00:00:00",
+            5 => time + ":00",
+            _ => time,
+        };
         if (!Instants.TryParse($"{shape.Groups["date"].Value}T{clock}{(offset.Length > 0 ? offset : "Z")}", out var at))
             return Refuse($"'{start}' specifies a date or time that does not exist");
-        if (at.Year is < 1970 or > 9000) return Refuse($"'{start}' is not between the years 1970 and 9000");
+        if (at.Year is < 1970 or > 9000)
+            return Refuse($"'{start}' is not between the years 1970 and 9000");
 
         var ticks = at.UtcTicks;
         return offset.Length > 0
@@ -72,6 +90,8 @@ var offset = shape.Groups["offset"].Value;
 
     [GeneratedRegex(
         "^(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})([Tt ](?<time>[0-9]{2}:[0-9]{2}(:[0-9]{2})?)(?<offset>[Zz]|[+-][0-9]{2}:[0-9]{2})?)?$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex StartRegex();
 }

@@ -1,6 +1,9 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>Macros such as <c>@daily</c>. Each means exactly its cron expression, without load spreading, which only <c>H</c> provides.</summary>
+/// <summary>
+/// Macros such as <c>@daily</c>. Each means exactly its cron expression, without load spreading, which only <c>H</c>
+/// provides.
+/// </summary>
 internal static class CronMacros
 {
     private static readonly Dictionary<string, string> Expansions = new()

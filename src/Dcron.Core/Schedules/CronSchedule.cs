@@ -2,7 +2,11 @@ using Cronos;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>A cron expression in Cronos syntax, with 5 fields or 6 with leading seconds, or a macro such as <c>@daily</c>. The day of month, month and day of week must all match. <c>H</c> (or <c>~</c>) is a value derived from the job's name, and <c>H(0-7)</c> is such a value within a range.</summary>
+/// <summary>
+/// A cron expression in Cronos syntax, with 5 fields or 6 with leading seconds, or a macro such as <c>@daily</c>. The
+/// day of month, month and day of week must all match. <c>H</c> (or <c>~</c>) is a value derived from the job's name,
+/// and <c>H(0-7)</c> is such a value within a range.
+/// </summary>
 /// <remarks><para>When clocks are set forward, the skipped times are due once, at the first instant after the gap. In New York, <c>30 2 * * *</c> is then due at 03:00, and <c>20 * * * *</c> at 01:20, 03:00 and 03:20.</para> <para>When clocks are set back, an expression that repeats within the day (a star, range or step in the hour, minute or second) is due in both passes of the repeated hour. One with fixed times is due only in the first pass.</para> <para>These are the rules of Cronos, but only its calendar is used. Its own time zone arithmetic goes back in time in zones whose standard offset changes (Africa/Casablanca, Pacific/Apia), and omits the repeated hour in Europe/Dublin.</para></remarks>
 public sealed class CronSchedule : Schedule
 {
@@ -12,13 +16,21 @@ public sealed class CronSchedule : Schedule
     private readonly bool repeats;
     private readonly ZoneClock zone;
 
-    private CronSchedule(string text, string? timeZone, string spelled, CronExpression expression, bool repeats, ZoneClock zone) : base(text, timeZone) 
-{
-Expression = spelled;
-this.expression = expression;
-this.repeats = repeats;
-this.zone = zone;
-}
+    private CronSchedule(
+        string text,
+        string? timeZone,
+        string spelled,
+        CronExpression expression,
+        bool repeats,
+        ZoneClock zone
+    )
+        : base(text, timeZone)
+    {
+        Expression = spelled;
+        this.expression = expression;
+        this.repeats = repeats;
+        this.zone = zone;
+    }
 
     /// <summary>The normalized Cronos expression, with any macro expanded.</summary>
     internal string Expression { get; }
@@ -28,12 +40,17 @@ this.zone = zone;
 
     /// <summary>cron's term for a line whose minute or hour starts with a star.</summary>
     internal bool IsWildcard =>
-        CronFields.Split(Text[0] == '@' ? Expression : Text) is [.., var minute, var hour, _, _, _] && (minute[0] == '*' || hour[0] == '*');
+        CronFields.Split(Text[0] == '@' ? Expression : Text) is [.., var minute, var hour, _, _, _]
+        && (minute[0] == '*' || hour[0] == '*');
 
     private bool SkipsGap { get; init; }
 
     public override Schedule WithCronDaylightSaving() =>
-        new CronSchedule(Text, TimeZone, Expression, expression, IsWildcard, zone) { IsHashed = IsHashed, SkipsGap = IsWildcard };
+        new CronSchedule(Text, TimeZone, Expression, expression, IsWildcard, zone)
+        {
+            IsHashed = IsHashed,
+            SkipsGap = IsWildcard,
+        };
 
     public override DateTimeOffset? Next(DateTimeOffset after)
     {
@@ -44,15 +61,22 @@ this.zone = zone;
 
     internal override bool HasSameTimesAs(Schedule other)
     {
-        if (other is not CronSchedule cron || !Equals(other)) return false;
+        if (other is not CronSchedule cron || !Equals(other))
+            return false;
         return cron.repeats == repeats && cron.SkipsGap == SkipsGap && cron.expression.Equals(expression);
     }
 
     internal override int HashOfTimes() => IsHashed ? HashCode.Combine(Text, expression) : GetHashCode();
 
-    internal static Schedule? Parse(string text, string expression, ScheduleParser.Context context, List<Problem> problems)
+    internal static Schedule? Parse(
+        string text,
+        string expression,
+        ScheduleParser.Context context,
+        List<Problem> problems
+    )
     {
-        if (CronFields.Parse(expression, context.Job, problems) is not { } fields) return null;
+        if (CronFields.Parse(expression, context.Job, problems) is not { } fields)
+            return null;
 
         var spelled = fields.ToString() is var anew && anew != text ? anew : text;
         // Use the upper half of the hash, because the lower half selects the job's partition.
@@ -61,12 +85,21 @@ this.zone = zone;
             : CronExpression.Parse(spelled, fields.Format);
         if (cron.GetNextOccurrence(DateTime.UnixEpoch) is null)
         {
-            problems.Add(new Problem(ScheduleParser.Field, $"'{text}' would never run: no date matches all of its fields", Example));
+            problems.Add(
+                new Problem(
+                    ScheduleParser.Field,
+                    $"'{text}' would never run: no date matches all of its fields",
+                    Example
+                )
+            );
             return null;
         }
 
         var spreads = fields.HasHashedField || HashRanges.OccurIn(expression);
-        return new CronSchedule(text, context.TimeZone, spelled, cron, fields.RepeatsWithinDay, context.Zone) { IsHashed = spreads };
+        return new CronSchedule(text, context.TimeZone, spelled, cron, fields.RepeatsWithinDay, context.Zone)
+        {
+            IsHashed = spreads,
+        };
     }
 
     // Walks from one change of the zone's offset to the next. Between changes, local time is UTC plus a constant.
@@ -75,23 +108,28 @@ this.zone = zone;
         var stretch = this.zone.GetPeriodAt(after);
         var from = after + stretch.Offset;
         var inclusive = false;
-        if (!this.repeats && from < stretch.RepeatsUntil) {
-from = stretch.RepeatsUntil;
-inclusive = true;
-}
+        if (!this.repeats && from < stretch.RepeatsUntil)
+        {
+            from = stretch.RepeatsUntil;
+            inclusive = true;
+        }
 
         while (NextLocal(from, inclusive) is { } next)
         {
-            if (next < stretch.End + stretch.Offset) return next - stretch.Offset;
-            if (stretch.End >= ZoneClock.LastTick) return null;
+            if (next < stretch.End + stretch.Offset)
+                return next - stretch.Offset;
+            if (stretch.End >= ZoneClock.LastTick)
+                return null;
 
             var following = this.zone.GetPeriodAt(stretch.End);
-            if (next < stretch.End + following.Offset && !SkipsGap) return stretch.End;
+            if (next < stretch.End + following.Offset && !SkipsGap)
+                return stretch.End;
 
             from = stretch.End + following.Offset;
-            if (!this.repeats && from < following.RepeatsUntil) from = following.RepeatsUntil;
+            if (!this.repeats && from < following.RepeatsUntil)
+                from = following.RepeatsUntil;
             stretch = following;
-inclusive = true;
+            inclusive = true;
         }
 
         return null;
@@ -99,5 +137,7 @@ inclusive = true;
 
     // Uses Cronos only as a calendar, by passing it local ticks as if they were UTC.
     private long? NextLocal(long ticks, bool inclusive) =>
-        ticks > ZoneClock.LastTick ? null : this.expression.GetNextOccurrence(new DateTime(Math.Max(ticks, 0), DateTimeKind.Utc), inclusive)?.Ticks;
+        ticks > ZoneClock.LastTick
+            ? null
+            : this.expression.GetNextOccurrence(new DateTime(Math.Max(ticks, 0), DateTimeKind.Utc), inclusive)?.Ticks;
 }

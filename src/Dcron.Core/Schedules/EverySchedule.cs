@@ -1,6 +1,9 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary><c>@every 1h30m</c>: due at each multiple of the period since 1970-01-01T00:00:00Z. Edits, restarts, failovers and time zones therefore do not shift its due times.</summary>
+/// <summary>
+/// <c>@every 1h30m</c>: due at each multiple of the period since 1970-01-01T00:00:00Z. Edits, restarts, failovers and
+/// time zones therefore do not shift its due times.
+/// </summary>
 public sealed class EverySchedule : Schedule
 {
     public const string Keyword = "@every";
@@ -8,11 +11,12 @@ public sealed class EverySchedule : Schedule
 
     private readonly long seconds;
 
-    private EverySchedule(string text, string? timeZone, TimeSpan period) : base(text, timeZone) 
-{
-Period = period;
-this.seconds = period.Ticks / TimeSpan.TicksPerSecond;
-}
+    private EverySchedule(string text, string? timeZone, TimeSpan period)
+        : base(text, timeZone)
+    {
+        Period = period;
+        this.seconds = period.Ticks / TimeSpan.TicksPerSecond;
+    }
 
     /// <summary>Whole seconds, at least one.</summary>
     public TimeSpan Period { get; }
@@ -21,24 +25,44 @@ this.seconds = period.Ticks / TimeSpan.TicksPerSecond;
     {
         var now = after.ToUnixTimeSeconds();
         var next = now - Remainder(now) + (Int128)this.seconds;
-        return next > DateTimeOffset.MaxValue.ToUnixTimeSeconds() ? null : DateTimeOffset.FromUnixTimeSeconds((long)next);
+        return next > DateTimeOffset.MaxValue.ToUnixTimeSeconds()
+            ? null
+            : DateTimeOffset.FromUnixTimeSeconds((long)next);
     }
 
     /// <summary>Returns an <see cref="AnchoredSchedule"/> if <c>from</c> follows the period.</summary>
-    internal static Schedule? Parse(string text, string argument, ScheduleParser.Context context, List<Problem> problems)
+    internal static Schedule? Parse(
+        string text,
+        string argument,
+        ScheduleParser.Context context,
+        List<Problem> problems
+    )
     {
         var words = CronFields.Split(argument);
         var from = Array.FindIndex(words, word => word.Equals("from", StringComparison.OrdinalIgnoreCase));
-        if (from >= 0) argument = string.Join(' ', words[..from]);
+        if (from >= 0)
+            argument = string.Join(' ', words[..from]);
 
         if (argument.Length == 0)
             problems.Add(new Problem(ScheduleParser.Field, $"{Keyword} must be followed by an interval", Example));
         else if (DurationText.GetMissingUnitHint(argument) is { } question)
             problems.Add(new Problem(ScheduleParser.Field, $"{Keyword} {question}"));
         else if (!DurationText.TryParse(argument, out var period))
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Keyword} is not a valid duration: expected {DurationText.Rule}", Example));
+            problems.Add(
+                new Problem(
+                    ScheduleParser.Field,
+                    $"'{argument}' after {Keyword} is not a valid duration: expected {DurationText.Rule}",
+                    Example
+                )
+            );
         else if (period < TimeSpan.FromSeconds(1) || period.Ticks % TimeSpan.TicksPerSecond != 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"the interval {argument} must be a whole number of seconds, at least 1s", Example));
+            problems.Add(
+                new Problem(
+                    ScheduleParser.Field,
+                    $"the interval {argument} must be a whole number of seconds, at least 1s",
+                    Example
+                )
+            );
         else if (from >= 0)
             return AnchoredSchedule.Parse(text, period, string.Join(' ', words[(from + 1)..]), context, problems);
         else

@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>Recognizes other schedulers' expressions among the texts that Dcron rejects. <see cref="ScheduleWarnings"/> covers those it accepts.</summary>
+/// <summary>
+/// Recognizes other schedulers' expressions among the texts that Dcron rejects. <see cref="ScheduleWarnings"/> covers
+/// those it accepts.
+/// </summary>
 internal static partial class ForeignSchedules
 {
     private const string AwsCron = "an AWS cron expression";
@@ -10,32 +13,48 @@ internal static partial class ForeignSchedules
     private const string Systemd = "a systemd OnCalendar expression";
     private const string OnCalendar = "OnCalendar=";
 
-    /// <summary>A message that names the dialect and gives the Dcron equivalent, or null if no dialect is recognized.</summary>
+    /// <summary>
+    /// A message that names the dialect and gives the Dcron equivalent, or null if no dialect is recognized.
+    /// </summary>
     public static string? Explain(string text, ScheduleParser.Context context)
     {
-        if (Recognize(text, context.Zone) is not var (dialect, translation)) return null;
+        if (Recognize(text, context.Zone) is not var (dialect, translation))
+            return null;
         if (translation.TryAdvise(context.Zone.IsUtc ? null : context.TimeZone, context.Job, out var advice))
             return $"'{text}' is {dialect}; in Dcron, {advice}";
 
         // Six fields with a '?' for a day are also Dcron syntax, so its per-field errors are more helpful.
-        return dialect == Quartz && CronFields.Split(text).Length == 6 ? null : $"'{text}' looks like {dialect}, but has no exact equivalent: {advice}";
+        return dialect == Quartz && CronFields.Split(text).Length == 6
+            ? null
+            : $"'{text}' looks like {dialect}, but has no exact equivalent: {advice}";
     }
 
     private static (string Dialect, Translation Translation)? Recognize(string text, ZoneClock zone)
     {
-        if (AwsCall().Match(text) is { Success: true } call) return FromAws(call.Groups["name"].Value.ToLowerInvariant(), call.Groups["body"].Value, zone);
+        if (AwsCall().Match(text) is { Success: true } call)
+            return FromAws(call.Groups["name"].Value.ToLowerInvariant(), call.Groups["body"].Value, zone);
         if (ZonePrefix().Match(text) is { Success: true } prefix)
-            return ("a cron expression with a CRON_TZ or TZ prefix", FromPrefixed(prefix.Groups["zone"].Value, prefix.Groups["rest"].Value));
+            return (
+                "a cron expression with a CRON_TZ or TZ prefix",
+                FromPrefixed(prefix.Groups["zone"].Value, prefix.Groups["rest"].Value)
+            );
         if (text.StartsWith(OnCalendar, StringComparison.OrdinalIgnoreCase))
-            return (Systemd, SystemdCalendar.Translate(text[OnCalendar.Length..].Trim()) ?? Translation.Unsupported("expected weekdays, a date or a time"));
+            return (
+                Systemd,
+                SystemdCalendar.Translate(text[OnCalendar.Length..].Trim())
+                    ?? Translation.Unsupported("expected weekdays, a date or a time")
+            );
 
         var fields = CronFields.Split(text);
-        if (QuartzCron.FromAws(fields) is { } aws) return (AwsCron, aws);
-        if (QuartzCron.FromQuartz(fields) is { } quartz) return (Quartz, quartz);
+        if (QuartzCron.FromAws(fields) is { } aws)
+            return (AwsCron, aws);
+        if (QuartzCron.FromQuartz(fields) is { } quartz)
+            return (Quartz, quartz);
 
         // A word such as 'daily' is probably a macro without its '@'. Only 'weekly' means a different day in systemd.
         var word = text.ToLowerInvariant();
-        if (word != "weekly" && CronMacros.Names.Contains("@" + word)) return null;
+        if (word != "weekly" && CronMacros.Names.Contains("@" + word))
+            return null;
         return SystemdCalendar.Translate(text) is { } calendar ? (Systemd, calendar) : null;
     }
 
@@ -45,35 +64,50 @@ internal static partial class ForeignSchedules
         return name switch
         {
             "rate" => ("an AWS rate expression", FromRate(string.Join(' ', fields))),
-            "at" => ("an AWS one-time expression", Instants.TryParseInSafeRange(body.Trim() + "Z", out var local)
-                ? new Translation($"{OnceSchedule.Keyword} {Instants.Text(new DateTimeOffset(zone.ToUtcTicks(local.UtcTicks), TimeSpan.Zero))}")
-                : Translation.Unsupported("expected a date and time, such as at(2027-01-08T06:00:00)")),
+            "at" => (
+                "an AWS one-time expression",
+                Instants.TryParseInSafeRange(body.Trim() + "Z", out var local)
+                    ? new Translation(
+                        $"{OnceSchedule.Keyword} {Instants.Text(new DateTimeOffset(zone.ToUtcTicks(local.UtcTicks), TimeSpan.Zero))}"
+                    )
+                    : Translation.Unsupported("expected a date and time, such as at(2027-01-08T06:00:00)")
+            ),
 
             // Systems Manager also takes a leading seconds field.
-            _ => (AwsCron, (fields.Length == 7 ? QuartzCron.FromQuartz(fields) : QuartzCron.FromAws(fields))
-                ?? Translation.Unsupported("expected minute, hour, day of month, month, day of week and year, with '?' in one day field")),
+            _ => (
+                AwsCron,
+                (fields.Length == 7 ? QuartzCron.FromQuartz(fields) : QuartzCron.FromAws(fields))
+                    ?? Translation.Unsupported(
+                        "expected minute, hour, day of month, month, day of week and year, with '?' in one day field"
+                    )
+            ),
         };
     }
 
-    private static Translation FromRate(string rate) => Rate().Match(rate.ToLowerInvariant()) is { Success: true } shape
-        ? new Translation($"{EverySchedule.Keyword} {shape.Groups["count"].Value}{shape.Groups["unit"].Value[0]}")
-        {
-            Remark = "The start differs: AWS counts from the schedule's creation, and Dcron from 1970 unless you add 'from DATE'",
-        }
-        : Translation.Unsupported("expected a number of minutes, hours or days, such as rate(5 minutes)");
+    private static Translation FromRate(string rate) =>
+        Rate().Match(rate.ToLowerInvariant()) is { Success: true } shape
+            ? new Translation($"{EverySchedule.Keyword} {shape.Groups["count"].Value}{shape.Groups["unit"].Value[0]}")
+            {
+                Remark =
+                    "The start differs: AWS counts from the schedule's creation, and Dcron from 1970 unless you add 'from DATE'",
+            }
+            : Translation.Unsupported("expected a number of minutes, hours or days, such as rate(5 minutes)");
 
-    // The prefix is the syntax of robfig/cron, as in Kubernetes and Dkron. There either day field may match, and the week ends on Saturday.
+    // The prefix is the syntax of robfig/cron, as in Kubernetes and Dkron. There either day field may match, and the
+    // week ends on Saturday.
     private static Translation FromPrefixed(string zone, string rest)
     {
         var fields = CronFields.Split(rest);
-        if (fields.Length is not (5 or 6) || rest.StartsWith('@')) return new Translation(rest) { TimeZone = zone };
+        if (fields.Length is not (5 or 6) || rest.StartsWith('@'))
+            return new Translation(rest) { TimeZone = zone };
 
         fields[^1] = OpenStep().Replace(fields[^1], "${from}-6/");
         var either = fields[^3] is not ("*" or "?" or "*/1") && fields[^1] is not ("*" or "?" or "*/1");
         return new Translation(either ? CronFields.EitherDay(fields) : string.Join(' ', fields)) { TimeZone = zone };
     }
 
-    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
+    private const RegexOptions Options =
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
 
     [GeneratedRegex(@"^(?<name>cron|rate|at)\s*\((?<body>.*)\)$", Options, Timeout.Infinite)]
     private static partial Regex AwsCall();

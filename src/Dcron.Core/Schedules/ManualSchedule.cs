@@ -5,23 +5,22 @@ public sealed class ManualSchedule : Schedule
 {
     public const string Keyword = "@manually";
 
-    internal ManualSchedule(string text, string? timeZone) : base(text, timeZone)
-    {
-    }
+    internal ManualSchedule(string text, string? timeZone)
+        : base(text, timeZone) { }
 
     public override DateTimeOffset? Next(DateTimeOffset after) => null;
 }
 
 /// <summary>
-/// <c>@reboot</c>: never due by time. The scheduler runs the job once when a cluster starts, not when one of its machines does.
+/// <c>@reboot</c>: never due by time. The scheduler runs the job once when a cluster starts, not when one of its
+/// machines does.
 /// </summary>
 public sealed class ClusterStartSchedule : Schedule
 {
     public const string Keyword = "@reboot";
 
-    internal ClusterStartSchedule(string text, string? timeZone) : base(text, timeZone)
-    {
-    }
+    internal ClusterStartSchedule(string text, string? timeZone)
+        : base(text, timeZone) { }
 
     public override DateTimeOffset? Next(DateTimeOffset after) => null;
 }

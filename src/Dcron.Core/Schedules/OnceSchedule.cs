@@ -6,7 +6,8 @@ public sealed class OnceSchedule : Schedule
     public const string Keyword = "@at";
     internal const string Example = "@at 2026-12-24T18:00:00+01:00";
 
-    private OnceSchedule(string text, string? timeZone, DateTimeOffset at) : base(text, timeZone) => At = at;
+    private OnceSchedule(string text, string? timeZone, DateTimeOffset at)
+        : base(text, timeZone) => At = at;
 
     /// <summary>UTC, whole seconds.</summary>
     public DateTimeOffset At { get; }
@@ -18,11 +19,25 @@ public sealed class OnceSchedule : Schedule
         if (argument.Length == 0)
             problems.Add(new Problem(ScheduleParser.Field, $"{Keyword} must be followed by a timestamp", Example));
         else if (!Instants.HasTimestampSyntax(argument))
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Keyword} is not an RFC 3339 timestamp with an offset or Z", Example));
+            problems.Add(
+                new Problem(
+                    ScheduleParser.Field,
+                    $"'{argument}' after {Keyword} is not an RFC 3339 timestamp with an offset or Z",
+                    Example
+                )
+            );
         else if (!Instants.TryParse(argument, out var at))
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' specifies a date or time that does not exist", Example));
+            problems.Add(
+                new Problem(ScheduleParser.Field, $"'{argument}' specifies a date or time that does not exist", Example)
+            );
         else if (at.Ticks % TimeSpan.TicksPerSecond != 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' has fractional seconds; due times must be whole seconds", Example));
+            problems.Add(
+                new Problem(
+                    ScheduleParser.Field,
+                    $"'{argument}' has fractional seconds; due times must be whole seconds",
+                    Example
+                )
+            );
         else
             return new OnceSchedule(text, timeZone, at);
         return null;

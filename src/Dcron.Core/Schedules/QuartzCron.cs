@@ -2,7 +2,11 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>Translates the cron expressions of Quartz (seconds first, optional year last) and AWS (no seconds, mandatory year). Both require a <c>?</c> in one day field, whose position distinguishes them. Both number the weekdays from Sunday as 1.</summary>
+/// <summary>
+/// Translates the cron expressions of Quartz (seconds first, optional year last) and AWS (no seconds, mandatory year).
+/// Both require a <c>?</c> in one day field, whose position distinguishes them. Both number the weekdays from Sunday as
+/// 1.
+/// </summary>
 internal static partial class QuartzCron
 {
     private const int Saturday = 7;
@@ -15,46 +19,68 @@ internal static partial class QuartzCron
     /// <summary>Returns null if the fields do not look like a Quartz expression.</summary>
     public static Translation? FromQuartz(string[] fields)
     {
-        if (fields.Length is not (6 or 7) || (fields[3] == "?") == (fields[5] == "?")) return null;
+        if (fields.Length is not (6 or 7) || (fields[3] == "?") == (fields[5] == "?"))
+            return null;
         var years = fields.Length == 7 ? fields[6] : "*";
-        if (!YearsRegex().IsMatch(years)) return null;
+        if (!YearsRegex().IsMatch(years))
+            return null;
 
         var weekdays = fields[5].Split(',').Select(TranslateWeekdays).ToList();
         return weekdays.Contains(null)
             ? Translation.Unsupported($"'{fields[5]}' is not a day of week from 1 (Sunday) to 7 (Saturday)")
-            : Translation.FromFields([.. fields[..5], string.Join(',', weekdays)]) with { Years = years };
+            : Translation.FromFields([.. fields[..5], string.Join(',', weekdays)]) with
+            {
+                Years = years,
+            };
     }
 
     // Translates to day names, which mean the same in every dialect.
     private static string? TranslateWeekdays(string item)
     {
-        if (item is "*" or "?") return item;
-        if (item is "L" or "l") return Days[^1];
-        if (WeekdayItemRegex().Match(item) is not { Success: true } shape) return null;
+        if (item is "*" or "?")
+            return item;
+        if (item is "L" or "l")
+            return Days[^1];
+        if (WeekdayItemRegex().Match(item) is not { Success: true } shape)
+            return null;
 
         var start = shape.Groups["from"].Value;
-var end = shape.Groups["to"].Value;
-        if ((start is "*" or "" ? 1 : ParseDay(start)) is not { } from || (end.Length == 0 ? Saturday : ParseDay(end)) is not { } to) return null;
-        if (!shape.Groups["step"].Success) return Days[from - 1] + (end.Length > 0 ? $"-{Days[to - 1]}" : shape.Groups["suffix"].Value.ToUpperInvariant());
+        var end = shape.Groups["to"].Value;
+        if (
+            (start is "*" or "" ? 1 : ParseDay(start)) is not { } from
+            || (end.Length == 0 ? Saturday : ParseDay(end)) is not { } to
+        )
+            return null;
+        if (!shape.Groups["step"].Success)
+            return Days[from - 1]
+                + (end.Length > 0 ? $"-{Days[to - 1]}" : shape.Groups["suffix"].Value.ToUpperInvariant());
 
         // List the days explicitly, because Dcron's steps would continue to Sunday as 7.
         var step = shape.Groups["step"].Value[0] - '0';
-        return string.Join(',', Enumerable.Range(0, ((to - from + 7) % 7 / step) + 1).Select(i => Days[(from - 1 + (i * step)) % 7]));
+        return string.Join(
+            ',',
+            Enumerable.Range(0, ((to - from + 7) % 7 / step) + 1).Select(i => Days[(from - 1 + (i * step)) % 7])
+        );
     }
 
     private static int? ParseDay(string text)
     {
-        if (text is [>= '1' and <= '7' and var digit]) return digit - '0';
+        if (text is [>= '1' and <= '7' and var digit])
+            return digit - '0';
         var index = Array.IndexOf(Days, text.ToUpperInvariant());
         return index >= 0 ? index + 1 : null;
     }
 
-    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
+    private const RegexOptions Options =
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
 
     [GeneratedRegex(@"^(\*|[0-9]{4})([-,/][0-9]+)*$", Options, Timeout.Infinite)]
     private static partial Regex YearsRegex();
 
     [GeneratedRegex(
-        @"^((?<from>\*?)/(?<step>[1-7])|(?<from>[0-9]|[a-z]{3})((?<suffix>L|#[1-5])|(-(?<to>[0-9]|[a-z]{3}))?(/(?<step>[1-7]))?))$", Options, Timeout.Infinite)]
+        @"^((?<from>\*?)/(?<step>[1-7])|(?<from>[0-9]|[a-z]{3})((?<suffix>L|#[1-5])|(-(?<to>[0-9]|[a-z]{3}))?(/(?<step>[1-7]))?))$",
+        Options,
+        Timeout.Infinite
+    )]
     private static partial Regex WeekdayItemRegex();
 }

@@ -3,31 +3,37 @@ using System.Diagnostics.CodeAnalysis;
 namespace Dcron.Core.Schedules;
 
 /// <summary>
-/// A pure rule that yields due times. Two schedules are equal when their text and zone are; the text is kept as the user wrote it.
+/// A pure rule that yields due times. Two schedules are equal when their text and zone are; the text is kept as the
+/// user wrote it.
 /// </summary>
 public abstract class Schedule : IEquatable<Schedule>
 {
-    private protected Schedule(string text, string? timeZone) 
-{
-Text = text;
-TimeZone = timeZone;
-}
+    private protected Schedule(string text, string? timeZone)
+    {
+        Text = text;
+        TimeZone = timeZone;
+    }
 
     public string Text { get; }
 
     /// <summary>The IANA ID of the zone in which the text is interpreted, or null for UTC.</summary>
     public string? TimeZone { get; }
 
-    /// <summary>The first due time strictly after <paramref name="after"/>, in UTC and whole seconds. Null if there is none.</summary>
+    /// <summary>
+    /// The first due time strictly after <paramref name="after"/>, in UTC and whole seconds. Null if there is none.
+    /// </summary>
     public abstract DateTimeOffset? Next(DateTimeOffset after);
 
     /// <summary>
-    /// The same schedule under cron's daylight-saving rules. If its minute or hour starts with a star, it skips a gap and runs in both passes of
-    /// a repeated hour. Otherwise it runs after the gap, and in the first pass only.
+    /// The same schedule under cron's daylight-saving rules. If its minute or hour starts with a star, it skips a gap
+    /// and runs in both passes of a repeated hour. Otherwise it runs after the gap, and in the first pass only.
     /// </summary>
     public virtual Schedule WithCronDaylightSaving() => this;
 
-    /// <summary>Equal schedules can differ in their times: <c>H</c> depends on the job's name, and a crontab line has its own daylight-saving rules.</summary>
+    /// <summary>
+    /// Equal schedules can differ in their times: <c>H</c> depends on the job's name, and a crontab line has its own
+    /// daylight-saving rules.
+    /// </summary>
     internal virtual bool HasSameTimesAs(Schedule other) => Equals(other);
 
     /// <summary>The hash code that goes with <see cref="HasSameTimesAs"/>.</summary>

@@ -3,7 +3,11 @@ using System.Globalization;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>Parses schedules: cron expressions of 5 fields or 6 with leading seconds, macros such as <c>@daily</c>, <c>@every 90s</c>, <c>@every 2w from 2027-01-08</c>, <c>@at 2026-12-24T18:00:00Z</c>, <c>@manually</c>, <c>@reboot</c>, and timed schedules joined by <c>|</c>.</summary>
+/// <summary>
+/// Parses schedules: cron expressions of 5 fields or 6 with leading seconds, macros such as <c>@daily</c>, <c>@every
+/// 90s</c>, <c>@every 2w from 2027-01-08</c>, <c>@at 2026-12-24T18:00:00Z</c>, <c>@manually</c>, <c>@reboot</c>, and
+/// timed schedules joined by <c>|</c>.
+/// </summary>
 public static class ScheduleParser
 {
     internal const string Field = "schedule";
@@ -13,28 +17,45 @@ public static class ScheduleParser
     internal const int MaxLength = 1000;
 
     private static readonly string[] Keywords =
-        [.. CronMacros.Names, EverySchedule.Keyword, OnceSchedule.Keyword, ManualSchedule.Keyword, ClusterStartSchedule.Keyword];
+    [
+        .. CronMacros.Names,
+        EverySchedule.Keyword,
+        OnceSchedule.Keyword,
+        ManualSchedule.Keyword,
+        ClusterStartSchedule.Keyword,
+    ];
 
     /// <param name="timeZone">An IANA ID, or null for UTC.</param>
     /// <param name="job">The job, whose name determines the value of <c>H</c>.</param>
-    /// <param name="problems">All errors, under the fields <c>schedule</c> and <c>timezone</c>. Empty on success.</param>
-    public static bool TryParse(string? text, string? timeZone, JobId job, [NotNullWhen(true)] out Schedule? schedule, out IReadOnlyList<Problem> problems)
+    /// <param name="problems">All errors, under the fields <c>schedule</c> and <c>timezone</c>. Empty on
+    /// success.</param>
+    public static bool TryParse(
+        string? text,
+        string? timeZone,
+        JobId job,
+        [NotNullWhen(true)] out Schedule? schedule,
+        out IReadOnlyList<Problem> problems
+    )
     {
         schedule = SharedSchedules.Find(text ?? "", timeZone);
-problems = [];
-        if (schedule is not null) return true;
+        problems = [];
+        if (schedule is not null)
+            return true;
         var found = new List<Problem>();
         var zone = ZoneClock.Resolve(timeZone, found);
         schedule = ParseText((text ?? "").Trim(), new Context(timeZone?.Trim(), zone ?? ZoneClock.Utc, job), found);
         problems = found;
-        if (found.Count > 0) schedule = null;
+        if (found.Count > 0)
+            schedule = null;
         SharedSchedules.AddIfShareable(schedule);
         return schedule is not null;
     }
 
     /// <exception cref="FormatException">The text or the zone is invalid. The message lists every problem.</exception>
     public static Schedule Parse(string text, string? timeZone, JobId job) =>
-        TryParse(text, timeZone, job, out var schedule, out var problems) ? schedule : throw new FormatException(string.Join("; ", problems));
+        TryParse(text, timeZone, job, out var schedule, out var problems)
+            ? schedule
+            : throw new FormatException(string.Join("; ", problems));
 
     private static Schedule? ParseText(string text, Context context, List<Problem> problems)
     {
@@ -45,8 +66,13 @@ problems = [];
         else if (text.Any(c => char.IsControl(c) && c != '\t'))
             problems.Add(new Problem(Field, "contains a control character or a line break", CronSchedule.Example));
         else if (FindInvisibleCharacter(text) is { } at)
-            problems.Add(new Problem(Field, $"contains an invisible or non-standard space character (U+{(int)text[at]:X4}) after '{text[..at]}'; retype it",
-                CronSchedule.Example));
+            problems.Add(
+                new Problem(
+                    Field,
+                    $"contains an invisible or non-standard space character (U+{(int)text[at]:X4}) after '{text[..at]}'; retype it",
+                    CronSchedule.Example
+                )
+            );
         else if (text.Contains(UnionSchedule.Separator))
             return ParseUnion(text, context, problems);
         else
@@ -60,28 +86,41 @@ problems = [];
         foreach (var part in text.Split(UnionSchedule.Separator, StringSplitOptions.TrimEntries))
         {
             if (part.Length == 0)
-                problems.Add(new Problem(Field, $"is missing a schedule on one side of '{UnionSchedule.Separator}'", "0 4 13 * * | 0 4 * * 5"));
+                problems.Add(
+                    new Problem(
+                        Field,
+                        $"is missing a schedule on one side of '{UnionSchedule.Separator}'",
+                        "0 4 13 * * | 0 4 * * 5"
+                    )
+                );
             else if (ParsePart(part, context, problems) is { } schedule)
                 parts.Add(schedule);
         }
 
         foreach (var part in parts.Where(part => part is ManualSchedule or ClusterStartSchedule))
-            problems.Add(new Problem(Field, $"{part.Text} cannot be combined with other schedules", "0 4 13 * * | 0 4 * * 5"));
+            problems.Add(
+                new Problem(Field, $"{part.Text} cannot be combined with other schedules", "0 4 13 * * | 0 4 * * 5")
+            );
         return new UnionSchedule(text, context.TimeZone, parts.ToImmutable());
     }
 
     private static Schedule? ParsePart(string text, Context context, List<Problem> problems)
     {
-        if (!text.StartsWith('@')) return ParseCron(text, context, problems);
+        if (!text.StartsWith('@'))
+            return ParseCron(text, context, problems);
 
         var end = text.IndexOfAny([' ', '\t']);
         var word = (end < 0 ? text : text[..end]).ToLowerInvariant();
         var argument = end < 0 ? "" : text[end..].Trim();
-        if (word is EverySchedule.Keyword) return EverySchedule.Parse(text, argument, context, problems);
-        if (word is OnceSchedule.Keyword) return OnceSchedule.Parse(text, context.TimeZone, argument, problems);
+        if (word is EverySchedule.Keyword)
+            return EverySchedule.Parse(text, argument, context, problems);
+        if (word is OnceSchedule.Keyword)
+            return OnceSchedule.Parse(text, context.TimeZone, argument, problems);
 
         if (!Keywords.Contains(word))
-            problems.Add(new Problem(Field, $"{word} is not a known macro; {SuggestMacro(word)}", CronSchedule.Example));
+            problems.Add(
+                new Problem(Field, $"{word} is not a known macro; {SuggestMacro(word)}", CronSchedule.Example)
+            );
         else if (argument.Length > 0)
             problems.Add(new Problem(Field, $"{word} takes no argument, but is followed by '{argument}'", word));
         else if (word is ManualSchedule.Keyword)
@@ -98,7 +137,8 @@ problems = [];
     {
         var before = problems.Count;
         var schedule = CronSchedule.Parse(text, text, context, problems);
-        if (schedule is not null || ForeignSchedules.Explain(text, context) is not { } explanation) return schedule;
+        if (schedule is not null || ForeignSchedules.Explain(text, context) is not { } explanation)
+            return schedule;
         problems.RemoveRange(before, problems.Count - before);
         problems.Add(new Problem(Field, explanation));
         return null;
@@ -108,16 +148,21 @@ problems = [];
     private static int? FindInvisibleCharacter(string text)
     {
         for (var at = 0; at < text.Length; at++)
-            if (!char.IsAscii(text[at]) && IsInvisible(text[at])) return at;
+            if (!char.IsAscii(text[at]) && IsInvisible(text[at]))
+                return at;
         return null;
     }
 
     // The grapheme joiner and the variation selectors have no glyph either, but Unicode classifies them as marks.
     private static bool IsInvisible(char c) =>
-        char.IsWhiteSpace(c) || char.GetUnicodeCategory(c) == UnicodeCategory.Format || c is '\u034F' or (>= '\uFE00' and <= '\uFE0F');
+        char.IsWhiteSpace(c)
+        || char.GetUnicodeCategory(c) == UnicodeCategory.Format
+        || c is '\u034F' or (>= '\uFE00' and <= '\uFE0F');
 
     private static string SuggestMacro(string word) =>
-        NearestWord.Find(word, Keywords) is { } nearest ? $"did you mean {nearest}?" : $"valid macros: {string.Join(", ", Keywords)}";
+        NearestWord.Find(word, Keywords) is { } nearest
+            ? $"did you mean {nearest}?"
+            : $"valid macros: {string.Join(", ", Keywords)}";
 
     /// <summary>The inputs shared by all parts of a schedule.</summary>
     internal readonly record struct Context(string? TimeZone, ZoneClock Zone, JobId Job);

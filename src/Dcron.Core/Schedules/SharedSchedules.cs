@@ -1,6 +1,9 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>A cache of parsed cron schedules. Many jobs share few schedules, and a private copy is a sixth of a job's memory. Schedules are immutable, so sharing is safe, and a hash collision only causes the evicted one to be parsed again.</summary>
+/// <summary>
+/// A cache of parsed cron schedules. Many jobs share few schedules, and a private copy is a sixth of a job's memory.
+/// Schedules are immutable, so sharing is safe, and a hash collision only causes the evicted one to be parsed again.
+/// </summary>
 internal static class SharedSchedules
 {
     private static readonly CronSchedule?[] Buckets = new CronSchedule?[1 << 16];
@@ -10,8 +13,10 @@ internal static class SharedSchedules
 
     public static void AddIfShareable(Schedule? read)
     {
-        if (read is CronSchedule { IsHashed: false } cron) GetBucket(cron.Text, cron.TimeZone) = cron;
+        if (read is CronSchedule { IsHashed: false } cron)
+            GetBucket(cron.Text, cron.TimeZone) = cron;
     }
 
-    private static ref CronSchedule? GetBucket(string text, string? timeZone) => ref Buckets[(ushort)(StableHash.Compute(text) + StableHash.Compute(timeZone ?? ""))];
+    private static ref CronSchedule? GetBucket(string text, string? timeZone) =>
+        ref Buckets[(ushort)(StableHash.Compute(text) + StableHash.Compute(timeZone ?? ""))];
 }

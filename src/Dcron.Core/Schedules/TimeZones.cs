@@ -4,12 +4,24 @@ using NodaTime.TimeZones;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>IANA time zones. The rules come from the operating system, except on Windows, whose names and rules differ. There Dcron uses a bundled database, so that due times are the same on every node.</summary>
+/// <summary>
+/// IANA time zones. The rules come from the operating system, except on Windows, whose names and rules differ. There
+/// Dcron uses a bundled database, so that due times are the same on every node.
+/// </summary>
 public static class TimeZones
 {
     // Loaded lazily, so that the CLI starts fast.
     private static readonly Lazy<IReadOnlyList<string>> AllIds = new(() =>
-        [.. (OperatingSystem.IsWindows() ? BundledZones.Ids : TimeZoneInfo.GetSystemTimeZones().Select(zone => zone.Id)).Where(ZoneNames.IsIana).Order(StringComparer.Ordinal)]);
+        [
+            .. (
+                OperatingSystem.IsWindows()
+                    ? BundledZones.Ids
+                    : TimeZoneInfo.GetSystemTimeZones().Select(zone => zone.Id)
+            )
+                .Where(ZoneNames.IsIana)
+                .Order(StringComparer.Ordinal),
+        ]
+    );
 
     private static readonly ConcurrentDictionary<string, TimeZoneInfo> RenamedWindowsZones = new();
 
@@ -22,30 +34,41 @@ public static class TimeZones
     public static TimeZoneInfo? Find(string id) => OperatingSystem.IsWindows() ? FindOnWindows(id) : FindSystemZone(id);
 
     /// <summary>The IANA name of a Windows time zone, or null if it has none.</summary>
-    public static string? WindowsToIana(string id) => TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(id);
+    public static string? WindowsToIana(string id) =>
+        TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(id);
 
-    /// <summary>A function from an instant to the zone's UTC offset, both in ticks. Null if no zone has exactly that name.</summary>
-    internal static Func<long, long>? OffsetsOf(string id) => OperatingSystem.IsWindows() ? BundledOffsetsOf(id) : SystemOffsetsOf(id);
+    /// <summary>
+    /// A function from an instant to the zone's UTC offset, both in ticks. Null if no zone has exactly that name.
+    /// </summary>
+    internal static Func<long, long>? OffsetsOf(string id) =>
+        OperatingSystem.IsWindows() ? BundledOffsetsOf(id) : SystemOffsetsOf(id);
 
     internal static Func<long, long>? BundledOffsetsOf(string id)
     {
-        if (!BundledZones.Ids.Contains(id)) return null;
+        if (!BundledZones.Ids.Contains(id))
+            return null;
         var zone = BundledZones[id];
         return utcTicks => zone.GetUtcOffset(Instant.FromUnixTimeTicks(utcTicks - DateTime.UnixEpoch.Ticks)).Ticks;
     }
 
     internal static Func<long, long>? SystemOffsetsOf(string id)
     {
-        // Whether another spelling such as "europe/berlin" is found depends on the file system and on what was looked up before.
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) || zone.Id != id) return null;
+        // Whether another spelling such as "europe/berlin" is found depends on the file system and on what was looked
+        // up before.
+        if (!TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) || zone.Id != id)
+            return null;
         return utcTicks => zone.GetUtcOffset(new DateTime(utcTicks, DateTimeKind.Utc)).Ticks;
     }
 
-    private static TimeZoneInfo? FindSystemZone(string id) => TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) ? zone : null;
+    private static TimeZoneInfo? FindSystemZone(string id) =>
+        TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) ? zone : null;
 
     // The zone keeps the requested IANA name, because that name is displayed.
     private static TimeZoneInfo? FindOnWindows(string id) =>
-        TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.TryGetValue(id, out var name) && FindSystemZone(name) is { } zone
-            ? RenamedWindowsZones.GetOrAdd(id, _ => TimeZoneInfo.CreateCustomTimeZone(id, zone.BaseUtcOffset, id, id, id, zone.GetAdjustmentRules()))
+        TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.TryGetValue(id, out var name)
+        && FindSystemZone(name) is { } zone
+            ? RenamedWindowsZones.GetOrAdd(id, _ =>
+                TimeZoneInfo.CreateCustomTimeZone(id, zone.BaseUtcOffset, id, id, id, zone.GetAdjustmentRules())
+            )
             : FindSystemZone(id);
 }

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Dcron.Core.Schedules;
 
 /// <summary>Another scheduler's expression in Dcron's syntax.</summary>
-/// <param name="Text">Not validated yet. Null if Dcron cannot express the schedule, in which case <see cref="Remark"/> gives the reason.</param>
+/// <param name="Text">Not validated yet. Null if Dcron cannot express the schedule, in which case <see cref="Remark"/>
+/// gives the reason.</param>
 internal sealed record Translation(string? Text)
 {
     /// <summary>The zone that the expression names, or null for the job's zone.</summary>
@@ -19,7 +20,12 @@ internal sealed record Translation(string? Text)
     /// <param name="fields">Six, with seconds first.</param>
     public static Translation FromFields(string[] fields)
     {
-        var spelled = fields.Select((field, i) => field == "?" ? "*" : string.Join(',', field.Split(',').Select(item => NormalizeStep(item, i)))).ToList();
+        var spelled = fields
+            .Select(
+                (field, i) =>
+                    field == "?" ? "*" : string.Join(',', field.Split(',').Select(item => NormalizeStep(item, i)))
+            )
+            .ToList();
         return new Translation(string.Join(' ', spelled.Skip(spelled[0] == "0" ? 1 : 0)));
     }
 
@@ -28,7 +34,8 @@ internal sealed record Translation(string? Text)
     public bool TryAdvise(string? jobZone, JobId job, out string advice)
     {
         advice = Remark ?? "";
-        if (Text is null) return false;
+        if (Text is null)
+            return false;
         if (!ScheduleParser.TryParse(Text, TimeZone ?? jobZone, job, out var schedule, out var problems))
         {
             advice = problems.Count > 0 ? problems[0].Message : "it is not valid";
@@ -45,22 +52,33 @@ internal sealed record Translation(string? Text)
             }
 
             var zone = ZoneClock.Resolve(schedule.TimeZone, [])!;
-            fields.AddRange([$"startsAt: {FormatYearStart(first, zone)}", $"expiresAt: {FormatYearStart(last + 1, zone)}"]);
+            fields.AddRange([
+                $"startsAt: {FormatYearStart(first, zone)}",
+                $"expiresAt: {FormatYearStart(last + 1, zone)}",
+            ]);
         }
 
         // The description of a hash range depends on the job's name, which a warning does not know.
         var words = HashRanges.OccurIn(Text) ? "" : $" ({ScheduleWords.Describe(schedule).TrimEnd(',')})";
-        advice = $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleWords.JoinList(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";
+        advice =
+            $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleWords.JoinList(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";
         return true;
     }
 
-    // Cronos needs a start before a step, and rejects a step beyond the field's range, as in 0/60. A crontab also needs an end.
+    // Cronos needs a start before a step, and rejects a step beyond the field's range, as in 0/60. A crontab also needs
+    // an end.
     private static string NormalizeStep(string item, int position)
     {
-        if (item.Split('/') is not [var range, var by] || !int.TryParse(by, NumberStyles.None, CultureInfo.InvariantCulture, out var step)) return item;
+        if (
+            item.Split('/') is not [var range, var by]
+            || !int.TryParse(by, NumberStyles.None, CultureInfo.InvariantCulture, out var step)
+        )
+            return item;
         var (_, first, last) = CronFields.FieldRanges[position];
-        if (range.Length == 0) range = "*";
-        if (step > last) return range == "*" ? $"{first}" : range.Split('-')[0];
+        if (range.Length == 0)
+            range = "*";
+        if (step > last)
+            return range == "*" ? $"{first}" : range.Split('-')[0];
         if (position < 5 && int.TryParse(range, NumberStyles.None, CultureInfo.InvariantCulture, out var start))
             range = start == first ? "*" : $"{start}-{last}";
         return $"{range}/{by}";
@@ -68,8 +86,13 @@ internal sealed record Translation(string? Text)
 
     private (int First, int Last)? YearRange()
     {
-        var ends = Years.Split('-').Select(end => int.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out var year) ? year : 0).ToList();
-        return ends.Count <= 2 && ends[0] >= 1970 && ends[0] <= ends[^1] && ends[^1] < 9000 ? (ends[0], ends[^1]) : null;
+        var ends = Years
+            .Split('-')
+            .Select(end => int.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out var year) ? year : 0)
+            .ToList();
+        return ends.Count <= 2 && ends[0] >= 1970 && ends[0] <= ends[^1] && ends[^1] < 9000
+            ? (ends[0], ends[^1])
+            : null;
     }
 
     private static string FormatYearStart(int year, ZoneClock zone) =>

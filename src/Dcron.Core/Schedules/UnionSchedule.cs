@@ -1,21 +1,29 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>Schedules joined by <c>|</c>, as in <c>0 4 13 * * | 0 4 * * 5</c>: due whenever any part is, and only once if several are. It expresses a crontab line that restricts both the day of month and the day of week.</summary>
+/// <summary>
+/// Schedules joined by <c>|</c>, as in <c>0 4 13 * * | 0 4 * * 5</c>: due whenever any part is, and only once if
+/// several are. It expresses a crontab line that restricts both the day of month and the day of week.
+/// </summary>
 public sealed class UnionSchedule : Schedule
 {
     public const char Separator = '|';
 
-    internal UnionSchedule(string text, string? timeZone, ImmutableArray<Schedule> parts) : base(text, timeZone) => Parts = parts;
+    internal UnionSchedule(string text, string? timeZone, ImmutableArray<Schedule> parts)
+        : base(text, timeZone) => Parts = parts;
 
     /// <summary>At least two.</summary>
     public ImmutableArray<Schedule> Parts { get; }
 
-    public override Schedule WithCronDaylightSaving() => new UnionSchedule(Text, TimeZone, [.. Parts.Select(part => part.WithCronDaylightSaving())]);
+    public override Schedule WithCronDaylightSaving() =>
+        new UnionSchedule(Text, TimeZone, [.. Parts.Select(part => part.WithCronDaylightSaving())]);
 
     internal override bool HasSameTimesAs(Schedule other) =>
-        other is UnionSchedule union && Equals(other) && Parts.Zip(union.Parts).All(pair => pair.First.HasSameTimesAs(pair.Second));
+        other is UnionSchedule union
+        && Equals(other)
+        && Parts.Zip(union.Parts).All(pair => pair.First.HasSameTimesAs(pair.Second));
 
-    internal override int HashOfTimes() => Parts.Aggregate(0, (hash, part) => HashCode.Combine(hash, part.HashOfTimes()));
+    internal override int HashOfTimes() =>
+        Parts.Aggregate(0, (hash, part) => HashCode.Combine(hash, part.HashOfTimes()));
 
     public override DateTimeOffset? Next(DateTimeOffset after)
     {
@@ -23,7 +31,8 @@ public sealed class UnionSchedule : Schedule
         foreach (var part in Parts)
         {
             var next = part.Next(after);
-            if (next is not null && (first is null || next < first)) first = next;
+            if (next is not null && (first is null || next < first))
+                first = next;
         }
 
         return first;

@@ -3,10 +3,16 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>A time zone as a series of periods with a constant offset. It queries the zone only for offsets at UTC instants, which are correct in every zone, unlike the base offset and the invalid and ambiguous times of <see cref="TimeZoneInfo"/>.</summary>
+/// <summary>
+/// A time zone as a series of periods with a constant offset. It queries the zone only for offsets at UTC instants,
+/// which are correct in every zone, unlike the base offset and the invalid and ambiguous times of
+/// <see cref="TimeZoneInfo"/>.
+/// </summary>
 internal sealed class ZoneClock
 {
-    /// <summary>The latest supported instant: two days before the maximum, so that adding an offset cannot overflow.</summary>
+    /// <summary>
+    /// The latest supported instant: two days before the maximum, so that adding an offset cannot overflow.
+    /// </summary>
     public static readonly long LastTick = DateTime.MaxValue.Ticks - (2 * TimeSpan.TicksPerDay);
 
     public static readonly ZoneClock Utc = new(_ => 0);
@@ -29,9 +35,11 @@ internal sealed class ZoneClock
     /// <param name="id">An IANA ID, or null for UTC.</param>
     public static ZoneClock? Resolve(string? id, List<Problem> problems)
     {
-        if (id is null) return Utc;
+        if (id is null)
+            return Utc;
         id = id.Trim();
-        if (TryFind(id, out var zone)) return zone;
+        if (TryFind(id, out var zone))
+            return zone;
         problems.Add(ZoneNames.DescribeUnknown(id));
         return null;
     }
@@ -53,22 +61,30 @@ internal sealed class ZoneClock
         return found;
     }
 
-    /// <summary>The first UTC instant with this local time. If a clock change skips that time, the instant after the gap.</summary>
+    /// <summary>
+    /// The first UTC instant with this local time. If a clock change skips that time, the instant after the gap.
+    /// </summary>
     public long ToUtcTicks(long localTicks)
     {
         // No zone is further from UTC than this.
         var stretch = GetPeriodAt(Math.Max(localTicks - (2 * TimeSpan.TicksPerDay), 0));
-        while (localTicks >= stretch.End + stretch.Offset && stretch.End < LastTick) stretch = GetPeriodAt(stretch.End);
+        while (localTicks >= stretch.End + stretch.Offset && stretch.End < LastTick)
+            stretch = GetPeriodAt(stretch.End);
         return Math.Max(localTicks - stretch.Offset, stretch.Start);
     }
 
     private static bool TryFind(string id, [NotNullWhen(true)] out ZoneClock? zone)
     {
-        if (Cache.TryGetValue(id, out zone)) return true;
-        if (!ZoneNames.IsIana(id)) return false;
-        if (id is "UTC" or "Etc/UTC") zone = Utc;
-        else if (TimeZones.OffsetsOf(id) is { } offsets) zone = new ZoneClock(offsets);
-        else return false;
+        if (Cache.TryGetValue(id, out zone))
+            return true;
+        if (!ZoneNames.IsIana(id))
+            return false;
+        if (id is "UTC" or "Etc/UTC")
+            zone = Utc;
+        else if (TimeZones.OffsetsOf(id) is { } offsets)
+            zone = new ZoneClock(offsets);
+        else
+            return false;
         zone = Cache.GetOrAdd(id, zone);
         return true;
     }
@@ -84,18 +100,22 @@ internal sealed class ZoneClock
         for (var day = from; day < end; day += TimeSpan.TicksPerDay)
         {
             var next = Math.Min(day + TimeSpan.TicksPerDay, end - 1);
-            if (OffsetAt(day) != OffsetAt(next)) changes.Add((FindTransition(day, next), OffsetAt(day), OffsetAt(next)));
+            if (OffsetAt(day) != OffsetAt(next))
+                changes.Add((FindTransition(day, next), OffsetAt(day), OffsetAt(next)));
         }
 
         var stretches = new List<OffsetPeriod>();
         var repeats = 0L;
         foreach (var (at, before, after) in changes)
         {
-            if (at > start) stretches.Add(new OffsetPeriod(stretches.Count == 0 ? start : stretches[^1].End, at, before, repeats));
+            if (at > start)
+                stretches.Add(new OffsetPeriod(stretches.Count == 0 ? start : stretches[^1].End, at, before, repeats));
             repeats = after < before ? at + before : 0;
         }
 
-        stretches.Add(new OffsetPeriod(stretches.Count == 0 ? start : stretches[^1].End, end, OffsetAt(end - 1), repeats));
+        stretches.Add(
+            new OffsetPeriod(stretches.Count == 0 ? start : stretches[^1].End, end, OffsetAt(end - 1), repeats)
+        );
         return [.. stretches];
     }
 
@@ -105,8 +125,10 @@ internal sealed class ZoneClock
         while (high - low > TimeSpan.TicksPerSecond)
         {
             var middle = low + ((high - low) / 2 / TimeSpan.TicksPerSecond * TimeSpan.TicksPerSecond);
-            if (OffsetAt(middle) == before) low = middle;
-            else high = middle;
+            if (OffsetAt(middle) == before)
+                low = middle;
+            else
+                high = middle;
         }
 
         return high;
@@ -115,6 +137,7 @@ internal sealed class ZoneClock
     private long OffsetAt(long utcTicks) => this.offsetAt(utcTicks);
 
     /// <summary>A period with a constant offset, also split at each new year. All values are in ticks.</summary>
-    /// <param name="RepeatsUntil">The local time until which the clock repeats times from before this period, or 0 if it repeats none.</param>
+    /// <param name="RepeatsUntil">The local time until which the clock repeats times from before this period, or 0 if
+    /// it repeats none.</param>
     public sealed record OffsetPeriod(long Start, long End, long Offset, long RepeatsUntil);
 }

@@ -7,7 +7,10 @@ internal static partial class ZoneNames
 {
     private const string Example = "Europe/Berlin";
 
-    /// <summary>Whether the ID has IANA syntax and means the same on every node. This excludes "localtime", which differs between nodes, and "right/...", which counts leap seconds.</summary>
+    /// <summary>
+    /// Whether the ID has IANA syntax and means the same on every node. This excludes "localtime", which differs
+    /// between nodes, and "right/...", which counts leap seconds.
+    /// </summary>
     public static bool IsIana(string id) =>
         IanaIdRegex().IsMatch(id)
         && !id.StartsWith("posix/", StringComparison.OrdinalIgnoreCase)
@@ -16,24 +19,42 @@ internal static partial class ZoneNames
 
     public static Problem DescribeUnknown(string id)
     {
-        if (id.Length == 0) return new Problem(ScheduleParser.ZoneField, "is empty; omit it to use UTC", Example);
-        if (id.Length > 100) return new Problem(ScheduleParser.ZoneField, "is too long for a time zone", Example);
+        if (id.Length == 0)
+            return new Problem(ScheduleParser.ZoneField, "is empty; omit it to use UTC", Example);
+        if (id.Length > 100)
+            return new Problem(ScheduleParser.ZoneField, "is too long for a time zone", Example);
         if (TimeZones.WindowsToIana(id) is { } iana)
-            return new Problem(ScheduleParser.ZoneField, $"'{id}' is a Windows time zone name; use the IANA name {iana}", iana);
+            return new Problem(
+                ScheduleParser.ZoneField,
+                $"'{id}' is a Windows time zone name; use the IANA name {iana}",
+                iana
+            );
 
         var known = TimeZones.Ids;
         if (known.Count <= 1)
-            return new Problem(ScheduleParser.ZoneField, $"'{id}' cannot be looked up: this machine has no time zone database (install the tzdata package)",
-                "UTC");
+            return new Problem(
+                ScheduleParser.ZoneField,
+                $"'{id}' cannot be looked up: this machine has no time zone database (install the tzdata package)",
+                "UTC"
+            );
 
-        var nearest = NearestWord.Find(id, known) ?? known.FirstOrDefault(zone => City(zone).Equals(City(id), StringComparison.OrdinalIgnoreCase));
+        var nearest = NearestWord.Find(id, known)
+            ?? known.FirstOrDefault(zone => City(zone).Equals(City(id), StringComparison.OrdinalIgnoreCase));
         return nearest is null
             ? new Problem(ScheduleParser.ZoneField, $"'{id}' is not an IANA time zone", Example)
-            : new Problem(ScheduleParser.ZoneField, $"'{id}' is not an IANA time zone; did you mean {nearest}?", nearest);
+            : new Problem(
+                ScheduleParser.ZoneField,
+                $"'{id}' is not an IANA time zone; did you mean {nearest}?",
+                nearest
+            );
     }
 
     private static string City(string id) => id[(id.LastIndexOf('/') + 1)..].Replace(' ', '_');
 
-    [GeneratedRegex("^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9][A-Za-z0-9_+-]*)*$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    [GeneratedRegex(
+        "^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9][A-Za-z0-9_+-]*)*$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex IanaIdRegex();
 }

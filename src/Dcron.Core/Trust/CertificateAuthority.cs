@@ -20,14 +20,15 @@ public sealed class CertificateAuthority
 
     private readonly string key;
 
-    // This CA's certificate, then for each predecessor, newest first, its cross-signature of its successor and its own certificate.
+    // This CA's certificate, then for each predecessor, newest first, its cross-signature of its successor and its own
+    // certificate.
     private readonly ImmutableArray<X509Certificate2> lineage;
 
-    private CertificateAuthority(ImmutableArray<X509Certificate2> lineage, ECDsa key) 
-{
-this.lineage = lineage;
-this.key = key.ExportPkcs8PrivateKeyPem();
-}
+    private CertificateAuthority(ImmutableArray<X509Certificate2> lineage, ECDsa key)
+    {
+        this.lineage = lineage;
+        this.key = key.ExportPkcs8PrivateKeyPem();
+    }
 
     /// <summary>The CA certificate, without the private key.</summary>
     public X509Certificate2 Certificate => lineage[0];
@@ -36,16 +37,30 @@ this.key = key.ExportPkcs8PrivateKeyPem();
 
     public static ECDsa NewKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-    /// <summary>Whether an issued certificate has less than a third of its lifetime left, or was issued by a clock that was ahead.</summary>
+    /// <summary>
+    /// Whether an issued certificate has less than a third of its lifetime left, or was issued by a clock that was
+    /// ahead.
+    /// </summary>
     public static bool NeedsRenewal(X509Certificate2 issued, DateTimeOffset now) =>
-        now < Chains.ValidFrom(issued) || Chains.ValidUntil(issued) - now < (Chains.ValidUntil(issued) - Chains.ValidFrom(issued) - BackdatePeriod) / 3;
+        now < Chains.ValidFrom(issued)
+        || Chains.ValidUntil(issued) - now
+            < (Chains.ValidUntil(issued) - Chains.ValidFrom(issued) - BackdatePeriod) / 3;
 
     /// <param name="name">A display name for the certificate's subject.</param>
     public static CertificateAuthority Create(string name, DateTimeOffset now)
     {
         using var key = NewKey();
-        var request = CreateCaRequest(CreateSubjectName($"{name} {Fingerprints.Compute(key.ExportSubjectPublicKeyInfo())}"), new PublicKey(key));
-        var signed = request.Create(request.SubjectName, X509SignatureGenerator.CreateForECDsa(key), now - BackdatePeriod, now.AddYears(CaLifetimeYears), NewSerialNumber());
+        var request = CreateCaRequest(
+            CreateSubjectName($"{name} {Fingerprints.Compute(key.ExportSubjectPublicKeyInfo())}"),
+            new PublicKey(key)
+        );
+        var signed = request.Create(
+            request.SubjectName,
+            X509SignatureGenerator.CreateForECDsa(key),
+            now - BackdatePeriod,
+            now.AddYears(CaLifetimeYears),
+            NewSerialNumber()
+        );
         return new CertificateAuthority([signed], key);
     }
 
@@ -53,7 +68,9 @@ this.key = key.ExportPkcs8PrivateKeyPem();
     public static CertificateAuthority FromPem(string text)
     {
         using var key = Pem.ReadPrivateKey(text);
-        return Pem.ReadCertificates(text) is [var own, ..] lineage && Fingerprints.Compute(own) == Fingerprints.Compute(key.ExportSubjectPublicKeyInfo())
+        return
+            Pem.ReadCertificates(text) is [var own, ..] lineage
+            && Fingerprints.Compute(own) == Fingerprints.Compute(key.ExportSubjectPublicKeyInfo())
             ? new CertificateAuthority(lineage, key)
             : throw new CryptographicException("The private key does not match the certificate.");
     }
@@ -61,38 +78,64 @@ this.key = key.ExportPkcs8PrivateKeyPem();
     /// <summary>Exports the certificates and the private key.</summary>
     public string ToPem() => $"{Pem.Export(lineage)}{key}\n";
 
-    /// <summary>Creates a new CA cross-signed by this one, so that tokens with this CA's fingerprint keep working.</summary>
+    /// <summary>
+    /// Creates a new CA cross-signed by this one, so that tokens with this CA's fingerprint keep working.
+    /// </summary>
     public CertificateAuthority CreateSuccessor(string name, DateTimeOffset now)
     {
         var next = Create(name, now);
-        var vouched = Sign(CreateCaRequest(next.Certificate.SubjectName, next.Certificate.PublicKey), now, now.AddYears(CaLifetimeYears));
+        var vouched = Sign(
+            CreateCaRequest(next.Certificate.SubjectName, next.Certificate.PublicKey),
+            now,
+            now.AddYears(CaLifetimeYears)
+        );
         using var nextKey = Pem.ReadPrivateKey(next.key);
         return new CertificateAuthority([next.Certificate, vouched, .. lineage.Take(2 * MaxPredecessors - 1)], nextKey);
     }
 
-    /// <summary>Issues a certificate for server and client authentication, which also covers the loopback addresses.</summary>
+    /// <summary>
+    /// Issues a certificate for server and client authentication, which also covers the loopback addresses.
+    /// </summary>
     /// <param name="hosts">Host names and IP addresses.</param>
-    public X509Certificate2 Issue(PublicKey publicKey, NodeIdentity identity, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
+    public X509Certificate2 Issue(
+        PublicKey publicKey,
+        NodeIdentity identity,
+        IEnumerable<string> hosts,
+        DateTimeOffset now,
+        TimeSpan lifetime
+    )
     {
         var names = new SubjectAlternativeNameBuilder();
         // Nodes with a shared certificate are only clients, so it must not be valid for any host.
-        foreach (var host in identity.SharedPrefix() is not null ? [] : hosts.Union(["localhost", "127.0.0.1", "::1"], StringComparer.OrdinalIgnoreCase))
+        foreach (
+            var host in identity.SharedPrefix() is not null
+                ? []
+                : hosts.Union(["localhost", "127.0.0.1", "::1"], StringComparer.OrdinalIgnoreCase)
+        )
         {
-            if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
-            else names.AddDnsName(host);
+            if (IPAddress.TryParse(host, out var address))
+                names.AddIpAddress(address);
+            else
+                names.AddDnsName(host);
         }
 
         names.AddUri(new Uri(identity.ToString()));
         var request = new CertificateRequest(CreateSubjectName(identity.Name), publicKey, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([Chains.ServerAuthOid, Chains.ClientAuthOid], critical: false));
+        request.CertificateExtensions.Add(
+            new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true)
+        );
+        request.CertificateExtensions.Add(
+            new X509EnhancedKeyUsageExtension([Chains.ServerAuthOid, Chains.ClientAuthOid], critical: false)
+        );
         request.CertificateExtensions.Add(Chains.EmbedIssuers(lineage));
         return Sign(request, now, now + lifetime);
     }
 
-    /// <summary>Issues a certificate for a new key, and returns both in the format of <see cref="Pem.ReadCertificateWithKey"/>.</summary>
+    /// <summary>
+    /// Issues a certificate for a new key, and returns both in the format of <see cref="Pem.ReadCertificateWithKey"/>.
+    /// </summary>
     public string IssuePem(NodeIdentity identity, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {
         using var own = NewKey();
@@ -104,15 +147,28 @@ this.key = key.ExportPkcs8PrivateKeyPem();
     {
         using var signing = Pem.ReadPrivateKey(key);
         request.CertificateExtensions.Add(
-            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(Certificate, includeKeyIdentifier: true, includeIssuerAndSerial: false));
-        return request.Create(Certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(signing), now - BackdatePeriod, until, NewSerialNumber());
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
+                Certificate,
+                includeKeyIdentifier: true,
+                includeIssuerAndSerial: false
+            )
+        );
+        return request.Create(
+            Certificate.SubjectName,
+            X509SignatureGenerator.CreateForECDsa(signing),
+            now - BackdatePeriod,
+            until,
+            NewSerialNumber()
+        );
     }
 
     private static CertificateRequest CreateCaRequest(X500DistinguishedName name, PublicKey key)
     {
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
+        request.CertificateExtensions.Add(
+            new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true)
+        );
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(key, critical: false));
         return request;
     }

@@ -14,21 +14,31 @@ public static class Chains
     /// <summary>Returns why the certificate is not trusted, as a clause, or null if it is trusted.</summary>
     /// <param name="intermediates">Intermediate certificates, which are not trusted by themselves.</param>
     /// <param name="now">Null skips the validity period check.</param>
-    public static string? Validate(X509Certificate2 certificate, IEnumerable<X509Certificate2> roots, IEnumerable<X509Certificate2> intermediates, DateTimeOffset? now)
+    public static string? Validate(
+        X509Certificate2 certificate,
+        IEnumerable<X509Certificate2> roots,
+        IEnumerable<X509Certificate2> intermediates,
+        DateTimeOffset? now
+    )
     {
         using var chain = new X509Chain();
         var policy = chain.ChainPolicy;
         policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-policy.RevocationMode = X509RevocationMode.NoCheck;
-policy.DisableCertificateDownloads = true;
+        policy.RevocationMode = X509RevocationMode.NoCheck;
+        policy.DisableCertificateDownloads = true;
         policy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
-policy.VerificationTime = now?.UtcDateTime ?? certificate.NotAfter;
+        policy.VerificationTime = now?.UtcDateTime ?? certificate.NotAfter;
         policy.CustomTrustStore.AddRange(roots.ToArray());
         policy.ExtraStore.AddRange(intermediates.Where(c => !IsRoot(c)).ToArray());
         try
         {
-            if (!chain.Build(certificate)) return $"its certificate was issued by an untrusted CA ({IssuerOf(certificate)})";
-            return now is { } at ? chain.ChainElements.Select(link => CheckValidityPeriod(link.Certificate, at)).FirstOrDefault(said => said is not null) : null;
+            if (!chain.Build(certificate))
+                return $"its certificate was issued by an untrusted CA ({IssuerOf(certificate)})";
+            return now is { } at
+                ? chain
+                    .ChainElements.Select(link => CheckValidityPeriod(link.Certificate, at))
+                    .FirstOrDefault(said => said is not null)
+                : null;
         }
         catch (CryptographicException)
         {
@@ -36,40 +46,66 @@ policy.VerificationTime = now?.UtcDateTime ?? certificate.NotAfter;
         }
     }
 
-    /// <summary>Validates a node's certificate and roles for a client that knows only the CA fingerprint from a token.</summary>
-    public static string? ValidateByFingerprint(X509Certificate2 certificate, string fingerprint, IEnumerable<string> roles, DateTimeOffset? now)
+    /// <summary>
+    /// Validates a node's certificate and roles for a client that knows only the CA fingerprint from a token.
+    /// </summary>
+    public static string? ValidateByFingerprint(
+        X509Certificate2 certificate,
+        string fingerprint,
+        IEnumerable<string> roles,
+        DateTimeOffset? now
+    )
     {
         var carried = GetEmbeddedIssuers(certificate);
         var roots = carried.Where(c => IsRoot(c) && Fingerprints.Compute(c) == fingerprint).ToList();
         if (roots.Count == 0)
             return $"its certificate was issued by {IssuerOf(certificate)}, but the token belongs to another cluster, whose CA is {fingerprint}";
-        if (Validate(certificate, roots, carried, now) is { } problem) return problem;
-        return roles.Except(NodeIdentity.FromCertificate(certificate)?.Roles ?? []).FirstOrDefault() is { } lacking ? $"the node does not have the {lacking} role" : null;
+        if (Validate(certificate, roots, carried, now) is { } problem)
+            return problem;
+        return roles.Except(NodeIdentity.FromCertificate(certificate)?.Roles ?? []).FirstOrDefault() is { } lacking
+            ? $"the node does not have the {lacking} role"
+            : null;
     }
 
-    public static bool IsRoot(X509Certificate2 certificate) => certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
+    public static bool IsRoot(X509Certificate2 certificate) =>
+        certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
 
     /// <summary>The issuer's name, sanitized for logging because it is untrusted input.</summary>
-    public static string IssuerOf(X509Certificate2 certificate) => Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: true));
+    public static string IssuerOf(X509Certificate2 certificate) =>
+        Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: true));
 
     /// <summary>The subject's common name, sanitized for logging.</summary>
-    public static string NameOf(X509Certificate2 certificate) => Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false));
+    public static string NameOf(X509Certificate2 certificate) =>
+        Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false));
 
-    public static DateTimeOffset ValidFrom(X509Certificate2 certificate) => new(certificate.NotBefore.ToUniversalTime());
+    public static DateTimeOffset ValidFrom(X509Certificate2 certificate) =>
+        new(certificate.NotBefore.ToUniversalTime());
 
-    public static DateTimeOffset ValidUntil(X509Certificate2 certificate) => new(certificate.NotAfter.ToUniversalTime());
+    public static DateTimeOffset ValidUntil(X509Certificate2 certificate) =>
+        new(certificate.NotAfter.ToUniversalTime());
 
-    /// <summary>Returns why the certificate is expired or not yet valid, as a clause, or null if it is current.</summary>
+    /// <summary>
+    /// Returns why the certificate is expired or not yet valid, as a clause, or null if it is current.
+    /// </summary>
     public static string? CheckValidityPeriod(X509Certificate2 certificate, DateTimeOffset now)
     {
         var start = ValidFrom(certificate);
-        var wrong = now > ValidUntil(certificate) ? $"expired at {ValidUntil(certificate):u}" : now < start ? $"is not valid before {start:u}" : null;
-        return wrong is null ? null : $"the certificate of {NameOf(certificate)} {wrong}; this machine's time is {now:u}";
+        var wrong =
+            now > ValidUntil(certificate) ? $"expired at {ValidUntil(certificate):u}"
+            : now < start ? $"is not valid before {start:u}"
+            : null;
+        return wrong is null
+            ? null
+            : $"the certificate of {NameOf(certificate)} {wrong}; this machine's time is {now:u}";
     }
 
-    // A TLS server does not send its root, and a fingerprint is not a key. So a certificate embeds its issuers in the extension that normally links to them.
+    // A TLS server does not send its root, and a fingerprint is not a key. So a certificate embeds its issuers in the
+    // extension that normally links to them.
     internal static X509Extension EmbedIssuers(IEnumerable<X509Certificate2> issuers) =>
-        new X509AuthorityInformationAccessExtension(ocspUris: null, issuers.Select(c => DataUriPrefix + Convert.ToBase64String(c.RawData)));
+        new X509AuthorityInformationAccessExtension(
+            ocspUris: null,
+            issuers.Select(c => DataUriPrefix + Convert.ToBase64String(c.RawData))
+        );
 
     private static List<X509Certificate2> GetEmbeddedIssuers(X509Certificate2 certificate)
     {
@@ -78,9 +114,9 @@ policy.VerificationTime = now?.UtcDateTime ?? certificate.NotAfter;
             return
             [
                 .. from extension in certificate.Extensions.OfType<X509AuthorityInformationAccessExtension>()
-                   from uri in extension.EnumerateCAIssuersUris()
-                   where uri.StartsWith(DataUriPrefix, StringComparison.Ordinal)
-                   select X509CertificateLoader.LoadCertificate(Convert.FromBase64String(uri[DataUriPrefix.Length..])),
+                from uri in extension.EnumerateCAIssuersUris()
+                where uri.StartsWith(DataUriPrefix, StringComparison.Ordinal)
+                select X509CertificateLoader.LoadCertificate(Convert.FromBase64String(uri[DataUriPrefix.Length..])),
             ];
         }
         catch (Exception e) when (e is CryptographicException or FormatException)
@@ -89,5 +125,6 @@ policy.VerificationTime = now?.UtcDateTime ?? certificate.NotAfter;
         }
     }
 
-    private static string Printable(string text) => string.Concat(text.Take(100).Select(c => char.IsControl(c) ? '?' : c));
+    private static string Printable(string text) =>
+        string.Concat(text.Take(100).Select(c => char.IsControl(c) ? '?' : c));
 }

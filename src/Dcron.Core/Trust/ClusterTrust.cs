@@ -2,7 +2,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>The trusted nodes and CA of a cluster. The trust keeper distributes it, and each node stores it in a file. It contains no secrets.</summary>
+/// <summary>
+/// The trusted nodes and CA of a cluster. The trust keeper distributes it, and each node stores it in a file. It
+/// contains no secrets.
+/// </summary>
 /// <param name="Id">As in <see cref="NodeIdentity.Cluster"/>.</param>
 /// <param name="Version">Increases with every change.</param>
 /// <param name="Authority">The CA certificate as PEM. Empty if the nodes use external certificates.</param>
@@ -35,15 +38,24 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
     public IEnumerable<TrustedNode> Signers() => Schedulers().Where(node => node.Https.Length > 0);
 }
 
-/// <param name="Key">The node's public key, in base64. A renewal keeps it, so that a revocation covers all certificates that the node ever had.</param>
+/// <param name="Key">The node's public key, in base64. A renewal keeps it, so that a revocation covers all certificates
+/// that the node ever had.</param>
 /// <param name="Remoting">As host:port.</param>
 /// <param name="Https">As host:port. Empty if the node does not have the api role.</param>
-public sealed record TrustedNode(string Name, string Key, ImmutableArray<string> Roles, string Remoting, string Https, DateTimeOffset? RevokedAt = null)
+public sealed record TrustedNode(
+    string Name,
+    string Key,
+    ImmutableArray<string> Roles,
+    string Remoting,
+    string Https,
+    DateTimeOffset? RevokedAt = null
+)
 {
     public NodeIdentity ToIdentity(ClusterTrust cluster) => new(cluster.Id, Name, Roles);
 }
 
 /// <param name="Certificate">As PEM.</param>
-/// <param name="Sealed">The CA's private key, encrypted for each scheduler node and indexed by that node's public key.</param>
+/// <param name="Sealed">The CA's private key, encrypted for each scheduler node and indexed by that node's public
+/// key.</param>
 /// <param name="Signs">Whether all nodes trust the new CA and should get their certificates from it.</param>
 public sealed record NextAuthority(string Certificate, ImmutableSortedDictionary<string, string> Sealed, bool Signs);

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>Authenticated encryption with a shared key: AES-256-GCM with a random nonce, under a subkey for each purpose.</summary>
+/// <summary>
+/// Authenticated encryption with a shared key: AES-256-GCM with a random nonce, under a subkey for each purpose.
+/// </summary>
 public static class Envelope
 {
     private const int NonceSize = 12;
@@ -19,15 +21,18 @@ public static class Envelope
         return box;
     }
 
-    /// <exception cref="CryptographicException">It was sealed with another key or for another purpose, or was modified.</exception>
+    /// <exception cref="CryptographicException">It was sealed with another key or for another purpose, or was
+    /// modified.</exception>
     public static byte[] Open(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> box)
     {
-        if (box.Length < HeaderSize) throw new CryptographicException("The protected data is truncated.");
+        if (box.Length < HeaderSize)
+            throw new CryptographicException("The protected data is truncated.");
         var plaintext = new byte[box.Length - HeaderSize];
         using var cipher = CreateCipher(key, purpose);
         cipher.Decrypt(box[..NonceSize], box[HeaderSize..], box[NonceSize..HeaderSize], plaintext);
         return plaintext;
     }
 
-    private static AesGcm CreateCipher(ReadOnlySpan<byte> key, string purpose) => new(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(purpose)), TagSize);
+    private static AesGcm CreateCipher(ReadOnlySpan<byte> key, string purpose) =>
+        new(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(purpose)), TagSize);
 }

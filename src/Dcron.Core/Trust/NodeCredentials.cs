@@ -6,72 +6,113 @@ namespace Dcron.Core.Trust;
 /// <summary>A snapshot of a node's certificate and of the trust data that it validates peers against.</summary>
 /// <param name="Certificate">Includes the private key.</param>
 /// <param name="Roots">The trusted CAs.</param>
-public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArray<X509Certificate2> Roots, ClusterTrust Cluster)
+public sealed record NodeCredentials(
+    X509Certificate2 Certificate,
+    ImmutableArray<X509Certificate2> Roots,
+    ClusterTrust Cluster
+)
 {
     private const string CommonNameOid = "2.5.4.3";
 
     /// <summary>Intermediate CAs between node certificates and the roots.</summary>
     public ImmutableArray<X509Certificate2> Intermediates { get; init; } = [];
 
-    /// <summary>For external certificates, the roles by common name pattern. Null if certificates carry their own roles.</summary>
+    /// <summary>
+    /// For external certificates, the roles by common name pattern. Null if certificates carry their own roles.
+    /// </summary>
     public ImmutableSortedDictionary<string, ImmutableArray<string>>? RolesByName { get; init; }
 
     /// <summary>The credentials of a node in a cluster with a built-in CA.</summary>
     public static NodeCredentials ForBuiltInAuthority(X509Certificate2 certificate, ClusterTrust cluster) =>
         new(certificate, Pem.ReadCertificates($"{cluster.Authority}\n{cluster.Next?.Certificate}"), cluster);
 
-    /// <summary>The identity that a certificate claims, without validating it. Null if it is not a node certificate.</summary>
+    /// <summary>
+    /// The identity that a certificate claims, without validating it. Null if it is not a node certificate.
+    /// </summary>
     public NodeIdentity? IdentityOf(X509Certificate2 certificate)
     {
-        if (RolesByName is null) return NodeIdentity.FromCertificate(certificate);
+        if (RolesByName is null)
+            return NodeIdentity.FromCertificate(certificate);
         var name = Chains.NameOf(certificate);
-        return RolesOf(name) is { IsEmpty: false } roles ? new NodeIdentity(Cluster.Id, name, roles) { RolesOfName = RolesOf } : null;
+        return RolesOf(name) is { IsEmpty: false } roles
+            ? new NodeIdentity(Cluster.Id, name, roles) { RolesOfName = RolesOf }
+            : null;
     }
 
     /// <param name="sent">The other certificates that the peer sent.</param>
     /// <param name="host">The host name that this node connected to, or null for an inbound connection.</param>
     /// <param name="now">Null skips the validity period check.</param>
-    public PeerCheck Check(X509Certificate2? peer, IEnumerable<X509Certificate2> sent, string? host, DateTimeOffset? now)
+    public PeerCheck Check(
+        X509Certificate2? peer,
+        IEnumerable<X509Certificate2> sent,
+        string? host,
+        DateTimeOffset? now
+    )
     {
-        if (peer is null) return Refused("it presented no certificate");
-        if (Chains.Validate(peer, Roots, Intermediates.Concat(sent), now) is { } problem) return Refused(problem);
-        if (IdentityOf(peer) is not { } identity) return Refused(RolesByName is null ? "its certificate is not a node certificate" : WhyNoRole(peer));
-        if (identity.Cluster != Cluster.Id) return Refused($"its certificate belongs to another cluster ({identity.Cluster})");
-        if (RevokedAt(peer) is { } at) return Refused($"the certificate of {identity.Name} was revoked at {at:u}");
+        if (peer is null)
+            return Refused("it presented no certificate");
+        if (Chains.Validate(peer, Roots, Intermediates.Concat(sent), now) is { } problem)
+            return Refused(problem);
+        if (IdentityOf(peer) is not { } identity)
+            return Refused(RolesByName is null ? "its certificate is not a node certificate" : WhyNoRole(peer));
+        if (identity.Cluster != Cluster.Id)
+            return Refused($"its certificate belongs to another cluster ({identity.Cluster})");
+        if (RevokedAt(peer) is { } at)
+            return Refused($"the certificate of {identity.Name} was revoked at {at:u}");
         // A CA is rotated because its key may be compromised, so accept only known nodes meanwhile.
-        if (Cluster.IsRotating() && !IsListed(peer)) return Refused($"{identity.Name} is not a known node of the cluster, and a CA rotation is in progress");
-        return host is null || MatchesHost(peer, host) ? new PeerCheck(identity, null) : Refused($"the certificate of {identity.Name} is not valid for {host}");
+        if (Cluster.IsRotating() && !IsListed(peer))
+            return Refused($"{identity.Name} is not a known node of the cluster, and a CA rotation is in progress");
+        return host is null || MatchesHost(peer, host)
+            ? new PeerCheck(identity, null)
+            : Refused($"the certificate of {identity.Name} is not valid for {host}");
     }
 
-    /// <summary>Whether an established connection may stay open. It keeps its original certificate after a renewal or a CA rotation.</summary>
+    /// <summary>
+    /// Whether an established connection may stay open. It keeps its original certificate after a renewal or a CA
+    /// rotation.
+    /// </summary>
     public bool MayKeepConnection(X509Certificate2 peer) =>
-        RolesByName is not null ? RevokedAt(peer) is null : IsListed(peer) || Check(peer, [], null, null).Identity is not null;
+        RolesByName is not null
+            ? RevokedAt(peer) is null
+            : IsListed(peer) || Check(peer, [], null, null).Identity is not null;
 
     /// <summary>Null if the certificate is not revoked.</summary>
     // An external CA may have issued earlier certificates for that name with other keys.
     public DateTimeOffset? RevokedAt(X509Certificate2 certificate) =>
         Cluster.FindByKey(NodeKeys.ExportPublicKey(certificate))?.RevokedAt
-        ?? Cluster.Nodes.FirstOrDefault(n => RolesByName is not null && n.RevokedAt >= Chains.ValidFrom(certificate) && n.Name == Chains.NameOf(certificate))
+        ?? Cluster
+            .Nodes.FirstOrDefault(n =>
+                RolesByName is not null
+                && n.RevokedAt >= Chains.ValidFrom(certificate)
+                && n.Name == Chains.NameOf(certificate)
+            )
             ?.RevokedAt;
 
     public static bool MatchesHost(X509Certificate2 certificate, string host) =>
-        Uri.CheckHostName(host) != UriHostNameType.Unknown && certificate.MatchesHostname(host.Trim('[', ']'), allowWildcards: true, allowCommonName: false);
+        Uri.CheckHostName(host) != UriHostNameType.Unknown
+        && certificate.MatchesHostname(host.Trim('[', ']'), allowWildcards: true, allowCommonName: false);
 
     // Without a common name, NameOf falls back to other parts of the certificate, depending on the platform.
     private static string WhyNoRole(X509Certificate2 peer) =>
-        peer.SubjectName.EnumerateRelativeDistinguishedNames().Any(part => part.HasMultipleElements || part.GetSingleElementType().Value == CommonNameOid)
+        peer
+            .SubjectName.EnumerateRelativeDistinguishedNames()
+            .Any(part => part.HasMultipleElements || part.GetSingleElementType().Value == CommonNameOid)
             ? $"dcron.trust.nodes assigns no role to {Chains.NameOf(peer)}"
             : "its certificate has no common name, which dcron.trust.nodes needs to assign roles; "
                 + "issue it with the node's name, such as CN=cron-1 (in cert-manager, commonName: cron-1)";
 
     private ImmutableArray<string> RolesOf(string name) =>
-    [
-        .. RolesByName!.Where(rule => FileSystemName.MatchesSimpleExpression(rule.Key, name)).SelectMany(rule => rule.Value)
-            .Distinct().Order(StringComparer.Ordinal),
-    ];
+        [
+            .. RolesByName!
+                .Where(rule => FileSystemName.MatchesSimpleExpression(rule.Key, name))
+                .SelectMany(rule => rule.Value)
+                .Distinct()
+                .Order(StringComparer.Ordinal),
+        ];
 
     private bool IsListed(X509Certificate2 peer) =>
-        Cluster.FindByKey(NodeKeys.ExportPublicKey(peer)) is { RevokedAt: null } node && new NodeIdentity(Cluster.Id, node.Name, node.Roles) == IdentityOf(peer);
+        Cluster.FindByKey(NodeKeys.ExportPublicKey(peer)) is { RevokedAt: null } node
+        && new NodeIdentity(Cluster.Id, node.Name, node.Roles) == IdentityOf(peer);
 
     private static PeerCheck Refused(string why) => new(null, why);
 }

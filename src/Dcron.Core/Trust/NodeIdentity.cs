@@ -4,7 +4,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>The identity in a node certificate, stored as the subject alternative name <c>dcron://CLUSTER/NAME?roles=scheduler,api</c>.</summary>
+/// <summary>
+/// The identity in a node certificate, stored as the subject alternative name
+/// <c>dcron://CLUSTER/NAME?roles=scheduler,api</c>.
+/// </summary>
 /// <param name="Cluster">The cluster's ID, in lower-case letters and digits. It survives CA rotations.</param>
 /// <param name="Roles">The roles that the node is allowed to have.</param>
 public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<string> Roles)
@@ -15,34 +18,49 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
 
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
-    /// <summary>Maps a node name to its roles. Null for certificates of the built-in CA, which are never shared.</summary>
+    /// <summary>
+    /// Maps a node name to its roles. Null for certificates of the built-in CA, which are never shared.
+    /// </summary>
     internal Func<string, ImmutableArray<string>>? RolesOfName { get; init; }
 
     public bool HasRole(string role) => Roles.Contains(role);
 
-    /// <summary>The node name prefix of a shared certificate, such as one named <c>worker-*</c>. Null if it belongs to a single node.</summary>
+    /// <summary>
+    /// The node name prefix of a shared certificate, such as one named <c>worker-*</c>. Null if it belongs to a single
+    /// node.
+    /// </summary>
     public string? SharedPrefix() => Name.EndsWith("-*", StringComparison.Ordinal) ? Name[..^1] : null;
 
-    /// <summary>Whether a linked executor may use this name. A shared certificate allows only the executor role, and no name that has further roles.</summary>
+    /// <summary>
+    /// Whether a linked executor may use this name. A shared certificate allows only the executor role, and no name
+    /// that has further roles.
+    /// </summary>
     public bool AllowsNodeName(string node)
     {
-        if (node == Name) return true;
-        if (Roles is not [NodeRoles.Executor] || SharedPrefix() is not { } prefix) return false;
+        if (node == Name)
+            return true;
+        if (Roles is not [NodeRoles.Executor] || SharedPrefix() is not { } prefix)
+            return false;
         return node.StartsWith(prefix, StringComparison.Ordinal) && RolesOfName?.Invoke(node) is [NodeRoles.Executor];
     }
 
-    /// <summary>Reads the identity without validating the signature. Returns null if it is not a node certificate.</summary>
+    /// <summary>
+    /// Reads the identity without validating the signature. Returns null if it is not a node certificate.
+    /// </summary>
     public static NodeIdentity? FromCertificate(X509Certificate2 certificate)
     {
-        if (certificate.Extensions[SubjectAltNameOid] is not { } extension) return null;
+        if (certificate.Extensions[SubjectAltNameOid] is not { } extension)
+            return null;
         try
         {
             // .NET lists a certificate's host names and addresses, but not its URIs.
             var names = new AsnReader(extension.RawData, AsnEncodingRules.DER).ReadSequence();
             while (names.HasData)
             {
-                if (names.PeekTag() != UriTag) names.ReadEncodedValue();
-                else if (Parse(names.ReadCharacterString(UniversalTagNumber.IA5String, UriTag)) is { } identity) return identity;
+                if (names.PeekTag() != UriTag)
+                    names.ReadEncodedValue();
+                else if (Parse(names.ReadCharacterString(UniversalTagNumber.IA5String, UriTag)) is { } identity)
+                    return identity;
             }
 
             return null;
@@ -57,7 +75,8 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
 
     public override int GetHashCode() => HashCode.Combine(Cluster, Name);
 
-    public override string ToString() => $"{Scheme}{Cluster}/{Name}{RolesSeparator}{string.Join(',', Roles.Order(StringComparer.Ordinal))}";
+    public override string ToString() =>
+        $"{Scheme}{Cluster}/{Name}{RolesSeparator}{string.Join(',', Roles.Order(StringComparer.Ordinal))}";
 
     private static NodeIdentity? Parse(string uri) =>
         uri.StartsWith(Scheme, StringComparison.Ordinal)

@@ -3,7 +3,9 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>Reads and writes certificates and keys as PEM. Invalid input causes a <see cref="CryptographicException"/>.</summary>
+/// <summary>
+/// Reads and writes certificates and keys as PEM. Invalid input causes a <see cref="CryptographicException"/>.
+/// </summary>
 public static class Pem
 {
     /// <summary>All certificates in the text, in order.</summary>
@@ -21,9 +23,11 @@ public static class Pem
         try
         {
             var read = X509Certificate2.CreateFromPem(certificate, key ?? certificate);
-            if (!OperatingSystem.IsWindows()) return read;
+            if (!OperatingSystem.IsWindows())
+                return read;
             // TLS on Windows does not accept a key that exists only in memory.
-            using (read) return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), password: null);
+            using (read)
+                return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), password: null);
         }
         catch (ArgumentException e)
         {
@@ -46,8 +50,10 @@ public static class Pem
         }
     }
 
-    public static string Export(IEnumerable<X509Certificate2> certificates) => string.Concat(certificates.Select(c => c.ExportCertificatePem() + "\n"));
+    public static string Export(IEnumerable<X509Certificate2> certificates) =>
+        string.Concat(certificates.Select(c => c.ExportCertificatePem() + "\n"));
 
     /// <summary>Exports both as one text, so that a single file rename replaces them atomically.</summary>
-    public static string ExportWithKey(X509Certificate2 certificate, ECDsa key) => $"{Export([certificate])}{key.ExportPkcs8PrivateKeyPem()}\n";
+    public static string ExportWithKey(X509Certificate2 certificate, ECDsa key) =>
+        $"{Export([certificate])}{key.ExportPkcs8PrivateKeyPem()}\n";
 }

@@ -4,10 +4,15 @@ using System.Text;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>The text form of any token: <c>dcron_KIND_</c>, ID, secret, CA fingerprint and checksum. Secret scanners can find it by its prefix, a double click selects all of it, and truncation is detected offline. It does not contain its permissions.</summary>
+/// <summary>
+/// The text form of any token: <c>dcron_KIND_</c>, ID, secret, CA fingerprint and checksum. Secret scanners can find it
+/// by its prefix, a double click selects all of it, and truncation is detected offline. It does not contain its
+/// permissions.
+/// </summary>
 /// <param name="Kind">Lower-case letters, such as <c>join</c>.</param>
 /// <param name="Id">Identifies the token in lists and logs. It is not secret.</param>
-/// <param name="Fingerprint">The fingerprint of the CA by which the holder verifies the cluster. Null if the cluster has no CA.</param>
+/// <param name="Fingerprint">The fingerprint of the CA by which the holder verifies the cluster. Null if the cluster
+/// has no CA.</param>
 public sealed record Token(string Kind, string Id, string Secret, string? Fingerprint)
 {
     public const string Prefix = "dcron_";
@@ -28,36 +33,52 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
     /// <summary>Stored instead of the secret. With 190 random bits, a slow hash is unnecessary.</summary>
     public string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(Secret)));
 
-    public static Token New(string kind, string? fingerprint) => new(kind, Random(IdLength), Random(SecretLength), fingerprint);
+    public static Token New(string kind, string? fingerprint) =>
+        new(kind, Random(IdLength), Random(SecretLength), fingerprint);
 
     /// <param name="problem">An error message with a remedy. It never quotes the text.</param>
-    public static bool TryParse(string? text, [NotNullWhen(true)] out Token? token, [NotNullWhen(false)] out string? problem)
+    public static bool TryParse(
+        string? text,
+        [NotNullWhen(true)] out Token? token,
+        [NotNullWhen(false)] out string? problem
+    )
     {
         token = null;
-problem = null;
-text = text?.Trim() ?? "";
+        problem = null;
+        text = text?.Trim() ?? "";
         if (!text.StartsWith(Prefix, StringComparison.Ordinal))
             problem = $"This is not a Dcron token: tokens start with {Prefix}. Copy the whole token again.";
         else if (text.Split('_', 3) is not [_, var kind, { Length: >= BodyLength } body])
             problem = "The token is truncated. Copy the whole token again; it contains no spaces or line breaks.";
-        else if (body.Length > BodyLength || !(kind + body).All(char.IsAsciiLetterOrDigit) || WithChecksum(text[..^ChecksumLength]) != text)
+        else if (
+            body.Length > BodyLength
+            || !(kind + body).All(char.IsAsciiLetterOrDigit)
+            || WithChecksum(text[..^ChecksumLength]) != text
+        )
             problem = "The token is corrupt: its checksum does not match. Copy it again without any surrounding text.";
         else
         {
             var fingerprint = body.Substring(IdLength + SecretLength, Fingerprints.Length);
-            token = new Token(kind, body[..IdLength], body.Substring(IdLength, SecretLength), fingerprint == NoFingerprint ? null : fingerprint);
+            token = new Token(
+                kind,
+                body[..IdLength],
+                body.Substring(IdLength, SecretLength),
+                fingerprint == NoFingerprint ? null : fingerprint
+            );
         }
 
         return token is not null;
     }
 
     /// <summary>Compares a hash with <see cref="Hash"/> in constant time.</summary>
-    public bool Matches(string hash) => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(Hash), Encoding.ASCII.GetBytes(hash));
+    public bool Matches(string hash) =>
+        CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(Hash), Encoding.ASCII.GetBytes(hash));
 
     /// <summary>Omits the secret, so that it is not logged by accident.</summary>
     public override string ToString() => $"{Prefix}{Kind}_{Id}...";
 
     private static string Random(int length) => RandomNumberGenerator.GetString(Fingerprints.Alphabet, length);
 
-    private static string WithChecksum(string text) => text + Fingerprints.Compute(Encoding.ASCII.GetBytes(text))[..ChecksumLength];
+    private static string WithChecksum(string text) =>
+        text + Fingerprints.Compute(Encoding.ASCII.GetBytes(text))[..ChecksumLength];
 }

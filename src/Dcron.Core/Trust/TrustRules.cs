@@ -16,90 +16,192 @@ public static class TrustRules
     private static readonly TimeSpan ExpiredInvitationRetention = TimeSpan.FromDays(7);
 
     /// <returns>The same state instance if nothing changes.</returns>
-    public static (TrustState Book, string? Refusal) Decide(TrustState state, TrustCommand command, TrustContext context) => command switch
-    {
-        TrustCommand.Show => (state, null),
-        TrustCommand.Revoke revoke => Revoke(state, revoke.Name, context.Now),
-        _ when !state.Cluster.HasAuthority() => (state, NoAuthority),
-        TrustCommand.Invite invite => Invite(state, invite, context),
-        TrustCommand.Admit admit => Admit(state, admit, context),
-        TrustCommand.Rotate when !state.Cluster.IsRotating() => (WithNewVersion(WithoutOpenInvitations(state), state.Cluster with { WantsAuthority = true }, context.Now), null),
-        TrustCommand.Propose offer when state.Cluster is { WantsAuthority: true, Next: null } && offer.Version == state.Cluster.Version =>
-            (WithNewVersion(state, state.Cluster with { WantsAuthority = false, Next = offer.Next }, context.Now), null),
-        _ => (state, null),
-    };
+    public static (TrustState Book, string? Refusal) Decide(
+        TrustState state,
+        TrustCommand command,
+        TrustContext context
+    ) =>
+        command switch
+        {
+            TrustCommand.Show => (state, null),
+            TrustCommand.Revoke revoke => Revoke(state, revoke.Name, context.Now),
+            _ when !state.Cluster.HasAuthority() => (state, NoAuthority),
+            TrustCommand.Invite invite => Invite(state, invite, context),
+            TrustCommand.Admit admit => Admit(state, admit, context),
+            TrustCommand.Rotate when !state.Cluster.IsRotating() => (
+                WithNewVersion(
+                    WithoutOpenInvitations(state),
+                    state.Cluster with
+                    {
+                        WantsAuthority = true,
+                    },
+                    context.Now
+                ),
+                null
+            ),
+            TrustCommand.Propose offer
+                when state.Cluster is { WantsAuthority: true, Next: null } && offer.Version == state.Cluster.Version =>
+                (
+                    WithNewVersion(
+                        state,
+                        state.Cluster with
+                        {
+                            WantsAuthority = false,
+                            Next = offer.Next,
+                        },
+                        context.Now
+                    ),
+                    null
+                ),
+            _ => (state, null),
+        };
 
     /// <summary>Applies a report from an authenticated node about itself.</summary>
     /// <returns>The same state instance if the report contains nothing new.</returns>
-    public static TrustState RecordNodeReport(TrustState state, TrustedNode node, SeenCertificate seen, DateTimeOffset now)
+    public static TrustState RecordNodeReport(
+        TrustState state,
+        TrustedNode node,
+        SeenCertificate seen,
+        DateTimeOffset now
+    )
     {
         var cluster = state.Cluster;
-var named = state.Cluster.FindByName(node.Name);
-        // Only an external CA can give a name a new key. An unknown node got its certificate from such a CA, or before a restore.
-        if (cluster.FindByKey(node.Key) is { } holder ? holder != named : named is not null && cluster.HasAuthority()) return state;
+        var named = state.Cluster.FindByName(node.Name);
+        // Only an external CA can give a name a new key. An unknown node got its certificate from such a CA, or before
+        // a restore.
+        if (cluster.FindByKey(node.Key) is { } holder ? holder != named : named is not null && cluster.HasAuthority())
+            return state;
         // Nodes that share a certificate would overwrite each other's reports forever, so the newest certificate wins.
-        if (named?.ToIdentity(cluster).SharedPrefix() is not null && state.CertificateOf(named)?.ExpiresAt >= seen.ExpiresAt) return state;
+        if (
+            named?.ToIdentity(cluster).SharedPrefix() is not null
+            && state.CertificateOf(named)?.ExpiresAt >= seen.ExpiresAt
+        )
+            return state;
         if (named is null || (named.Key, named.Remoting, named.Https) != (node.Key, node.Remoting, node.Https))
-            state = WithNewVersion(state, cluster with { Nodes = [.. cluster.Nodes.Where(other => other != named), node] }, now);
-        if (state.CertificateOf(node) != seen) state = state with { Certificates = [.. state.Certificates.Where(c => c.Key != named?.Key), seen] };
+            state = WithNewVersion(
+                state,
+                cluster with
+                {
+                    Nodes = [.. cluster.Nodes.Where(other => other != named), node],
+                },
+                now
+            );
+        if (state.CertificateOf(node) != seen)
+            state = state with { Certificates = [.. state.Certificates.Where(c => c.Key != named?.Key), seen] };
         return AdvanceRotation(state, now);
     }
 
     private static (TrustState, string?) Invite(TrustState state, TrustCommand.Invite invite, TrustContext context)
     {
-        if (invite.Lasts > MaxInvitationLifetime) return (state, $"An invitation can be valid for at most {MaxInvitationLifetime.Days} days.");
-        var roles = !invite.Roles.IsEmpty ? invite.Roles : context.SharesStore ? NodeRoles.All : NodeRoles.All.Remove(NodeRoles.Scheduler);
+        if (invite.Lasts > MaxInvitationLifetime)
+            return (state, $"An invitation can be valid for at most {MaxInvitationLifetime.Days} days.");
+        var roles =
+            !invite.Roles.IsEmpty ? invite.Roles
+            : context.SharesStore ? NodeRoles.All
+            : NodeRoles.All.Remove(NodeRoles.Scheduler);
         if (roles.Contains(NodeRoles.Scheduler) && !context.SharesStore)
         {
-            return (state, "The cluster's store is SQLite, which cannot be shared with a second scheduler node. "
-                + "Invite with the roles executor and api, or move to etcd or PostgreSQL first: dcron store copy.");
+            return (
+                state,
+                "The cluster's store is SQLite, which cannot be shared with a second scheduler node. "
+                    + "Invite with the roles executor and api, or move to etcd or PostgreSQL first: dcron store copy."
+            );
         }
 
         var kept = state.Invitations.RemoveAll(old => old.ExpiresAt + ExpiredInvitationRetention < context.Now);
-        if (kept.Length >= MaxInvitations) kept = kept.RemoveAll(old => old.ExpiresAt <= context.Now);
-        if (kept.Length >= MaxInvitations) return (state, $"The limit of {MaxInvitations} unexpired invitations has been reached. Wait for some to expire.");
-        return (state with { Invitations = kept.Add(new Invitation(invite.Id, invite.Hash, roles, context.Now + invite.Lasts)) }, null);
+        if (kept.Length >= MaxInvitations)
+            kept = kept.RemoveAll(old => old.ExpiresAt <= context.Now);
+        if (kept.Length >= MaxInvitations)
+            return (
+                state,
+                $"The limit of {MaxInvitations} unexpired invitations has been reached. Wait for some to expire."
+            );
+        return (
+            state with
+            {
+                Invitations = kept.Add(new Invitation(invite.Id, invite.Hash, roles, context.Now + invite.Lasts)),
+            },
+            null
+        );
     }
 
     private static (TrustState, string?) Admit(TrustState state, TrustCommand.Admit admit, TrustContext context)
     {
         var node = admit.Node;
-        if (state.WhyNotInvited(admit.Id, admit.Hash, node.Key, context.Now) is { } uninvited) return (state, uninvited);
+        if (state.WhyNotInvited(admit.Id, admit.Hash, node.Key, context.Now) is { } uninvited)
+            return (state, uninvited);
         var invitation = state.Invitations.First(i => i.Id == admit.Id);
         if (node.Roles.Except(invitation.Roles).FirstOrDefault() is { } beyond)
-            return (state, $"The invitation is for the roles {string.Join(", ", invitation.Roles)}, not {beyond}. Create one with 'dcron node invite --roles'.");
-        var spent = state with { Invitations = state.Invitations.Replace(invitation, invitation with { SpentBy = node.Key }) };
+            return (
+                state,
+                $"The invitation is for the roles {string.Join(", ", invitation.Roles)}, not {beyond}. Create one with 'dcron node invite --roles'."
+            );
+        var spent = state with
+        {
+            Invitations = state.Invitations.Replace(invitation, invitation with { SpentBy = node.Key }),
+        };
         if (state.Cluster.FindByKey(node.Key) is { } before)
         {
-            if (before.RevokedAt is not null) return (state, $"This key belongs to the revoked node {before.Name}. Join with an empty data directory.");
+            if (before.RevokedAt is not null)
+                return (
+                    state,
+                    $"This key belongs to the revoked node {before.Name}. Join with an empty data directory."
+                );
             if (before.Name != node.Name || !before.Roles.ToHashSet().SetEquals(node.Roles))
-                return (state, $"This machine already joined as {before.Name} with the roles {string.Join(", ", before.Roles)}. Use the same name and roles.");
+                return (
+                    state,
+                    $"This machine already joined as {before.Name} with the roles {string.Join(", ", before.Roles)}. Use the same name and roles."
+                );
         }
         else if (state.Cluster.FindByName(node.Name) is { } old)
         {
-            if (WhyNotReplace(old, admit, invitation, context) is { } taken) return (state, taken);
+            if (WhyNotReplace(old, admit, invitation, context) is { } taken)
+                return (state, taken);
             spent = WithRevokedNode(spent, old, context.Now);
         }
 
-        return (WithNewVersion(spent, spent.Cluster with { Nodes = [.. spent.Cluster.Nodes.Where(other => other.Key != node.Key), node] }, context.Now), null);
+        return (
+            WithNewVersion(
+                spent,
+                spent.Cluster with
+                {
+                    Nodes = [.. spent.Cluster.Nodes.Where(other => other.Key != node.Key), node],
+                },
+                context.Now
+            ),
+            null
+        );
     }
 
-    private static string? WhyNotReplace(TrustedNode old, TrustCommand.Admit admit, Invitation invitation, TrustContext context)
+    private static string? WhyNotReplace(
+        TrustedNode old,
+        TrustCommand.Admit admit,
+        Invitation invitation,
+        TrustContext context
+    )
     {
         var taken = $"The name {old.Name} is already used by the node at {old.Remoting}";
-        if (context.Members.Contains(old.Name)) return $"{taken}, which is a current member. Choose another with --name.";
-        if (!admit.Replace) return $"{taken}. Choose another with --name. If that node is permanently gone, add --replace to revoke and replace it.";
+        if (context.Members.Contains(old.Name))
+            return $"{taken}, which is a current member. Choose another with --name.";
+        if (!admit.Replace)
+            return $"{taken}. Choose another with --name. If that node is permanently gone, add --replace to revoke and replace it.";
         return old.Roles.Except(invitation.Roles).FirstOrDefault() is { } role
-            ? $"{taken}. To replace it, use an invitation that includes its {role} role." : null;
+            ? $"{taken}. To replace it, use an invitation that includes its {role} role."
+            : null;
     }
 
     private static (TrustState, string?) Revoke(TrustState state, string name, DateTimeOffset now)
     {
         var cluster = state.Cluster;
-        if (cluster.FindByName(name) is not { } node) return (state, null);
-        if (cluster.Schedulers().SequenceEqual([node])) return (state, $"{name} is the only node with the scheduler role. Add another one first.");
+        if (cluster.FindByName(name) is not { } node)
+            return (state, null);
+        if (cluster.Schedulers().SequenceEqual([node]))
+            return (state, $"{name} is the only node with the scheduler role. Add another one first.");
         if (cluster.HasAuthority() && cluster.Signers().SequenceEqual([node]))
-            return (state, $"{name} is the only node with both the scheduler and api roles, so it renews the other nodes' certificates. Add another one first.");
+            return (
+                state,
+                $"{name} is the only node with both the scheduler and api roles, so it renews the other nodes' certificates. Add another one first."
+            );
         return (AdvanceRotation(WithRevokedNode(state, node, now), now), null);
     }
 
@@ -110,25 +212,35 @@ var named = state.Cluster.FindByName(node.Name);
         {
             Nodes = cluster.Nodes.Replace(node, node with { RevokedAt = now }),
             // A scheduler node knows the CA's key, and that of any CA being introduced, so rotate.
-            WantsAuthority = cluster.WantsAuthority || (cluster.HasAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
+            WantsAuthority =
+                cluster.WantsAuthority || (cluster.HasAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
         };
         // Any node other than a plain executor could have created an invitation to rejoin with.
         return WithNewVersion(node.Roles is [NodeRoles.Executor] ? state : WithoutOpenInvitations(state), next, now);
     }
 
-    private static TrustState WithoutOpenInvitations(TrustState state) => state with { Invitations = state.Invitations.RemoveAll(open => open.SpentBy is null) };
+    private static TrustState WithoutOpenInvitations(TrustState state) =>
+        state with
+        {
+            Invitations = state.Invitations.RemoveAll(open => open.SpentBy is null),
+        };
 
     // Each rotation step waits for all nodes, including offline ones, so that none is locked out.
     private static TrustState AdvanceRotation(TrustState state, DateTimeOffset now)
     {
-        if (state.Cluster.Next is not { } next || !state.GetNodesBlockingRotation().IsEmpty) return state;
-        if (next.Signs) return WithNewVersion(state, state.Cluster with { Authority = next.Certificate, Next = null }, now);
+        if (state.Cluster.Next is not { } next || !state.GetNodesBlockingRotation().IsEmpty)
+            return state;
+        if (next.Signs)
+            return WithNewVersion(state, state.Cluster with { Authority = next.Certificate, Next = null }, now);
         return WithNewVersion(state, state.Cluster with { Next = next with { Signs = true } }, now);
     }
 
     // The version follows the clock, so that a change after a restore from backup is newer than the nodes' copies.
     private static TrustState WithNewVersion(TrustState state, ClusterTrust cluster, DateTimeOffset now) =>
-        state with { Cluster = cluster with { Version = Math.Max(cluster.Version + 1, now.ToUnixTimeMilliseconds()) } };
+        state with
+        {
+            Cluster = cluster with { Version = Math.Max(cluster.Version + 1, now.ToUnixTimeMilliseconds()) },
+        };
 }
 
 /// <param name="Members">Names of the nodes that are in the cluster now.</param>

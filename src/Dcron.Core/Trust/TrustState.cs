@@ -2,18 +2,32 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>The trust keeper's complete state: the data that every node receives, and the data that only the keeper needs.</summary>
-public sealed record TrustState(ClusterTrust Cluster, ImmutableArray<Invitation> Invitations, ImmutableArray<SeenCertificate> Certificates)
+/// <summary>
+/// The trust keeper's complete state: the data that every node receives, and the data that only the keeper needs.
+/// </summary>
+public sealed record TrustState(
+    ClusterTrust Cluster,
+    ImmutableArray<Invitation> Invitations,
+    ImmutableArray<SeenCertificate> Certificates
+)
 {
     /// <summary>Null if the node has never started.</summary>
-    public SeenCertificate? CertificateOf(TrustedNode node) => Certificates.FirstOrDefault(seen => seen.Key == node.Key);
+    public SeenCertificate? CertificateOf(TrustedNode node) =>
+        Certificates.FirstOrDefault(seen => seen.Key == node.Key);
 
     /// <summary>The nodes that the next step of the CA rotation is waiting for.</summary>
     public ImmutableArray<string> GetNodesBlockingRotation()
     {
-        if (Cluster.Next is not { } next) return [];
+        if (Cluster.Next is not { } next)
+            return [];
         var name = Chains.NameOf(Pem.ReadCertificates(next.Certificate)[0]);
-        return [.. Cluster.Admitted().Where(node => (next.Signs ? CertificateOf(node)?.Issuer : CertificateOf(node)?.Trusts) != name).Select(n => n.Name)];
+        return
+        [
+            .. Cluster
+                .Admitted()
+                .Where(node => (next.Signs ? CertificateOf(node)?.Issuer : CertificateOf(node)?.Trusts) != name)
+                .Select(n => n.Name),
+        ];
     }
 
     /// <summary>Why the invitation does not admit this key, as sentences, or null if it does.</summary>
@@ -29,15 +43,28 @@ public sealed record TrustState(ClusterTrust Cluster, ImmutableArray<Invitation>
 }
 
 /// <param name="Hash">The hash of the token's secret.</param>
-/// <param name="SpentBy">The key of the node that used it. That node may repeat its request if the response was lost.</param>
-public sealed record Invitation(string Id, string Hash, ImmutableArray<string> Roles, DateTimeOffset ExpiresAt, string? SpentBy = null);
+/// <param name="SpentBy">The key of the node that used it. That node may repeat its request if the response was
+/// lost.</param>
+public sealed record Invitation(
+    string Id,
+    string Hash,
+    ImmutableArray<string> Roles,
+    DateTimeOffset ExpiresAt,
+    string? SpentBy = null
+);
 
 /// <summary>The certificate that a node last reported.</summary>
 /// <param name="Trusts">The name of the newest CA that the node trusts.</param>
 public sealed record SeenCertificate(string Key, string Serial, string Issuer, DateTimeOffset ExpiresAt, string Trusts)
 {
     public static SeenCertificate FromCertificate(X509Certificate2 certificate, string trusts) =>
-        new(NodeKeys.ExportPublicKey(certificate), certificate.SerialNumber, Chains.IssuerOf(certificate), Chains.ValidUntil(certificate), trusts);
+        new(
+            NodeKeys.ExportPublicKey(certificate),
+            certificate.SerialNumber,
+            Chains.IssuerOf(certificate),
+            Chains.ValidUntil(certificate),
+            trusts
+        );
 }
 
 /// <summary>A command for the trust keeper.</summary>
@@ -49,7 +76,8 @@ public abstract record TrustCommand
     /// <param name="Roles">Empty for all roles that the store allows.</param>
     public sealed record Invite(string Id, string Hash, ImmutableArray<string> Roles, TimeSpan Lasts) : TrustCommand;
 
-    /// <param name="Replace">Whether to revoke an existing node of that name, provided that it is not a current member.</param>
+    /// <param name="Replace">Whether to revoke an existing node of that name, provided that it is not a current
+    /// member.</param>
     public sealed record Admit(string Id, string Hash, TrustedNode Node, bool Replace) : TrustCommand;
 
     public sealed record Revoke(string Name) : TrustCommand;

@@ -2,7 +2,9 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Updates;
 
-/// <summary>A notification on the event stream. It is delivered at most once and may be lost, so no state may depend on it.</summary>
+/// <summary>
+/// A notification on the event stream. It is delivered at most once and may be lost, so no state may depend on it.
+/// </summary>
 public abstract record Update(DateTimeOffset At)
 {
     public sealed record JobChanged(DateTimeOffset At, JobId Job, long Revision, JobChange Change) : Update(At);
@@ -11,7 +13,8 @@ public abstract record Update(DateTimeOffset At)
 
     public sealed record AttemptFinished(DateTimeOffset At, AttemptId Attempt, Outcome Outcome) : Update(At);
 
-    public sealed record DueTimesSkipped(DateTimeOffset At, JobId Job, DateTimeOffset Through, string Reason) : Update(At);
+    public sealed record DueTimesSkipped(DateTimeOffset At, JobId Job, DateTimeOffset Through, string Reason)
+        : Update(At);
 
     public sealed record NodeUp(DateTimeOffset At, string Node, string Address) : Update(At);
 
@@ -22,7 +25,8 @@ public abstract record Update(DateTimeOffset At)
     /// <summary>A watchdog alarm: the scheduler, or some of its partitions, stopped responding.</summary>
     /// <param name="What">Describes the unresponsive scheduler or partitions.</param>
     /// <param name="DueMeanwhile">At least this many due times have passed since its last response.</param>
-    public sealed record SchedulerSilent(DateTimeOffset At, long Term, string Node, string What, int DueMeanwhile) : Update(At);
+    public sealed record SchedulerSilent(DateTimeOffset At, long Term, string Node, string What, int DueMeanwhile)
+        : Update(At);
 }
 
 /// <summary>Simultaneous updates, published as one message.</summary>

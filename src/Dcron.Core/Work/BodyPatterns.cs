@@ -3,33 +3,45 @@ using System.Text.RegularExpressions;
 namespace Dcron.Core.Work;
 
 /// <summary>
-/// Compiles the regular expressions of HTTP jobs at a bounded cost. The non-backtracking engine matches in linear time, but building it takes
-/// seconds and hundreds of megabytes for a few hundred distinct characters or classes. Such patterns use the backtracking engine instead.
+/// Compiles the regular expressions of HTTP jobs at a bounded cost. The non-backtracking engine matches in linear time,
+/// but building it takes seconds and hundreds of megabytes for a few hundred distinct characters or classes. Such
+/// patterns use the backtracking engine instead.
 /// </summary>
 internal static partial class BodyPatterns
 {
     public static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The maximum total length of a pattern's distinct character sets for the non-backtracking engine.</summary>
+    /// <summary>
+    /// The maximum total length of a pattern's distinct character sets for the non-backtracking engine.
+    /// </summary>
     private const int MaxSetsLength = 64;
 
     private const RegexOptions NonBacktrackingOptions = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;
 
     public static Regex Compile(string pattern)
     {
-        var sets = TokenRegex().Matches(pattern).Select(token => token.Groups["set"].Value).Distinct(StringComparer.Ordinal);
-        if (sets.Sum(set => set.Length) <= MaxSetsLength) return new Regex(pattern, NonBacktrackingOptions, MatchTimeout);
+        var sets = TokenRegex()
+            .Matches(pattern)
+            .Select(token => token.Groups["set"].Value)
+            .Distinct(StringComparer.Ordinal);
+        if (sets.Sum(set => set.Length) <= MaxSetsLength)
+            return new Regex(pattern, NonBacktrackingOptions, MatchTimeout);
         var backtracking = new Regex(pattern, RegexOptions.CultureInvariant, MatchTimeout);
         RefuseUnsupported(pattern);
         return backtracking;
     }
 
-    // Accept only constructs that the non-backtracking engine supports. Replacing every set with one letter makes that check cheap.
+    // Accept only constructs that the non-backtracking engine supports. Replacing every set with one letter makes that
+    // check cheap.
     private static void RefuseUnsupported(string pattern)
     {
         try
         {
-            _ = new Regex(TokenRegex().Replace(pattern, token => token.Groups["set"].Success ? "a" : token.Value), NonBacktrackingOptions, MatchTimeout);
+            _ = new Regex(
+                TokenRegex().Replace(pattern, token => token.Groups["set"].Success ? "a" : token.Value),
+                NonBacktrackingOptions,
+                MatchTimeout
+            );
         }
         catch (ArgumentException)
         {
@@ -37,10 +49,12 @@ internal static partial class BodyPatterns
         }
     }
 
-    // A set is a character class, an escape that names characters, or a non-ASCII character. Other escapes are matched only to skip them.
+    // A set is a character class, an escape that names characters, or a non-ASCII character. Other escapes are matched
+    // only to skip them.
     [GeneratedRegex(
         @"(?<set>\[\^?\]?(\\.|[^\]\\])*\]|\\[pP]\{[^}]*\}|\\u....|\\x..|\\c.|\\[0-7]{3}|\\[dDsSwW]|\\?[^\x00-\x7F])|\\.",
         RegexOptions.ExplicitCapture | RegexOptions.Singleline | RegexOptions.CultureInvariant,
-        Timeout.Infinite)]
+        Timeout.Infinite
+    )]
     private static partial Regex TokenRegex();
 }

@@ -1,6 +1,8 @@
 namespace Dcron.Core.Work;
 
-/// <summary>The differences between the cron daemons that a node can replace. They agree on daylight saving time.</summary>
+/// <summary>
+/// The differences between the cron daemons that a node can replace. They agree on daylight saving time.
+/// </summary>
 /// <param name="Name">As in <c>dcron.crontabs.flavor</c>.</param>
 /// <param name="Systems">The <c>os-release</c> IDs of the distributions that ship this cron.</param>
 public sealed record CronFlavor(string Name, string Title, ImmutableArray<string> Systems)
@@ -70,7 +72,9 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     /// <summary>Exists once the <c>@reboot</c> lines have run. Relative to the root directory.</summary>
     public string BootMarker { get; private init; } = "run/crond.reboot";
 
-    /// <summary>Whether the daemon reads all files in <c>/etc/cron.d</c> except hidden files and editor or RPM backups.</summary>
+    /// <summary>
+    /// Whether the daemon reads all files in <c>/etc/cron.d</c> except hidden files and editor or RPM backups.
+    /// </summary>
     public bool ReadsAnyFileName { get; private init; }
 
     /// <summary>Whether a syntax error disables the whole file, rather than only its line.</summary>
@@ -79,14 +83,19 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     /// <summary>Without <c>cron.allow</c> and <c>cron.deny</c>, every user may have a crontab.</summary>
     public bool AllowsAllByDefault { get; private init; } = true;
 
-    /// <summary>Its <c>crontab</c> command expects three header lines in a user's file, and does not show them.</summary>
+    /// <summary>
+    /// Its <c>crontab</c> command expects three header lines in a user's file, and does not show them.
+    /// </summary>
     public bool HidesSpoolHeader { get; private init; } = true;
 
     /// <summary>Matches <c>ID</c> first, then <c>ID_LIKE</c>. An unknown system gets Debian's flavor.</summary>
     /// <param name="osRelease">The text of <c>/etc/os-release</c>.</param>
     public static CronFlavor Detect(string osRelease)
     {
-        var fields = osRelease.Split('\n', StringSplitOptions.TrimEntries).Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
+        var fields = osRelease
+            .Split('\n', StringSplitOptions.TrimEntries)
+            .Select(line => line.Split('=', 2))
+            .ToLookup(pair => pair[0], pair => pair[^1]);
         var ids = fields["ID"].Concat(fields["ID_LIKE"]).SelectMany(value => value.Trim('"', '\'').Split(' '));
         return ids.SelectMany(id => All.Where(flavor => flavor.Systems.Contains(id))).FirstOrDefault(Debian);
     }

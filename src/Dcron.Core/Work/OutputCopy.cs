@@ -1,13 +1,16 @@
 namespace Dcron.Core.Work;
 
 /// <summary>An additional destination for the output of each finished attempt, besides the history.</summary>
-/// <param name="Folder">The directory for output files, on the node that ran the attempt. Null for other destinations.</param>
-/// <param name="InHistory">Whether the history also keeps the output. Otherwise it keeps one line that names the destination.</param>
+/// <param name="Folder">The directory for output files, on the node that ran the attempt. Null for other
+/// destinations.</param>
+/// <param name="InHistory">Whether the history also keeps the output. Otherwise it keeps one line that names the
+/// destination.</param>
 [JobPart]
 public sealed record OutputCopy(
     [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] OutputPlace To,
     [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? Folder = null,
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] bool InHistory = true)
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] bool InHistory = true
+)
 {
     /// <summary>Whether to copy only the body of an HTTP response.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]

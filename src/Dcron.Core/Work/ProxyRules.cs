@@ -2,7 +2,10 @@ using System.Net;
 
 namespace Dcron.Core.Work;
 
-/// <summary>Applies curl's interpretation of <c>no_proxy</c> to a proxy. .NET supports neither <c>*</c>, networks, nor a domain without a leading dot.</summary>
+/// <summary>
+/// Applies curl's interpretation of <c>no_proxy</c> to a proxy. .NET supports neither <c>*</c>, networks, nor a domain
+/// without a leading dot.
+/// </summary>
 public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
 {
     private readonly string[] entries = noProxy.Split([',', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
@@ -17,26 +20,35 @@ public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
     public static string? ReadNoProxy(Func<string, string?> variable) =>
         new[] { "no_proxy", "NO_PROXY" }.Select(variable).FirstOrDefault(text => text?.Length > 0);
 
-    /// <summary>The host and port of a request's proxy, without credentials. Null if the request uses no proxy.</summary>
-    public static string? GetProxyAddress(IWebProxy proxy, Uri url) => !proxy.IsBypassed(url) && proxy.GetProxy(url) is { } used && used != url ? used.Authority : null;
+    /// <summary>
+    /// The host and port of a request's proxy, without credentials. Null if the request uses no proxy.
+    /// </summary>
+    public static string? GetProxyAddress(IWebProxy proxy, Uri url) =>
+        !proxy.IsBypassed(url) && proxy.GetProxy(url) is { } used && used != url ? used.Authority : null;
 
     public Uri? GetProxy(Uri destination) => inner.GetProxy(destination);
 
-    public bool IsBypassed(Uri host) => inner.IsBypassed(host) || entries.Any(entry => EntryMatches(entry, host.IdnHost.TrimEnd('.')));
+    public bool IsBypassed(Uri host) =>
+        inner.IsBypassed(host) || entries.Any(entry => EntryMatches(entry, host.IdnHost.TrimEnd('.')));
 
     // As in curl, a name is never resolved to compare it with a network.
     private static bool EntryMatches(string entry, string host)
     {
-        if (entry == "*") return true;
-        if (IPAddress.TryParse(host, out var address)) return ParseNetwork(entry) is { } network && network.Contains(address);
+        if (entry == "*")
+            return true;
+        if (IPAddress.TryParse(host, out var address))
+            return ParseNetwork(entry) is { } network && network.Contains(address);
         var domain = entry.Trim('.');
-        return host.Equals(domain, StringComparison.OrdinalIgnoreCase) || host.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase);
+        return host.Equals(domain, StringComparison.OrdinalIgnoreCase)
+            || host.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase);
     }
 
     private static IPNetwork? ParseNetwork(string entry)
     {
-        if (IPNetwork.TryParse(entry, out var network)) return network;
-        if (!IPAddress.TryParse(entry, out var address)) return null;
+        if (IPNetwork.TryParse(entry, out var network))
+            return network;
+        if (!IPAddress.TryParse(entry, out var address))
+            return null;
         return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
     }
 }

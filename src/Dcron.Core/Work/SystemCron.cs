@@ -1,7 +1,8 @@
 namespace Dcron.Core.Work;
 
 /// <summary>The cron daemon installed on this machine, or else its distribution's default.</summary>
-/// <param name="Spool">The spool directory depends on the distribution: Debian's cronie package uses the spool of Debian's cron.</param>
+/// <param name="Spool">The spool directory depends on the distribution: Debian's cronie package uses the spool of
+/// Debian's cron.</param>
 public sealed record SystemCron(CronFlavor Flavor, string Spool)
 {
     public static SystemCron Detect(string root = "/")

@@ -6,16 +6,24 @@ namespace Dcron.Core.Work;
 [JobPart]
 public abstract record WorkSpec
 {
-    /// <summary>The job type's name in documents and on the wire: <c>shell</c>, <c>http</c>, <c>noop</c> or <c>foreign</c>.</summary>
+    /// <summary>
+    /// The job type's name in documents and on the wire: <c>shell</c>, <c>http</c>, <c>noop</c> or <c>foreign</c>.
+    /// </summary>
     public abstract string Kind { get; }
 }
 
-/// <summary>A process: either <see cref="Command"/>, passed to <see cref="Shell"/> with <c>-c</c>, or <see cref="Arguments"/>, executed directly with the first as the program. A job has exactly one of the two. A manual run may add arguments to a command, which become its positional parameters.</summary>
+/// <summary>
+/// A process: either <see cref="Command"/>, passed to <see cref="Shell"/> with <c>-c</c>, or <see cref="Arguments"/>,
+/// executed directly with the first as the program. A job has exactly one of the two. A manual run may add arguments to
+/// a command, which become its positional parameters.
+/// </summary>
 public sealed record ShellWork : WorkSpec
 {
     public const string KindName = "shell";
 
-    /// <summary>As <see cref="WorkingDirectory"/> or its first segment, this means the home directory of the job's account.</summary>
+    /// <summary>
+    /// As <see cref="WorkingDirectory"/> or its first segment, this means the home directory of the job's account.
+    /// </summary>
     public const string HomeDirectory = "~";
 
     public override string Kind => KindName;
@@ -26,16 +34,21 @@ public sealed record ShellWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public ImmutableArray<string> Arguments { get; init; } = [];
 
-    /// <summary>The shell for <see cref="Command"/>. The default is <c>/bin/sh</c>, or <c>cmd.exe</c> on Windows.</summary>
+    /// <summary>
+    /// The shell for <see cref="Command"/>. The default is <c>/bin/sh</c>, or <c>cmd.exe</c> on Windows.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? Shell { get; init; }
 
-    /// <summary>The default is the home directory of <see cref="User"/> if that is set, or else the node's working directory.</summary>
+    /// <summary>
+    /// The default is the home directory of <see cref="User"/> if that is set, or else the node's working directory.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? WorkingDirectory { get; init; }
 
     [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
-    public ImmutableSortedDictionary<string, string> Environment { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Environment { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>The account to run as, or null for the node's own. Requires a node that runs as root.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
@@ -45,7 +58,10 @@ public sealed record ShellWork : WorkSpec
     [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public string? Stdin { get; init; }
 
-    /// <summary>The memory limit in bytes for the process and its descendants, which are killed if they exceed it. Null for no limit. Requires Linux.</summary>
+    /// <summary>
+    /// The memory limit in bytes for the process and its descendants, which are killed if they exceed it. Null for no
+    /// limit. Requires Linux.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public long? MemoryLimit { get; init; }
 
@@ -56,7 +72,10 @@ public sealed record ShellWork : WorkSpec
     /// <summary>The prefix of each line of standard error if <see cref="MarkStderr"/> is set.</summary>
     public const string StderrMark = "stderr: ";
 
-    /// <summary>Whether standard error has its own pipe and its lines are marked. Their exact order relative to standard output is then lost.</summary>
+    /// <summary>
+    /// Whether standard error has its own pipe and its lines are marked. Their exact order relative to standard output
+    /// is then lost.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool MarkStderr { get; init; }
 
@@ -91,7 +110,8 @@ public sealed record HttpWork : WorkSpec
     public required string Url { get; init; }
 
     [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
-    public ImmutableSortedDictionary<string, string> Headers { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Headers { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
     [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public string? Body { get; init; }
@@ -112,7 +132,9 @@ public sealed record HttpWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool Verbose { get; init; }
 
-    /// <summary>An optional first line for each run's output, such as a note about parts of the job that could not be sent.</summary>
+    /// <summary>
+    /// An optional first line for each run's output, such as a note about parts of the job that could not be sent.
+    /// </summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? Remark { get; init; }
 
@@ -122,9 +144,13 @@ public sealed record HttpWork : WorkSpec
 
     public HttpTls Tls { get; init; } = HttpTls.Default;
 
-    /// <summary>Compiles an <see cref="ExpectedBody"/> pattern, identically on every node. Compiling is cheap, and matching has a timeout.</summary>
+    /// <summary>
+    /// Compiles an <see cref="ExpectedBody"/> pattern, identically on every node. Compiling is cheap, and matching has
+    /// a timeout.
+    /// </summary>
     /// <exception cref="ArgumentException">The pattern is not a valid regular expression.</exception>
-    /// <exception cref="NotSupportedException">The pattern cannot be matched in linear time, because it uses look-around, back-references or very large repeats.</exception>
+    /// <exception cref="NotSupportedException">The pattern cannot be matched in linear time, because it uses
+    /// look-around, back-references or very large repeats.</exception>
     public static Regex CompileBodyPattern(string pattern) => BodyPatterns.Compile(pattern);
 
     public bool Equals(HttpWork? other) => JobFields.All.AreEqual(this, other);
@@ -132,7 +158,9 @@ public sealed record HttpWork : WorkSpec
     public override int GetHashCode() => HashCode.Combine(Method, Url, Body);
 }
 
-/// <summary>Server verification and client authentication for an HTTPS job. Paths are read on the node that runs the job.</summary>
+/// <summary>
+/// Server verification and client authentication for an HTTPS job. Paths are read on the node that runs the job.
+/// </summary>
 /// <param name="SkipVerify">Accept any certificate.</param>
 /// <param name="CaFile">A PEM file of CAs to trust, or null to use the system's.</param>
 /// <param name="CertificateFile">An optional PEM client certificate.</param>
@@ -142,7 +170,8 @@ public sealed record HttpTls(
     [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] bool SkipVerify,
     [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? CaFile,
     [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? CertificateFile,
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? KeyFile)
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? KeyFile
+)
 {
     public static readonly HttpTls Default = new(false, null, null, null);
 }
@@ -154,7 +183,10 @@ public sealed record NoopWork : WorkSpec
     public override string Kind => KindName;
 }
 
-/// <summary>Work submitted through another scheduler's API that no Dcron runner supports. It is stored as written, and each attempt fails with the reason.</summary>
+/// <summary>
+/// Work submitted through another scheduler's API that no Dcron runner supports. It is stored as written, and each
+/// attempt fails with the reason.
+/// </summary>
 public sealed record ForeignWork : WorkSpec
 {
     public const string KindName = "foreign";
@@ -165,7 +197,8 @@ public sealed record ForeignWork : WorkSpec
     public string Executor { get; init; } = "";
 
     [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
-    public ImmutableSortedDictionary<string, string> Config { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Config { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>Why it cannot run, as shown to users.</summary>
     [JobField(Secrecy.Custom, OnEdit.Rearm, FastPath = true)]

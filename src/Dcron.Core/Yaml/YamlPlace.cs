@@ -14,6 +14,8 @@ internal enum YamlPlace
     /// <summary>The default of a text, date or choice input: it stays as written.</summary>
     TextDefault,
 
-    /// <summary>The default of a number input: it stays as written if it is a decimal number, and is converted to one otherwise.</summary>
+    /// <summary>
+    /// The default of a number input: it stays as written if it is a decimal number, and is converted to one otherwise.
+    /// </summary>
     NumberDefault,
 }

@@ -7,7 +7,9 @@ using ScalarEvent = YamlDotNet.Core.Events.Scalar;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>Converts a YAML scalar to JSON. A quoted scalar is a string, and a plain one is typed by the YAML 1.2 core schema.</summary>
+/// <summary>
+/// Converts a YAML scalar to JSON. A quoted scalar is a string, and a plain one is typed by the YAML 1.2 core schema.
+/// </summary>
 internal static partial class YamlScalar
 {
     private const string TextTag = "tag:yaml.org,2002:str";
@@ -17,25 +19,40 @@ internal static partial class YamlScalar
     {
         var text = scalar.Value;
         var tag = scalar.Tag.IsEmpty ? "" : scalar.Tag.Value;
-        if (tag is TextTag or "!" || (tag.Length == 0 && scalar.Style is not (ScalarStyle.Plain or ScalarStyle.Any))) json.WriteStringValue(text);
-        else if (tag.Length > 0) throw CreateError(scalar, "this tag is not supported; quote a value that starts with !");
-        else if (StaysAsWritten(text, place)) json.WriteStringValue(text);
-        else WritePlain(json, scalar, text);
+        if (tag is TextTag or "!" || (tag.Length == 0 && scalar.Style is not (ScalarStyle.Plain or ScalarStyle.Any)))
+            json.WriteStringValue(text);
+        else if (tag.Length > 0)
+            throw CreateError(scalar, "this tag is not supported; quote a value that starts with !");
+        else if (StaysAsWritten(text, place))
+            json.WriteStringValue(text);
+        else
+            WritePlain(json, scalar, text);
     }
 
     // A command receives an input's default as text, so a version such as 1.10 must not become 1.1.
     private static bool StaysAsWritten(string text, YamlPlace place) =>
-        place == YamlPlace.TextDefault ? !IsNull(text) : place == YamlPlace.NumberDefault && DecimalRegex().IsMatch(text);
+        place == YamlPlace.TextDefault
+            ? !IsNull(text)
+            : place == YamlPlace.NumberDefault && DecimalRegex().IsMatch(text);
 
     private static bool IsNull(string text) => text is "" or "~" or "null" or "Null" or "NULL";
 
-    /// <summary>Whether the unquoted text would be read as something else, by this parser or by a YAML 1.1 parser.</summary>
+    /// <summary>
+    /// Whether the unquoted text would be read as something else, by this parser or by a YAML 1.1 parser.
+    /// </summary>
     public static bool NeedsQuotes(string text)
     {
-        if (text is "" or "~" or "<<" or "=") return true;
-        if (text.ToLowerInvariant() is "null" or "true" or "false" or "yes" or "no" or "on" or "off" or "y" or "n") return true;
-        if (ReservedSyntaxRegex().IsMatch(text)) return true;
-        var isNumber = OctalRegex().IsMatch(text) || HexadecimalRegex().IsMatch(text) || FloatRegex().IsMatch(text) || NonFiniteRegex().IsMatch(text);
+        if (text is "" or "~" or "<<" or "=")
+            return true;
+        if (text.ToLowerInvariant() is "null" or "true" or "false" or "yes" or "no" or "on" or "off" or "y" or "n")
+            return true;
+        if (ReservedSyntaxRegex().IsMatch(text))
+            return true;
+        var isNumber =
+            OctalRegex().IsMatch(text)
+            || HexadecimalRegex().IsMatch(text)
+            || FloatRegex().IsMatch(text)
+            || NonFiniteRegex().IsMatch(text);
         return isNumber || Yaml11LiteralRegex().IsMatch(text);
     }
 
@@ -43,36 +60,68 @@ internal static partial class YamlScalar
     {
         switch (text)
         {
-            case var _ when IsNull(text): json.WriteNullValue(); return;
-            case "true" or "True" or "TRUE": json.WriteBooleanValue(true); return;
-            case "false" or "False" or "FALSE": json.WriteBooleanValue(false); return;
+            case var _ when IsNull(text):
+                json.WriteNullValue();
+                return;
+            case "true" or "True" or "TRUE":
+                json.WriteBooleanValue(true);
+                return;
+            case "false" or "False" or "FALSE":
+                json.WriteBooleanValue(false);
+                return;
         }
 
-        if (IntegerRegex().IsMatch(text)) json.WriteRawValue(BigInteger.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture).ToString(CultureInfo.InvariantCulture));
-        else if (OctalRegex().IsMatch(text)) json.WriteRawValue(text[2..].Aggregate(BigInteger.Zero, (sum, c) => (sum * 8) + (c - '0')).ToString(CultureInfo.InvariantCulture));
-        else if (HexadecimalRegex().IsMatch(text)) json.WriteRawValue(BigInteger.Parse("0" + text[2..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture).ToString(CultureInfo.InvariantCulture));
-        else if (FloatRegex().IsMatch(text)) WriteFloat(json, scalar, text);
-        else if (NonFiniteRegex().IsMatch(text)) throw CreateError(scalar, $"{text} is not a valid JSON number; quote it if it is a string");
-        else json.WriteStringValue(text);
+        if (IntegerRegex().IsMatch(text))
+            json.WriteRawValue(
+                BigInteger
+                    .Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture)
+                    .ToString(CultureInfo.InvariantCulture)
+            );
+        else if (OctalRegex().IsMatch(text))
+            json.WriteRawValue(
+                text[2..]
+                    .Aggregate(BigInteger.Zero, (sum, c) => (sum * 8) + (c - '0'))
+                    .ToString(CultureInfo.InvariantCulture)
+            );
+        else if (HexadecimalRegex().IsMatch(text))
+            json.WriteRawValue(
+                BigInteger
+                    .Parse("0" + text[2..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
+                    .ToString(CultureInfo.InvariantCulture)
+            );
+        else if (FloatRegex().IsMatch(text))
+            WriteFloat(json, scalar, text);
+        else if (NonFiniteRegex().IsMatch(text))
+            throw CreateError(scalar, $"{text} is not a valid JSON number; quote it if it is a string");
+        else
+            json.WriteStringValue(text);
     }
 
     private static void WriteFloat(Utf8JsonWriter json, ScalarEvent scalar, string text)
     {
         var number = double.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture);
-        if (!double.IsFinite(number)) throw CreateError(scalar, "the number is too large; quote it if it is a string");
+        if (!double.IsFinite(number))
+            throw CreateError(scalar, "the number is too large; quote it if it is a string");
         json.WriteNumberValue(number);
     }
 
-    private static YamlException CreateError(ScalarEvent scalar, string message) => new(scalar.Start, scalar.End, message);
+    private static YamlException CreateError(ScalarEvent scalar, string message) =>
+        new(scalar.Start, scalar.End, message);
 
     // Characters that YAML reserves in these positions.
-    [GeneratedRegex("^[&*!%@`'\"#|>{}\\[\\],]|^[-?:]( |$)|: |:$| #|^ | $", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    [GeneratedRegex(
+        "^[&*!%@`'\"#|>{}\\[\\],]|^[-?:]( |$)|: |:$| #|^ | $",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex ReservedSyntaxRegex();
 
     // YAML 1.1 literals: numbers with underscores, binary numbers, times and dates.
     [GeneratedRegex(
         @"^[-+]?([0-9][0-9_]*(\.[0-9_]*)?|0b[01_]+|0x[0-9a-fA-F_]+|[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?)$|^[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt ].*)?$",
-        RegexOptions.ExplicitCapture, Timeout.Infinite)]
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex Yaml11LiteralRegex();
 
     // Exact conversion of a very long integer is slow, so a longer one is read as a floating-point number.
@@ -88,7 +137,11 @@ internal static partial class YamlScalar
     [GeneratedRegex("^0x[0-9a-fA-F]{1,100}$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex HexadecimalRegex();
 
-    [GeneratedRegex(@"^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex FloatRegex();
 
     [GeneratedRegex(@"^([-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$", RegexOptions.ExplicitCapture, Timeout.Infinite)]

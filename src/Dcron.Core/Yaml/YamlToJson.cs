@@ -2,14 +2,17 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using Dcron.Core.Documents;
-using ScalarEvent = YamlDotNet.Core.Events.Scalar;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
+using ScalarEvent = YamlDotNet.Core.Events.Scalar;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>Streams parser events to JSON, so that a long file needs little memory. Only anchored nodes are retained.</summary>
-/// <param name="maxCopiedBytes">Limits alias expansion, because nested aliases can make a short file huge. The file's own content is not counted.</param>
+/// <summary>
+/// Streams parser events to JSON, so that a long file needs little memory. Only anchored nodes are retained.
+/// </summary>
+/// <param name="maxCopiedBytes">Limits alias expansion, because nested aliases can make a short file huge. The file's
+/// own content is not counted.</param>
 internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
 {
     private const int MaxDepth = 32;
@@ -27,10 +30,12 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         var source = new Source(Read, IsCopy: false);
         while (source.Next() is not StreamEnd)
         {
-            if (parser.Current is not DocumentStart) continue;
+            if (parser.Current is not DocumentStart)
+                continue;
             anchors.Clear();
             var buffer = new ArrayBufferWriter<byte>(4096);
-            using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions)) Write(json, source.Next(), source, 0, YamlPlace.Other);
+            using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
+                Write(json, source.Next(), source, 0, YamlPlace.Other);
             documents.Add(JsonElement.Parse(buffer.WrittenSpan));
         }
 
@@ -45,9 +50,15 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
             return parser.MoveNext() ? parser.Current! : throw new YamlException("unexpected end of input");
         }
         // For some syntax errors, the library throws internal exceptions without a position.
-        catch (Exception e) when (e is InvalidOperationException or ArgumentException or FormatException or OverflowException)
+        catch (Exception e)
+            when (e is InvalidOperationException or ArgumentException or FormatException or OverflowException)
         {
-            throw new YamlException(after, after, "invalid YAML after this point; check for an unclosed bracket or an invalid tag or escape sequence", e);
+            throw new YamlException(
+                after,
+                after,
+                "invalid YAML after this point; check for an unclosed bracket or an invalid tag or escape sequence",
+                e
+            );
         }
     }
 
@@ -56,7 +67,10 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         if (begin is AnchorAlias alias)
         {
             if (!anchors.TryGetValue(alias.Value, out var events))
-                throw CreateError(alias, "the alias does not refer to a complete, previously defined anchor; quote a value that starts with *");
+                throw CreateError(
+                    alias,
+                    "the alias does not refer to a complete, previously defined anchor; quote a value that starts with *"
+                );
             var copy = new Source(Replay(events), IsCopy: true);
             Write(json, copy.Next(), copy, depth, place);
         }
@@ -74,9 +88,11 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
 
     private void WriteNode(Utf8JsonWriter json, ParsingEvent begin, Source source, int depth, YamlPlace place)
     {
-        if (depth > MaxDepth) throw CreateError(begin, "the nesting is too deep");
+        if (depth > MaxDepth)
+            throw CreateError(begin, "the nesting is too deep");
         CountCopy(begin, source);
-        if (begin is NodeEvent { Tag.IsEmpty: false } and not ScalarEvent) throw CreateError(begin, "this tag is not supported; remove it");
+        if (begin is NodeEvent { Tag.IsEmpty: false } and not ScalarEvent)
+            throw CreateError(begin, "this tag is not supported; remove it");
         switch (begin)
         {
             case ScalarEvent scalar:
@@ -85,7 +101,8 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
             case SequenceStart:
                 json.WriteStartArray();
                 var ofItems = place == YamlPlace.Inputs ? YamlPlace.Input : YamlPlace.Other;
-                for (var next = source.Next(); next is not SequenceEnd; next = source.Next()) Write(json, next, source, depth + 1, ofItems);
+                for (var next = source.Next(); next is not SequenceEnd; next = source.Next())
+                    Write(json, next, source, depth + 1, ofItems);
                 json.WriteEndArray();
                 break;
             case MappingStart when place == YamlPlace.Input:
@@ -106,11 +123,24 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         json.WriteStartObject();
         for (var key = source.Next(); key is not MappingEnd; key = source.Next())
         {
-            if (key is not ScalarEvent name) throw CreateError(key, "a key must be a string");
-            if (!names.Add(name.Value)) throw CreateError(key, $"duplicate key {name.Value}");
+            if (key is not ScalarEvent name)
+                throw CreateError(key, "a key must be a string");
+            if (!names.Add(name.Value))
+                throw CreateError(key, $"duplicate key {name.Value}");
             CountCopy(name, source);
             json.WritePropertyName(name.Value);
-            Write(json, source.Next(), source, depth + 1, name.Value switch { "inputs" => YamlPlace.Inputs, "default" => ofDefault, _ => YamlPlace.Other });
+            Write(
+                json,
+                source.Next(),
+                source,
+                depth + 1,
+                name.Value switch
+                {
+                    "inputs" => YamlPlace.Inputs,
+                    "default" => ofDefault,
+                    _ => YamlPlace.Other,
+                }
+            );
         }
 
         json.WriteEndObject();
@@ -123,9 +153,15 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         for (var key = members.Next(); key is ScalarEvent name; key = members.Next())
         {
             var value = ReadNodeEvents(members.Next(), members)[0];
-            if (name.Value != "kind") continue;
+            if (name.Value != "kind")
+                continue;
             var kind = (value is AnchorAlias alias ? anchors.GetValueOrDefault(alias.Value)?[0] : value) as ScalarEvent;
-            return kind?.Value switch { "number" => YamlPlace.NumberDefault, "boolean" => YamlPlace.Other, _ => YamlPlace.TextDefault };
+            return kind?.Value switch
+            {
+                "number" => YamlPlace.NumberDefault,
+                "boolean" => YamlPlace.Other,
+                _ => YamlPlace.TextDefault,
+            };
         }
 
         return YamlPlace.TextDefault;
@@ -133,9 +169,11 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
 
     private void CountCopy(ParsingEvent token, Source source)
     {
-        if (!source.IsCopy) return;
+        if (!source.IsCopy)
+            return;
         copied += Math.Max(TokenBytes, token is ScalarEvent scalar ? Encoding.UTF8.GetByteCount(scalar.Value) : 0);
-        if (copied > maxCopiedBytes) throw CreateError(token, "alias expansion exceeds the size limit");
+        if (copied > maxCopiedBytes)
+            throw CreateError(token, "alias expansion exceeds the size limit");
     }
 
     private static List<ParsingEvent> ReadNodeEvents(ParsingEvent begin, Source source)
@@ -143,7 +181,8 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         var events = new List<ParsingEvent> { begin };
         for (var open = begin.NestingIncrease; open > 0; open += events[^1].NestingIncrease)
         {
-            if (open > MaxDepth + 1) throw CreateError(events[^1], "the nesting is too deep");
+            if (open > MaxDepth + 1)
+                throw CreateError(events[^1], "the nesting is too deep");
             events.Add(source.Next());
         }
 

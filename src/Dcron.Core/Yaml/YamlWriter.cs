@@ -5,10 +5,19 @@ using YamlDotNet.Core.Events;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>Writes JSON as readable YAML, with quotes only where a parser needs them, and multi-line strings as literal blocks. <see cref="YamlDocuments"/> reads it back unchanged.</summary>
+/// <summary>
+/// Writes JSON as readable YAML, with quotes only where a parser needs them, and multi-line strings as literal blocks.
+/// <see cref="YamlDocuments"/> reads it back unchanged.
+/// </summary>
 public static class YamlWriter
 {
-    private static readonly EmitterSettings Settings = new(bestIndent: 2, bestWidth: int.MaxValue, isCanonical: false, maxSimpleKeyLength: 1024, indentSequences: true);
+    private static readonly EmitterSettings Settings = new(
+        bestIndent: 2,
+        bestWidth: int.MaxValue,
+        isCanonical: false,
+        maxSimpleKeyLength: 1024,
+        indentSequences: true
+    );
 
     public static string Write(JsonElement root)
     {
@@ -29,7 +38,8 @@ public static class YamlWriter
     {
         var yaml = Begin(output);
         yaml.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, isImplicit: true, SequenceStyle.Block));
-        await foreach (var item in items) Write(yaml, item);
+        await foreach (var item in items)
+            Write(yaml, item);
         yaml.Emit(new SequenceEnd());
         End(yaml);
     }
@@ -65,7 +75,8 @@ public static class YamlWriter
                 break;
             case JsonValueKind.Array:
                 yaml.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, isImplicit: true, SequenceStyle.Any));
-                foreach (var item in json.EnumerateArray()) Write(yaml, item);
+                foreach (var item in json.EnumerateArray())
+                    Write(yaml, item);
                 yaml.Emit(new SequenceEnd());
                 break;
             case JsonValueKind.String:
@@ -80,21 +91,36 @@ public static class YamlWriter
     private static void WriteText(Emitter yaml, string text, bool isKey)
     {
         var style = ScalarStyle.Plain;
-        if (!isKey && CanUseLiteralBlock(text)) style = ScalarStyle.Literal;
-        else if (YamlScalar.NeedsQuotes(text) || text.Any(char.IsControl)) style = ScalarStyle.DoubleQuoted;
+        if (!isKey && CanUseLiteralBlock(text))
+            style = ScalarStyle.Literal;
+        else if (YamlScalar.NeedsQuotes(text) || text.Any(char.IsControl))
+            style = ScalarStyle.DoubleQuoted;
         WriteScalar(yaml, text, style);
     }
 
     private static void WriteScalar(Emitter yaml, string text, ScalarStyle style) =>
-        yaml.Emit(new YamlDotNet.Core.Events.Scalar(AnchorName.Empty, TagName.Empty, text, style, isPlainImplicit: true, isQuotedImplicit: true));
+        yaml.Emit(
+            new YamlDotNet.Core.Events.Scalar(
+                AnchorName.Empty,
+                TagName.Empty,
+                text,
+                style,
+                isPlainImplicit: true,
+                isQuotedImplicit: true
+            )
+        );
 
     // Text that would not survive a round trip as a literal block is quoted instead.
     private static bool CanUseLiteralBlock(string text)
     {
-        if (!text.Contains('\n', StringComparison.Ordinal) || char.IsWhiteSpace(text[0])) return false;
+        if (!text.Contains('\n', StringComparison.Ordinal) || char.IsWhiteSpace(text[0]))
+            return false;
         var hasTrailingSpace = text.Contains(" \n", StringComparison.Ordinal) || text.EndsWith(' ');
         return !hasTrailingSpace && !text.Any(NeedsEscape);
 
-        static bool NeedsEscape(char c) => (char.IsControl(c) && c != '\n') || c is '\u0085' or '\u2028' or '\u2029' or '\uFEFF' || char.IsSurrogate(c);
+        static bool NeedsEscape(char c) =>
+            (char.IsControl(c) && c != '\n')
+            || c is '\u0085' or '\u2028' or '\u2029' or '\uFEFF'
+            || char.IsSurrogate(c);
     }
 }

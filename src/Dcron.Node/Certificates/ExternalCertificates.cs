@@ -16,12 +16,14 @@ internal sealed class ExternalCertificates(string folder, ExternalCertificates.S
         lock (Gate)
         {
             var found = source.Files.ReadChangeStamp() + TrustException.ReadFile(source.Authorities, text => text);
-            if (found == stamp) return Task.FromResult(false);
+            if (found == stamp)
+                return Task.FromResult(false);
             var before = Trust.Certificate;
-var next = source.Read(Trust.Current.Cluster, Clock.GetUtcNow());
+            var next = source.Read(Trust.Current.Cluster, Clock.GetUtcNow());
             if (next.IdentityOf(next.Certificate) != Trust.Identity)
                 throw new TrustException(
-                    $"{source.Files.Certificate} is now issued to {Chains.NameOf(next.Certificate)}, but this node is {Trust.Identity.Name}");
+                    $"{source.Files.Certificate} is now issued to {Chains.NameOf(next.Certificate)}, but this node is {Trust.Identity.Name}"
+                );
             stamp = found;
             Trust.Replace(next);
             return Task.FromResult(before.Thumbprint != next.Certificate.Thumbprint);
@@ -32,26 +34,43 @@ var next = source.Read(Trust.Current.Cluster, Clock.GetUtcNow());
 
     private static ClusterTrust LoadClusterTrust(string folder)
     {
-        if (!File.Exists(Path.Combine(folder, ClusterFile))) return new ClusterTrust(ClusterId, 0, "", []);
-        if (ReadCluster(folder) is { Id: ClusterId } known) return known;
-        throw new TrustException($"{folder} belongs to a cluster with its own certificate authority (CA): move it elsewhere");
+        if (!File.Exists(Path.Combine(folder, ClusterFile)))
+            return new ClusterTrust(ClusterId, 0, "", []);
+        if (ReadCluster(folder) is { Id: ClusterId } known)
+            return known;
+        throw new TrustException(
+            $"{folder} belongs to a cluster with its own certificate authority (CA): move it elsewhere"
+        );
     }
 
     /// <param name="Host">The host name by which other nodes reach this one.</param>
-    internal sealed record Source(CertificateFiles Files, string Authorities, ImmutableSortedDictionary<string, ImmutableArray<string>> Roles, string Host)
+    internal sealed record Source(
+        CertificateFiles Files,
+        string Authorities,
+        ImmutableSortedDictionary<string, ImmutableArray<string>> Roles,
+        string Host
+    )
     {
         public NodeCredentials Read(ClusterTrust cluster, DateTimeOffset? now)
         {
             var (own, intermediates) = Files.Read();
             var authorities = CertificateFiles.ReadAll(Authorities).ToLookup(Chains.IsRoot);
-            if (!authorities[true].Any()) throw new TrustException($"{Authorities} contains only intermediate CAs: add their root certificate");
-            var read = new NodeCredentials(own, [.. authorities[true]], cluster) { Intermediates = [.. intermediates.Union(authorities[false])],
-                RolesByName = Roles };
+            if (!authorities[true].Any())
+                throw new TrustException($"{Authorities} contains only intermediate CAs: add their root certificate");
+            var read = new NodeCredentials(own, [.. authorities[true]], cluster)
+            {
+                Intermediates = [.. intermediates.Union(authorities[false])],
+                RolesByName = Roles,
+            };
             var uses = own.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
-            var wrong = uses is not null && (uses[Chains.ServerAuthOid.Value!] is null || uses[Chains.ClientAuthOid.Value!] is null)
-                ? "it is not valid for both server and client authentication"
-                : read.Check(own, [], read.IdentityOf(own)?.SharedPrefix() is null ? Host : null, now).Refusal;
-            return wrong is null ? read : throw new TrustException($"other nodes would reject the certificate {Files.Certificate}: {wrong}");
+            var wrong =
+                uses is not null
+                && (uses[Chains.ServerAuthOid.Value!] is null || uses[Chains.ClientAuthOid.Value!] is null)
+                    ? "it is not valid for both server and client authentication"
+                    : read.Check(own, [], read.IdentityOf(own)?.SharedPrefix() is null ? Host : null, now).Refusal;
+            return wrong is null
+                ? read
+                : throw new TrustException($"other nodes would reject the certificate {Files.Certificate}: {wrong}");
         }
     }
 }

@@ -3,10 +3,15 @@ using System.Text.Json;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>JSON POST requests to a signing node, for machines that cannot use remoting yet or any longer. Fields may only be added, with defaults.</summary>
+/// <summary>
+/// JSON POST requests to a signing node, for machines that cannot use remoting yet or any longer. Fields may only be
+/// added, with defaults.
+/// </summary>
 internal static class JoinProtocol
 {
-    /// <summary>A client that requests this TLS server name gets the node's cluster certificate, even if browsers get another.</summary>
+    /// <summary>
+    /// A client that requests this TLS server name gets the node's cluster certificate, even if browsers get another.
+    /// </summary>
     public const string ServerName = "join.dcron";
 
     public const string OfferPath = "/trust/offer";
@@ -25,25 +30,37 @@ internal static class JoinProtocol
 internal sealed record OfferRequest(string Token, string Key);
 
 /// <param name="Clock">The responding node's current time.</param>
-/// <param name="LocalKeys">Store settings that are not passed to a joining scheduler node, because they are specific to one machine.</param>
+/// <param name="LocalKeys">Store settings that are not passed to a joining scheduler node, because they are specific to
+/// one machine.</param>
 internal sealed record Offer(ImmutableArray<string> Roles, bool RunsEtcd, DateTimeOffset Clock, string[] LocalKeys)
 {
     /// <summary>The version of the cluster's managed etcd. Null if there is none or it is unknown.</summary>
     public Version? EtcdVersion { get; init; }
 }
 
-/// <param name="Nonce">The value that the joining machine sends to any client that connects to its remoting address.</param>
+/// <param name="Nonce">The value that the joining machine sends to any client that connects to its remoting
+/// address.</param>
 /// <param name="Signature">The token, signed with the node's key.</param>
-internal sealed record JoinRequest(string Token, TrustedNode Node, ImmutableArray<string> Hosts, bool Replace, string Nonce, string Signature);
+internal sealed record JoinRequest(
+    string Token,
+    TrustedNode Node,
+    ImmutableArray<string> Hosts,
+    bool Replace,
+    string Nonce,
+    string Signature
+);
 
 /// <param name="Settings">As HOCON.</param>
 /// <param name="StoreGrant">Null if the node should not run etcd.</param>
 internal sealed record JoinAnswer(IssuedCertificate Issued, string Settings, string? StoreGrant);
 
-/// <summary>A replayed request is harmless: it yields a certificate for a key that the attacker does not have.</summary>
+/// <summary>
+/// A replayed request is harmless: it yields a certificate for a key that the attacker does not have.
+/// </summary>
 internal sealed record RenewRequest(string Key, ImmutableArray<string> Hosts, string Signature)
 {
-    public static RenewRequest Create(ECDsa key, ImmutableArray<string> hosts) => new(NodeKeys.ExportPublicKey(key), hosts, NodeKeys.Sign(key, GetSignedText(hosts)));
+    public static RenewRequest Create(ECDsa key, ImmutableArray<string> hosts) =>
+        new(NodeKeys.ExportPublicKey(key), hosts, NodeKeys.Sign(key, GetSignedText(hosts)));
 
     public bool HasValidSignature() => NodeKeys.VerifySignature(Key, GetSignedText(Hosts), Signature);
 
@@ -51,5 +68,6 @@ internal sealed record RenewRequest(string Key, ImmutableArray<string> Hosts, st
 }
 
 /// <param name="Certificate">As PEM.</param>
-/// <param name="Authorities">The CAs with their private keys, the current one first. Only for a joining scheduler node.</param>
+/// <param name="Authorities">The CAs with their private keys, the current one first. Only for a joining scheduler
+/// node.</param>
 internal sealed record IssuedCertificate(string Certificate, ClusterTrust Cluster, ImmutableArray<string> Authorities);

@@ -5,7 +5,10 @@ using System.Text;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>Detects an unreachable remoting address during the join, rather than at the first start. The joining machine briefly listens on that address, and the node that handles the join connects to it.</summary>
+/// <summary>
+/// Detects an unreachable remoting address during the join, rather than at the first start. The joining machine briefly
+/// listens on that address, and the node that handles the join connects to it.
+/// </summary>
 internal sealed class ReachabilityCheck : IDisposable
 {
     private const int NonceLength = 32;
@@ -23,7 +26,10 @@ internal sealed class ReachabilityCheck : IDisposable
 
     public string Nonce { get; } = RandomNumberGenerator.GetHexString(NonceLength);
 
-    /// <summary>Returns why the joining machine is not reachable at this address, as a clause, or null if it is. It sends no data.</summary>
+    /// <summary>
+    /// Returns why the joining machine is not reachable at this address, as a clause, or null if it is. It sends no
+    /// data.
+    /// </summary>
     public static async Task<string?> ProbeAsync(DnsEndPoint address, string nonce, TimeProvider clock)
     {
         const string otherProgram = "another program is listening on that port";
@@ -38,7 +44,12 @@ internal sealed class ReachabilityCheck : IDisposable
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
-            return e switch { SocketException => e.Message, IOException => otherProgram, _ => $"no response within {ProbeTimeout.TotalSeconds:0} s" };
+            return e switch
+            {
+                SocketException => e.Message,
+                IOException => otherProgram,
+                _ => $"no response within {ProbeTimeout.TotalSeconds:0} s",
+            };
         }
     }
 

@@ -7,7 +7,9 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>A <see cref="JoinProtocol"/> client for one node. It sends nothing until the node's certificate is verified.</summary>
+/// <summary>
+/// A <see cref="JoinProtocol"/> client for one node. It sends nothing until the node's certificate is verified.
+/// </summary>
 internal sealed class SignerClient : IDisposable
 {
     private readonly string address;
@@ -15,51 +17,84 @@ internal sealed class SignerClient : IDisposable
     private string? certificateError;
 
     /// <param name="address">As host:port.</param>
-    /// <param name="validateCertificate">Returns why the server's certificate is rejected, as a clause, or null to accept it.</param>
+    /// <param name="validateCertificate">Returns why the server's certificate is rejected, as a clause, or null to
+    /// accept it.</param>
     public SignerClient(string address, Func<X509Certificate2, string?> validateCertificate, TimeSpan timeout)
     {
         this.address = address;
-        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, ConnectCallback = (_, cancel) => ConnectAsync(cancel) };
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ConnectCallback = (_, cancel) => ConnectAsync(cancel),
+        };
         handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
         };
-        handler.SslOptions.RemoteCertificateValidationCallback =
-            (_, shown, _, _) => (certificateError = shown is X509Certificate2 certificate ? validateCertificate(certificate) : "it presented no certificate") is null;
-        http = new HttpClient(new ConnectionResetHandler(handler)) { BaseAddress = new Uri($"https://{JoinProtocol.ServerName}"), Timeout = timeout };
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) =>
+            (
+                certificateError = shown is X509Certificate2 certificate
+                    ? validateCertificate(certificate)
+                    : "it presented no certificate"
+            )
+                is null;
+        http = new HttpClient(new ConnectionResetHandler(handler))
+        {
+            BaseAddress = new Uri($"https://{JoinProtocol.ServerName}"),
+            Timeout = timeout,
+        };
     }
 
     /// <summary>The local address of the last connection.</summary>
     public IPAddress? LocalAddress { get; private set; }
 
-    /// <exception cref="StartException">Its code is <see cref="NodeExitCode.Refused"/> if the request certainly had no effect.</exception>
+    /// <exception cref="StartException">Its code is <see cref="NodeExitCode.Refused"/> if the request certainly had no
+    /// effect.</exception>
     public async Task<T> PostAsync<T>(string path, object request, CancellationToken cancel)
     {
         try
         {
             using var response = await http.PostAsJsonAsync(path, request, JoinProtocol.Json, cancel);
-            if (response.IsSuccessStatusCode) return await response.Content.ReadFromJsonAsync<T>(JoinProtocol.Json, cancel) ?? throw new JsonException();
+            if (response.IsSuccessStatusCode)
+                return await response.Content.ReadFromJsonAsync<T>(JoinProtocol.Json, cancel)
+                    ?? throw new JsonException();
             var detail = (await response.Content.ReadFromJsonAsync<Refusal>(JoinProtocol.Json, cancel))?.Detail;
-            throw new StartException((int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable, $"{address} responded: {detail}");
+            throw new StartException(
+                (int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable,
+                $"{address} responded: {detail}"
+            );
         }
         catch (HttpRequestException e) when (certificateError is not null)
         {
-            throw new StartException(NodeExitCode.Refused, $"{address} could not be verified: {certificateError}. Nothing was sent to it; check the address.", e);
+            throw new StartException(
+                NodeExitCode.Refused,
+                $"{address} could not be verified: {certificateError}. Nothing was sent to it; check the address.",
+                e
+            );
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError)
         {
-            throw Unreachable("does not respond over HTTPS. Check that this is the dcron.http.port of a node that was started with its node.conf.", e);
+            throw Unreachable(
+                "does not respond over HTTPS. Check that this is the dcron.http.port of a node that was started with its node.conf.",
+                e
+            );
         }
         catch (HttpRequestException e)
         {
             throw Unreachable(
-                $"is unreachable: {e.GetBaseException().Message.TrimEnd('.')}. Check that dcrond is running there and that this is its dcron.http.port.", e);
+                $"is unreachable: {e.GetBaseException().Message.TrimEnd('.')}. Check that dcrond is running there and that this is its dcron.http.port.",
+                e
+            );
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {
-            throw Unreachable($"did not respond within {http.Timeout.TotalSeconds:0} s. Check whether a firewall blocks that port.", e);
+            throw Unreachable(
+                $"did not respond within {http.Timeout.TotalSeconds:0} s. Check whether a firewall blocks that port.",
+                e
+            );
         }
         catch (JsonException e)
         {
@@ -69,14 +104,18 @@ internal sealed class SignerClient : IDisposable
 
     public void Dispose() => http.Dispose();
 
-    private StartException Unreachable(string why, Exception cause) => new(NodeExitCode.Unreachable, $"{address} {why}", cause);
+    private StartException Unreachable(string why, Exception cause) =>
+        new(NodeExitCode.Unreachable, $"{address} {why}", cause);
 
     private async ValueTask<Stream> ConnectAsync(CancellationToken cancel)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(NodeAddress.Parse(address) ?? throw new IOException("expected host:port"), cancel);
+            await socket.ConnectAsync(
+                NodeAddress.Parse(address) ?? throw new IOException("expected host:port"),
+                cancel
+            );
             var local = ((IPEndPoint)socket.LocalEndPoint!).Address;
             LocalAddress = local.IsIPv4MappedToIPv6 ? local.MapToIPv4() : local;
             return new NetworkStream(socket, ownsSocket: true);

@@ -23,7 +23,8 @@ internal sealed class TrustException(string message, Exception? inner = null) : 
         {
             throw new TrustException($"{path} is missing", e);
         }
-        catch (Exception e) when (e is IOException or CryptographicException or JsonException or UnreadableTextException)
+        catch (Exception e)
+            when (e is IOException or CryptographicException or JsonException or UnreadableTextException)
         {
             throw new TrustException($"{path} cannot be used: {e.Message.TrimEnd('.')}", e);
         }

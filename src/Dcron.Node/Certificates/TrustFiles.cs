@@ -4,7 +4,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>The source of a node's credentials, and their only writer. It changes the files first, then <see cref="Trust"/>.</summary>
+/// <summary>
+/// The source of a node's credentials, and their only writer. It changes the files first, then <see cref="Trust"/>.
+/// </summary>
 /// <param name="folder">The <c>trust</c> subdirectory of the data directory.</param>
 internal abstract class TrustFiles(string folder, NodeCredentials first, TimeProvider clock)
 {
@@ -26,7 +28,8 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
     {
         lock (Gate)
         {
-            if (cluster.Id != Trust.Current.Cluster.Id || cluster.Version <= Trust.Current.Cluster.Version) return;
+            if (cluster.Id != Trust.Current.Cluster.Id || cluster.Version <= Trust.Current.Cluster.Version)
+                return;
             // A revoked node never gets the key of the new authority, which Prepare needs.
             var updated = Trust.Current with { Cluster = cluster };
             var next = updated.RevokedAt(updated.Certificate) is null ? PrepareCredentials(cluster) : updated;
@@ -35,12 +38,15 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
         }
     }
 
-    /// <summary>Saves a revocation that was read from the store, so that the next start is refused before it opens the store.</summary>
+    /// <summary>
+    /// Saves a revocation that was read from the store, so that the next start is refused before it opens the store.
+    /// </summary>
     public void SaveRevocation()
     {
         try
         {
-            lock (Gate) WriteCluster(Folder, Trust.Current.Cluster);
+            lock (Gate)
+                WriteCluster(Folder, Trust.Current.Cluster);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -56,9 +62,11 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
     /// <summary>Writes any other files that the update requires, and returns the updated credentials.</summary>
     protected abstract NodeCredentials PrepareCredentials(ClusterTrust told);
 
-    protected static ClusterTrust ReadCluster(string folder) => TrustException.ReadFile(
-        Path.Combine(folder, ClusterFile),
-        text => JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.Json) ?? throw new JsonException("The file is empty."));
+    protected static ClusterTrust ReadCluster(string folder) =>
+        TrustException.ReadFile(Path.Combine(folder, ClusterFile), text =>
+            JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.Json)
+            ?? throw new JsonException("The file is empty.")
+        );
 
     protected static void WriteCluster(string folder, ClusterTrust cluster)
     {

@@ -4,11 +4,15 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>The credentials from the built-in CA that <c>init</c> or <c>join</c> has written. A scheduler node also stores the CA's key here, and signs certificates.</summary>
+/// <summary>
+/// The credentials from the built-in CA that <c>init</c> or <c>join</c> has written. A scheduler node also stores the
+/// CA's key here, and signs certificates.
+/// </summary>
 /// <param name="hosts">The host names that this node's certificate must cover.</param>
 /// <param name="lifetime">The lifetime of the certificates that this node signs.</param>
 /// <exception cref="TrustException">The files cannot be used.</exception>
-internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, TimeSpan lifetime, TimeProvider clock) : TrustFiles(folder, Read(folder), clock)
+internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, TimeSpan lifetime, TimeProvider clock)
+    : TrustFiles(folder, Read(folder), clock)
 {
     public const string AuthorityName = "Dcron authority";
 
@@ -31,10 +35,16 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     /// <exception cref="TrustException">The files cannot be used.</exception>
     public static NodeCredentials Read(string folder)
     {
-        var certificate = TrustException.ReadFile(Path.Combine(folder, NodeFile), text => Pem.ReadCertificateWithKey(text));
+        var certificate = TrustException.ReadFile(Path.Combine(folder, NodeFile), text =>
+            Pem.ReadCertificateWithKey(text)
+        );
         var read = NodeCredentials.ForBuiltInAuthority(certificate, ReadCluster(folder));
-        return read.RevokedAt(certificate) is null && read.Check(certificate, [], host: null, now: null).Refusal is { } wrong
-            ? throw new TrustException($"{Path.Combine(folder, NodeFile)} does not match the other files in its directory: {wrong}")
+        return
+            read.RevokedAt(certificate) is null
+            && read.Check(certificate, [], host: null, now: null).Refusal is { } wrong
+            ? throw new TrustException(
+                $"{Path.Combine(folder, NodeFile)} does not match the other files in its directory: {wrong}"
+            )
             : read;
     }
 
@@ -42,8 +52,12 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     {
         WriteCluster(folder, issued.Cluster);
         WriteAuthorities(folder, issued.Cluster);
-        PrivateFile.Write(Path.Combine(folder, NodeFile), Pem.ExportWithKey(Pem.ReadCertificates(issued.Certificate)[0], key));
-        foreach (var (text, name) in issued.Authorities.Zip([KeyFile, NextKeyFile])) PrivateFile.Write(Path.Combine(folder, name), text);
+        PrivateFile.Write(
+            Path.Combine(folder, NodeFile),
+            Pem.ExportWithKey(Pem.ReadCertificates(issued.Certificate)[0], key)
+        );
+        foreach (var (text, name) in issued.Authorities.Zip([KeyFile, NextKeyFile]))
+            PrivateFile.Write(Path.Combine(folder, name), text);
     }
 
     /// <summary>Issues a certificate for a cluster node, with the name and roles registered for its key.</summary>
@@ -55,22 +69,36 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         {
             var cluster = Trust.Current.Cluster;
             var node = cluster.FindByKey(key) ?? throw new TrustException("No node in the cluster has this key");
-            if (node.RevokedAt is { } at) throw new TrustException(FormatRevokedMessage(node.Name, at));
+            if (node.RevokedAt is { } at)
+                throw new TrustException(FormatRevokedMessage(node.Name, at));
             var identity = new NodeIdentity(cluster.Id, node.Name, node.Roles);
-            using var certificate = LoadAuthority(cluster.GetSigningCertificate()).Issue(NodeKeys.ImportPublicKey(key), identity, names, Clock.GetUtcNow(), lifetime);
-            string?[] given = withKeys && identity.HasRole(NodeRoles.Scheduler) ? [cluster.Authority, cluster.Next?.Certificate] : [];
-            return new IssuedCertificate(Pem.Export([certificate]), cluster, [.. given.OfType<string>().Select(one => LoadAuthority(one).ToPem())]);
+            using var certificate = LoadAuthority(cluster.GetSigningCertificate())
+                .Issue(NodeKeys.ImportPublicKey(key), identity, names, Clock.GetUtcNow(), lifetime);
+            string?[] given =
+                withKeys && identity.HasRole(NodeRoles.Scheduler) ? [cluster.Authority, cluster.Next?.Certificate] : [];
+            return new IssuedCertificate(
+                Pem.Export([certificate]),
+                cluster,
+                [.. given.OfType<string>().Select(one => LoadAuthority(one).ToPem())]
+            );
         }
     }
 
     public static string FormatRevokedMessage(string node, DateTimeOffset at) =>
         $"The node {node} {RevokedPhrase} {at:u}. To rejoin, move its data directory elsewhere and join with a new invitation";
 
-    /// <summary>Requests a renewal only to learn whether this node is revoked. Returns a signer's revocation message, or null if there is none.</summary>
+    /// <summary>
+    /// Requests a renewal only to learn whether this node is revoked. Returns a signer's revocation message, or null if
+    /// there is none.
+    /// </summary>
     public async Task<string?> AskIfRevokedAsync(CancellationToken cancel)
     {
-        var answers = await Task.WhenAll(Trust.Current.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name).Select(GetRefusalAsync));
-        return Array.Find(answers, said => said.Contains($"The node {Trust.Identity.Name} {RevokedPhrase}", StringComparison.Ordinal));
+        var answers = await Task.WhenAll(
+            Trust.Current.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name).Select(GetRefusalAsync)
+        );
+        return Array.Find(answers, said =>
+            said.Contains($"The node {Trust.Identity.Name} {RevokedPhrase}", StringComparison.Ordinal)
+        );
 
         async Task<string> GetRefusalAsync(TrustedNode signer)
         {
@@ -78,7 +106,11 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
             {
                 using var key = LoadNodeKey();
                 using var client = new SignerClient(signer.Https, ValidateSigner, RenewTimeout);
-                await client.PostAsync<IssuedCertificate>(JoinProtocol.RenewPath, RenewRequest.Create(key, hosts), cancel);
+                await client.PostAsync<IssuedCertificate>(
+                    JoinProtocol.RenewPath,
+                    RenewRequest.Create(key, hosts),
+                    cancel
+                );
                 return "";
             }
             catch (Exception e) when (e is StartException or TrustException or OperationCanceledException)
@@ -88,30 +120,42 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         }
     }
 
-    /// <summary>Creates the new CA that the cluster has requested. Null if none is requested or this node cannot sign.</summary>
+    /// <summary>
+    /// Creates the new CA that the cluster has requested. Null if none is requested or this node cannot sign.
+    /// </summary>
     public TrustCommand.Propose? CreateProposal()
     {
         lock (Gate)
         {
-            if (!CanSign || Trust.Current.Cluster is not { WantsAuthority: true, Next: null } cluster) return null;
+            if (!CanSign || Trust.Current.Cluster is not { WantsAuthority: true, Next: null } cluster)
+                return null;
             var next = LoadAuthority(cluster.Authority).CreateSuccessor(AuthorityName, Clock.GetUtcNow());
-            var keys = cluster.Schedulers().ToImmutableSortedDictionary(node => node.Key, node => NodeKeys.Seal(next.ToPem(), node.Key));
-            return new TrustCommand.Propose(new NextAuthority(Pem.Export([next.Certificate]), keys, Signs: false), cluster.Version);
+            var keys = cluster
+                .Schedulers()
+                .ToImmutableSortedDictionary(node => node.Key, node => NodeKeys.Seal(next.ToPem(), node.Key));
+            return new TrustCommand.Propose(
+                new NextAuthority(Pem.Export([next.Certificate]), keys, Signs: false),
+                cluster.Version
+            );
         }
     }
 
     public override async Task<bool> RefreshAsync(CancellationToken cancel)
     {
         await CatchUpAsync(cancel);
-        if (!NeedsRenewal(Trust.Certificate)) return false;
+        if (!NeedsRenewal(Trust.Certificate))
+            return false;
         using var key = LoadNodeKey();
-        var issued = CanSign ? Issue(NodeKeys.ExportPublicKey(key), hosts) : await RequestRenewalAsync(RenewRequest.Create(key, hosts), cancel);
+        var issued = CanSign
+            ? Issue(NodeKeys.ExportPublicKey(key), hosts)
+            : await RequestRenewalAsync(RenewRequest.Create(key, hosts), cancel);
         ApplyUpdate(issued.Cluster);
         var text = Pem.ExportWithKey(Pem.ReadCertificates(issued.Certificate)[0], key);
         var renewed = Pem.ReadCertificateWithKey(text);
         lock (Gate)
         {
-            if (Trust.Check(renewed).Refusal is { } wrong) throw new TrustException($"The renewed certificate is invalid: {wrong}");
+            if (Trust.Check(renewed).Refusal is { } wrong)
+                throw new TrustException($"The renewed certificate is invalid: {wrong}");
             PrivateFile.Write(Path.Combine(Folder, NodeFile), text);
             Trust.Replace(Trust.Current with { Certificate = renewed });
         }
@@ -146,15 +190,19 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         || !hosts.All(host => NodeCredentials.MatchesHost(own, host))
         || (Trust.Current is { Cluster.Next.Signs: true, Roots: [.., var newest] } && own.Issuer != newest.Subject);
 
-    // During a CA rotation only known nodes are trusted, and the trust keeper may run on a node that joined while this one was offline.
+    // During a CA rotation only known nodes are trusted, and the trust keeper may run on a node that joined while this
+    // one was offline.
     private async Task CatchUpAsync(CancellationToken cancel)
     {
         var cluster = Trust.Current.Cluster;
-        if (cluster.Version != unchanged.Version) unchanged = (cluster.Version, Clock.GetTimestamp());
-        if (!cluster.IsRotating() || Clock.GetElapsedTime(unchanged.Since) < CatchUpAfter) return;
+        if (cluster.Version != unchanged.Version)
+            unchanged = (cluster.Version, Clock.GetTimestamp());
+        if (!cluster.IsRotating() || Clock.GetElapsedTime(unchanged.Since) < CatchUpAfter)
+            return;
         unchanged.Since = Clock.GetTimestamp();
         using var key = LoadNodeKey();
-        if (cluster.Signers().Any(node => node.Name != Trust.Identity.Name)) ApplyUpdate((await RequestRenewalAsync(RenewRequest.Create(key, hosts), cancel)).Cluster);
+        if (cluster.Signers().Any(node => node.Name != Trust.Identity.Name))
+            ApplyUpdate((await RequestRenewalAsync(RenewRequest.Create(key, hosts), cancel)).Cluster);
     }
 
     // Uses HTTPS, because remoting rejects an expired certificate.
@@ -174,20 +222,29 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
             }
         }
 
-        throw new TrustException($"No node with the scheduler and api roles could renew this node's certificate. {string.Join(' ', failures).TrimEnd('.')}");
+        throw new TrustException(
+            $"No node with the scheduler and api roles could renew this node's certificate. {string.Join(' ', failures).TrimEnd('.')}"
+        );
     }
 
-    private string? ValidateSigner(X509Certificate2 shown) => Trust.Check(shown) switch
-    {
-        { Identity: { } identity } => identity.HasRole(NodeRoles.Scheduler) ? null : "the node does not have the scheduler role",
-        var check => check.Refusal,
-    };
+    private string? ValidateSigner(X509Certificate2 shown) =>
+        Trust.Check(shown) switch
+        {
+            { Identity: { } identity } => identity.HasRole(NodeRoles.Scheduler)
+                ? null
+                : "the node does not have the scheduler role",
+            var check => check.Refusal,
+        };
 
     private ECDsa LoadNodeKey() => TrustException.ReadFile(Path.Combine(Folder, NodeFile), Pem.ReadPrivateKey);
 
     private CertificateAuthority LoadAuthority(string certificate) =>
-        new[] { KeyFile, NextKeyFile }.Select(name => Path.Combine(Folder, name)).Where(File.Exists)
+        new[] { KeyFile, NextKeyFile }
+            .Select(name => Path.Combine(Folder, name))
+            .Where(File.Exists)
             .Select(path => TrustException.ReadFile(path, CertificateAuthority.FromPem))
             .FirstOrDefault(authority => Pem.Export([authority.Certificate]) == certificate)
-        ?? throw new TrustException($"{Path.Combine(Folder, KeyFile)} is missing or does not belong to the cluster's CA. Copy it from another scheduler node");
+        ?? throw new TrustException(
+            $"{Path.Combine(Folder, KeyFile)} is missing or does not belong to the cluster's CA. Copy it from another scheduler node"
+        );
 }

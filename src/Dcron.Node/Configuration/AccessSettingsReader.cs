@@ -7,8 +7,14 @@ namespace Dcron.Node.Configuration;
 
 internal static class AccessSettingsReader
 {
-    private static readonly Expected Domains = new("domain names", "[\"example.org\"]", text => Uri.CheckHostName(text) == UriHostNameType.Dns);
-    private static readonly Expected Networks = new("IP addresses or networks", "[\"10.0.0.5\", \"10.1.0.0/16\"]", text => ParseNetwork(text) is not null);
+    private static readonly Expected Domains = new("domain names", "[\"example.org\"]", text =>
+        Uri.CheckHostName(text) == UriHostNameType.Dns
+    );
+    private static readonly Expected Networks = new(
+        "IP addresses or networks",
+        "[\"10.0.0.5\", \"10.1.0.0/16\"]",
+        text => ParseNetwork(text) is not null
+    );
 
     /// <param name="secured">Whether the node has a cluster certificate.</param>
     public static AccessSettings Read(SettingsReader root, bool secured, List<string> warnings)
@@ -16,11 +22,22 @@ internal static class AccessSettingsReader
         var keys = root.Under("dcron.auth");
         if (keys.Text("mode") == "anonymous")
             warnings.Add(
-                "dcron.auth.mode = anonymous: authentication is disabled, so anyone who can reach this node over HTTP can run commands on every executor");
-        return new AccessSettings(keys.Text("mode") switch { "anonymous" => false, "auto" => secured, _ => true })
+                "dcron.auth.mode = anonymous: authentication is disabled, so anyone who can reach this node over HTTP can run commands on every executor"
+            );
+        return new AccessSettings(
+            keys.Text("mode") switch
+            {
+                "anonymous" => false,
+                "auto" => secured,
+                _ => true,
+            }
+        )
         {
             OpenMetrics = keys.IsOn("open-metrics"),
-            Proxies = [.. root.ReadValidatedList("dcron.http.proxies", Networks).Select(text => ParseNetwork(text)!.Value)],
+            Proxies =
+            [
+                .. root.ReadValidatedList("dcron.http.proxies", Networks).Select(text => ParseNetwork(text)!.Value),
+            ],
             Restrictions = new Restrictions
             {
                 ProtectAdminPauses = keys.IsOn("protect-admin-pauses"),
@@ -34,8 +51,10 @@ internal static class AccessSettingsReader
 
     private static IPNetwork? ParseNetwork(string text)
     {
-        if (IPNetwork.TryParse(text, out var network)) return network;
-        if (!IPAddress.TryParse(text, out var address)) return null;
+        if (IPNetwork.TryParse(text, out var network))
+            return network;
+        if (!IPAddress.TryParse(text, out var address))
+            return null;
         return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
     }
 }

@@ -9,46 +9,71 @@ internal static class AgreedKeys
 
     // The active scheduler uses these, and any scheduler node may become active.
     private static readonly string[] SchedulerNumberKeys =
-        ["dcron.limits.cluster", "dcron.scheduler.runaway.factor", "dcron.scheduler.runaway.floor"];
+    [
+        "dcron.limits.cluster",
+        "dcron.scheduler.runaway.factor",
+        "dcron.scheduler.runaway.floor",
+    ];
 
     private static readonly string[] SchedulerDurationKeys =
-        ["dcron.scheduler.arm-ahead", "dcron.scheduler.doubt-grace", "dcron.scheduler.no-node-grace", "dcron.trash.max-age"];
+    [
+        "dcron.scheduler.arm-ahead",
+        "dcron.scheduler.doubt-grace",
+        "dcron.scheduler.no-node-grace",
+        "dcron.trash.max-age",
+    ];
 
     // The scheduler must know how long an executor may start work without confirmation.
     private static readonly string[] SharedDurationKeys = ["dcron.executor.warrant"];
 
-    /// <summary>The settings that a node with these roles advertises, by key. Values are normalized, so that equal ones have equal text.</summary>
-    public static ImmutableSortedDictionary<string, string> Collect(SettingsReader keys, IReadOnlyCollection<string> roles)
+    /// <summary>
+    /// The settings that a node with these roles advertises, by key. Values are normalized, so that equal ones have
+    /// equal text.
+    /// </summary>
+    public static ImmutableSortedDictionary<string, string> Collect(
+        SettingsReader keys,
+        IReadOnlyCollection<string> roles
+    )
     {
         var advertised = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         var schedules = roles.Contains(NodeRoles.Scheduler);
         if (schedules)
         {
-            foreach (var key in SchedulerNumberKeys) advertised[key] = $"{keys.Number(key)}";
-            foreach (var key in SchedulerDurationKeys) advertised[key] = DurationText.Format(keys.Duration(key));
+            foreach (var key in SchedulerNumberKeys)
+                advertised[key] = $"{keys.Number(key)}";
+            foreach (var key in SchedulerDurationKeys)
+                advertised[key] = DurationText.Format(keys.Duration(key));
             advertised[Labels] = DescribeLabelLimits(keys);
             advertised[AlertSettings.Section] = DescribeChannels(keys);
             advertised["store"] = DescribeStore(keys);
         }
 
         if (schedules || roles.Contains(NodeRoles.Executor))
-            foreach (var key in SharedDurationKeys) advertised[key] = DurationText.Format(keys.Duration(key));
+            foreach (var key in SharedDurationKeys)
+                advertised[key] = DurationText.Format(keys.Duration(key));
         return advertised.ToImmutable();
     }
 
     // A SQLite file is local to its node, so another scheduler node would take over without the jobs.
     private static string DescribeStore(SettingsReader keys)
     {
-        if (keys.Text("akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal)) return "etcd";
-        var isSqlite = keys.Text("akka.persistence.journal.sql.provider-name").StartsWith("SQLite", StringComparison.Ordinal);
+        if (keys.Text("akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal))
+            return "etcd";
+        var isSqlite = keys.Text("akka.persistence.journal.sql.provider-name")
+            .StartsWith("SQLite", StringComparison.Ordinal);
         return isSqlite ? $"SQLite of {keys.Text("dcron.node.name")}" : "PostgreSQL";
     }
 
     private static string DescribeLabelLimits(SettingsReader keys) =>
-        JoinOrNone(keys.Entries(Labels).Select(limit => $"{limit.Name}:{keys.Number(limit.Value.Path)}").Order(StringComparer.Ordinal));
+        JoinOrNone(
+            keys.Entries(Labels)
+                .Select(limit => $"{limit.Name}:{keys.Number(limit.Value.Path)}")
+                .Order(StringComparer.Ordinal)
+        );
 
     // A scheduler node without the same channels would stop sending notifications after a failover.
-    private static string DescribeChannels(SettingsReader keys) => JoinOrNone(new AlertSettingsReader(keys).Read().Policy.Channels.Select(channel => channel.Name));
+    private static string DescribeChannels(SettingsReader keys) =>
+        JoinOrNone(new AlertSettingsReader(keys).Read().Policy.Channels.Select(channel => channel.Name));
 
     private static string JoinOrNone(IEnumerable<string> values) => string.Join(' ', values.DefaultIfEmpty("none"));
 }

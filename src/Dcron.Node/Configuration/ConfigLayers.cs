@@ -8,17 +8,22 @@ internal static class ConfigLayers
 {
     public const string DataDirKey = "dcron.data-dir";
 
-    private static readonly Lazy<Settings> DefaultSettings = new(() => new Settings(LoadReferences().Concat(LoadAkkaBase())));
+    private static readonly Lazy<Settings> DefaultSettings = new(() =>
+        new Settings(LoadReferences().Concat(LoadAkkaBase()))
+    );
 
     /// <summary><see cref="LoadReferences"/> and <see cref="LoadAkkaBase"/>, merged.</summary>
     public static IEnumerable<Setting> Defaults => DefaultSettings.Value.All;
 
-    /// <summary>Loads the files in order. Each can refer to the defaults, to <paramref name="earlier"/> and to the files before it.</summary>
+    /// <summary>
+    /// Loads the files in order. Each can refer to the defaults, to <paramref name="earlier"/> and to the files before
+    /// it.
+    /// </summary>
     /// <exception cref="ConfigException">A file is missing or invalid.</exception>
     public static List<Setting> Load(IEnumerable<string> files, IEnumerable<Setting>? earlier = null)
     {
         var below = new Settings(Defaults.Concat(earlier ?? []));
-var read = new List<Setting>();
+        var read = new List<Setting>();
         foreach (var settings in files.Select(file => HoconFile.Load(file, below)))
         {
             read.AddRange(settings);
@@ -30,23 +35,34 @@ var read = new List<Setting>();
 
     /// <summary>The settings that differ from the defaults.</summary>
     public static IEnumerable<Setting> GetNonDefault(Settings settings) =>
-        settings.All.Where(setting => !setting.IsEmptySection && DefaultSettings.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon());
+        settings.All.Where(setting =>
+            !setting.IsEmptySection && DefaultSettings.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon()
+        );
 
-    /// <summary>The absolute path of the data directory, from the last setting that names it or else the default.</summary>
+    /// <summary>
+    /// The absolute path of the data directory, from the last setting that names it or else the default.
+    /// </summary>
     /// <exception cref="ConfigException">The value is not a valid path.</exception>
-    public static string DataDirOf(IEnumerable<Setting> given) => Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
-    {
-        { Text: { Length: > 0 } path } when Expected.FilePath.Accepts(path) => Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path)),
-        var wrong => throw new ConfigException([wrong.Invalid("a directory")]),
-    };
+    public static string DataDirOf(IEnumerable<Setting> given) =>
+        Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
+        {
+            { Text: { Length: > 0 } path } when Expected.FilePath.Accepts(path) => Path.TrimEndingDirectorySeparator(
+                HoconFile.FullPath(path)
+            ),
+            var wrong => throw new ConfigException([wrong.Invalid("a directory")]),
+        };
 
     /// <summary>Every dcron.* key with its default.</summary>
     public static List<Setting> LoadReferences() =>
-    [
-        .. HoconFile.ReadResource(typeof(IDcronClient).Assembly, "Dcron.Actors.reference.conf"),
-        .. HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.reference.conf"),
-    ];
+        [
+            .. HoconFile.ReadResource(typeof(IDcronClient).Assembly, "Dcron.Actors.reference.conf"),
+            .. HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.reference.conf"),
+        ];
 
-    /// <summary>Dcron's Akka settings: an embedded copy of hocon/dcron.conf, so that a configuration that does not include it is still safe.</summary>
-    public static IReadOnlyList<Setting> LoadAkkaBase() => HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.dcron.conf");
+    /// <summary>
+    /// Dcron's Akka settings: an embedded copy of hocon/dcron.conf, so that a configuration that does not include it is
+    /// still safe.
+    /// </summary>
+    public static IReadOnlyList<Setting> LoadAkkaBase() =>
+        HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.dcron.conf");
 }

@@ -17,11 +17,25 @@ internal static class ConfigReload
 
     public static readonly ImmutableArray<string> RunnerSections =
     [
-        "dcron.executor.allow", "dcron.executor.allow-by-label", AttemptLimits.Section, InheritedVariables.Key, "dcron.executor.private-output-files",
-        ExecutorKeys.SecretsSection, "dcron.executor.secrets-require-rule", "dcron.executor.output-file-limit", "dcron.executor.complete-output-files",
+        "dcron.executor.allow",
+        "dcron.executor.allow-by-label",
+        AttemptLimits.Section,
+        InheritedVariables.Key,
+        "dcron.executor.private-output-files",
+        ExecutorKeys.SecretsSection,
+        "dcron.executor.secrets-require-rule",
+        "dcron.executor.output-file-limit",
+        "dcron.executor.complete-output-files",
     ];
 
-    private static readonly ImmutableArray<string> Sections = [Tags, Limits, AlertSettings.Section, "dcron.log.level", .. RunnerSections];
+    private static readonly ImmutableArray<string> Sections =
+    [
+        Tags,
+        Limits,
+        AlertSettings.Section,
+        "dcron.log.level",
+        .. RunnerSections,
+    ];
 
     public static bool IsReloadable(string path) => Sections.Any(section => IsInSection(path, section));
 
@@ -29,10 +43,15 @@ internal static class ConfigReload
 
     /// <summary>The keys that were added, removed or changed, in order.</summary>
     public static List<string> ChangedKeys(NodeConfig before, NodeConfig after) =>
-    [
-        .. before.Given.All.Concat(after.Given.All).Where(setting => !setting.IsEmptySection).Select(setting => setting.Path).Distinct()
-            .Where(path => before.Given.Find(path)?.ToHocon() != after.Given.Find(path)?.ToHocon()).Order(StringComparer.Ordinal),
-    ];
+        [
+            .. before
+                .Given.All.Concat(after.Given.All)
+                .Where(setting => !setting.IsEmptySection)
+                .Select(setting => setting.Path)
+                .Distinct()
+                .Where(path => before.Given.Find(path)?.ToHocon() != after.Given.Find(path)?.ToHocon())
+                .Order(StringComparer.Ordinal),
+        ];
 
     /// <summary>Refuses a configuration that is valid by itself, but not for this running node.</summary>
     /// <exception cref="ConfigException"/>
@@ -41,44 +60,77 @@ internal static class ConfigReload
         // Without its node.conf, a node would fall back to the default allow-lists, which allow everything.
         if (running.Given.Find(TrustSettings.ClusterKey)?.Text != read.Given.Find(TrustSettings.ClusterKey)?.Text)
         {
-            throw new ConfigException(TrustSettings.ClusterKey,
-                $"has changed, so these settings belong to another cluster. Check that {NodeFile.GetPath(running.DataDir)} is intact, or restart the node");
+            throw new ConfigException(
+                TrustSettings.ClusterKey,
+                $"has changed, so these settings belong to another cluster. Check that {NodeFile.GetPath(running.DataDir)} is intact, or restart the node"
+            );
         }
 
-        if (!read.Tags.SequenceEqual(running.Tags) && LinkAdmissionRules.WhyInvalidTags(read.Tags) is { } why) throw new ConfigException(Tags, why);
+        if (!read.Tags.SequenceEqual(running.Tags) && LinkAdmissionRules.WhyInvalidTags(read.Tags) is { } why)
+            throw new ConfigException(Tags, why);
     }
 
     /// <summary><paramref name="running"/> with the reloadable settings of <paramref name="read"/>.</summary>
     public static NodeConfig Merge(NodeConfig running, NodeConfig read)
     {
         var given = new Settings(
-            running.Given.All.Where(setting => !IsReloadable(setting.Path)).Concat(read.Given.All.Where(setting => IsReloadable(setting.Path))));
+            running
+                .Given.All.Where(setting => !IsReloadable(setting.Path))
+                .Concat(read.Given.All.Where(setting => IsReloadable(setting.Path)))
+        );
         var tags = MergeTags(running, read);
-        var agreed = GetAgreedSettings(running).SetItems(AgreedKeys.Collect(new SettingsReader(given), running.Roles).Where(setting => IsReloadable(setting.Key)));
-        var roles = new Setting(TrustSettings.RolesKey, null, [.. NodeRoles.Encode(running.Roles, running.Name, tags, agreed)], "derived");
-        var hocon = Sections.Add("akka.loglevel").Aggregate(running.Hocon.Root, (root, path) => Replace(root, path.Split('.'), read.Hocon.GetValue(path)));
+        var agreed = GetAgreedSettings(running)
+            .SetItems(
+                AgreedKeys.Collect(new SettingsReader(given), running.Roles).Where(setting => IsReloadable(setting.Key))
+            );
+        var roles = new Setting(
+            TrustSettings.RolesKey,
+            null,
+            [.. NodeRoles.Encode(running.Roles, running.Name, tags, agreed)],
+            "derived"
+        );
+        var hocon = Sections
+            .Add("akka.loglevel")
+            .Aggregate(running.Hocon.Root, (root, path) => Replace(root, path.Split('.'), read.Hocon.GetValue(path)));
         return running with
         {
             Given = given,
             Tags = tags,
             Alerts = read.Alerts,
             LogLevel = read.LogLevel,
-            Hocon = ConfigurationFactory.ParseString($"{roles.Path} = {roles.ToHocon()}").WithFallback(new Config(new HoconRoot(hocon))),
+            Hocon = ConfigurationFactory
+                .ParseString($"{roles.Path} = {roles.ToHocon()}")
+                .WithFallback(new Config(new HoconRoot(hocon))),
         };
     }
 
-    /// <summary>Adapts <paramref name="read"/> for a process that has already started its log and its crontabs with a <see cref="FallbackConfig"/>.</summary>
+    /// <summary>
+    /// Adapts <paramref name="read"/> for a process that has already started its log and its crontabs with a
+    /// <see cref="FallbackConfig"/>.
+    /// </summary>
     /// <exception cref="ConfigException">The process cannot continue as that node.</exception>
     public static NodeConfig ResumeFromFallback(NodeConfig fallback, NodeConfig read)
     {
         if ((fallback.Name, fallback.DataDir) != (read.Name, read.DataDir))
-            throw new ConfigException(fallback.Name != read.Name ? TrustSettings.NameKey : ConfigLayers.DataDirKey, "has changed. Restart the node");
+            throw new ConfigException(
+                fallback.Name != read.Name ? TrustSettings.NameKey : ConfigLayers.DataDirKey,
+                "has changed. Restart the node"
+            );
         var given = new Settings(
-            read.Given.All.Where(setting => !IsInUse(setting.Path)).Concat(fallback.Given.All.Where(setting => IsInUse(setting.Path))));
+            read.Given.All.Where(setting => !IsInUse(setting.Path))
+                .Concat(fallback.Given.All.Where(setting => IsInUse(setting.Path)))
+        );
         return read with { Given = given, Crontabs = fallback.Crontabs, Telemetry = null };
 
-        static bool IsInUse(string path) => !IsReloadable(path) && path != FallbackConfig.ConnectorsKey
-            && (IsInSection(path, "dcron.crontabs") || IsInSection(path, "dcron.executor") || IsInSection(path, "dcron.log") || IsInSection(path, "dcron.telemetry"));
+        static bool IsInUse(string path) =>
+            !IsReloadable(path)
+            && path != FallbackConfig.ConnectorsKey
+            && (
+                IsInSection(path, "dcron.crontabs")
+                || IsInSection(path, "dcron.executor")
+                || IsInSection(path, "dcron.log")
+                || IsInSection(path, "dcron.telemetry")
+            );
     }
 
     public static ImmutableSortedDictionary<string, string> GetAgreedSettings(NodeConfig config) =>
@@ -88,16 +140,19 @@ internal static class ConfigReload
     private static ImmutableSortedDictionary<string, string> MergeTags(NodeConfig running, NodeConfig read)
     {
         var tags = read.Tags.Remove(ConnectorTag.Name);
-        if (running.Tags.TryGetValue(ConnectorTag.Name, out var connectors)) tags = tags.Add(ConnectorTag.Name, connectors);
+        if (running.Tags.TryGetValue(ConnectorTag.Name, out var connectors))
+            tags = tags.Add(ConnectorTag.Name, connectors);
         return tags.SequenceEqual(running.Tags) ? running.Tags : tags;
     }
 
     // A HOCON fallback would merge sections, and so keep the keys that were removed.
     private static HoconValue Replace(HoconValue section, ReadOnlySpan<string> path, HoconValue value)
     {
-        if (path.IsEmpty) return value;
+        if (path.IsEmpty)
+            return value;
         var copy = new HoconObject();
-        foreach (var (key, child) in section.GetObject().Items) copy.Items[key] = key == path[0] ? Replace(child, path[1..], value) : child;
+        foreach (var (key, child) in section.GetObject().Items)
+            copy.Items[key] = key == path[0] ? Replace(child, path[1..], value) : child;
         var replaced = new HoconValue();
         replaced.AppendValue(copy);
         return replaced;

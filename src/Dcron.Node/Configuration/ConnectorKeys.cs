@@ -3,15 +3,22 @@ using Dcron.Runners.Connectors;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Validates the connectors directory, so that an error is reported at startup rather than by a failing job.</summary>
+/// <summary>
+/// Validates the connectors directory, so that an error is reported at startup rather than by a failing job.
+/// </summary>
 internal static class ConnectorKeys
 {
     /// <summary>Adds the connectors tag to an executor's tags if the connectors are installed.</summary>
-    public static ImmutableSortedDictionary<string, string> AddConnectorTag(ImmutableSortedDictionary<string, string> tags, SettingsReader keys)
+    public static ImmutableSortedDictionary<string, string> AddConnectorTag(
+        ImmutableSortedDictionary<string, string> tags,
+        SettingsReader keys
+    )
     {
         try
         {
-            return ConnectorFolder.Open(keys.Text(ConnectorFolder.Key)).Count > 0 ? tags.SetItem(ConnectorTag.Name, ConnectorTag.Value) : tags;
+            return ConnectorFolder.Open(keys.Text(ConnectorFolder.Key)).Count > 0
+                ? tags.SetItem(ConnectorTag.Name, ConnectorTag.Value)
+                : tags;
         }
         catch (ConnectorException fault)
         {

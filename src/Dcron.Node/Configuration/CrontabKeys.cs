@@ -19,55 +19,92 @@ internal static class CrontabKeys
         var flavor = keys.Text(FlavorKey).Length == 0 ? null : ReadFlavor(keys);
         var read = new CrontabSettings
         {
-            SystemPaths = [.. keys.ReadValidatedList(SystemKey, Expected.FilePath).Select(FullPath).OfType<string>().Distinct()],
+            SystemPaths =
+            [
+                .. keys.ReadValidatedList(SystemKey, Expected.FilePath).Select(FullPath).OfType<string>().Distinct(),
+            ],
             SpoolDirectory = PathAt(SpoolKey),
             File = PathAt(FileKey),
             // Defaulting to auto-detection would run files that an existing node has always ignored.
             Flavor = flavor ?? CronFlavor.Debian,
-            SuggestedFlavor = flavor is null && SystemCron.Detect().Flavor is var own && own != CronFlavor.Debian ? own : null,
+            SuggestedFlavor =
+                flavor is null && SystemCron.Detect().Flavor is var own && own != CronFlavor.Debian ? own : null,
             Group = keys.Text(Section + ".group"),
             Sendmail = PathAt(Section + ".sendmail"),
         };
-        if (!read.WatchesAny) return read;
+        if (!read.WatchesAny)
+            return read;
 
         if (OperatingSystem.IsWindows())
-            keys.ReportProblem(Section, "watched crontabs are not supported on Windows; load the file with 'dcron crontab import'");
+            keys.ReportProblem(
+                Section,
+                "watched crontabs are not supported on Windows; load the file with 'dcron crontab import'"
+            );
         if (!roles.Contains(NodeRoles.Executor))
-            keys.ReportProblem(Section, "a node needs the executor role to watch crontabs; add it to akka.cluster.roles, or remove these settings");
+            keys.ReportProblem(
+                Section,
+                "a node needs the executor role to watch crontabs; add it to akka.cluster.roles, or remove these settings"
+            );
         if (read.File is { } file && !File.Exists(file))
-            keys.ReportProblem(FileKey, $"{file} {(Directory.Exists(file) ? "is a directory" : "does not exist")}: expected a crontab file");
+            keys.ReportProblem(
+                FileKey,
+                $"{file} {(Directory.Exists(file) ? "is a directory" : "does not exist")}: expected a crontab file"
+            );
         if (read.SpoolDirectory is { } spool && (File.Exists(spool) || read.SystemPaths.Contains(spool)))
-            keys.ReportProblem(SpoolKey, $"{spool} is invalid: expected a directory that holds only users' crontabs", "/var/spool/cron/crontabs");
-        foreach (var path in read.SystemPaths.Append(read.SpoolDirectory).Where(path => path is not null && !Path.Exists(path)))
+            keys.ReportProblem(
+                SpoolKey,
+                $"{spool} is invalid: expected a directory that holds only users' crontabs",
+                "/var/spool/cron/crontabs"
+            );
+        foreach (
+            var path in read
+                .SystemPaths.Append(read.SpoolDirectory)
+                .Where(path => path is not null && !Path.Exists(path))
+        )
             warnings.Add($"{path} ({Section}) does not exist. It is read as soon as it is created");
         return read;
 
         string? PathAt(string key) => FullPath(keys.ReadValidated(key, Expected.FilePath, ""));
 
-        static string? FullPath(string path) => path.Length == 0 ? null : Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path));
+        static string? FullPath(string path) =>
+            path.Length == 0 ? null : Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path));
     }
 
-    /// <summary>Adds a temporary data directory if <c>dcrond --crontab</c> was given none and cannot write the default one.</summary>
+    /// <summary>
+    /// Adds a temporary data directory if <c>dcrond --crontab</c> was given none and cannot write the default one.
+    /// </summary>
     public static List<Setting> WithWritableDataDir(List<Setting> given, List<string> warnings)
     {
-        if (OperatingSystem.IsWindows() || given.Exists(setting => setting.Path == ConfigLayers.DataDirKey)) return given;
-        if (given.FindLast(setting => setting.Path == FileKey)?.Text is not { Length: > 0 } file || !File.Exists(file)) return given;
+        if (OperatingSystem.IsWindows() || given.Exists(setting => setting.Path == ConfigLayers.DataDirKey))
+            return given;
+        if (given.FindLast(setting => setting.Path == FileKey)?.Text is not { Length: > 0 } file || !File.Exists(file))
+            return given;
 
         const int writeAndSearch = 2 | 1; // W_OK | X_OK
         var usual = ConfigLayers.DataDirOf(given);
-        if (LibC.access(Path.Exists(usual) ? usual : Path.GetDirectoryName(usual)!, writeAndSearch) == 0 || File.Exists(NodeFile.GetPath(usual))) return given;
+        if (
+            LibC.access(Path.Exists(usual) ? usual : Path.GetDirectoryName(usual)!, writeAndSearch) == 0
+            || File.Exists(NodeFile.GetPath(usual))
+        )
+            return given;
 
-        // The name is fixed, so that a restarted node finds its state. A container with a read-only root still has /dev/shm.
+        // The name is fixed, so that a restarted node finds its state. A container with a read-only root still has
+        // /dev/shm.
         var name = $"dcron-{LibC.geteuid()}-{StableHash.Compute(HoconFile.FullPath(file)) >> 32:x8}";
         string[] candidates = [Path.Join(Path.GetTempPath(), name), Path.Join("/dev/shm", name)];
-        if (Array.Find(candidates, TryCreatePrivate) is not { } folder) return given;
+        if (Array.Find(candidates, TryCreatePrivate) is not { } folder)
+            return given;
         warnings.Add($"{usual} is not writable, so the history is stored in {folder}. To keep it, pass --data-dir");
         return [.. given, new Setting(ConfigLayers.DataDirKey, folder, null, "derived")];
     }
 
     private static CronFlavor ReadFlavor(SettingsReader keys)
     {
-        var name = keys.ReadValidated(FlavorKey, Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]), CronFlavor.Debian.Name);
+        var name = keys.ReadValidated(
+            FlavorKey,
+            Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]),
+            CronFlavor.Debian.Name
+        );
         return CronFlavor.All.FirstOrDefault(flavor => flavor.Name == name) ?? SystemCron.Detect().Flavor;
     }
 
@@ -77,7 +114,8 @@ internal static class CrontabKeys
         try
         {
             PrivateFile.CreateFolder(folder);
-            return FileStatus.ForPath(folder, followLinks: false) is { IsDirectory: true } status && status.Owner == LibC.geteuid()
+            return FileStatus.ForPath(folder, followLinks: false) is { IsDirectory: true } status
+                && status.Owner == LibC.geteuid()
                 && (status.Permissions & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) == UnixFileMode.None;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

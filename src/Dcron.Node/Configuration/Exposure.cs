@@ -3,12 +3,14 @@ namespace Dcron.Node.Configuration;
 /// <summary>Finds configurations that let other users of the machine read or run more than they should.</summary>
 internal static class Exposure
 {
-    private const UnixFileMode OtherPermissions = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+    private const UnixFileMode OtherPermissions =
+        UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
     /// <summary>Describes each problem with its remedy.</summary>
     public static IEnumerable<string> FindProblems(NodeConfig config, bool isRoot)
     {
-        if (OperatingSystem.IsWindows()) yield break;
+        if (OperatingSystem.IsWindows())
+            yield break;
         if (IsAccessibleToOthers(config.DataDir))
             yield return $"other users can open the data directory, which holds commands and their output. Run 'chmod o= {config.DataDir}', and reload";
 
@@ -16,7 +18,9 @@ internal static class Exposure
         var runsOthersLines = config.Crontabs is { SpoolDirectory: not null } or { SystemPaths.IsEmpty: false };
         if (isRoot && runsOthersLines && !config.IsFallback && (config.Trust is null || !config.Access.Required))
         {
-            var remedy = config.Trust is null ? "Stop the node and run 'dcrond init'" : "Remove dcron.auth.mode = anonymous, and restart the node";
+            var remedy = config.Trust is null
+                ? "Stop the node and run 'dcrond init'"
+                : "Remove dcron.auth.mode = anonymous, and restart the node";
             yield return $"the node runs crontabs as root without full authentication, so every local user can run commands as root. {remedy}";
         }
     }

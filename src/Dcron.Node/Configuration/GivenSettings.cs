@@ -5,7 +5,9 @@ namespace Dcron.Node.Configuration;
 /// <summary>Collects the user's settings for a node, in ascending order of precedence.</summary>
 internal static class GivenSettings
 {
-    /// <summary>Loads the files, then the data directory's node.conf unless it is among them, then the overlays.</summary>
+    /// <summary>
+    /// Loads the files, then the data directory's node.conf unless it is among them, then the overlays.
+    /// </summary>
     // A node secured by init or join must not start unauthenticated because its service still names the old files.
     public static List<Setting> Load(IReadOnlyCollection<string> files, List<Setting> overlays, List<string> warnings)
     {
@@ -18,7 +20,8 @@ internal static class GivenSettings
         warnings.AddRange(
             from setting in ConfigLayers.GetNonDefault(new Settings(named))
             where own.Find(setting.Path) is { } over && over.Show() != setting.Show()
-            select $"{setting.Path} ({setting.Origin}) has no effect: {NodeFile.GetPath(dataDir)} overrides it");
+            select $"{setting.Path} ({setting.Origin}) has no effect: {NodeFile.GetPath(dataDir)} overrides it"
+        );
         return [.. named, .. own.All, .. overlays];
     }
 }

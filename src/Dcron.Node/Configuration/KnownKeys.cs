@@ -5,7 +5,10 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>The valid configuration keys, from the reference.conf files. An empty section there, such as <c>dcron.node.tags</c>, accepts any key.</summary>
+/// <summary>
+/// The valid configuration keys, from the reference.conf files. An empty section there, such as <c>dcron.node.tags</c>,
+/// accepts any key.
+/// </summary>
 internal sealed class KnownKeys
 {
     // Constraints that the default value does not imply. Plain booleans, durations, integers and lists need no entry.
@@ -64,15 +67,19 @@ internal sealed class KnownKeys
     public bool IsKnown(string path) => this.reference.Find(path) is { IsEmptySection: false } || IsInOpenSection(path);
 
     public Expected? FindExpected(string path) =>
-        Constraints.GetValueOrDefault(path) ?? (this.reference.Find(path) is { IsEmptySection: false } setting ? Expected.From(setting) : null);
+        Constraints.GetValueOrDefault(path)
+        ?? (this.reference.Find(path) is { IsEmptySection: false } setting ? Expected.From(setting) : null);
 
     /// <summary>Returns the setting's problem, or null if it is valid.</summary>
     public Problem? Check(Setting setting)
     {
-        if (!IsKnown(setting.Path)) return DescribeUnknown(setting);
-        if (setting.IsEmptySection || FindExpected(setting.Path) is not { } expected) return null;
+        if (!IsKnown(setting.Path))
+            return DescribeUnknown(setting);
+        if (setting.IsEmptySection || FindExpected(setting.Path) is not { } expected)
+            return null;
         var wantsList = expected == Expected.List;
-        if (wantsList == setting.List is not null && (setting.List is not null || expected.Accepts(setting.Text ?? ""))) return null;
+        if (wantsList == setting.List is not null && (setting.List is not null || expected.Accepts(setting.Text ?? "")))
+            return null;
         return setting.Invalid(expected.What, expected.Example);
     }
 
@@ -81,36 +88,51 @@ internal sealed class KnownKeys
     {
         // Look for a missing section first, because it has a larger edit distance than an unrelated sibling key.
         var typed = HoconPath.Split(path);
-var paths = this.reference.All.Select(s => s.Path);
-        var longer = paths.Where(known => HasOneMoreSection(HoconPath.Split(known))).Order(StringComparer.Ordinal).ToList();
+        var paths = this.reference.All.Select(s => s.Path);
+        var longer = paths
+            .Where(known => HasOneMoreSection(HoconPath.Split(known)))
+            .Order(StringComparer.Ordinal)
+            .ToList();
         return longer.Count > 0 ? string.Join(" or ", longer) : NearestWord.Find(path, paths);
 
         bool HasOneMoreSection(List<string> known) =>
-            Enumerable.Range(0, known.Count - 1).Any(omitted => known.Where((_, i) => i != omitted).SequenceEqual(typed));
+            Enumerable
+                .Range(0, known.Count - 1)
+                .Any(omitted => known.Where((_, i) => i != omitted).SequenceEqual(typed));
     }
 
-    private static Expected OrAuto(Expected value) => value with { What = $"{value.What}, or auto", Accepts = text => text == "auto" || value.Accepts(text) };
+    private static Expected OrAuto(Expected value) =>
+        value with
+        {
+            What = $"{value.What}, or auto",
+            Accepts = text => text == "auto" || value.Accepts(text),
+        };
 
     private Problem DescribeUnknown(Setting setting)
     {
-        if (reference.At(setting.Path).Any()) return new Problem(setting.Path, $"is a section, not a value ({setting.Origin})");
+        if (reference.At(setting.Path).Any())
+            return new Problem(setting.Path, $"is a section, not a value ({setting.Origin})");
         var hint = Suggest(setting.Path) is { } suggestion ? $"; did you mean {suggestion}?" : "";
         return setting.Unknown(hint);
     }
 
-    private bool IsInOpenSection(string path) => openSections.Exists(section => section == path || HoconPath.IsUnder(path, section));
+    private bool IsInOpenSection(string path) =>
+        openSections.Exists(section => section == path || HoconPath.IsUnder(path, section));
 
     private static IEnumerable<Setting> AkkaReferences()
     {
         // Refer to types, so that the assemblies are loaded even if nothing has used them yet.
         Assembly[] assemblies =
         [
-            typeof(Akka.Actor.ActorSystem).Assembly, typeof(Akka.Remote.IRemoteActorRefProvider).Assembly, typeof(Akka.Cluster.Cluster).Assembly,
-            typeof(Akka.Cluster.Tools.Singleton.ClusterSingletonManager).Assembly, typeof(Akka.Persistence.Persistence).Assembly,
-            typeof(Akka.Persistence.Sql.SqlPersistence).Assembly, typeof(Akka.Persistence.Etcd.EtcdPersistence).Assembly,
+            typeof(Akka.Actor.ActorSystem).Assembly,
+            typeof(Akka.Remote.IRemoteActorRefProvider).Assembly,
+            typeof(Akka.Cluster.Cluster).Assembly,
+            typeof(Akka.Cluster.Tools.Singleton.ClusterSingletonManager).Assembly,
+            typeof(Akka.Persistence.Persistence).Assembly,
+            typeof(Akka.Persistence.Sql.SqlPersistence).Assembly,
+            typeof(Akka.Persistence.Etcd.EtcdPersistence).Assembly,
         ];
-        return
-            from assembly in assemblies
+        return from assembly in assemblies
             from resource in assembly.GetManifestResourceNames()
             where resource.EndsWith(".conf", StringComparison.Ordinal)
             from setting in HoconFile.ReadResource(assembly, resource)

@@ -9,12 +9,16 @@ namespace Dcron.Node.Configuration;
 /// <summary>A node's configuration files, as named by <c>--config</c>, and their settings.</summary>
 internal sealed record ConfigFiles(IReadOnlyCollection<string> Names, ImmutableArray<Setting> Settings);
 
-/// <summary>The last valid file settings of a node with crontabs. The environment and <c>--set</c> are not stored. The only secrets stored are those of the notification channels, which must report the invalid configuration.</summary>
+/// <summary>
+/// The last valid file settings of a node with crontabs. The environment and <c>--set</c> are not stored. The only
+/// secrets stored are those of the notification channels, which must report the invalid configuration.
+/// </summary>
 /// <param name="Name">The node's name.</param>
 /// <param name="Fingerprint">See <see cref="FingerprintOf"/>.</param>
 internal sealed record LastValidSettings(string Name, string Fingerprint, ImmutableArray<Setting> Settings)
 {
-    private const string NameKey = "last-valid.name", FingerprintKey = "last-valid.fingerprint";
+    private const string NameKey = "last-valid.name",
+        FingerprintKey = "last-valid.fingerprint";
 
     private static readonly string[] FingerprintedKeywords = ["crontabs", "executor", "include"];
 
@@ -24,11 +28,16 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
     /// <summary>Returns null if the file is missing or damaged.</summary>
     public static LastValidSettings? Read(string dataDir)
     {
-        if (!File.Exists(FileIn(dataDir))) return null;
+        if (!File.Exists(FileIn(dataDir)))
+            return null;
         try
         {
-            var all = HoconFile.Load(FileIn(dataDir)).ToLookup(setting => setting.Path is NameKey or FingerprintKey ? setting.Path : "");
-            return all[NameKey].FirstOrDefault()?.Text is { } name && all[FingerprintKey].FirstOrDefault()?.Text is { } fingerprint
+            var all = HoconFile
+                .Load(FileIn(dataDir))
+                .ToLookup(setting => setting.Path is NameKey or FingerprintKey ? setting.Path : "");
+            return
+                all[NameKey].FirstOrDefault()?.Text is { } name
+                && all[FingerprintKey].FirstOrDefault()?.Text is { } fingerprint
                 ? new LastValidSettings(name, fingerprint, [.. all[""]])
                 : null;
         }
@@ -43,41 +52,59 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
     /// <exception cref="UnauthorizedAccessException"/>
     public static void Update(NodeConfig config)
     {
-        if (config.Files is not { } files) return;
+        if (config.Files is not { } files)
+            return;
         var path = FileIn(config.DataDir);
         if (!config.Crontabs.WatchesAny)
         {
-            if (Read(config.DataDir)?.Name == config.Name) File.Delete(path);
+            if (Read(config.DataDir)?.Name == config.Name)
+                File.Delete(path);
             return;
         }
 
-        var settings = new Settings(files.Settings.Select(setting => IsStoredUnmasked(setting.Path) ? setting : Secrets.Hide(setting)));
+        var settings = new Settings(
+            files.Settings.Select(setting => IsStoredUnmasked(setting.Path) ? setting : Secrets.Hide(setting))
+        );
         settings.Set(NameKey, config.Name, path);
         settings.Set(FingerprintKey, FingerprintOf(files.Names, config.DataDir), path);
-        var text = $"# Written by dcrond, to run its crontabs while its configuration is invalid. Do not edit.\n{settings.ToHocon()}";
-        if (File.Exists(path) && File.ReadAllText(path) == text) return;
+        var text =
+            $"# Written by dcrond, to run its crontabs while its configuration is invalid. Do not edit.\n{settings.ToHocon()}";
+        if (File.Exists(path) && File.ReadAllText(path) == text)
+            return;
         PrivateFile.CreateFolder(Path.GetDirectoryName(path)!);
         PrivateFile.Write(path, text);
     }
 
-    /// <summary>A hash of the file names and of the lines that decide what runs and with which restrictions. It needs no parser, so it shows whether an edit that broke the syntax also changed those lines.</summary>
+    /// <summary>
+    /// A hash of the file names and of the lines that decide what runs and with which restrictions. It needs no parser,
+    /// so it shows whether an edit that broke the syntax also changed those lines.
+    /// </summary>
     public static string FingerprintOf(IEnumerable<string> files, string dataDir)
     {
-        var text = files.Select(Path.GetFullPath).Append(NodeFile.GetPath(dataDir)).SelectMany(path => ReadFingerprintedLines(path).Prepend(path));
+        var text = files
+            .Select(Path.GetFullPath)
+            .Append(NodeFile.GetPath(dataDir))
+            .SelectMany(path => ReadFingerprintedLines(path).Prepend(path));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', text))));
     }
 
-    private static bool IsStoredUnmasked(string path) => HoconPath.IsUnder(path, AlertSettings.Section) || HoconPath.IsUnder(path, "dcron.executor");
+    private static bool IsStoredUnmasked(string path) =>
+        HoconPath.IsUnder(path, AlertSettings.Section) || HoconPath.IsUnder(path, "dcron.executor");
 
     private static List<string> ReadFingerprintedLines(string path)
     {
         var lines = new List<string>();
-var depth = 0;
+        var depth = 0;
         try
         {
-            foreach (var line in File.ReadLines(path).Select(line => line.Trim()).Where(line => line is not ([] or ['#', ..] or ['/', '/', ..])))
+            foreach (
+                var line in File.ReadLines(path)
+                    .Select(line => line.Trim())
+                    .Where(line => line is not ([] or ['#', ..] or ['/', '/', ..]))
+            )
             {
-                if (depth == 0 && !FingerprintedKeywords.Any(word => line.Contains(word, StringComparison.Ordinal))) continue;
+                if (depth == 0 && !FingerprintedKeywords.Any(word => line.Contains(word, StringComparison.Ordinal)))
+                    continue;
                 lines.Add(line);
                 depth = Math.Max(0, depth + line.Count(c => c is '{' or '[') - line.Count(c => c is '}' or ']'));
             }

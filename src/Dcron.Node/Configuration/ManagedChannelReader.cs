@@ -7,61 +7,97 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Reads a managed channel as if it were the only channel in the node's files, so that both kinds have the same rules and defaults.</summary>
+/// <summary>
+/// Reads a managed channel as if it were the only channel in the node's files, so that both kinds have the same rules
+/// and defaults.
+/// </summary>
 internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultSmtp)
 {
-    private const string Origin = "managed channel", AllowedUrls = "dcron.executor.allow.urls";
+    private const string Origin = "managed channel",
+        AllowedUrls = "dcron.executor.allow.urls";
 
     private static readonly string[] OtherChannels = ["channels", "letters", .. AlertSettingsReader.ShorthandTypes];
 
-    private readonly List<Setting> defaults = [.. node.Under(AlertSettings.Section).Where(one => !OtherChannels.Contains(HoconPath.Split(one.Path)[2]))];
+    private readonly List<Setting> defaults =
+    [
+        .. node.Under(AlertSettings.Section).Where(one => !OtherChannels.Contains(HoconPath.Split(one.Path)[2])),
+    ];
     private readonly ImmutableArray<string> allowed = node.Find(AllowedUrls)?.List ?? ["*"];
 
     /// <inheritdoc cref="ChannelReader"/>
     public AlertSettings Read(string name, ImmutableSortedDictionary<string, string> values, List<Problem> problems)
     {
         var section = HoconPath.Append($"{AlertSettings.Section}.channels", name);
-var settings = new Settings();
-var found = new List<Problem>();
+        var settings = new Settings();
+        var found = new List<Problem>();
         var type = values.GetValueOrDefault("type", "");
         settings.Set(defaults);
         settings.Set($"{section}.type", type, Origin);
         foreach (var (member, value) in values)
         {
             // A later release may have stored a field that this one does not know.
-            if (ChannelField.Find(member) is not { } field) problems.Add(new Problem(member, "is not known to this release"));
-            else if (!field.AppliesTo(type)) found.Add(new Problem($"{section}.{field.Key}", $"applies only to the types {string.Join(", ", field.Types!)}"));
-            else if (field.Kind == ChannelFieldKind.List) settings.Set(new Setting($"{section}.{field.Key}", null, ChannelField.SplitItems(value), Origin));
-            else settings.Set($"{section}.{field.Key}", value, Origin);
+            if (ChannelField.Find(member) is not { } field)
+                problems.Add(new Problem(member, "is not known to this release"));
+            else if (!field.AppliesTo(type))
+                found.Add(
+                    new Problem(
+                        $"{section}.{field.Key}",
+                        $"applies only to the types {string.Join(", ", field.Types!)}"
+                    )
+                );
+            else if (field.Kind == ChannelFieldKind.List)
+                settings.Set(new Setting($"{section}.{field.Key}", null, ChannelField.SplitItems(value), Origin));
+            else
+                settings.Set($"{section}.{field.Key}", value, Origin);
         }
 
         var read = new AlertSettingsReader(new SettingsReader(settings, found)) { DefaultSmtp = defaultSmtp }.Read();
         // Without a valid type, every other field would be reported too.
-        if (read.Policy.Channels.IsEmpty) found.RemoveAll(problem => problem.Field != $"{section}.type");
-        problems.AddRange(found.Select(problem =>
-            problem with { Field = ToFieldName(problem.Field, section), Message = problem.Message.Replace($" ({Origin})", "") }));
-        if (found.Count > 0) return read;
+        if (read.Policy.Channels.IsEmpty)
+            found.RemoveAll(problem => problem.Field != $"{section}.type");
+        problems.AddRange(
+            found.Select(problem =>
+                problem with
+                {
+                    Field = ToFieldName(problem.Field, section),
+                    Message = problem.Message.Replace($" ({Origin})", ""),
+                }
+            )
+        );
+        if (found.Count > 0)
+            return read;
 
         problems.AddRange(FindMistakes(read.Policy.Channels[0], read.Targets.GetValueOrDefault(name)));
-        if (read.Targets.GetValueOrDefault(name) is { } target) CheckAllowed("url", target.Url, problems);
+        if (read.Targets.GetValueOrDefault(name) is { } target)
+            CheckAllowed("url", target.Url, problems);
         if (values.ContainsKey("smtp.host") && read.MailServers[name] is var smtp)
             CheckAllowed("smtp.host", new UriBuilder("smtp", smtp.Host, smtp.Port).Uri, problems);
         return read;
     }
 
-    // Checked only for managed channels. Configuration files may contain these mistakes, because earlier releases accept them.
+    // Checked only for managed channels. Configuration files may contain these mistakes, because earlier releases
+    // accept them.
     private static IEnumerable<Problem> FindMistakes(AlertChannel channel, HttpTarget? target)
     {
         foreach (var (field, labels) in new[] { ("labels", channel.Labels), ("exceptLabels", channel.ExceptLabels) })
         {
             if (labels.Any(label => label.Value.Split(',').Skip(1).Any(rest => rest.Contains('='))))
-                yield return new Problem(field, "must have one label per entry; give each label separately, without commas");
+                yield return new Problem(
+                    field,
+                    "must have one label per entry; give each label separately, without commas"
+                );
         }
 
         if (channel.Labels.Distinct().CountBy(label => label.Name).Any(same => same.Value > 1))
-            yield return new Problem("labels", "has two values of one label, which no job can match; add a channel for each value");
+            yield return new Problem(
+                "labels",
+                "has two values of one label, which no job can match; add a channel for each value"
+            );
         if (target is not null && TemplatePayload.ProducesInvalidJson(target))
-            yield return new Problem("body", "does not give valid JSON; put text values in double quotes, or set another Content-Type header");
+            yield return new Problem(
+                "body",
+                "does not give valid JSON; put text values in double quotes, or set another Content-Type header"
+            );
     }
 
     // A problem of the default mail server is shown at the field that would replace it.
@@ -74,7 +110,13 @@ var found = new List<Problem>();
     // An API user must not reach more hosts through a channel than through an HTTP job.
     private void CheckAllowed(string field, Uri url, List<Problem> problems)
     {
-        var policy = new ExecutionPolicy(new RunnerOptions { Allow = new Dictionary<string, string[]> { ["urls"] = [.. allowed] } }, []);
-        if (!policy.AllowsUrl(url)) problems.Add(new Problem(field, $"is not allowed by {AllowedUrls}; add it there on all scheduler and API nodes"));
+        var policy = new ExecutionPolicy(
+            new RunnerOptions { Allow = new Dictionary<string, string[]> { ["urls"] = [.. allowed] } },
+            []
+        );
+        if (!policy.AllowsUrl(url))
+            problems.Add(
+                new Problem(field, $"is not allowed by {AllowedUrls}; add it there on all scheduler and API nodes")
+            );
     }
 }

@@ -9,20 +9,30 @@ internal static class ManagedEtcdReader
 {
     private const string DerivedOrigin = "derived";
 
-    /// <summary>Reads the section, and derives the etcd plugin's settings from it. Returns null if this node runs no etcd.</summary>
+    /// <summary>
+    /// Reads the section, and derives the etcd plugin's settings from it. Returns null if this node runs no etcd.
+    /// </summary>
     public static ManagedEtcdSettings? Read(SettingsReader keys, string dataDir)
     {
         var settings = keys.Settings;
-        if (!keys.IsOn(RunKey)) return null;
+        if (!keys.IsOn(RunKey))
+            return null;
         foreach (var key in (string[])["endpoints", "username", "tls.ca-file", "tls.certificate-file"])
         {
             if (settings.Find($"{EtcdStore.Section}.{key}") is { } own)
-                keys.ReportProblem(own.Path, $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two");
+                keys.ReportProblem(
+                    own.Path,
+                    $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two"
+                );
         }
 
-        if (keys.Text("akka.persistence.journal.sql.provider-name").StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal))
+        if (
+            keys.Text("akka.persistence.journal.sql.provider-name")
+                .StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal)
+        )
             keys.ReportProblem(RunKey, "is on, but the journal is in PostgreSQL: remove one of the two");
-        if (keys.Text(ClientPortKey) == keys.Text(PeerPortKey)) keys.ReportProblem(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380");
+        if (keys.Text(ClientPortKey) == keys.Text(PeerPortKey))
+            keys.ReportProblem(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380");
 
         settings.Set("akka.persistence.journal.plugin", "akka.persistence.journal.etcd", DerivedOrigin);
         settings.Set("akka.persistence.snapshot-store.plugin", "akka.persistence.snapshot-store.etcd", DerivedOrigin);
@@ -31,12 +41,18 @@ internal static class ManagedEtcdReader
         SetDefault($"{EtcdStore.Section}.quota", "4GiB");
 
         return new ManagedEtcdSettings(
-            new StoreFolder(dataDir), keys.Text(ProgramKey), NodeAddress.GetAdvertisedHost(settings),
-            keys.Number(ClientPortKey), keys.Number(PeerPortKey), keys.Number($"{Section}.snapshots"));
+            new StoreFolder(dataDir),
+            keys.Text(ProgramKey),
+            NodeAddress.GetAdvertisedHost(settings),
+            keys.Number(ClientPortKey),
+            keys.Number(PeerPortKey),
+            keys.Number($"{Section}.snapshots")
+        );
 
         void SetDefault(string key, string value)
         {
-            if (settings.Find(key) is null) settings.Set(key, value, DerivedOrigin);
+            if (settings.Find(key) is null)
+                settings.Set(key, value, DerivedOrigin);
         }
     }
 }

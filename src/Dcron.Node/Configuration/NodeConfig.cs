@@ -18,7 +18,9 @@ using Dcron.Storage.Options;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>A node's complete, validated configuration. The actor system's configuration is in <see cref="Hocon"/>.</summary>
+/// <summary>
+/// A node's complete, validated configuration. The actor system's configuration is in <see cref="Hocon"/>.
+/// </summary>
 internal sealed record NodeConfig
 {
     private static readonly Lazy<KnownKeys> DcronKeys = new(() => KnownKeys.ForDcron(ConfigLayers.LoadReferences()));
@@ -54,33 +56,43 @@ internal sealed record NodeConfig
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeProfile.ReloadProblem"/>
     public string? ReloadProblem { get; init; }
 
-    /// <summary>Whether this is a <see cref="FallbackConfig"/>, with which the node must not join its cluster.</summary>
+    /// <summary>
+    /// Whether this is a <see cref="FallbackConfig"/>, with which the node must not join its cluster.
+    /// </summary>
     public bool IsFallback { get; init; }
 
-    /// <summary>TLS is configured but no certificate is usable, so the HTTP port stays closed. Only set in a fallback configuration.</summary>
+    /// <summary>
+    /// TLS is configured but no certificate is usable, so the HTTP port stays closed. Only set in a fallback
+    /// configuration.
+    /// </summary>
     public bool LacksCertificate { get; init; }
 
     /// <summary>Null if the configuration was not loaded from files.</summary>
     public ConfigFiles? Files { get; init; }
 
-    /// <summary>The machine that the node's name is derived from. Null if the name is configured or comes from the node's certificate.</summary>
+    /// <summary>
+    /// The machine that the node's name is derived from. Null if the name is configured or comes from the node's
+    /// certificate.
+    /// </summary>
     public required HostIdentity? NamedAfter { get; init; }
 
     public string CrontabFolder => Path.GetFullPath(Path.Combine(DataDir, $"{Name}.crontabs"));
 
-    public DcronSettings ActorSettings => DcronSettings.From(Hocon) with
-    {
-        HasNotifier = Webhooks.IsAnyConfigured && HasRole(NodeRoles.Scheduler),
-        UsesMembershipTable = UsesMembershipTable,
-        ShimProgram = ShimProgram,
-        FirstStartLoaded = FirstStartCrontab is null ? Task.CompletedTask : FirstStartLoaded.Task,
-        IsOnlyScheduler = HasRole(NodeRoles.Scheduler) && Journal is { IsSqlite: true },
-    };
+    public DcronSettings ActorSettings =>
+        DcronSettings.From(Hocon) with
+        {
+            HasNotifier = Webhooks.IsAnyConfigured && HasRole(NodeRoles.Scheduler),
+            UsesMembershipTable = UsesMembershipTable,
+            ShimProgram = ShimProgram,
+            FirstStartLoaded = FirstStartCrontab is null ? Task.CompletedTask : FirstStartLoaded.Task,
+            IsOnlyScheduler = HasRole(NodeRoles.Scheduler) && Journal is { IsSqlite: true },
+        };
 
     /// <summary>Null if OTLP export is disabled.</summary>
     public TelemetrySettings? Telemetry { get; init; }
 
-    public ExecutionTraces? Traces => Telemetry is { Traces: not null } ? new(Hocon.GetString("dcron.cluster.name"), Telemetry.SampleRatio) : null;
+    public ExecutionTraces? Traces =>
+        Telemetry is { Traces: not null } ? new(Hocon.GetString("dcron.cluster.name"), Telemetry.SampleRatio) : null;
 
     public required TimeSpan DrainTimeout { get; init; }
 
@@ -103,7 +115,9 @@ internal sealed record NodeConfig
 
     public required AlertSettings Alerts { get; init; }
 
-    /// <summary>Whether non-loopback addresses are allowed, both for binding and as the host of HTTP requests.</summary>
+    /// <summary>
+    /// Whether non-loopback addresses are allowed, both for binding and as the host of HTTP requests.
+    /// </summary>
     public required bool AllowInsecure { get; init; }
 
     /// <summary>The node's certificate and trusted CAs. Null in a cluster without certificates.</summary>
@@ -153,48 +167,86 @@ internal sealed record NodeConfig
 
     /// <summary>Where other nodes reach this one, as host:port.</summary>
     public string RemotingAddress =>
-        NodeAddress.Format(NodeAddress.GetAdvertisedHost(Given), Hocon.GetInt($"{NodeAddress.Remoting}.public-port") is > 0 and var port ? port : RemotingPort);
+        NodeAddress.Format(
+            NodeAddress.GetAdvertisedHost(Given),
+            Hocon.GetInt($"{NodeAddress.Remoting}.public-port") is > 0 and var port ? port : RemotingPort
+        );
 
     /// <summary>Empty if the node does not have the api role.</summary>
-    public string HttpsAddress => HasRole(NodeRoles.Api) ? NodeAddress.Format(NodeAddress.GetAdvertisedHost(Given), Http.Port) : "";
+    public string HttpsAddress =>
+        HasRole(NodeRoles.Api) ? NodeAddress.Format(NodeAddress.GetAdvertisedHost(Given), Http.Port) : "";
 
-    public StorageOptions Storage => new(Name, DataDir, RemotingHost, Hocon)
-    {
-        IsScheduler = HasRole(NodeRoles.Scheduler),
-        HasMembershipTable = UsesMembershipTable,
-        Journal = Journal,
-        History = History,
-        Etcd = Etcd,
-        Trust = Trust,
-    };
+    public StorageOptions Storage =>
+        new(Name, DataDir, RemotingHost, Hocon)
+        {
+            IsScheduler = HasRole(NodeRoles.Scheduler),
+            HasMembershipTable = UsesMembershipTable,
+            Journal = Journal,
+            History = History,
+            Etcd = Etcd,
+            Trust = Trust,
+        };
 
-    public ApplicationOptions Application => new(Name, DataDir, HasRole(NodeRoles.Scheduler))
-    {
-        WhyNotRevocableAsync = (node, cancel) => Revocations.WhyNotRevocableAsync(Storage, node, cancel),
-    };
+    public ApplicationOptions Application =>
+        new(Name, DataDir, HasRole(NodeRoles.Scheduler))
+        {
+            WhyNotRevocableAsync = (node, cancel) => Revocations.WhyNotRevocableAsync(Storage, node, cancel),
+        };
 
     public bool HasRole(string role) => Roles.Contains(role);
 
     /// <summary>Adopts the connection settings that the storage layer has adjusted.</summary>
-    public NodeConfig WithStorage(StorageOptions storage) => this with { Journal = storage.Journal, History = storage.History, Hocon = storage.Hocon };
+    public NodeConfig WithStorage(StorageOptions storage) =>
+        this with
+        {
+            Journal = storage.Journal,
+            History = storage.History,
+            Hocon = storage.Hocon,
+        };
 
-    /// <summary>Layers the sources in ascending precedence: reference.conf, hocon/dcron.conf, the files, the environment and the options.</summary>
-    /// <param name="files">The <c>--config</c> files. If empty, the data directory's node.conf is used, or else single.conf.</param>
+    /// <summary>
+    /// Layers the sources in ascending precedence: reference.conf, hocon/dcron.conf, the files, the environment and the
+    /// options.
+    /// </summary>
+    /// <param name="files">The <c>--config</c> files. If empty, the data directory's node.conf is used, or else
+    /// single.conf.</param>
     /// <param name="options">As given by <c>--set</c>, each <c>path=value</c>.</param>
     /// <exception cref="ConfigException">Lists all problems.</exception>
-    public static NodeConfig Load(IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment, HostIdentity? host = null)
+    public static NodeConfig Load(
+        IReadOnlyCollection<string> files,
+        IEnumerable<string> options,
+        IDictionary environment,
+        HostIdentity? host = null
+    )
     {
         var warnings = new List<string>();
-var overlays = ReadOverlays(options, environment);
+        var overlays = ReadOverlays(options, environment);
         var given = GivenSettings.Load(files, overlays, warnings);
         var config = FromSettings(CrontabKeys.WithWritableDataDir(given, warnings), isDraft: false, host);
-        var telemetry = TelemetrySettings.Read(new SettingsReader(config.Given).Under("dcron.telemetry"), environment, warnings);
-        return config with { Telemetry = telemetry, Warnings = [.. config.Warnings, .. warnings], Files = new(files, [.. given[..^overlays.Count]]) };
+        var telemetry = TelemetrySettings.Read(
+            new SettingsReader(config.Given).Under("dcron.telemetry"),
+            environment,
+            warnings
+        );
+        return config with
+        {
+            Telemetry = telemetry,
+            Warnings = [.. config.Warnings, .. warnings],
+            Files = new(files, [.. given[..^overlays.Count]]),
+        };
     }
 
-    /// <summary>Like <see cref="Load"/>, but a starting node gets a <see cref="FallbackConfig"/> if its configuration is invalid and one is available.</summary>
+    /// <summary>
+    /// Like <see cref="Load"/>, but a starting node gets a <see cref="FallbackConfig"/> if its configuration is invalid
+    /// and one is available.
+    /// </summary>
     /// <exception cref="ConfigException">Lists all problems.</exception>
-    public static NodeConfig LoadOrFallBack(IReadOnlyCollection<string> files, string[] options, IDictionary environment, HostIdentity? host = null)
+    public static NodeConfig LoadOrFallBack(
+        IReadOnlyCollection<string> files,
+        string[] options,
+        IDictionary environment,
+        HostIdentity? host = null
+    )
     {
         try
         {
@@ -202,7 +254,8 @@ var overlays = ReadOverlays(options, environment);
         }
         catch (ConfigException e)
         {
-            if (FallbackConfig.TryCreate(e, files, options, environment, host) is not { } fallback) throw;
+            if (FallbackConfig.TryCreate(e, files, options, environment, host) is not { } fallback)
+                throw;
             return fallback;
         }
     }
@@ -212,7 +265,8 @@ var overlays = ReadOverlays(options, environment);
     {
         return [.. Overlays.FromEnvironment(environment, Expects), .. Overlays.FromOptions(options, Expects)];
 
-        static Expected? Expects(string path) => DcronKeys.Value.FindExpected(path) ?? AkkaKeys.Value.FindExpected(path);
+        static Expected? Expects(string path) =>
+            DcronKeys.Value.FindExpected(path) ?? AkkaKeys.Value.FindExpected(path);
     }
 
     /// <param name="given">The settings that override the defaults.</param>

@@ -3,7 +3,10 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Masks secrets for logs and terminals: values of keys with secret names, and passwords in connection strings and URLs.</summary>
+/// <summary>
+/// Masks secrets for logs and terminals: values of keys with secret names, and passwords in connection strings and
+/// URLs.
+/// </summary>
 internal static class Secrets
 {
     private const string Mask = SecretNames.Mask;
@@ -11,22 +14,28 @@ internal static class Secrets
     public static Setting Hide(Setting setting)
     {
         // These settings only say where secrets are and who may use them.
-        if (setting.Path.StartsWith(ExecutorKeys.SecretsSection, StringComparison.Ordinal)) return setting;
+        if (setting.Path.StartsWith(ExecutorKeys.SecretsSection, StringComparison.Ordinal))
+            return setting;
         var key = HoconPath.Split(setting.Path)[^1];
         // Any webhook setting may contain the credential by which the receiver authenticates the sender.
-        if (SecretNames.IsSecret(key) || key.Contains("webhook-", StringComparison.Ordinal)) return HideAll(setting);
-        if (setting.Path == TelemetrySettings.HeadersKey) return HideAll(setting);
+        if (SecretNames.IsSecret(key) || key.Contains("webhook-", StringComparison.Ordinal))
+            return HideAll(setting);
+        if (setting.Path == TelemetrySettings.HeadersKey)
+            return HideAll(setting);
         // The URL of a Slack channel or a heartbeat is a credential, and a pager's key is in the body.
-        if (HoconPath.IsUnder(setting.Path, AlertSettings.Section) && key is "url" or "headers" or "body") return HideAll(setting);
-        if (key.EndsWith("connection-string", StringComparison.Ordinal)) return MapValues(setting, Redaction.HideInConnectionString);
+        if (HoconPath.IsUnder(setting.Path, AlertSettings.Section) && key is "url" or "headers" or "body")
+            return HideAll(setting);
+        if (key.EndsWith("connection-string", StringComparison.Ordinal))
+            return MapValues(setting, Redaction.HideInConnectionString);
         return MapValues(setting, Redaction.HideInAddress);
     }
 
     public static Setting HideAll(Setting setting) => MapValues(setting, _ => Mask);
 
-    private static Setting MapValues(Setting setting, Func<string, string> hide) => setting with
-    {
-        Text = setting.Text is { Length: > 0 } text ? hide(text) : setting.Text,
-        List = setting.List is { } list ? [.. list.Select(hide)] : null,
-    };
+    private static Setting MapValues(Setting setting, Func<string, string> hide) =>
+        setting with
+        {
+            Text = setting.Text is { Length: > 0 } text ? hide(text) : setting.Text,
+            List = setting.List is { } list ? [.. list.Select(hide)] : null,
+        };
 }

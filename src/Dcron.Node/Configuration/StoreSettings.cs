@@ -4,7 +4,10 @@ using Dcron.Storage.Options;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Derives the locations of the journal, snapshots and history from <c>dcron.data-dir</c> or <c>dcron.postgresql.connection-string</c>, so that the operator configures the directory or server only once.</summary>
+/// <summary>
+/// Derives the locations of the journal, snapshots and history from <c>dcron.data-dir</c> or
+/// <c>dcron.postgresql.connection-string</c>, so that the operator configures the directory or server only once.
+/// </summary>
 internal sealed class StoreSettings(SettingsReader keys, string dataDir, ImmutableArray<string> roles)
 {
     private const string JournalSection = "akka.persistence.journal.sql";
@@ -12,13 +15,17 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
     private const string HistorySection = "dcron.history";
     private const string MaxSizeKey = $"{HistorySection}.etcd.max-size";
     private const string SqlMaxSizeKey = $"{HistorySection}.sql.max-size";
-    private const long MinHistoryBytes = 1024 * 1024, MaxHistoryBytes = 1_000_000L << 30;
+    private const long MinHistoryBytes = 1024 * 1024,
+        MaxHistoryBytes = 1_000_000L << 30;
     private const string CompactionKey = $"{EtcdStore.Section}.compaction.interval";
 
     private const string HistoryFile = "history.db";
 
     private static readonly Expected SqlMaxSize = new(
-        $"1MiB to {MaxHistoryBytes >> 30}GiB, or 0B for no limit", "10GiB", text => Quantity.Bytes(text) is 0 or (>= MinHistoryBytes and <= MaxHistoryBytes));
+        $"1MiB to {MaxHistoryBytes >> 30}GiB, or 0B for no limit",
+        "10GiB",
+        text => Quantity.Bytes(text) is 0 or (>= MinHistoryBytes and <= MaxHistoryBytes)
+    );
 
     // Only scheduler nodes open the stores. Executors and API nodes need no access.
     private readonly bool opensStores = roles.Contains(NodeRoles.Scheduler);
@@ -29,17 +36,23 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
 
     private bool SnapshotsInEtcd => keys.Text("akka.persistence.snapshot-store.plugin") == EtcdPlugin("snapshot-store");
 
-    private bool HistoryInEtcd => keys.Text($"{HistorySection}.store") is "etcd" || (keys.Text($"{HistorySection}.store") is "auto" && JournalInEtcd);
+    private bool HistoryInEtcd =>
+        keys.Text($"{HistorySection}.store") is "etcd"
+        || (keys.Text($"{HistorySection}.store") is "auto" && JournalInEtcd);
 
     /// <summary>Returns null if the journal is in etcd.</summary>
     public SqlStore? ReadJournal()
     {
-        if (opensStores) managed = ManagedEtcdReader.Read(keys, dataDir);
+        if (opensStores)
+            managed = ManagedEtcdReader.Read(keys, dataDir);
         if (JournalInEtcd != SnapshotsInEtcd)
             keys.ReportProblem(
-                "akka.persistence.snapshot-store.plugin", "journal and snapshots are in different stores: expected both in SQL or both in etcd",
-                EtcdPlugin("snapshot-store"));
-        if (JournalInEtcd) return null;
+                "akka.persistence.snapshot-store.plugin",
+                "journal and snapshots are in different stores: expected both in SQL or both in etcd",
+                EtcdPlugin("snapshot-store")
+            );
+        if (JournalInEtcd)
+            return null;
         var store = ResolveSqlStore(JournalSection, "journal.db", "");
         ResolveSqlStore(SnapshotSection, "journal.db", keys.Text($"{JournalSection}.provider-name"));
         return store;
@@ -49,28 +62,47 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
     /// <summary>Returns null if the history is in etcd.</summary>
     public SqlStore? ReadHistory()
     {
-        if (HistoryInEtcd) return null;
+        if (HistoryInEtcd)
+            return null;
         var given = keys.Text($"{HistorySection}.connection-string");
-        var store = ResolveSqlStore(HistorySection, HistoryFile, keys.Text($"{JournalSection}.provider-name"), "provider");
+        var store = ResolveSqlStore(
+            HistorySection,
+            HistoryFile,
+            keys.Text($"{JournalSection}.provider-name"),
+            "provider"
+        );
         if (store.IsSqlite && given.Length > 0)
-            keys.ReportProblem($"{HistorySection}.connection-string", "has no effect: "
-                + $"SQLite history is always stored in {HistoryFile} in dcron.data-dir. Leave it empty");
-        return store with { HistoryMaxBytes = Quantity.Bytes(keys.ReadValidated(SqlMaxSizeKey, SqlMaxSize, "0B")) ?? 0 };
+            keys.ReportProblem(
+                $"{HistorySection}.connection-string",
+                "has no effect: "
+                    + $"SQLite history is always stored in {HistoryFile} in dcron.data-dir. Leave it empty"
+            );
+        return store with
+        {
+            HistoryMaxBytes = Quantity.Bytes(keys.ReadValidated(SqlMaxSizeKey, SqlMaxSize, "0B")) ?? 0,
+        };
     }
 
     /// <summary>Returns null if no store is in etcd.</summary>
     public EtcdStore? ReadEtcd()
     {
-        if (!JournalInEtcd && !HistoryInEtcd) return null;
+        if (!JournalInEtcd && !HistoryInEtcd)
+            return null;
 
-        // Same default as etcd.conf, which may be absent if only the history is in etcd. Without compaction, etcd keeps all trimmed data.
-        if (keys.Settings.Find(CompactionKey) is null) keys.Settings.Set(CompactionKey, "5m", "derived");
+        // Same default as etcd.conf, which may be absent if only the history is in etcd. Without compaction, etcd keeps
+        // all trimmed data.
+        if (keys.Settings.Find(CompactionKey) is null)
+            keys.Settings.Set(CompactionKey, "5m", "derived");
         try
         {
             var maxBytes = keys.Bytes(MaxSizeKey);
-            if (maxBytes < MinHistoryBytes) keys.ReportInvalid(MaxSizeKey, "at least 1MiB", "256MiB");
+            if (maxBytes < MinHistoryBytes)
+                keys.ReportInvalid(MaxSizeKey, "at least 1MiB", "256MiB");
             var client = EtcdStore.Read(ConfigurationFactory.ParseString(keys.Settings.ToHocon()));
-            return new EtcdStore(managed?.ConfigureClient(client) ?? client, JournalInEtcd, HistoryInEtcd, maxBytes) { Managed = managed };
+            return new EtcdStore(managed?.ConfigureClient(client) ?? client, JournalInEtcd, HistoryInEtcd, maxBytes)
+            {
+                Managed = managed,
+            };
         }
         catch (ConfigurationException e)
         {
@@ -81,19 +113,31 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
 
     private static string EtcdPlugin(string kind) => $"akka.persistence.{kind}.etcd";
 
-    private SqlStore ResolveSqlStore(string section, string file, string defaultProvider, string providerKey = "provider-name")
+    private SqlStore ResolveSqlStore(
+        string section,
+        string file,
+        string defaultProvider,
+        string providerKey = "provider-name"
+    )
     {
         var provider = keys.Text($"{section}.{providerKey}") is { Length: > 0 } own ? own : defaultProvider;
         var store = new SqlStore(provider, "");
         if (!store.IsSqlite && !store.IsPostgreSql)
         {
             // Report only the key that sets the provider, not the keys that inherit it.
-            if (provider != defaultProvider) keys.ReportInvalid($"{section}.{providerKey}", "SQLite.MS, or PostgreSQL with its version", "PostgreSQL.13");
+            if (provider != defaultProvider)
+                keys.ReportInvalid(
+                    $"{section}.{providerKey}",
+                    "SQLite.MS, or PostgreSQL with its version",
+                    "PostgreSQL.13"
+                );
             return store;
         }
 
-        var connection = keys.Text($"{section}.connection-string") is { Length: > 0 } given ? given
-            : store.IsSqlite ? $"Data Source={Path.Combine(dataDir, file)}" : ReadPostgreSqlConnectionString();
+        var connection =
+            keys.Text($"{section}.connection-string") is { Length: > 0 } given ? given
+            : store.IsSqlite ? $"Data Source={Path.Combine(dataDir, file)}"
+            : ReadPostgreSqlConnectionString();
         keys.Settings.Set($"{section}.{providerKey}", provider, "derived");
         keys.Settings.Set($"{section}.connection-string", connection, "derived");
         return store with { ConnectionString = connection };
@@ -104,7 +148,11 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
         const string key = "dcron.postgresql.connection-string";
         var text = keys.Text(key);
         if (text.Length == 0 && opensStores)
-            keys.ReportInvalid(key, "the connection string of the PostgreSQL database", "Host=db;Database=dcron;Username=dcron;Password=...");
+            keys.ReportInvalid(
+                key,
+                "the connection string of the PostgreSQL database",
+                "Host=db;Database=dcron;Username=dcron;Password=..."
+            );
         return text;
     }
 }

@@ -6,7 +6,10 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Discovery;
 
-/// <summary>Lists scheduler pods through the Kubernetes API. Only this class references the library, so that nodes without discovery never load it.</summary>
+/// <summary>
+/// Lists scheduler pods through the Kubernetes API. Only this class references the library, so that nodes without
+/// discovery never load it.
+/// </summary>
 internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discovery, Lookup lookup) : IAsyncDisposable
 {
     public const string SelectorKey = $"{Section}.selector";
@@ -24,12 +27,22 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
     public static KubernetesPods Open(Config settings)
     {
         var account = HoconFile.FullPath(Text("service-account"));
-var podNamespace = Text("namespace");
-        if (Array.Find(["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"], name => Environment.GetEnvironmentVariable(name) is null or "") is { } unset)
-            throw ConfigurationError($"{unset} is not, so this is not a Kubernetes pod. List the scheduler nodes in {NodeAddress.SeedsKey} instead.");
+        var podNamespace = Text("namespace");
+        if (
+            Array.Find(["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"], name =>
+                Environment.GetEnvironmentVariable(name) is null or ""
+            ) is
+            { } unset
+        )
+            throw ConfigurationError(
+                $"{unset} is not, so this is not a Kubernetes pod. List the scheduler nodes in {NodeAddress.SeedsKey} instead."
+            );
         if (!File.Exists(Path.Combine(account, "token")))
-            throw ConfigurationError($"there is no token in {account}. Give the pod a service account, with automountServiceAccountToken.");
-        var config = ConfigurationFactory.ParseString($$"""
+            throw ConfigurationError(
+                $"there is no token in {account}. Give the pod a service account, with automountServiceAccountToken."
+            );
+        var config = ConfigurationFactory.ParseString(
+            $$"""
             {{IdleSystemHocon}}
             akka.discovery.kubernetes-api {
               api-ca-path = {{FileOf("ca.crt")}}
@@ -38,11 +51,17 @@ var podNamespace = Text("namespace");
               pod-namespace = {{HoconPath.QuoteText(podNamespace)}}
               pod-label-selector = "{0}"
             }
-            """);
-        var system = (ExtendedActorSystem)ActorSystem.Create("discovery", config.WithFallback(KubernetesDiscovery.DefaultConfiguration()));
+            """
+        );
+        var system = (ExtendedActorSystem)
+            ActorSystem.Create("discovery", config.WithFallback(KubernetesDiscovery.DefaultConfiguration()));
         try
         {
-            return new KubernetesPods(system, new KubernetesApiServiceDiscovery(system), new Lookup(Text("selector"), Text("port-name")));
+            return new KubernetesPods(
+                system,
+                new KubernetesApiServiceDiscovery(system),
+                new Lookup(Text("selector"), Text("port-name"))
+            );
         }
         catch (Exception e)
         {
@@ -62,17 +81,24 @@ var podNamespace = Text("namespace");
         try
         {
             var found = (await discovery.Lookup(lookup, LookupTimeout)).Addresses;
-            if (found.Count > 0) return [.. found.Select(pod => NodeAddress.Format(pod.Host, pod.Port ?? NodeDefaults.RemotingPort))];
+            if (found.Count > 0)
+                return [.. found.Select(pod => NodeAddress.Format(pod.Host, pod.Port ?? NodeDefaults.RemotingPort))];
         }
         catch (Exception e)
         {
-            throw new IOException($"Cannot list pods through the Kubernetes API: {e.Message.TrimEnd('.')}. {e.InnerException?.GetBaseException().Message}", e);
+            throw new IOException(
+                $"Cannot list pods through the Kubernetes API: {e.Message.TrimEnd('.')}. {e.InnerException?.GetBaseException().Message}",
+                e
+            );
         }
 
-        throw new IOException($"No running pod has the labels {lookup.ServiceName} and a port named {lookup.PortName}.");
+        throw new IOException(
+            $"No running pod has the labels {lookup.ServiceName} and a port named {lookup.PortName}."
+        );
     }
 
     public async ValueTask DisposeAsync() => await system.Terminate();
 
-    private static StartException ConfigurationError(string why) => new(NodeExitCode.Configuration, $"{SelectorKey} is set, but {why}");
+    private static StartException ConfigurationError(string why) =>
+        new(NodeExitCode.Configuration, $"{SelectorKey} is set, but {why}");
 }

@@ -6,10 +6,19 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Discovery;
 
-/// <summary>Discovers seeds for a node that has no store in which to look up the scheduler nodes. It polls only on demand, so it is idle once the node has joined. Discovered seeds are only joined and never bootstrap a new cluster.</summary>
-/// <param name="list">Lists the current scheduler nodes as host:port, or throws an <see cref="IOException"/> with the reason.</param>
+/// <summary>
+/// Discovers seeds for a node that has no store in which to look up the scheduler nodes. It polls only on demand, so it
+/// is idle once the node has joined. Discovered seeds are only joined and never bootstrap a new cluster.
+/// </summary>
+/// <param name="list">Lists the current scheduler nodes as host:port, or throws an <see cref="IOException"/> with the
+/// reason.</param>
 internal sealed class SeedFinder(
-    ImmutableArray<string> configured, NodeTrust? trust, Func<Task<IReadOnlyList<string>>> list, ILogger log, TimeProvider clock)
+    ImmutableArray<string> configured,
+    NodeTrust? trust,
+    Func<Task<IReadOnlyList<string>>> list,
+    ILogger log,
+    TimeProvider clock
+)
 {
     private static readonly TimeSpan DiscoveryInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(30);
@@ -26,12 +35,17 @@ internal sealed class SeedFinder(
     {
         lock (gate)
         {
-            if (discovery.IsCompleted) discovery = Task.Run(DiscoverAsync);
+            if (discovery.IsCompleted)
+                discovery = Task.Run(DiscoverAsync);
             return found;
         }
     }
 
-    /// <summary>The seeds from <see cref="Latest"/> that a member may dial. A pod that has not answered yet may advertise a different address. An Akka node that is dialed under two addresses reads only the later connection, and if that is the wrong one, the member never joins.</summary>
+    /// <summary>
+    /// The seeds from <see cref="Latest"/> that a member may dial. A pod that has not answered yet may advertise a
+    /// different address. An Akka node that is dialed under two addresses reads only the later connection, and if that
+    /// is the wrong one, the member never joins.
+    /// </summary>
     public ImmutableArray<string> Joinable()
     {
         lock (gate)
@@ -44,7 +58,8 @@ internal sealed class SeedFinder(
     /// <summary>Waits, without a timeout, until at least one seed is known.</summary>
     public async Task WaitAsync(CancellationToken stop)
     {
-        while (Latest().IsEmpty && configured.IsEmpty) await Task.Delay(PollInterval, clock, stop);
+        while (Latest().IsEmpty && configured.IsEmpty)
+            await Task.Delay(PollInterval, clock, stop);
     }
 
     /// <summary>Keeps joining through the latest seeds until this node is a member.</summary>
@@ -54,9 +69,13 @@ internal sealed class SeedFinder(
         while (!cluster.IsTerminated && cluster.State.Members.IsEmpty)
         {
             // Akka bootstraps a new cluster if a node is its own first seed, so exclude this node.
-            var seeds = configured.Union(Joinable()).Select(seed => Address.Parse($"akka.tcp://dcron@{seed}"))
-                .Where(address => address != cluster.SelfAddress).ToList();
-            if (seeds.Count > 0 && !seeds.SequenceEqual(asked)) cluster.JoinSeedNodes(asked = seeds);
+            var seeds = configured
+                .Union(Joinable())
+                .Select(seed => Address.Parse($"akka.tcp://dcron@{seed}"))
+                .Where(address => address != cluster.SelfAddress)
+                .ToList();
+            if (seeds.Count > 0 && !seeds.SequenceEqual(asked))
+                cluster.JoinSeedNodes(asked = seeds);
             await Task.Delay(PollInterval, clock);
         }
     }
@@ -66,13 +85,20 @@ internal sealed class SeedFinder(
         try
         {
             var pods = await list();
-            var own = await Task.WhenAll(pods.Select(pod => OwnAddress.ResolveAsync(pod, trust, clock, CancellationToken.None)));
-            ImmutableArray<string> now = [.. pods.Zip(own, (pod, address) => address ?? pod).Distinct().Order(StringComparer.Ordinal)];
-            if (!now.SequenceEqual(found)) log.Information("Discovered scheduler nodes through Kubernetes: {Seeds:l}", string.Join(", ", now));
-            lock (gate) {
-found = now;
-answering = [.. now.Intersect(own.OfType<string>())];
-}
+            var own = await Task.WhenAll(
+                pods.Select(pod => OwnAddress.ResolveAsync(pod, trust, clock, CancellationToken.None))
+            );
+            ImmutableArray<string> now =
+            [
+                .. pods.Zip(own, (pod, address) => address ?? pod).Distinct().Order(StringComparer.Ordinal),
+            ];
+            if (!now.SequenceEqual(found))
+                log.Information("Discovered scheduler nodes through Kubernetes: {Seeds:l}", string.Join(", ", now));
+            lock (gate)
+            {
+                found = now;
+                answering = [.. now.Intersect(own.OfType<string>())];
+            }
         }
         catch (IOException e)
         {

@@ -8,32 +8,55 @@ internal sealed record Expected(string What, string Example, Func<string, bool> 
 {
     public static readonly Expected Text = new("a string", "\"abc\"", _ => true);
     public static readonly Expected OnOff = new("on or off", "on", t => t is "on" or "off" or "true" or "false");
-    public static readonly Expected Duration = new("a duration with a unit (ms, s, m, h, d)", "30s", t => Quantity.Duration(t) is not null);
+    public static readonly Expected Duration = new("a duration with a unit (ms, s, m, h, d)", "30s", t =>
+        Quantity.Duration(t) is not null
+    );
     public static readonly Expected ByteSize = new(
-        "a size in bytes with a unit (B, KiB, MiB, GiB), as a whole number", "256KiB", t => Quantity.Bytes(t) is not null);
-    public static readonly Expected WholeNumber = Between(int.MinValue, int.MaxValue) with { What = "a whole number", Example = "8" };
-    public static readonly Expected Port = Between(0, 65535) with { What = "a port from 0 to 65535 (0 picks a free port)", Example = "8080" };
+        "a size in bytes with a unit (B, KiB, MiB, GiB), as a whole number",
+        "256KiB",
+        t => Quantity.Bytes(t) is not null
+    );
+    public static readonly Expected WholeNumber = Between(int.MinValue, int.MaxValue) with
+    {
+        What = "a whole number",
+        Example = "8",
+    };
+    public static readonly Expected Port = Between(0, 65535) with
+    {
+        What = "a port from 0 to 65535 (0 picks a free port)",
+        Example = "8080",
+    };
 
-    /// <summary>Error messages quote the path, so this rejects a key or certificate that was pasted in its place.</summary>
-    public static readonly Expected FilePath = new(
-        "the path of a file or directory", "/etc/dcron/file", t => !t.Any(char.IsControl) && !t.Contains("-----BEGIN", StringComparison.Ordinal));
+    /// <summary>
+    /// Error messages quote the path, so this rejects a key or certificate that was pasted in its place.
+    /// </summary>
+    public static readonly Expected FilePath = new("the path of a file or directory", "/etc/dcron/file", t =>
+        !t.Any(char.IsControl) && !t.Contains("-----BEGIN", StringComparison.Ordinal)
+    );
 
     /// <summary>A list; its elements are checked where they are used.</summary>
     public static readonly Expected List = new("a list", "[\"a\", \"b\"]", _ => true);
 
-    public static Expected Between(int least, int most) => new(
-        $"a whole number from {least} to {most}", least.ToString(),
-        t => int.TryParse(t, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var n) && n >= least && n <= most);
+    public static Expected Between(int least, int most) =>
+        new($"a whole number from {least} to {most}", least.ToString(), t =>
+            int.TryParse(t, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var n)
+            && n >= least
+            && n <= most
+        );
 
-    public static Expected Between(TimeSpan least, TimeSpan most) => new(
-        $"a duration from {DurationText.Format(least)} to {DurationText.Format(most)}", "1m", t => Quantity.Duration(t) is { } d && d >= least && d <= most);
+    public static Expected Between(TimeSpan least, TimeSpan most) =>
+        new($"a duration from {DurationText.Format(least)} to {DurationText.Format(most)}", "1m", t =>
+            Quantity.Duration(t) is { } d && d >= least && d <= most
+        );
 
-    public static Expected OneOf(params string[] words) => new("one of " + string.Join(", ", words), words[0], words.Contains);
+    public static Expected OneOf(params string[] words) =>
+        new("one of " + string.Join(", ", words), words[0], words.Contains);
 
     /// <summary>Infers the expected type from a default value in reference.conf.</summary>
     public static Expected From(Setting reference)
     {
-        if (reference.List is not null) return List;
+        if (reference.List is not null)
+            return List;
         return reference.Text switch
         {
             null => Text,

@@ -23,7 +23,10 @@ internal sealed class HoconFile
     public static IReadOnlyList<Setting> Load(string file, Settings? below = null)
     {
         var path = Locate(file, Environment.CurrentDirectory)
-            ?? throw new ConfigException($"--config {file}", $"file not found; tried {Path.GetFullPath(file)} and {Path.Combine(ShippedFolder, file)}");
+            ?? throw new ConfigException(
+                $"--config {file}",
+                $"file not found; tried {Path.GetFullPath(file)} and {Path.Combine(ShippedFolder, file)}"
+            );
         var reader = new HoconFile();
         return reader.Resolve(reader.ReadText(path), file, Path.GetDirectoryName(path)!, below);
     }
@@ -36,7 +39,9 @@ internal sealed class HoconFile
     public static string FullPath(string path)
     {
         var inHome = path == "~" || path.StartsWith("~/", StringComparison.Ordinal);
-        return Path.GetFullPath(inHome ? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + path[1..] : path);
+        return Path.GetFullPath(
+            inHome ? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + path[1..] : path
+        );
     }
 
     public static IReadOnlyList<Setting> ReadResource(System.Reflection.Assembly assembly, string name)
@@ -47,9 +52,12 @@ internal sealed class HoconFile
         return Read(reader.ReadToEnd(), name);
     }
 
-    private static string? Locate(string file, string folder) => file.Contains('\0')
-        ? null
-        : new[] { Path.GetFullPath(file, folder), Path.GetFullPath(file, ShippedFolder) }.FirstOrDefault(File.Exists);
+    private static string? Locate(string file, string folder) =>
+        file.Contains('\0')
+            ? null
+            : new[] { Path.GetFullPath(file, folder), Path.GetFullPath(file, ShippedFolder) }.FirstOrDefault(
+                File.Exists
+            );
 
     private IReadOnlyList<Setting> Resolve(string text, string origin, string folder, Settings? below)
     {
@@ -64,8 +72,15 @@ internal sealed class HoconFile
         void Include(string file, string into, string position)
         {
             if (depth == MaxIncludeDepth)
-                throw new ConfigException(position, $"includes are nested {MaxIncludeDepth} files deep: check whether a file includes itself");
-            var path = Locate(file, folder) ?? throw new ConfigException(position, $"the included file was not found in {folder} or {ShippedFolder}");
+                throw new ConfigException(
+                    position,
+                    $"includes are nested {MaxIncludeDepth} files deep: check whether a file includes itself"
+                );
+            var path = Locate(file, folder)
+                ?? throw new ConfigException(
+                    position,
+                    $"the included file was not found in {folder} or {ShippedFolder}"
+                );
             Parse(ReadText(path), file, Path.GetDirectoryName(path)!, into, depth + 1);
         }
     }
@@ -85,7 +100,8 @@ internal sealed class HoconFile
             }
 
             bytesLeft -= Math.Max(0, MinBytesPerFile - (int)bytes.Length);
-            if (bytesLeft < 0) throw new ConfigException(path, $"a file and its includes may have at most {MaxBytes >> 20} MiB");
+            if (bytesLeft < 0)
+                throw new ConfigException(path, $"a file and its includes may have at most {MaxBytes >> 20} MiB");
             return FileText.Decode(bytes.ToArray());
         }
         catch (UnreadableTextException e)

@@ -1,26 +1,29 @@
 namespace Dcron.Node.Hocon;
 
 /// <summary>
-/// Turns the assignments of a file into settings. As HOCON specifies, a substitution sees the final value of another key, and the earlier value
-/// of its own key.
+/// Turns the assignments of a file into settings. As HOCON specifies, a substitution sees the final value of another
+/// key, and the earlier value of its own key.
 /// </summary>
 /// <param name="below">The layers below the file, which substitutions see too.</param>
 internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Settings below)
 {
     private const int MaxDepth = 32;
 
-    // Limits the characters copied and assignments searched. Otherwise a few lines that each double a value would exhaust memory.
+    // Limits the characters copied and assignments searched. Otherwise a few lines that each double a value would
+    // exhaust memory.
     private const int MaxWork = 8_000_000;
 
     private readonly Dictionary<int, List<Setting>> resolved = [];
     private readonly HashSet<int> resolving = [];
     private long work;
 
-    /// <exception cref="ConfigException">A substitution has no value, or cannot be combined with its neighbors.</exception>
+    /// <exception cref="ConfigException">A substitution has no value, or cannot be combined with its
+    /// neighbors.</exception>
     public IReadOnlyList<Setting> Resolve()
     {
         var all = new Settings();
-        for (var index = 0; index < assignments.Count; index++) all.Set(ResolveAssignment(index));
+        for (var index = 0; index < assignments.Count; index++)
+            all.Set(ResolveAssignment(index));
         return [.. all.All];
     }
 
@@ -28,10 +31,15 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
 
     private List<Setting> ResolveAssignment(int index)
     {
-        if (resolved.TryGetValue(index, out var known)) return known;
-        if (!resolving.Add(index)) throw Error(index, "its substitutions form a cycle");
-        if (resolving.Count > MaxDepth) throw Error(index, $"substitutions may be nested at most {MaxDepth} deep");
-        var settings = assignments[index].Value.IsEmpty ? [EmptySetting(index) with { IsEmptySection = true }] : Concatenate(index, assignments[index].Value);
+        if (resolved.TryGetValue(index, out var known))
+            return known;
+        if (!resolving.Add(index))
+            throw Error(index, "its substitutions form a cycle");
+        if (resolving.Count > MaxDepth)
+            throw Error(index, $"substitutions may be nested at most {MaxDepth} deep");
+        var settings = assignments[index].Value.IsEmpty
+            ? [EmptySetting(index) with { IsEmptySection = true }]
+            : Concatenate(index, assignments[index].Value);
         resolving.Remove(index);
         return resolved[index] = settings;
     }
@@ -39,10 +47,16 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
     private List<Setting> Concatenate(int index, ImmutableArray<ValuePart> parts)
     {
         var own = EmptySetting(index);
-        var pieces = parts.SelectMany(part => ResolvePart(index, part).Select(value => (IsSpace: part is ValuePart.Space, Value: value))).ToList();
+        var pieces = parts
+            .SelectMany(part =>
+                ResolvePart(index, part).Select(value => (IsSpace: part is ValuePart.Space, Value: value))
+            )
+            .ToList();
         var values = pieces.Where(piece => !piece.IsSpace).Select(piece => piece.Value).ToList();
-        if (values.TrueForAll(value => value.Path != own.Path || value.IsEmptySection)) return values;
-        if (values.Exists(value => value.Path != own.Path || value.IsEmptySection)) throw Error(index, "a section cannot be combined with a value");
+        if (values.TrueForAll(value => value.Path != own.Path || value.IsEmptySection))
+            return values;
+        if (values.Exists(value => value.Path != own.Path || value.IsEmptySection))
+            throw Error(index, "a section cannot be combined with a value");
         if (values.TrueForAll(value => value.List is null))
         {
             // Akka parses these settings again, and it trims even quoted text and reads "null" as null.
@@ -51,20 +65,31 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
         }
 
         if (values.Exists(value => value.Text?.Length > 0))
-            throw Error(index, "a list cannot be combined with text. Write both as lists, or put text that has brackets in double quotes");
+            throw Error(
+                index,
+                "a list cannot be combined with text. Write both as lists, or put text that has brackets in double quotes"
+            );
         return [own with { List = [.. values.SelectMany(value => value.List ?? [])] }];
     }
 
-    private IEnumerable<Setting> ResolvePart(int index, ValuePart part) => part switch
-    {
-        ValuePart.Text text => [EmptySetting(index) with { Text = text.Value }],
-        ValuePart.Space space => [EmptySetting(index) with { Text = space.Value }],
-        ValuePart.List list => [EmptySetting(index) with { List = [.. list.Entries.Select(entry => ResolveListEntry(index, entry))] }],
-        _ => Substitute(index, (ValuePart.Substitution)part),
-    };
+    private IEnumerable<Setting> ResolvePart(int index, ValuePart part) =>
+        part switch
+        {
+            ValuePart.Text text => [EmptySetting(index) with { Text = text.Value }],
+            ValuePart.Space space => [EmptySetting(index) with { Text = space.Value }],
+            ValuePart.List list =>
+            [
+                EmptySetting(index) with
+                {
+                    List = [.. list.Entries.Select(entry => ResolveListEntry(index, entry))],
+                },
+            ],
+            _ => Substitute(index, (ValuePart.Substitution)part),
+        };
 
     private string ResolveListEntry(int index, ImmutableArray<ValuePart> entry) =>
-        Concatenate(index, entry) is [{ List: null, IsEmptySection: false } value] && value.Path == assignments[index].Path
+        Concatenate(index, entry) is [{ List: null, IsEmptySection: false } value]
+        && value.Path == assignments[index].Path
             ? value.Text ?? "null"
             : throw Error(index, "a list entry must be a string. To extend a list, write ${KEY} [ENTRY]");
 
@@ -72,13 +97,31 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
     private List<Setting> Substitute(int index, ValuePart.Substitution substitution)
     {
         var own = EmptySetting(index);
-        foreach (var target in new[] { HoconPath.Join(substitution.Section, substitution.Path), substitution.Path }.Distinct())
+        foreach (
+            var target in new[]
+            {
+                HoconPath.Join(substitution.Section, substitution.Path),
+                substitution.Path,
+            }.Distinct()
+        )
         {
-            if (ValuesAt(target, index) is not { Count: > 0 } found) continue;
-            return [.. found.Select(setting => setting with { Path = own.Path + setting.Path[target.Length..], Origin = own.Origin })];
+            if (ValuesAt(target, index) is not { Count: > 0 } found)
+                continue;
+            return
+            [
+                .. found.Select(setting =>
+                    setting with
+                    {
+                        Path = own.Path + setting.Path[target.Length..],
+                        Origin = own.Origin,
+                    }
+                ),
+            ];
         }
 
-        return substitution.IsOptional ? [] : throw Error(index, "a substitution names a setting that has no value. Put literal text in double quotes");
+        return substitution.IsOptional
+            ? []
+            : throw Error(index, "a substitution names a setting that has no value. Put literal text in double quotes");
     }
 
     private List<Setting> ValuesAt(string target, int index)
@@ -100,10 +143,12 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
     private void ChargeWork(int index, int amount)
     {
         work += amount;
-        if (work > MaxWork) throw Error(index, "the substitutions of this file are too many or too large. Write the values out");
+        if (work > MaxWork)
+            throw Error(index, "the substitutions of this file are too many or too large. Write the values out");
     }
 
     private Setting EmptySetting(int index) => new(assignments[index].Path, null, null, assignments[index].Origin);
 
-    private ConfigException Error(int index, string message) => new(assignments[index].Origin, $"{assignments[index].Path}: {message}");
+    private ConfigException Error(int index, string message) =>
+        new(assignments[index].Origin, $"{assignments[index].Path}: {message}");
 }

@@ -4,7 +4,10 @@ using System.Text;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>Reads the tokens of a HOCON text and tracks its position. An error gives the position and never the text, which may hold a credential.</summary>
+/// <summary>
+/// Reads the tokens of a HOCON text and tracks its position. An error gives the position and never the text, which may
+/// hold a credential.
+/// </summary>
 internal sealed class HoconScanner(string text, string file)
 {
     private const string TripleQuote = "\"\"\"";
@@ -28,13 +31,21 @@ internal sealed class HoconScanner(string text, string file)
 
     public bool IsAt(string token) => text.AsSpan(at).StartsWith(token, StringComparison.Ordinal);
 
-    /// <summary>If <paramref name="word"/> is next and is followed by white space or a quote, returns the first non-space character after it. Otherwise null.</summary>
+    /// <summary>
+    /// If <paramref name="word"/> is next and is followed by white space or a quote, returns the first non-space
+    /// character after it. Otherwise null.
+    /// </summary>
     public char? PeekAfterWord(string word) =>
-        IsAt(word) && text.AsSpan(at + word.Length) is [' ' or '\t' or '\n' or '"', ..] rest && rest.TrimStart() is [var next, ..] ? next : null;
+        IsAt(word)
+        && text.AsSpan(at + word.Length) is [' ' or '\t' or '\n' or '"', ..] rest
+        && rest.TrimStart() is [var next, ..]
+            ? next
+            : null;
 
     public bool Skip(string token)
     {
-        if (!IsAt(token)) return false;
+        if (!IsAt(token))
+            return false;
         Read(token.Length);
         return true;
     }
@@ -44,8 +55,10 @@ internal sealed class HoconScanner(string text, string file)
     {
         while (!IsAtEnd && (IsAtComment || char.IsWhiteSpace(text[at])))
         {
-            if (IsAtComment) ReadWhile(c => c != '\n');
-            else Advance();
+            if (IsAtComment)
+                ReadWhile(c => c != '\n');
+            else
+                Advance();
         }
     }
 
@@ -69,21 +82,23 @@ internal sealed class HoconScanner(string text, string file)
         var read = new StringBuilder();
         while (!Skip("\""))
         {
-            if (IsAtEnd || IsAt("\n")) throw Error("unterminated quoted string", start);
+            if (IsAtEnd || IsAt("\n"))
+                throw Error("unterminated quoted string", start);
             read.Append(IsAt("\\") ? ReadEscape() : Advance());
         }
 
         return read.ToString();
     }
 
-    public ConfigException Error(string message, string? position = null) => new(position ?? Position, Key.Length > 0 ? $"{Key}: {message}" : message);
+    public ConfigException Error(string message, string? position = null) =>
+        new(position ?? Position, Key.Length > 0 ? $"{Key}: {message}" : message);
 
     private bool IsUnquoted(char c) => !NeedQuotes.Contains(c) && !IsAtComment;
 
     private char ReadEscape()
     {
         var from = line;
-var column = at - lineStart + 1;
+        var column = at - lineStart + 1;
         return Read(2) switch
         {
             [_, var same and ('"' or '\\' or '/')] => same,
@@ -92,8 +107,17 @@ var column = at - lineStart + 1;
             @"\n" => '\n',
             @"\r" => '\r',
             @"\t" => '\t',
-            @"\u" when ushort.TryParse(Read(4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var code) => (char)code,
-            _ => throw Error(@"invalid escape sequence; write a backslash as \\", $"{file}, line {from}, column {column}"),
+            @"\u"
+                when ushort.TryParse(
+                    Read(4),
+                    NumberStyles.AllowHexSpecifier,
+                    CultureInfo.InvariantCulture,
+                    out var code
+                ) => (char)code,
+            _ => throw Error(
+                @"invalid escape sequence; write a backslash as \\",
+                $"{file}, line {from}, column {column}"
+            ),
         };
     }
 
@@ -106,17 +130,19 @@ var column = at - lineStart + 1;
     private string ReadWhile(Func<char, bool> accepts)
     {
         var start = at;
-        while (!IsAtEnd && accepts(text[at])) Advance();
+        while (!IsAtEnd && accepts(text[at]))
+            Advance();
         return text[start..at];
     }
 
     private char Advance()
     {
         var c = text[at++];
-        if (c == '\n') {
-line = line + 1;
-lineStart = at;
-}
+        if (c == '\n')
+        {
+            line = line + 1;
+            lineStart = at;
+        }
         return c;
     }
 }

@@ -11,17 +11,25 @@ internal static class NodeAddress
     public const string PublicKey = $"{Remoting}.public-hostname";
 
     public static string GetAdvertisedHost(Settings settings) =>
-        (settings.Find(PublicKey)?.Text is { Length: > 0 } advertised ? advertised : settings.Find(BoundKey)?.Text ?? "").Trim('[', ']');
+        (
+            settings.Find(PublicKey)?.Text is { Length: > 0 } advertised
+                ? advertised
+                : settings.Find(BoundKey)?.Text ?? ""
+        ).Trim('[', ']');
 
     public static string Format(string host, int port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
 
     /// <summary>Whether the text identifies a single machine in a form that a certificate can contain.</summary>
     public static bool IsHost(string? text)
     {
-        if (text is not { Length: > 0 and <= 253 }) return false;
-        if (!text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_' or ':')) return false;
-        if (IPAddress.TryParse(text, out var address)) return address.ToString() == text && !IsAny(address);
-        return Uri.CheckHostName(text) == UriHostNameType.Dns && text.Split('.').All(label => label is [not '-', ..] and [.., not '-']);
+        if (text is not { Length: > 0 and <= 253 })
+            return false;
+        if (!text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_' or ':'))
+            return false;
+        if (IPAddress.TryParse(text, out var address))
+            return address.ToString() == text && !IsAny(address);
+        return Uri.CheckHostName(text) == UriHostNameType.Dns
+            && text.Split('.').All(label => label is [not '-', ..] and [.., not '-']);
     }
 
     public static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
@@ -30,9 +38,11 @@ internal static class NodeAddress
     public static DnsEndPoint? Parse(string text)
     {
         var colon = text.LastIndexOf(':');
-        if (colon <= 0) return null;
+        if (colon <= 0)
+            return null;
         var host = text[..colon].Trim('[', ']');
-        if (!IsHost(host) || !ushort.TryParse(text[(colon + 1)..], out var port) || port == 0) return null;
+        if (!IsHost(host) || !ushort.TryParse(text[(colon + 1)..], out var port) || port == 0)
+            return null;
         return Format(host, port) == text ? new DnsEndPoint(host, port) : null;
     }
 }

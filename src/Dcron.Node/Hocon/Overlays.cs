@@ -2,24 +2,46 @@ using System.Collections;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>Settings from environment variables and <c>--set</c>. A value that begins with <c>[</c> or is in double quotes is parsed as a HOCON list or string. Any other value is literal, and is split at commas if the key expects a list.</summary>
+/// <summary>
+/// Settings from environment variables and <c>--set</c>. A value that begins with <c>[</c> or is in double quotes is
+/// parsed as a HOCON list or string. Any other value is literal, and is split at commas if the key expects a list.
+/// </summary>
 internal static class Overlays
 {
-    /// <summary><c>DCRON__HTTP__PORT=8081</c> sets <c>dcron.http.port</c>. The name is lowercased, two underscores become a dot, and one becomes a dash.</summary>
+    /// <summary>
+    /// <c>DCRON__HTTP__PORT=8081</c> sets <c>dcron.http.port</c>. The name is lowercased, two underscores become a dot,
+    /// and one becomes a dash.
+    /// </summary>
     public static IEnumerable<Setting> FromEnvironment(IDictionary variables, Func<string, Expected?> expects)
     {
         var names = variables.Keys.Cast<string>().Where(IsSettingVariable).Order(StringComparer.Ordinal);
-        return names.Select(name => ParseSetting(ToSettingPath(name), (string?)variables[name] ?? "", $"environment variable {name}", expects)).ToList();
+        return names
+            .Select(name =>
+                ParseSetting(
+                    ToSettingPath(name),
+                    (string?)variables[name] ?? "",
+                    $"environment variable {name}",
+                    expects
+                )
+            )
+            .ToList();
     }
 
     /// <exception cref="ConfigException">An argument is not of the form <c>path=value</c>.</exception>
     public static IEnumerable<Setting> FromOptions(IEnumerable<string> arguments, Func<string, Expected?> expects) =>
-        arguments.Select((argument, index) =>
-        {
-            var equals = IndexOfSeparator(argument);
-            if (equals <= 0) throw new ConfigException([new Problem($"--set number {index + 1}", "expected path=value", "dcron.http.port=8081")]);
-            return ParseSetting(argument[..equals].Trim(), argument[(equals + 1)..].Trim(), "--set", expects);
-        }).ToList();
+        arguments
+            .Select(
+                (argument, index) =>
+                {
+                    var equals = IndexOfSeparator(argument);
+                    if (equals <= 0)
+                        throw new ConfigException([
+                            new Problem($"--set number {index + 1}", "expected path=value", "dcron.http.port=8081"),
+                        ]);
+                    return ParseSetting(argument[..equals].Trim(), argument[(equals + 1)..].Trim(), "--set", expects);
+                }
+            )
+            .ToList();
 
     // A quoted key may contain '=': dcron.limits.labels."pool=db"=4
     private static int IndexOfSeparator(string argument)
@@ -27,30 +49,43 @@ internal static class Overlays
         var quoted = false;
         for (var i = 0; i < argument.Length; i++)
         {
-            if (argument[i] == '"') quoted = !quoted;
-            else if (argument[i] == '=' && !quoted) return i;
+            if (argument[i] == '"')
+                quoted = !quoted;
+            else if (argument[i] == '=' && !quoted)
+                return i;
         }
 
         return -1;
     }
 
     private static bool IsSettingVariable(string name) =>
-        name.StartsWith("DCRON__", StringComparison.OrdinalIgnoreCase) || name.StartsWith("AKKA__", StringComparison.OrdinalIgnoreCase);
+        name.StartsWith("DCRON__", StringComparison.OrdinalIgnoreCase)
+        || name.StartsWith("AKKA__", StringComparison.OrdinalIgnoreCase);
 
     private static string ToSettingPath(string name) =>
         name.ToLowerInvariant().Split("__").Select(s => s.Replace('_', '-')).Aggregate("", HoconPath.Append);
 
     private static Setting ParseSetting(string path, string text, string origin, Func<string, Expected?> expects)
     {
-        if (HoconPath.IsTooLong(path)) throw new ConfigException(origin, HoconPath.TooLong);
+        if (HoconPath.IsTooLong(path))
+            throw new ConfigException(origin, HoconPath.TooLong);
         var shown = HoconPath.Shorten(path);
         if (text.StartsWith('{') && expects(path) != Expected.Text)
-            throw new ConfigException([new Problem(shown,
-                $"a section cannot be set as a whole ({origin}); set its keys individually, or put it in a file", $"--set {shown}.KEY=VALUE")]);
+            throw new ConfigException([
+                new Problem(
+                    shown,
+                    $"a section cannot be set as a whole ({origin}); set its keys individually, or put it in a file",
+                    $"--set {shown}.KEY=VALUE"
+                ),
+            ]);
         if (IsQuoted(text) || (text.StartsWith('[') && text.Contains('"', StringComparison.Ordinal)))
         {
             return HoconFile.Read($"value = {text}", $"{origin} {shown}") is [var value]
-                ? value with { Path = path, Origin = origin }
+                ? value with
+                {
+                    Path = path,
+                    Origin = origin,
+                }
                 : throw new ConfigException(shown, $"is invalid ({origin}): expected a single string or list");
         }
 

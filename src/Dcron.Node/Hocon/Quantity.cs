@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>Parses durations and sizes in settings. Returns null if the text is invalid or the value overflows.</summary>
+/// <summary>
+/// Parses durations and sizes in settings. Returns null if the text is invalid or the value overflows.
+/// </summary>
 internal static class Quantity
 {
     public static TimeSpan? Duration(string text)
@@ -24,25 +26,31 @@ internal static class Quantity
     public static long? Bytes(string text)
     {
         var (number, unit) = Split(text, NumberStyles.None);
-        return Multiply(number, unit switch
-        {
-            "B" => 1,
-            "kB" => 1000,
-            "MB" => 1_000_000,
-            "GB" => 1_000_000_000,
-            "KiB" => 1 << 10,
-            "MiB" => 1 << 20,
-            "GiB" => 1 << 30,
-            _ => null,
-        });
+        return Multiply(
+            number,
+            unit switch
+            {
+                "B" => 1,
+                "kB" => 1000,
+                "MB" => 1_000_000,
+                "GB" => 1_000_000_000,
+                "KiB" => 1 << 10,
+                "MiB" => 1 << 20,
+                "GiB" => 1 << 30,
+                _ => null,
+            }
+        );
     }
 
     private static (decimal? Number, string Unit) Split(string text, NumberStyles style)
     {
         var digits = string.Concat(text.TakeWhile(c => char.IsAsciiDigit(c) || c == '.'));
-        var isNumber = decimal.TryParse(digits, style, CultureInfo.InvariantCulture, out var number) && digits is not (['.', ..] or [.., '.']);
+        var isNumber =
+            decimal.TryParse(digits, style, CultureInfo.InvariantCulture, out var number)
+            && digits is not (['.', ..] or [.., '.']);
         return (isNumber ? number : null, text[digits.Length..].TrimStart());
     }
 
-    private static long? Multiply(decimal? number, long? unit) => number <= long.MaxValue / unit ? (long)(number * unit)! : null;
+    private static long? Multiply(decimal? number, long? unit) =>
+        number <= long.MaxValue / unit ? (long)(number * unit)! : null;
 }

@@ -5,13 +5,17 @@ namespace Dcron.Node.Hocon;
 /// <summary>One value of the configuration and where it was written.</summary>
 /// <param name="Text">The value; null for a list, for an empty section and for the word <c>null</c>.</param>
 /// <param name="List">The elements, if the value is a list.</param>
-/// <param name="Origin">The file with line and column, the environment variable or the option that it came from.</param>
+/// <param name="Origin">The file with line and column, the environment variable or the option that it came
+/// from.</param>
 internal sealed record Setting(string Path, string? Text, ImmutableArray<string>? List, string Origin)
 {
-    /// <summary>An empty section such as <c>tags { }</c>. It creates the section but does not clear an existing one.</summary>
+    /// <summary>
+    /// An empty section such as <c>tags { }</c>. It creates the section but does not clear an existing one.
+    /// </summary>
     public bool IsEmptySection { get; init; }
 
-    public Problem Invalid(string expected, string? example = null) => new(Path, $"is invalid ({Origin}): expected {expected}", example);
+    public Problem Invalid(string expected, string? example = null) =>
+        new(Path, $"is invalid ({Origin}): expected {expected}", example);
 
     public Problem Unknown(string hint) => new(HoconPath.Shorten(Path), $"unknown setting ({Origin}){hint}");
 
@@ -19,12 +23,16 @@ internal sealed record Setting(string Path, string? Text, ImmutableArray<string>
 
     public string ToHocon()
     {
-        if (List is { } list) return "[" + string.Join(", ", list.Select(HoconPath.QuoteText)) + "]";
+        if (List is { } list)
+            return "[" + string.Join(", ", list.Select(HoconPath.QuoteText)) + "]";
         return Text is null ? "null" : HoconPath.QuoteText(Text);
     }
 }
 
-/// <summary>All values by path. A later value replaces an earlier one; a section and a plain value of the same name replace each other.</summary>
+/// <summary>
+/// All values by path. A later value replaces an earlier one; a section and a plain value of the same name replace each
+/// other.
+/// </summary>
 internal sealed class Settings
 {
     // Values are kept under their released names, because nodes of different releases exchange and compare them.
@@ -45,26 +53,32 @@ internal sealed class Settings
 
     public Setting? Find(string path) => byPath.GetValueOrDefault(ToReleasedPath(path));
 
-    public IEnumerable<Setting> Under(string section) => PathsUnder(section).Select(path => byPath[path]).Where(setting => !setting.IsEmptySection);
+    public IEnumerable<Setting> Under(string section) =>
+        PathsUnder(section).Select(path => byPath[path]).Where(setting => !setting.IsEmptySection);
 
     /// <summary>The value at this path, or all values in the section with that name.</summary>
-    public IEnumerable<Setting> At(string path) => Find(path) is { } value ? [value] : PathsUnder(path).Select(inner => byPath[inner]);
+    public IEnumerable<Setting> At(string path) =>
+        Find(path) is { } value ? [value] : PathsUnder(path).Select(inner => byPath[inner]);
 
     public void Set(string path, string text, string origin) => Set(new Setting(path, text, null, origin));
 
     public void Set(IEnumerable<Setting> settings)
     {
-        foreach (var setting in settings) Set(setting);
+        foreach (var setting in settings)
+            Set(setting);
     }
 
     public void Set(Setting setting)
     {
         setting = setting with { Path = ToReleasedPath(setting.Path) };
         var replaced = PathsUnder(setting.Path).ToList();
-        if (setting.IsEmptySection && replaced.Count > 0) return;
+        if (setting.IsEmptySection && replaced.Count > 0)
+            return;
 
-        for (var dot = setting.Path.IndexOf('.'); dot >= 0; dot = setting.Path.IndexOf('.', dot + 1)) replaced.Add(setting.Path[..dot]);
-        foreach (var path in replaced.Where(byPath.Remove)) paths.Remove(path);
+        for (var dot = setting.Path.IndexOf('.'); dot >= 0; dot = setting.Path.IndexOf('.', dot + 1))
+            replaced.Add(setting.Path[..dot]);
+        foreach (var path in replaced.Where(byPath.Remove))
+            paths.Remove(path);
         paths.Add(setting.Path);
         byPath[setting.Path] = setting;
     }
@@ -79,20 +93,29 @@ internal sealed class Settings
             var path = HoconPath.Split(setting.Path);
             var section = path[..^1];
             var shared = open.Zip(section, (was, now) => was == now).TakeWhile(same => same).Count();
-            for (var depth = open.Count - 1; depth >= shared; depth--) Line(depth, "}");
-            for (var depth = shared; depth < section.Count; depth++) Line(depth, HoconPath.Quote(section[depth]) + " {");
-            Line(section.Count, setting.IsEmptySection ? HoconPath.Quote(path[^1]) + " { }" : HoconPath.Quote(path[^1]) + " = " + setting.ToHocon());
+            for (var depth = open.Count - 1; depth >= shared; depth--)
+                Line(depth, "}");
+            for (var depth = shared; depth < section.Count; depth++)
+                Line(depth, HoconPath.Quote(section[depth]) + " {");
+            Line(
+                section.Count,
+                setting.IsEmptySection
+                    ? HoconPath.Quote(path[^1]) + " { }"
+                    : HoconPath.Quote(path[^1]) + " = " + setting.ToHocon()
+            );
             open = section;
         }
 
-        for (var depth = open.Count - 1; depth >= 0; depth--) Line(depth, "}");
+        for (var depth = open.Count - 1; depth >= 0; depth--)
+            Line(depth, "}");
         return text.ToString();
 
         void Line(int depth, string line) => text.Append(' ', depth * 2).Append(line).Append('\n');
     }
 
     private static string ToReleasedPath(string path) =>
-        Aliases.FirstOrDefault(alias => path == alias.Key || HoconPath.IsUnder(path, alias.Key)) is ({ } standard, var released)
+        Aliases.FirstOrDefault(alias => path == alias.Key || HoconPath.IsUnder(path, alias.Key))
+            is ({ } standard, var released)
             ? released + path[standard.Length..]
             : path;
 

@@ -21,23 +21,40 @@ namespace Dcron.Node.Hosting;
 internal static class AlertHosting
 {
     /// <summary>Call this after adding the actor system, which must start first.</summary>
-    public static IServiceCollection AddDcronAlerts(this IServiceCollection services, NodeConfig config, Lazy<OutageState> outages)
+    public static IServiceCollection AddDcronAlerts(
+        this IServiceCollection services,
+        NodeConfig config,
+        Lazy<OutageState> outages
+    )
     {
-        if (!config.HasRole(NodeRoles.Scheduler) && !config.HasRole(NodeRoles.Api)) return services;
+        if (!config.HasRole(NodeRoles.Scheduler) && !config.HasRole(NodeRoles.Api))
+            return services;
         return services
             .AddSingleton<OutageProbe>()
             .AddSingleton<IOutageProbe>(s => s.GetRequiredService<OutageProbe>())
-            .AddSingleton<IAlertClient>(s =>
-                new AlertClient(s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout))
-            .AddSingleton<IChannelClient>(s => ActivatorUtilities.CreateInstance<ChannelClient>(
-                s, s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout))
+            .AddSingleton<IAlertClient>(s => new AlertClient(
+                s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
+                s.GetRequiredService<DcronSettings>().ClientTimeout
+            ))
+            .AddSingleton<IChannelClient>(s =>
+                ActivatorUtilities.CreateInstance<ChannelClient>(
+                    s,
+                    s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
+                    s.GetRequiredService<DcronSettings>().ClientTimeout
+                )
+            )
             .AddHostedService<Heartbeat>()
             .AddOutageAlerts(config, outages);
     }
 
     /// <summary>Adds the alerting services that need no actor system.</summary>
-    /// <param name="outages">Shared by the whole process, because one host may have to resolve another host's alert even if the disk is not writable.</param>
-    public static IServiceCollection AddOutageAlerts(this IServiceCollection services, NodeConfig config, Lazy<OutageState> outages)
+    /// <param name="outages">Shared by the whole process, because one host may have to resolve another host's alert
+    /// even if the disk is not writable.</param>
+    public static IServiceCollection AddOutageAlerts(
+        this IServiceCollection services,
+        NodeConfig config,
+        Lazy<OutageState> outages
+    )
     {
         var settings = new Reloadable<AlertSettings>(config.Alerts);
         return services
@@ -45,7 +62,10 @@ internal static class AlertHosting
             .AddSingleton<HttpSender>()
             .AddSingleton<OAuthTokens>()
             .AddSingleton(s => new ChannelFiles(
-                config.DataDir, () => Path.Combine(config.DataDir, settings.Value.KeyDir), s.GetRequiredService<ILogger<ChannelFiles>>()))
+                config.DataDir,
+                () => Path.Combine(config.DataDir, settings.Value.KeyDir),
+                s.GetRequiredService<ILogger<ChannelFiles>>()
+            ))
             .AddSingleton<ChannelCopy>()
             .AddSingleton<ChannelDirectory>()
             .AddSingleton(s => CreateAlerting(s, config, s.GetRequiredService<ChannelDirectory>()))
@@ -54,37 +74,60 @@ internal static class AlertHosting
     }
 
     /// <summary>Call this before adding the scheduler, which messages the subscriber as soon as it starts.</summary>
-    public static AkkaConfigurationBuilder WithChannelSubscriber(this AkkaConfigurationBuilder akka, IServiceProvider services) =>
+    public static AkkaConfigurationBuilder WithChannelSubscriber(
+        this AkkaConfigurationBuilder akka,
+        IServiceProvider services
+    ) =>
         services.GetService<ChannelCopy>() is { } copy
-            ? akka.WithActors((system, _) => system.ActorOf(Props.Create(() => new ChannelSubscriber(copy)), ChannelSubscriber.Name))
+            ? akka.WithActors(
+                (system, _) => system.ActorOf(Props.Create(() => new ChannelSubscriber(copy)), ChannelSubscriber.Name)
+            )
             : akka;
 
     private static Alerting CreateAlerting(IServiceProvider services, NodeConfig config, ChannelDirectory channels) =>
-        new(channels.Policies, () => CreateSender(services, config, channels.Effective), () => GetUnguardedClient(services));
+        new(
+            channels.Policies,
+            () => CreateSender(services, config, channels.Effective),
+            () => GetUnguardedClient(services)
+        );
 
-    private static IDcronClient GetUnguardedClient(IServiceProvider services) => services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+    private static IDcronClient GetUnguardedClient(IServiceProvider services) =>
+        services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
 
     private static AlertSender CreateSender(IServiceProvider services, NodeConfig config, AlertSettings settings)
     {
         var site = config.PublicUrl ?? GetOwnBaseUrl(config);
-var clock = TimeProvider.System;
+        var clock = TimeProvider.System;
         var http = services.GetRequiredService<HttpSender>();
-var tokens = services.GetRequiredService<OAuthTokens>();
+        var tokens = services.GetRequiredService<OAuthTokens>();
         return new AlertSender(settings, http, tokens, clock, services.GetRequiredService<ILogger<AlertSender>>())
         {
             Cluster = services.GetRequiredService<DcronSettings>().ClusterName,
             PublicUrl = site,
-            WriteDigest = (question, cancel) => RunReportDigest.WriteAsync(
-                GetUnguardedClient(services), services.GetService<IAudit>() is { IsEnabled: true } audit ? audit : null, services.GetRequiredService<IAlertClient>(),
-                question, site, clock, cancel),
+            WriteDigest = (question, cancel) =>
+                RunReportDigest.WriteAsync(
+                    GetUnguardedClient(services),
+                    services.GetService<IAudit>() is { IsEnabled: true } audit ? audit : null,
+                    services.GetRequiredService<IAlertClient>(),
+                    question,
+                    site,
+                    clock,
+                    cancel
+                ),
         };
     }
 
     private static Uri? GetOwnBaseUrl(NodeConfig config)
     {
-        if (!config.HasRole(NodeRoles.Api) || config.Http.Port == 0) return null;
-        var known = config.Hocon.GetString("akka.remote.dot-netty.tcp.public-hostname") is { Length: > 0 } name ? name : config.RemotingHost;
-        var host = config.Http.Address.Equals(IPAddress.Any) || config.Http.Address.Equals(IPAddress.IPv6Any) ? known : config.Http.Address.ToString();
+        if (!config.HasRole(NodeRoles.Api) || config.Http.Port == 0)
+            return null;
+        var known = config.Hocon.GetString("akka.remote.dot-netty.tcp.public-hostname") is { Length: > 0 } name
+            ? name
+            : config.RemotingHost;
+        var host =
+            config.Http.Address.Equals(IPAddress.Any) || config.Http.Address.Equals(IPAddress.IPv6Any)
+                ? known
+                : config.Http.Address.ToString();
         return new UriBuilder(config.ServesHttps ? "https" : "http", host, config.Http.Port).Uri;
     }
 }

@@ -10,10 +10,12 @@ namespace Dcron.Node.Hosting;
 
 internal static class BackupHosting
 {
-    public static IServiceCollection AddDcronBackups(this IServiceCollection services) => services.AddSingleton<IBackups>(s => new ClusterBackups(
-        s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
-        s.GetRequiredKeyedService<IDcronClient>(Unguarded.Key),
-        s.GetRequiredService<ChannelCopy>(),
-        s.GetRequiredService<DcronSettings>().ClientTimeout,
-        TimeProvider.System));
+    public static IServiceCollection AddDcronBackups(this IServiceCollection services) =>
+        services.AddSingleton<IBackups>(s => new ClusterBackups(
+            s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
+            s.GetRequiredKeyedService<IDcronClient>(Unguarded.Key),
+            s.GetRequiredService<ChannelCopy>(),
+            s.GetRequiredService<DcronSettings>().ClientTimeout,
+            TimeProvider.System
+        ));
 }

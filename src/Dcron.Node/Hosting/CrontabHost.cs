@@ -12,7 +12,10 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Runs a node's watched crontabs. It starts before the cluster host and outlives it, so per-node lines run without a cluster.</summary>
+/// <summary>
+/// Runs a node's watched crontabs. It starts before the cluster host and outlives it, so per-node lines run without a
+/// cluster.
+/// </summary>
 internal sealed class CrontabHost : IAsyncDisposable
 {
     private static readonly TimeSpan MinDrainTimeout = TimeSpan.FromSeconds(5);
@@ -20,12 +23,12 @@ internal sealed class CrontabHost : IAsyncDisposable
     private readonly IHost host;
     private readonly SpoolServer? spool;
 
-    private CrontabHost(IHost host, NodeCrontabs crontabs, SpoolServer? spool) 
-{
-this.host = host;
-Crontabs = crontabs;
-this.spool = spool;
-}
+    private CrontabHost(IHost host, NodeCrontabs crontabs, SpoolServer? spool)
+    {
+        this.host = host;
+        Crontabs = crontabs;
+        this.spool = spool;
+    }
 
     public NodeCrontabs Crontabs { get; }
 
@@ -36,43 +39,70 @@ this.spool = spool;
         if (!config.Crontabs.WatchesAny)
         {
             if (CrontabHosting.ReleaseLocalShims(config.ActorSettings, folder))
-                log.Warning("This node has stopped watching crontabs. Lines that were running continue, but their results will not be recorded");
+                log.Warning(
+                    "This node has stopped watching crontabs. Lines that were running continue, but their results will not be recorded"
+                );
             else if (LastValidSettings.Read(config.DataDir)?.Name == config.Name)
-                log.Warning("This node has stopped watching crontabs, because dcron.crontabs names none. Their lines no longer run");
+                log.Warning(
+                    "This node has stopped watching crontabs, because dcron.crontabs names none. Their lines no longer run"
+                );
             return null;
         }
 
         var builder = Host.CreateEmptyApplicationBuilder(null);
-var clock = TimeProvider.System;
-        var crontabs = new NodeCrontabs(new SerilogLoggerFactory(log).CreateLogger("Crontab")) { Settings = config.Crontabs };
-        builder.Services
-            .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
+        var clock = TimeProvider.System;
+        var crontabs = new NodeCrontabs(new SerilogLoggerFactory(log).CreateLogger("Crontab"))
+        {
+            Settings = config.Crontabs,
+        };
+        builder
+            .Services.Configure<HostOptions>(options =>
+                options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin
+            )
             .AddSingleton(reloader.ProcessConfig)
-            .AddAkka("crontabs", (akka, services) => akka
-                .AddHocon(config.Hocon, HoconAddMode.Prepend)
-                .WithNodeLog(log, services)
-                .WithReloads(config, services)
-                .WithLocalJobs(config.ActorSettings, crontabs, folder, () => new CrontabWatcher(config.Crontabs, config.Name, folder, clock), clock));
+            .AddAkka("crontabs", (akka, services) =>
+                akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
+                    .WithNodeLog(log, services)
+                    .WithReloads(config, services)
+                    .WithLocalJobs(
+                        config.ActorSettings,
+                        crontabs,
+                        folder,
+                        () => new CrontabWatcher(config.Crontabs, config.Name, folder, clock),
+                        clock
+                    )
+            );
         var host = builder.Build();
         await host.StartAsync();
         var started = new CrontabHost(host, crontabs, SpoolServer.Start(config.Crontabs, log, clock));
-        var paths = config.Crontabs.SystemPaths.Append(config.Crontabs.SpoolDirectory).Append(config.Crontabs.File).OfType<string>();
+        var paths = config
+            .Crontabs.SystemPaths.Append(config.Crontabs.SpoolDirectory)
+            .Append(config.Crontabs.File)
+            .OfType<string>();
         log.Information("Watching crontabs: {Paths:l}", string.Join(", ", paths));
         // Report readiness without waiting for the cluster, which may only become reachable through an @reboot line.
         new SystemdNotifier().Notify(ServiceState.Ready);
         return started;
     }
 
-    /// <summary>Drains after the cluster host has stopped. Both share one drain timeout, so crontabs do not prolong a shutdown.</summary>
+    /// <summary>
+    /// Drains after the cluster host has stopped. Both share one drain timeout, so crontabs do not prolong a shutdown.
+    /// </summary>
     /// <param name="isRestart">Running commands are left to the next process, if the node adopts them.</param>
     /// <param name="timeLeft">The remainder of the drain timeout.</param>
-    public Task DrainAsync(bool isRestart, TimeSpan timeLeft) => ExecutorShutdown.RunAsync(
-        host.Services.GetRequiredService<ActorSystem>(), isRestart, timeLeft > MinDrainTimeout ? timeLeft : MinDrainTimeout, TimeProvider.System);
+    public Task DrainAsync(bool isRestart, TimeSpan timeLeft) =>
+        ExecutorShutdown.RunAsync(
+            host.Services.GetRequiredService<ActorSystem>(),
+            isRestart,
+            timeLeft > MinDrainTimeout ? timeLeft : MinDrainTimeout,
+            TimeProvider.System
+        );
 
     public async ValueTask DisposeAsync()
     {
         await host.StopAsync();
-        if (spool is not null) await spool.DisposeAsync();
+        if (spool is not null)
+            await spool.DisposeAsync();
         host.Dispose();
         Crontabs.Dispose();
     }

@@ -12,26 +12,44 @@ namespace Dcron.Node.Hosting;
 /// <summary>Adds authentication and authorization services to a node.</summary>
 internal static class DcronAccess
 {
-    /// <summary>Adds access to the cluster's tokens. Call this after adding the actor system, which must start first.</summary>
+    /// <summary>
+    /// Adds access to the cluster's tokens. Call this after adding the actor system, which must start first.
+    /// </summary>
     /// <param name="fingerprint">Returns the fingerprint of the cluster's current CA, or null if it has none.</param>
-    public static IServiceCollection AddDcronAccess(this IServiceCollection services, NodeConfig config, Func<string?> fingerprint)
+    public static IServiceCollection AddDcronAccess(
+        this IServiceCollection services,
+        NodeConfig config,
+        Func<string?> fingerprint
+    )
     {
         services.AddSingleton(config.Access).AddSingleton<TokenCopy>().AddSingleton(new TokenFactory(fingerprint));
         services.AddSingleton<ITokenClient>(s => new TokenClient(
             s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
             s.GetRequiredService<TokenCopy>(),
-            s.GetRequiredService<DcronSettings>().ClientTimeout));
-        if (!config.HasRole(NodeRoles.Scheduler)) return services;
+            s.GetRequiredService<DcronSettings>().ClientTimeout
+        ));
+        if (!config.HasRole(NodeRoles.Scheduler))
+            return services;
         return services
-            .AddSingleton(s => ActivatorUtilities.CreateInstance<AdminTokenImporter>(s, config.DataDir, () => s.GetRequiredService<ITokenClient>()))
+            .AddSingleton(s =>
+                ActivatorUtilities.CreateInstance<AdminTokenImporter>(s, config.DataDir, () =>
+                    s.GetRequiredService<ITokenClient>()
+                )
+            )
             .AddHostedService(s => s.GetRequiredService<AdminTokenImporter>());
     }
 
-    /// <summary>Call this before <see cref="SubscribeToTokens"/>. A node that must not keep offline tokens deletes any that remain from an earlier configuration.</summary>
+    /// <summary>
+    /// Call this before <see cref="SubscribeToTokens"/>. A node that must not keep offline tokens deletes any that
+    /// remain from an earlier configuration.
+    /// </summary>
     public static void KeepOfflineTokens(NodeConfig config, IServiceProvider services)
     {
         var tokens = new OfflineTokens(config.DataDir, TimeProvider.System);
-        if (config is { Crontabs.WatchesAny: true, Access.Required: true, ActorSettings.IsOnlyScheduler: true } && config.HasRole(NodeRoles.Api))
+        if (
+            config is { Crontabs.WatchesAny: true, Access.Required: true, ActorSettings.IsOnlyScheduler: true }
+            && config.HasRole(NodeRoles.Api)
+        )
             tokens.SaveOnChange(services.GetRequiredService<TokenCopy>());
         else
             tokens.Save(TokenState.Empty);
@@ -41,8 +59,11 @@ internal static class DcronAccess
     public static void SubscribeToTokens(ActorSystem system, IReadOnlyActorRegistry registry, IServiceProvider services)
     {
         var copy = services.GetRequiredService<TokenCopy>();
-var authRequired = services.GetRequiredService<AccessSettings>().Required;
+        var authRequired = services.GetRequiredService<AccessSettings>().Required;
         var scheduler = registry.Get<SchedulerProxy>();
-        system.ActorOf(Props.Create(() => new TokenSubscriber(copy, scheduler, authRequired, TimeProvider.System)), TokenSubscriber.Name);
+        system.ActorOf(
+            Props.Create(() => new TokenSubscriber(copy, scheduler, authRequired, TimeProvider.System)),
+            TokenSubscriber.Name
+        );
     }
 }

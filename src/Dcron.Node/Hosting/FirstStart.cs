@@ -9,8 +9,16 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Imports <c>dcron.first-start.crontab</c> into a cluster that has no jobs. Concurrent imports by several nodes are safe, because a line always yields the same job and existing jobs are left unchanged.</summary>
-internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock, ILogger<FirstStart> log)
+/// <summary>
+/// Imports <c>dcron.first-start.crontab</c> into a cluster that has no jobs. Concurrent imports by several nodes are
+/// safe, because a line always yields the same job and existing jobs are left unchanged.
+/// </summary>
+internal sealed class FirstStart(
+    NodeConfig config,
+    [FromKeyedServices(Unguarded.Key)] IDcronClient client,
+    TimeProvider clock,
+    ILogger<FirstStart> log
+)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
@@ -20,10 +28,14 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
     /// <summary>Waits for the scheduler without a timeout.</summary>
     public async Task LoadAsync(CancellationToken cancel)
     {
-        if (config.FirstStartCrontab is not { } file) return;
+        if (config.FirstStartCrontab is not { } file)
+            return;
         if (config.Trust?.Identity.Roles is [NodeRoles.Executor])
         {
-            log.LogWarning("{File} was not loaded: an executor's certificate cannot create jobs. Load it with 'dcron crontab import'", file);
+            log.LogWarning(
+                "{File} was not loaded: an executor's certificate cannot create jobs. Load it with 'dcron crontab import'",
+                file
+            );
             return;
         }
 
@@ -33,11 +45,19 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
         }
         catch (UnreadableTextException fault)
         {
-            log.LogError("{File} was not loaded: it {Reason}. Then restart this node, or load it with 'dcron crontab import'", file, fault.Message);
+            log.LogError(
+                "{File} was not loaded: it {Reason}. Then restart this node, or load it with 'dcron crontab import'",
+                file,
+                fault.Message
+            );
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            log.LogError("{File} was not loaded: {Reason} Fix this and restart the node, or load it with 'dcron crontab import'", file, fault.Message);
+            log.LogError(
+                "{File} was not loaded: {Reason} Fix this and restart the node, or load it with 'dcron crontab import'",
+                file,
+                fault.Message
+            );
         }
 
         config.FirstStartLoaded.TrySetResult();
@@ -45,32 +65,56 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
 
     private async Task LoadAsync(string file, CancellationToken cancel)
     {
-        if (!File.Exists(progressMarker) && (await RetryUntilAvailableAsync(() => client.ListJobsAsync(null, 1, cancel), cancel)).Items.Length > 0)
+        if (
+            !File.Exists(progressMarker)
+            && (await RetryUntilAvailableAsync(() => client.ListJobsAsync(null, 1, cancel), cancel)).Items.Length > 0
+        )
         {
-            log.LogInformation("{File} was not loaded: jobs already exist (dcron.first-start.crontab applies only to the first start)", file);
+            log.LogInformation(
+                "{File} was not loaded: jobs already exist (dcron.first-start.crontab applies only to the first start)",
+                file
+            );
             return;
         }
 
         var text = FileText.Decode(await File.ReadAllBytesAsync(file, cancel));
-var existing = new HashSet<JobId>();
+        var existing = new HashSet<JobId>();
         // Release 0.2.0 may have started this import with different job names.
-        foreach (var name in CrontabReader.Read(text, new CrontabOptions()).Jobs.Select(job => job.FormerName).OfType<JobId>())
-            if (await RetryUntilAvailableAsync(() => client.FindJobAsync(name, cancel), cancel) is not null) existing.Add(name);
+        foreach (
+            var name in CrontabReader
+                .Read(text, new CrontabOptions())
+                .Jobs.Select(job => job.FormerName)
+                .OfType<JobId>()
+        )
+            if (await RetryUntilAvailableAsync(() => client.FindJobAsync(name, cancel), cancel) is not null)
+                existing.Add(name);
         var crontab = CrontabReader.Read(text, new CrontabOptions { JobExists = existing.Contains });
         PrivateFile.Write(progressMarker, $"Jobs of {file} are being loaded.\n");
-        if (crontab.Format == CrontabFormat.System) log.LogInformation("{File} is a system crontab: each command runs as the user specified on its line", file);
-        foreach (var note in crontab.Notes) log.LogWarning("{File}, {Note}", file, note.ToString());
+        if (crontab.Format == CrontabFormat.System)
+            log.LogInformation("{File} is a system crontab: each command runs as the user specified on its line", file);
+        foreach (var note in crontab.Notes)
+            log.LogWarning("{File}, {Note}", file, note.ToString());
         foreach (var job in crontab.Jobs)
         {
-            var reply = await RetryUntilAvailableAsync(() => client.SendAsync(new JobCommand.Put(job.Definition) { Expected = JobVersion.Absent }, cancel), cancel);
-            if (reply is JobReply.Refused refused) log.LogWarning("{File}, line {Line}: {Reason}", file, job.Line, refused.Reason);
+            var reply = await RetryUntilAvailableAsync(
+                () => client.SendAsync(new JobCommand.Put(job.Definition) { Expected = JobVersion.Absent }, cancel),
+                cancel
+            );
+            if (reply is JobReply.Refused refused)
+                log.LogWarning("{File}, line {Line}: {Reason}", file, job.Line, refused.Reason);
         }
 
         File.Delete(progressMarker);
-        var zones = crontab.Jobs.Select(job => job.Definition.Schedule.TimeZone ?? "UTC").Distinct().DefaultIfEmpty("UTC");
+        var zones = crontab
+            .Jobs.Select(job => job.Definition.Schedule.TimeZone ?? "UTC")
+            .Distinct()
+            .DefaultIfEmpty("UTC");
         log.LogInformation(
             "Loaded {Count} jobs from {File} because the cluster had no jobs. Time zone: {Zone}. To follow edits and the node's TZ, use 'dcrond --crontab'",
-            crontab.Jobs.Length, file, string.Join(", ", zones));
+            crontab.Jobs.Length,
+            file,
+            string.Join(", ", zones)
+        );
     }
 
     private async Task<T> RetryUntilAvailableAsync<T>(Func<Task<T>> call, CancellationToken cancel)

@@ -16,56 +16,97 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Builds the host of a linked executor. It is lightweight because it has no remoting, gossip, stores or web server.</summary>
+/// <summary>
+/// Builds the host of a linked executor. It is lightweight because it has no remoting, gossip, stores or web server.
+/// </summary>
 internal static class LinkedHost
 {
-    /// <summary>Whether this node runs as a linked executor. In <c>auto</c> mode it asks the cluster, without a timeout.</summary>
+    /// <summary>
+    /// Whether this node runs as a linked executor. In <c>auto</c> mode it asks the cluster, without a timeout.
+    /// </summary>
     public static async Task<bool> ShouldLinkAsync(NodeConfig config, ILogger log, CancellationToken stop)
     {
         var mode = config.Hocon.GetString(ConnectionRules.Key);
-        if (mode == "member" || config is { Seeds.IsEmpty: true, DiscoversSeeds: false } || ConnectionRules.WhyMustBeMember(config.Given) is not null) return false;
+        if (
+            mode == "member"
+            || config is { Seeds.IsEmpty: true, DiscoversSeeds: false }
+            || ConnectionRules.WhyMustBeMember(config.Given) is not null
+        )
+            return false;
         // With this setting the operator wants the node to give up after a failed join, as a member does.
-        if (mode == "auto" && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }) return false;
-        log.Information("Connecting to the cluster through {Seeds:l}", string.Join(", ", CreateContact(config).FindSeeds()));
-        if (mode == "link") return true;
+        if (
+            mode == "auto"
+            && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }
+        )
+            return false;
+        log.Information(
+            "Connecting to the cluster through {Seeds:l}",
+            string.Join(", ", CreateContact(config).FindSeeds())
+        );
+        if (mode == "link")
+            return true;
         var why = await LinkHosting.WhyNoLinkAsync(
             CreateContact(config),
-            trouble => log.Warning("Waiting for the cluster. {Trouble:l}. {Advice:l}", trouble.TrimEnd('.'), LinkDefaults.MovedAdvice),
-            TimeProvider.System, stop);
-        if (why is not null) log.Information("Joining as a cluster member because {Reason:l}", why);
+            trouble =>
+                log.Warning(
+                    "Waiting for the cluster. {Trouble:l}. {Advice:l}",
+                    trouble.TrimEnd('.'),
+                    LinkDefaults.MovedAdvice
+                ),
+            TimeProvider.System,
+            stop
+        );
+        if (why is not null)
+            log.Information("Joining as a cluster member because {Reason:l}", why);
         return why is null;
     }
 
     public static IHost Build(NodeConfig config, ILogger log, NodeCrontabs? crontabs = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-var settings = config.ActorSettings;
-var systemd = new SystemdNotifier();
+        var settings = config.ActorSettings;
+        var systemd = new SystemdNotifier();
         var port = new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort);
         var readiness = new Readiness();
-        builder.Services
-            .AddSerilog(log)
+        builder
+            .Services.AddSerilog(log)
             .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
             .AddSingleton(config)
             .AddSingleton(new Reloadable<NodeConfig>(config))
             .AddSingleton(settings)
             .AddSingleton(readiness)
             .AddSingleton(TimeProvider.System)
-            .AddAkka("dcron", (akka, services) => akka
-                .AddHocon(config.Hocon, HoconAddMode.Prepend)
-                .WithNodeLog(log, services)
-                .WithReloads(config, services)
-                .WithLink(settings, new LinkedExecutor(CreateContact(config), config.Traces, config.Tags, port, ReportReady, ApplyTrust, crontabs), TimeProvider.System))
+            .AddAkka("dcron", (akka, services) =>
+                akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
+                    .WithNodeLog(log, services)
+                    .WithReloads(config, services)
+                    .WithLink(
+                        settings,
+                        new LinkedExecutor(
+                            CreateContact(config),
+                            config.Traces,
+                            config.Tags,
+                            port,
+                            ReportReady,
+                            ApplyTrust,
+                            crontabs
+                        ),
+                        TimeProvider.System
+                    )
+            )
             .AddDcronTrust(config);
         var host = builder.Build();
-        // With watched crontabs the process outlives this host, and systemd would kill a service that says it is stopping.
+        // With watched crontabs the process outlives this host, and systemd would kill a service that says it is
+        // stopping.
         if (crontabs is null)
-            host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));
+            host.Services.GetRequiredService<IHostApplicationLifetime>()
+                .ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));
         return host;
 
         void ReportReady()
         {
-            if (readiness.IsReady) return;
+            if (readiness.IsReady)
+                return;
             readiness.IsReady = true;
             systemd.Notify(ServiceState.Ready);
             log.Information("dcron is ready: {Address:l} (node {Node:l})", "linked", config.Name);
@@ -84,5 +125,6 @@ var systemd = new SystemdNotifier();
         }
     }
 
-    private static ClusterContact CreateContact(NodeConfig config) => new(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Latest : null);
+    private static ClusterContact CreateContact(NodeConfig config) =>
+        new(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Latest : null);
 }

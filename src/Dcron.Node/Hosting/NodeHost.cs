@@ -54,20 +54,41 @@ internal static partial class NodeHost
     // Disables Akka's automatic join, which would use the seeds or bootstrap a cluster if this node is the first seed.
     private static readonly Config DisableAutoJoin = "akka.cluster.seed-nodes = []";
 
-    public static IHost Build(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs, Lazy<OutageState> outages) =>
-        config.HasRole(NodeRoles.Api) ? BuildWeb(config, log, ring, crontabs, outages) : BuildWithoutWeb(config, log, crontabs, outages);
+    public static IHost Build(
+        NodeConfig config,
+        ILogger log,
+        LogRing ring,
+        NodeCrontabs? crontabs,
+        Lazy<OutageState> outages
+    ) =>
+        config.HasRole(NodeRoles.Api)
+            ? BuildWeb(config, log, ring, crontabs, outages)
+            : BuildWithoutWeb(config, log, crontabs, outages);
 
-    public static ApiSettings CreateApiSettings(NodeConfig config) => new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
-    {
-        PublicUrl = config.PublicUrl,
-        PublicBadges = [.. config.Hocon.GetStringList("dcron.http.public-badges")],
-        RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
-    }.WithNamesOf(config);
+    public static ApiSettings CreateApiSettings(NodeConfig config) =>
+        new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
+        {
+            PublicUrl = config.PublicUrl,
+            PublicBadges = [.. config.Hocon.GetStringList("dcron.http.public-badges")],
+            RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
+        }.WithNamesOf(config);
 
-    private static WebApplication BuildWeb(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs, Lazy<OutageState> outages)
+    private static WebApplication BuildWeb(
+        NodeConfig config,
+        ILogger log,
+        LogRing ring,
+        NodeCrontabs? crontabs,
+        Lazy<OutageState> outages
+    )
     {
         // The UI's files are in the program's directory, regardless of the working directory.
-        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ApplicationName = typeof(NodeHost).Assembly.GetName().Name, ContentRootPath = AppContext.BaseDirectory });
+        var builder = WebApplication.CreateSlimBuilder(
+            new WebApplicationOptions
+            {
+                ApplicationName = typeof(NodeHost).Assembly.GetName().Name,
+                ContentRootPath = AppContext.BaseDirectory,
+            }
+        );
         builder.WebHost.UseStaticWebAssets();
         AddNode(builder, config, log, crontabs, outages);
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -75,42 +96,69 @@ internal static partial class NodeHost
             kestrel.AddServerHeader = false;
             HttpsListener.Listen(kestrel, config);
         });
-        builder.Services
-            .AddSingleton(ring)
+        builder
+            .Services.AddSingleton(ring)
             .AddDcronApi(CreateApiSettings(config))
             .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))
-            .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
-            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())
+            .AddSingleton(services => new JobProjection(
+                services.GetRequiredService<DcronSettings>().ClientTimeout,
+                TimeProvider.System
+            ))
+            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) =>
+                services.GetRequiredService<JobProjection>()
+            )
             .AddSingleton<IChangeStore>(services => new ChangeClient(
-                services.GetRequiredService<ActorSystem>(), services.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
-                config.ActorSettings.ClientTimeout))
+                services.GetRequiredService<ActorSystem>(),
+                services.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
+                config.ActorSettings.ClientTimeout
+            ))
             .AddDcronMetrics(config.Name)
             .AddJobMetrics()
             .AddDcronBackups()
             .AddDcronSignIn(config.SignIn, config.Trust?.Identity.Cluster ?? "local")
             .AddDcronUi(Path.Combine(config.DataDir, "keys"));
-        return builder.Build().UseJoinEndpoints(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
+        return builder
+            .Build()
+            .UseJoinEndpoints(config)
+            .UsePublicUrl(config.PublicUrl)
+            .UseDkronApi()
+            .MapDcronApi()
+            .MapDcronMetrics()
+            .MapDcronUi();
     }
 
-    private static IHost BuildWithoutWeb(NodeConfig config, ILogger log, NodeCrontabs? crontabs, Lazy<OutageState> outages)
+    private static IHost BuildWithoutWeb(
+        NodeConfig config,
+        ILogger log,
+        NodeCrontabs? crontabs,
+        Lazy<OutageState> outages
+    )
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         AddNode(builder, config, log, crontabs, outages);
         return builder.Build();
     }
 
-    private static void AddNode(IHostApplicationBuilder builder, NodeConfig config, ILogger log, NodeCrontabs? crontabs, Lazy<OutageState> outages)
+    private static void AddNode(
+        IHostApplicationBuilder builder,
+        NodeConfig config,
+        ILogger log,
+        NodeCrontabs? crontabs,
+        Lazy<OutageState> outages
+    )
     {
         builder.Logging.ClearProviders();
-        if (crontabs is not null) builder.Services.AddSingleton(crontabs);
-        builder.Services
-            .AddSerilog(log)
+        if (crontabs is not null)
+            builder.Services.AddSingleton(crontabs);
+        builder
+            .Services.AddSerilog(log)
             .Configure<HostOptions>(host => host.ShutdownTimeout = config.DrainTimeout + ShutdownMargin)
             .AddSingleton(config)
             .AddSingleton(new Reloadable<NodeConfig>(config))
             .AddSingleton(config.Application)
             .AddSingleton(TimeProvider.System)
-            // Not AddSystemd: it reports READY when the host has started, and a node is ready only as a member of its cluster.
+            // Not AddSystemd: it reports READY when the host has started, and a node is ready only as a member of its
+            // cluster.
             .AddSingleton<ISystemdNotifier, SystemdNotifier>()
             .AddSingleton(_ => config.ActorSettings)
             .AddAkka("dcron", (akka, services) =>
@@ -118,9 +166,15 @@ internal static partial class NodeHost
                 Configure(akka, config, services, log);
                 AddPetabridgeCmd(akka, services);
             })
-            .AddKeyedSingleton(Unguarded.Key, (services, _) => DcronHosting.CreateClient(
-                services.GetRequiredService<ActorSystem>(), services.GetRequiredService<IReadOnlyActorRegistry>(), services.GetRequiredService<DcronSettings>(), TimeProvider.System,
-                services.GetService<JobProjection>()))
+            .AddKeyedSingleton(Unguarded.Key, (services, _) =>
+                DcronHosting.CreateClient(
+                    services.GetRequiredService<ActorSystem>(),
+                    services.GetRequiredService<IReadOnlyActorRegistry>(),
+                    services.GetRequiredService<DcronSettings>(),
+                    TimeProvider.System,
+                    services.GetService<JobProjection>()
+                )
+            )
             .AddDcronAccess(config, fingerprint: () => config.Trust?.Fingerprint)
             .AddHistoryStore(config.Storage)
             .AddDcronAudit(config)
@@ -130,8 +184,12 @@ internal static partial class NodeHost
             .AddSingleton<Readiness>()
             .AddHostedService<ReadyNotice>();
         if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler))
-            builder.Services.AddSingleton(services => new StoreHealth(
-                () => EtcdStatus.FromHealth(EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth, config.Etcd.Managed?.Known)));
+            builder.Services.AddSingleton(services => new StoreHealth(() =>
+                EtcdStatus.FromHealth(
+                    EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth,
+                    config.Etcd.Managed?.Known
+                )
+            ));
         else if (SqliteFolder.CreateHealthCheck(config.Storage) is { } files)
             builder.Services.AddSingleton(files);
     }
@@ -139,43 +197,73 @@ internal static partial class NodeHost
     /// <summary>Implemented only in builds with Petabridge.Cmd.</summary>
     static partial void AddPetabridgeCmd(AkkaConfigurationBuilder akka, IServiceProvider services);
 
-    private static void Configure(AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services, ILogger log) => akka
-        .AddHocon(config.Hocon, HoconAddMode.Prepend)
-        .AddHocon(config.UsesMembershipTable || config.DiscoversSeeds ? DisableAutoJoin : Config.Empty, HoconAddMode.Prepend)
-        .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-        .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
-        .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
-        .WithNodeLog(log, services)
-        .WithReloads(config, services)
-        .WithChannelSubscriber(services)
-        .WithRoleActors(config, services)
-        .AddStartup((system, registry) =>
-        {
-            var settings = services.GetRequiredService<DcronSettings>();
-            // Run etcd compaction and member health checks on standby nodes too, which do not use the journal.
-            if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler)) EtcdPersistence.Get(system);
-            var cluster = Cluster.Get(system);
-            DcronAccess.KeepOfflineTokens(config, services);
-            if (config.HasRole(NodeRoles.Api))
-            {
-                system.ActorOf(Props.Create(() => new UpdateListener(services.GetRequiredService<UpdateRing>())), UpdateListener.Name);
-                DcronHosting.StartProjection(system, registry, services.GetRequiredService<JobProjection>(), TimeProvider.System);
-                DcronAccess.SubscribeToTokens(system, registry, services);
-            }
+    private static void Configure(
+        AkkaConfigurationBuilder akka,
+        NodeConfig config,
+        IServiceProvider services,
+        ILogger log
+    ) =>
+        akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
+            .AddHocon(
+                config.UsesMembershipTable || config.DiscoversSeeds ? DisableAutoJoin : Config.Empty,
+                HoconAddMode.Prepend
+            )
+            .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
+            .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
+            .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
+            .WithNodeLog(log, services)
+            .WithReloads(config, services)
+            .WithChannelSubscriber(services)
+            .WithRoleActors(config, services)
+            .AddStartup(
+                (system, registry) =>
+                {
+                    var settings = services.GetRequiredService<DcronSettings>();
+                    // Run etcd compaction and member health checks on standby nodes too, which do not use the journal.
+                    if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler))
+                        EtcdPersistence.Get(system);
+                    var cluster = Cluster.Get(system);
+                    DcronAccess.KeepOfflineTokens(config, services);
+                    if (config.HasRole(NodeRoles.Api))
+                    {
+                        system.ActorOf(
+                            Props.Create(() => new UpdateListener(services.GetRequiredService<UpdateRing>())),
+                            UpdateListener.Name
+                        );
+                        DcronHosting.StartProjection(
+                            system,
+                            registry,
+                            services.GetRequiredService<JobProjection>(),
+                            TimeProvider.System
+                        );
+                        DcronAccess.SubscribeToTokens(system, registry, services);
+                    }
 
-            if (config.HasRole(NodeRoles.Scheduler)) AuditHosting.StartStore(system, config);
-            if (settings.HasNotifier) StartNotifier(config, services, system, registry, settings);
-            if (config is { IsStandalone: true, UsesMembershipTable: false }) cluster.Join(cluster.SelfAddress);
-            _ = config.SeedFinder?.JoinAsync(cluster);
-        });
+                    if (config.HasRole(NodeRoles.Scheduler))
+                        AuditHosting.StartStore(system, config);
+                    if (settings.HasNotifier)
+                        StartNotifier(config, services, system, registry, settings);
+                    if (config is { IsStandalone: true, UsesMembershipTable: false })
+                        cluster.Join(cluster.SelfAddress);
+                    _ = config.SeedFinder?.JoinAsync(cluster);
+                }
+            );
 
     // Actors start in this order.
-    private static AkkaConfigurationBuilder WithRoleActors(this AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services)
+    private static AkkaConfigurationBuilder WithRoleActors(
+        this AkkaConfigurationBuilder akka,
+        NodeConfig config,
+        IServiceProvider services
+    )
     {
         var settings = services.GetRequiredService<DcronSettings>();
-var traces = config.Traces;
-var clock = TimeProvider.System;
-        var contact = new ClusterContact(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Joinable : null);
+        var traces = config.Traces;
+        var clock = TimeProvider.System;
+        var contact = new ClusterContact(
+            config.Seeds,
+            config.Trust,
+            config.SeedFinder is { } finder ? finder.Joinable : null
+        );
         akka.WithMembership(settings, contact, MemberStore.Create(config.Storage), clock);
         if (config.HasRole(NodeRoles.Scheduler))
         {
@@ -194,14 +282,25 @@ var clock = TimeProvider.System;
                 .WithScheduler(settings, formats, traces, clock);
         }
 
-        if (config.HasRole(NodeRoles.Executor)) akka.WithExecutor(settings, traces, clock, services.GetService<NodeCrontabs>());
+        if (config.HasRole(NodeRoles.Executor))
+            akka.WithExecutor(settings, traces, clock, services.GetService<NodeCrontabs>());
         return akka.WithSchedulerProxy().WithTransport(settings, config.Trust, clock);
     }
 
-    private static void StartNotifier(NodeConfig config, IServiceProvider services, ActorSystem system, IReadOnlyActorRegistry registry, DcronSettings settings)
+    private static void StartNotifier(
+        NodeConfig config,
+        IServiceProvider services,
+        ActorSystem system,
+        IReadOnlyActorRegistry registry,
+        DcronSettings settings
+    )
     {
         var client = DcronHosting.CreateClient(system, registry, settings, TimeProvider.System);
-        var post = new WebhookSender(WebhookSender.CreateHttpClient(), TimeProvider.System, services.GetRequiredService<ILogger<WebhookSender>>());
+        var post = new WebhookSender(
+            WebhookSender.CreateHttpClient(),
+            TimeProvider.System,
+            services.GetRequiredService<ILogger<WebhookSender>>()
+        );
         var notices = new DkronWebhookNotifier(config.Webhooks, config.Name, client, post, TimeProvider.System);
         system.ActorOf(Props.Create(() => new NotifierActor(notices)), ClusterPeers.NotifierName);
     }

@@ -19,9 +19,11 @@ internal static partial class NodeHost
 {
     static partial void AddPetabridgeCmd(AkkaConfigurationBuilder akka, IServiceProvider services)
     {
-        // Any job on this machine could use the port, so it stays closed if authentication is required. 'dcron pbm' replaces it.
+        // Any job on this machine could use the port, so it stays closed if authentication is required. 'dcron pbm'
+        // replaces it.
         var config = services.GetRequiredService<NodeConfig>();
-        if (config.Access.Required) return;
+        if (config.Access.Required)
+            return;
         // By default Petabridge.Cmd listens on all addresses, and it has no authentication.
         akka.AddHocon("petabridge.cmd.host = \"127.0.0.1\"", HoconAddMode.Append);
         akka.AddPetabridgeCmd(cmd =>
@@ -32,7 +34,10 @@ internal static partial class NodeHost
     }
 }
 
-/// <summary>The <c>dcron</c> palette for Petabridge's <c>pbm</c>, whose host has its own <c>cluster</c>, <c>actor</c> and <c>log</c> palettes.</summary>
+/// <summary>
+/// The <c>dcron</c> palette for Petabridge's <c>pbm</c>, whose host has its own <c>cluster</c>, <c>actor</c> and
+/// <c>log</c> palettes.
+/// </summary>
 internal sealed class DcronPaletteHandler(IServiceProvider services) : CommandPaletteHandler(Definition)
 {
     // Command definitions need no client. Only running a command does.
@@ -46,8 +51,12 @@ internal sealed class DcronPaletteHandler(IServiceProvider services) : CommandPa
     {
         var builder = new CommandDefinitionBuilder().WithName(command.Name).WithDescription(command.Description);
         foreach (var argument in command.Arguments)
-            builder = builder.WithArgument(
-                a => a.WithName(argument.Name).WithDescription(argument.Description).IsMandatory(argument.Required).WithSwitch(argument.Switch));
+            builder = builder.WithArgument(a =>
+                a.WithName(argument.Name)
+                    .WithDescription(argument.Description)
+                    .IsMandatory(argument.Required)
+                    .WithSwitch(argument.Switch)
+            );
         return builder.Build();
     }
 }
@@ -63,7 +72,11 @@ internal sealed class DcronPaletteActor : CommandHandlerActor
         scope = services.CreateScope();
         var own = scope.ServiceProvider;
         own.GetRequiredService<CallerContext>().SetCaller(Caller.Anonymous, "127.0.0.1", "ops");
-        foreach (var command in DcronPalette.Create(own.GetRequiredService<IDcronClient>(), own.GetRequiredService<NodeService>()).Commands)
+        foreach (
+            var command in DcronPalette
+                .Create(own.GetRequiredService<IDcronClient>(), own.GetRequiredService<NodeService>())
+                .Commands
+        )
             Process(command.Name, call => _ = AnswerAsync(command, call, Sender));
     }
 
@@ -74,11 +87,14 @@ internal sealed class DcronPaletteActor : CommandHandlerActor
     {
         try
         {
-            var values = command.Arguments
-                .Select(argument => (argument.Name, Given: call.Arguments.FirstOrDefault(given => given.Item1 == argument.Switch)))
+            var values = command
+                .Arguments.Select(argument =>
+                    (argument.Name, Given: call.Arguments.FirstOrDefault(given => given.Item1 == argument.Switch))
+                )
                 .Where(pair => pair.Given is not null)
                 .ToDictionary(pair => pair.Name, pair => pair.Given!.Item2);
-            await foreach (var line in command.Run(new OpsValues(values), CancellationToken.None)) client.Tell(new CommandResponse(line, false));
+            await foreach (var line in command.Run(new OpsValues(values), CancellationToken.None))
+                client.Tell(new CommandResponse(line, false));
             client.Tell(CommandResponse.Empty);
         }
         catch (Exception e) when (e is RefusalException or SchedulerUnavailableException)

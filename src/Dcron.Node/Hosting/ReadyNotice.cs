@@ -13,14 +13,17 @@ using Microsoft.Extensions.Hosting.Systemd;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Reports readiness to the log and systemd once HTTP is listening and the node is Up in its cluster.</summary>
+/// <summary>
+/// Reports readiness to the log and systemd once HTTP is listening and the node is Up in its cluster.
+/// </summary>
 internal sealed class ReadyNotice(
     NodeConfig config,
     ActorSystem system,
     IHostApplicationLifetime lifetime,
     ISystemdNotifier systemd,
     IServiceProvider services,
-    ILogger<ReadyNotice> log) : BackgroundService
+    ILogger<ReadyNotice> log
+) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -36,7 +39,12 @@ internal sealed class ReadyNotice(
         await services.GetRequiredService<FirstStart>().LoadAsync(stoppingToken);
         await WaitForValidLineAsync(stoppingToken);
         if (config.HasRole(NodeRoles.Api))
-            log.LogInformation("dcron is ready: {Address} (node {Node}, {Jobs})", GetDisplayAddress(cluster), config.Name, await DescribeJobCountAsync(stoppingToken));
+            log.LogInformation(
+                "dcron is ready: {Address} (node {Node}, {Jobs})",
+                GetDisplayAddress(cluster),
+                config.Name,
+                await DescribeJobCountAsync(stoppingToken)
+            );
         else
             log.LogInformation("dcron is ready: {Address} (node {Node})", GetDisplayAddress(cluster), config.Name);
     }
@@ -44,23 +52,28 @@ internal sealed class ReadyNotice(
     // The probes fail until the crontab has a valid line, and the log must not contradict them.
     private async Task WaitForValidLineAsync(CancellationToken cancel)
     {
-        if (services.GetService<NodeCrontabs>() is not { WhyNoLineRuns: not null } crontabs) return;
+        if (services.GetService<NodeCrontabs>() is not { WhyNoLineRuns: not null } crontabs)
+            return;
         log.LogWarning("dcron has started, but is not ready until its crontab has a valid line");
         var clock = services.GetRequiredService<TimeProvider>();
-        while (crontabs.WhyNoLineRuns is not null) await Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
+        while (crontabs.WhyNoLineRuns is not null)
+            await Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
     }
 
     // The process keeps running when the node rejoins, and systemd would kill a service that reports STOPPING.
     private void NotifyStopping()
     {
-        if (!config.Crontabs.WatchesAny && CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining) systemd.Notify(ServiceState.Stopping);
+        if (!config.Crontabs.WatchesAny && CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining)
+            systemd.Notify(ServiceState.Stopping);
     }
 
     private async Task<string> DescribeJobCountAsync(CancellationToken cancel)
     {
         try
         {
-            var count = (await services.GetRequiredKeyedService<IJobProjection>(Unguarded.Key).FreshAsync(cancel)).Count;
+            var count = (
+                await services.GetRequiredKeyedService<IJobProjection>(Unguarded.Key).FreshAsync(cancel)
+            ).Count;
             return count == 1 ? "1 job" : $"{count} jobs";
         }
         catch (SchedulerUnavailableException)
@@ -70,7 +83,8 @@ internal sealed class ReadyNotice(
     }
 
     private string GetDisplayAddress(Cluster cluster) =>
-        services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault() ?? cluster.SelfAddress.ToString();
+        services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault()
+        ?? cluster.SelfAddress.ToString();
 
     private static Task WhenCalledBack(Action<Action> register)
     {

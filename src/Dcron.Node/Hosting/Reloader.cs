@@ -7,7 +7,9 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Reloads the configuration of a process. It outlives the hosts, because a handover builds a new one.</summary>
+/// <summary>
+/// Reloads the configuration of a process. It outlives the hosts, because a handover builds a new one.
+/// </summary>
 /// <param name="started">The configuration with which the process started.</param>
 /// <param name="load">Reads the same sources again.</param>
 internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLevels levels, ILogger log)
@@ -30,13 +32,20 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     {
         lock (gate)
         {
-            var host = build((reloaded is null ? config : ConfigReload.Merge(config, reloaded)) with { ReloadProblem = reloadProblem });
+            var host = build(
+                (reloaded is null ? config : ConfigReload.Merge(config, reloaded)) with
+                {
+                    ReloadProblem = reloadProblem,
+                }
+            );
             hostConfig = host.Services.GetRequiredService<Reloadable<NodeConfig>>();
             return host;
         }
     }
 
-    /// <summary>Rereads and applies the configuration in a process that started on a <see cref="FallbackConfig"/>.</summary>
+    /// <summary>
+    /// Rereads and applies the configuration in a process that started on a <see cref="FallbackConfig"/>.
+    /// </summary>
     /// <exception cref="StartException">The configuration is still invalid.</exception>
     public NodeConfig Recover()
     {
@@ -47,12 +56,14 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
                 var read = load();
                 started = ConfigReload.ResumeFromFallback(started, read);
                 var pending = ConfigReload.ChangedKeys(started, read);
-                if (read.Telemetry is not null) pending.Add("dcron.telemetry");
+                if (read.Telemetry is not null)
+                    pending.Add("dcron.telemetry");
                 reloadProblem = RestartNotice(pending);
                 ProcessConfig.Set(started);
                 levels.Set(LogLevels.LevelOf(started));
                 log.Information("The configuration is valid again");
-                foreach (var warning in read.Warnings.Append(reloadProblem).OfType<string>()) log.Warning("{Warning}", warning);
+                foreach (var warning in read.Warnings.Append(reloadProblem).OfType<string>())
+                    log.Warning("{Warning}", warning);
                 SaveLastValidSettings(read);
                 return started;
             }
@@ -63,7 +74,10 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
     }
 
-    /// <summary>Persists the settings and node name, in case the next process finds an invalid configuration or a changed host name.</summary>
+    /// <summary>
+    /// Persists the settings and node name, in case the next process finds an invalid configuration or a changed host
+    /// name.
+    /// </summary>
     public void SaveLastValidSettings(NodeConfig config)
     {
         try
@@ -73,25 +87,39 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            log.Warning("Cannot store the node's name and last valid settings in {DataDir:l}: {Reason:l}", config.DataDir, e.Message);
+            log.Warning(
+                "Cannot store the node's name and last valid settings in {DataDir:l}: {Reason:l}",
+                config.DataDir,
+                e.Message
+            );
         }
     }
 
-    /// <summary>Returns false, and logs and publishes the reason, if an invalid configuration would stop or degrade the next process.</summary>
+    /// <summary>
+    /// Returns false, and logs and publishes the reason, if an invalid configuration would stop or degrade the next
+    /// process.
+    /// </summary>
     /// <param name="start">Reads the configuration as a starting node does.</param>
     public bool AllowsRestart(Func<NodeConfig> start)
     {
         try
         {
-            lock (gate) (started.IsFallback ? start : load)();
+            lock (gate)
+                (started.IsFallback ? start : load)();
             return true;
         }
         catch (Exception e)
         {
             // Other errors may be transient, so they do not block the restart.
-            if (e is not ConfigException invalid) return true;
-            log.Error("Restart refused, because the node would not start again. Invalid configuration: {Problems:l}", FormatProblems(invalid));
-            PublishProblem($"A restart was refused. Fix these errors, then restart or reload: {FormatProblems(invalid)}");
+            if (e is not ConfigException invalid)
+                return true;
+            log.Error(
+                "Restart refused, because the node would not start again. Invalid configuration: {Problems:l}",
+                FormatProblems(invalid)
+            );
+            PublishProblem(
+                $"A restart was refused. Fix these errors, then restart or reload: {FormatProblems(invalid)}"
+            );
             return false;
         }
     }
@@ -103,18 +131,24 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         {
             // A node on fallback settings reads all of its configuration with its next attempt to join.
             lock (gate)
-                if (!started.IsFallback) Apply(load());
+                if (!started.IsFallback)
+                    Apply(load());
         }
         catch (ConfigException e)
         {
             var causes = FormatProblems(e);
-            log.Error("Reload failed, and the previous settings stay in effect. Invalid configuration: {Problems:l}", causes);
+            log.Error(
+                "Reload failed, and the previous settings stay in effect. Invalid configuration: {Problems:l}",
+                causes
+            );
             PublishProblem($"The reload failed, and a restart may fail too. Fix these errors and reload: {causes}");
         }
         catch (Exception e)
         {
             log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
-            PublishProblem($"The reload failed. Restart the node to apply its configuration. Cause: {Redaction.HideInText(e.Message)}");
+            PublishProblem(
+                $"The reload failed. Restart the node to apply its configuration. Cause: {Redaction.HideInText(e.Message)}"
+            );
         }
 
         Interlocked.Exchange(ref nextReload, new(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
@@ -154,22 +188,27 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         hostConfig?.Set(ConfigReload.Merge(hostConfig.Value, read) with { ReloadProblem = needsRestart });
         ProcessConfig.Set(next);
         reloaded = next;
-reloadProblem = needsRestart;
-        if (read.Crontabs.WatchesAny && read.CrontabFolder == before.CrontabFolder) SaveLastValidSettings(read);
+        reloadProblem = needsRestart;
+        if (read.Crontabs.WatchesAny && read.CrontabFolder == before.CrontabFolder)
+            SaveLastValidSettings(read);
 
         // The outcome is logged if either level allows it.
         var level = LogLevels.LevelOf(next);
         levels.Set((LogEventLevel)Math.Min((int)level, (int)levels.Application.MinimumLevel));
         LogChanges(ConfigReload.ChangedKeys(before, next), pending);
-        foreach (var warning in read.Warnings.Except(started.Warnings)) log.Warning("{Warning}", warning);
+        foreach (var warning in read.Warnings.Except(started.Warnings))
+            log.Warning("{Warning}", warning);
         levels.Set(level);
     }
 
     // Log only the keys, because a value may be a secret.
     private void LogChanges(List<string> applied, List<string> pending)
     {
-        if (applied.Count > 0) log.Information("Reloaded the configuration and applied {Settings:l}", string.Join(", ", applied));
-        else log.Information("Reloaded the configuration: no reloadable setting has changed");
-        if (pending.Count > 0) log.Warning("Restart the node to apply {Settings:l}", string.Join(", ", pending));
+        if (applied.Count > 0)
+            log.Information("Reloaded the configuration and applied {Settings:l}", string.Join(", ", applied));
+        else
+            log.Information("Reloaded the configuration: no reloadable setting has changed");
+        if (pending.Count > 0)
+            log.Warning("Restart the node to apply {Settings:l}", string.Join(", ", pending));
     }
 }

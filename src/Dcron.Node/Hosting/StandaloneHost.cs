@@ -13,7 +13,10 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Serves the HTTP port and sends alerts while the cluster host cannot start. The two hosts never run at the same time. A node without the API or scheduler role does neither, and the cluster reports it as missing.</summary>
+/// <summary>
+/// Serves the HTTP port and sends alerts while the cluster host cannot start. The two hosts never run at the same time.
+/// A node without the API or scheduler role does neither, and the cluster reports it as missing.
+/// </summary>
 internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outages, ILogger log) : IAsyncDisposable
 {
     private StandaloneStatus? status;
@@ -29,8 +32,10 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
         (status ??= new StandaloneStatus(config.Name)).SetFailure(code, cause);
         try
         {
-            if (config.HasRole(NodeRoles.Api) || config.HasRole(NodeRoles.Scheduler)) alerts ??= await StartAlertsAsync(config, status);
-            if (config.HasRole(NodeRoles.Api) && !config.LacksCertificate) web ??= await TryListenAsync(config, status);
+            if (config.HasRole(NodeRoles.Api) || config.HasRole(NodeRoles.Scheduler))
+                alerts ??= await StartAlertsAsync(config, status);
+            if (config.HasRole(NodeRoles.Api) && !config.LacksCertificate)
+                web ??= await TryListenAsync(config, status);
         }
         catch (Exception e)
         {
@@ -43,19 +48,21 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
     public async ValueTask DisposeAsync()
     {
         reloads?.Dispose();
-        if (web is not null) await web.DisposeAsync();
-        if (alerts is not null) await alerts.StopAsync();
+        if (web is not null)
+            await web.DisposeAsync();
+        if (alerts is not null)
+            await alerts.StopAsync();
         alerts?.Dispose();
         reloads = null;
-web = null;
-alerts = null;
+        web = null;
+        alerts = null;
     }
 
     private async Task<IHost> StartAlertsAsync(NodeConfig config, StandaloneStatus probe)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services
-            .AddSerilog(log)
+        builder
+            .Services.AddSerilog(log)
             .AddSingleton<IHostLifetime, NoSignals>()
             .AddSingleton(TimeProvider.System)
             .AddSingleton(config.ActorSettings)
@@ -71,12 +78,16 @@ alerts = null;
     // Listening may fail, because the port or its certificate may be the cause of the reported failure.
     private static async Task<WebApplication?> TryListenAsync(NodeConfig config, StandaloneStatus status)
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
-        {
-            kestrel.AddServerHeader = false;
-            HttpsListener.Listen(kestrel, config);
-        });
+        var builder = WebApplication.CreateEmptyBuilder(
+            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory }
+        );
+        builder
+            .WebHost.UseKestrelCore()
+            .ConfigureKestrel(kestrel =>
+            {
+                kestrel.AddServerHeader = false;
+                HttpsListener.Listen(kestrel, config);
+            });
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         WebApplication? app = null;
         try
@@ -89,7 +100,8 @@ alerts = null;
         }
         catch (Exception e) when (e is IOException or SocketException or TrustException)
         {
-            if (app is not null) await app.DisposeAsync();
+            if (app is not null)
+                await app.DisposeAsync();
             return null;
         }
     }

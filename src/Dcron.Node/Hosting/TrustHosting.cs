@@ -8,18 +8,20 @@ namespace Dcron.Node.Hosting;
 /// <summary>Adds the services that only a node with a certificate needs.</summary>
 internal static class TrustHosting
 {
-    public static IServiceCollection AddDcronTrust(this IServiceCollection services, NodeConfig config) => config.TrustFiles is not { } files
-        ? services
-        : services
-            .AddSingleton(files)
-            .AddSingleton(files.Trust)
-            .AddSingleton<TrustClient>()
-            .AddSingleton<ITrustClient>(provider => provider.GetRequiredService<TrustClient>())
-            .AddHostedService<TrustAgent>();
+    public static IServiceCollection AddDcronTrust(this IServiceCollection services, NodeConfig config) =>
+        config.TrustFiles is not { } files
+            ? services
+            : services
+                .AddSingleton(files)
+                .AddSingleton(files.Trust)
+                .AddSingleton<TrustClient>()
+                .AddSingleton<ITrustClient>(provider => provider.GetRequiredService<TrustClient>())
+                .AddHostedService<TrustAgent>();
 
     public static WebApplication UseJoinEndpoints(this WebApplication app, NodeConfig config)
     {
-        if (config.TrustFiles is not TrustFolder { CanSign: true } folder) return app;
+        if (config.TrustFiles is not TrustFolder { CanSign: true } folder)
+            return app;
         // Lazy, because the actors that the service uses have not started yet.
         var service = new Lazy<JoinService>(() => ActivatorUtilities.CreateInstance<JoinService>(app.Services, folder));
         app.Use((http, next) => service.Value.AnswerAsync(http, next));

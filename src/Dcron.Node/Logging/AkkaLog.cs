@@ -8,7 +8,10 @@ using LogLevel = Akka.Event.LogLevel;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>The Akka logger that forwards to the node's log. It passes each message already formatted, because Akka's numbered placeholders are not always in order and formatting again would swap their values.</summary>
+/// <summary>
+/// The Akka logger that forwards to the node's log. It passes each message already formatted, because Akka's numbered
+/// placeholders are not always in order and formatting again would swap their values.
+/// </summary>
 internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
     private readonly ILogger log = Context.System.Settings.Setup.Get<Target>().Value.Log;
@@ -18,9 +21,15 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
     {
         switch (message)
         {
-            case InitializeLogger: Initialize(); break;
-            case LogEvent line: Write(line); break;
-            default: Unhandled(message); break;
+            case InitializeLogger:
+                Initialize();
+                break;
+            case LogEvent line:
+                Write(line);
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
@@ -33,32 +42,40 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
     private void Write(LogEvent line)
     {
         var level = LevelOf(line);
-        if (!this.log.IsEnabled(level)) return;
+        if (!this.log.IsEnabled(level))
+            return;
         var log = this.log.ForContext(Constants.SourceContextPropertyName, SourceOf(line));
         if (line.LogLevel() == LogLevel.ErrorLevel && StoreOutageLog.FindOutage(line.Cause) is { } outage)
         {
-            if (outages.Summarize(outage, line.Timestamp) is { } summary) log.Error("{Sentence:l}", summary);
+            if (outages.Summarize(outage, line.Timestamp) is { } summary)
+                log.Error("{Sentence:l}", summary);
             level = LogEventLevel.Debug;
         }
 
-        if (log.IsEnabled(level)) log.Write(level, line.Cause, "{Sentence:l}", line.Message.ToString());
+        if (log.IsEnabled(level))
+            log.Write(level, line.Cause, "{Sentence:l}", line.Message.ToString());
     }
 
     // Remoting identifies itself by a string instead of a class.
     private static string? SourceOf(LogEvent line) =>
         line.LogSource.StartsWith("remoting", StringComparison.Ordinal) ? "Akka.Remote" : line.LogClass.FullName;
 
-    private static LogEventLevel LevelOf(LogEvent line) => IsBrokenConnection(line.Cause) ? LogEventLevel.Debug : line.LogLevel() switch
-    {
-        LogLevel.DebugLevel => LogEventLevel.Debug,
-        LogLevel.InfoLevel => LogEventLevel.Information,
-        LogLevel.WarningLevel => LogEventLevel.Warning,
-        _ => LogEventLevel.Error,
-    };
+    private static LogEventLevel LevelOf(LogEvent line) =>
+        IsBrokenConnection(line.Cause)
+            ? LogEventLevel.Debug
+            : line.LogLevel() switch
+            {
+                LogLevel.DebugLevel => LogEventLevel.Debug,
+                LogLevel.InfoLevel => LogEventLevel.Information,
+                LogLevel.WarningLevel => LogEventLevel.Warning,
+                _ => LogEventLevel.Error,
+            };
 
     // Not a fault of this node, and the cluster logs the consequences. The exception types are internal to Akka.
     private static bool IsBrokenConnection(Exception? cause) =>
-        cause?.GetType().FullName is "Akka.Remote.EndpointDisassociatedException" or "Akka.Remote.EndpointAssociationException";
+        cause?.GetType().FullName
+            is "Akka.Remote.EndpointDisassociatedException"
+                or "Akka.Remote.EndpointAssociationException";
 
     /// <summary>The log destination of an actor system.</summary>
     internal sealed class Target(ILogger log) : Akka.Actor.Setup.Setup

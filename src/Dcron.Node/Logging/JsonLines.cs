@@ -5,7 +5,11 @@ using Serilog.Formatting.Json;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>Writes one JSON object per line: <c>@t</c> (UTC time), <c>@l</c> (level), <c>@m</c> (rendered message), <c>@x</c> (exception) and the properties. Serilog's compact formatter is unsuitable because it quotes every string in the message.</summary>
+/// <summary>
+/// Writes one JSON object per line: <c>@t</c> (UTC time), <c>@l</c> (level), <c>@m</c> (rendered message), <c>@x</c>
+/// (exception) and the properties. Serilog's compact formatter is unsuitable because it quotes every string in the
+/// message.
+/// </summary>
 internal sealed class JsonLines : ITextFormatter
 {
     // An actor's preformatted message, which would duplicate @m.
@@ -24,10 +28,12 @@ internal sealed class JsonLines : ITextFormatter
         using var message = new StringWriter();
         this.messageFormatter.Format(logEvent, message);
         JsonValueFormatter.WriteQuotedJsonString(message.ToString(), output);
-        if (logEvent.Exception is { } exception) WriteText("@x", exception.ToString(), output);
+        if (logEvent.Exception is { } exception)
+            WriteText("@x", exception.ToString(), output);
         foreach (var (name, value) in logEvent.Properties)
         {
-            if (OmittedProperties.Contains(name)) continue;
+            if (OmittedProperties.Contains(name))
+                continue;
             output.Write(',');
             JsonValueFormatter.WriteQuotedJsonString(name, output);
             output.Write(':');

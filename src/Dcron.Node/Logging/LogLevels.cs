@@ -20,13 +20,14 @@ internal sealed class LogLevels
     /// <summary>The cluster reports a dead node once; remoting would report each attempt to reach it.</summary>
     public LoggingLevelSwitch Remoting { get; } = new();
 
-    public static LogEventLevel LevelOf(NodeConfig config) => config.LogLevel switch
-    {
-        "debug" => LogEventLevel.Debug,
-        "warning" => LogEventLevel.Warning,
-        "error" => LogEventLevel.Error,
-        _ => LogEventLevel.Information,
-    };
+    public static LogEventLevel LevelOf(NodeConfig config) =>
+        config.LogLevel switch
+        {
+            "debug" => LogEventLevel.Debug,
+            "warning" => LogEventLevel.Warning,
+            "error" => LogEventLevel.Error,
+            _ => LogEventLevel.Information,
+        };
 
     public void Set(LogEventLevel level)
     {

@@ -10,21 +10,37 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>Creates the node's log on standard output: text for a terminal or the systemd journal, otherwise JSON lines.</summary>
+/// <summary>
+/// Creates the node's log on standard output: text for a terminal or the systemd journal, otherwise JSON lines.
+/// </summary>
 internal static class NodeLog
 {
     public const string TextTemplate = "{Timestamp:HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
     /// <param name="ring">Receives a copy of each event, for operators.</param>
-    /// <param name="ofService">Whether the node is a Windows service, whose output is discarded, so that it logs to files.</param>
+    /// <param name="ofService">Whether the node is a Windows service, whose output is discarded, so that it logs to
+    /// files.</param>
     /// <param name="export">Receives a copy of each event, for a telemetry collector.</param>
-    public static Logger Create(NodeConfig config, LogRing ring, bool ofService, ILogEventSink? export, LogLevels levels)
+    public static Logger Create(
+        NodeConfig config,
+        LogRing ring,
+        bool ofService,
+        ILogEventSink? export,
+        LogLevels levels
+    )
     {
         var log = CreateBaseConfiguration(config, ring, levels);
-        if (export is not null) log.WriteTo.Sink(export);
-        if (ofService) return WriteToFiles(log, config).CreateLogger();
-        if (config.LogFormat == "auto" && JournalLines.IsConnected(JournalLines.StandardOutput)) return log.WriteTo.Console(new JournalLines()).CreateLogger();
-        return (IsText(config.LogFormat) ? log.WriteTo.Console(outputTemplate: TextTemplate) : log.WriteTo.Console(new JsonLines())).CreateLogger();
+        if (export is not null)
+            log.WriteTo.Sink(export);
+        if (ofService)
+            return WriteToFiles(log, config).CreateLogger();
+        if (config.LogFormat == "auto" && JournalLines.IsConnected(JournalLines.StandardOutput))
+            return log.WriteTo.Console(new JournalLines()).CreateLogger();
+        return (
+            IsText(config.LogFormat)
+                ? log.WriteTo.Console(outputTemplate: TextTemplate)
+                : log.WriteTo.Console(new JsonLines())
+        ).CreateLogger();
     }
 
     public static LoggerConfiguration CreateBaseConfiguration(NodeConfig config, LogRing ring, LogLevels levels) =>
@@ -46,10 +62,17 @@ internal static class NodeLog
     private static LoggerConfiguration WriteToFiles(LoggerConfiguration log, NodeConfig config)
     {
         PrivateFile.CreateFolder(config.DataDir);
-        ITextFormatter format = config.LogFormat == "json" ? new JsonLines() : new MessageTemplateTextFormatter(TextTemplate);
+        ITextFormatter format =
+            config.LogFormat == "json" ? new JsonLines() : new MessageTemplateTextFormatter(TextTemplate);
         return log
-            .WriteTo.File(format, Path.Combine(GetLogDirectory(config), "dcrond-.log"),
-                rollingInterval: RollingInterval.Day, fileSizeLimitBytes: 50 << 20, rollOnFileSizeLimit: true, retainedFileCountLimit: 31)
+            .WriteTo.File(
+                format,
+                Path.Combine(GetLogDirectory(config), "dcrond-.log"),
+                rollingInterval: RollingInterval.Day,
+                fileSizeLimitBytes: 50 << 20,
+                rollOnFileSizeLimit: true,
+                retainedFileCountLimit: 31
+            )
             // The service passes fatal errors on to the user who started it and to the event log.
             .WriteTo.Console(LogEventLevel.Fatal, "{Message:lj}{NewLine}", standardErrorFromLevel: LogEventLevel.Fatal);
     }

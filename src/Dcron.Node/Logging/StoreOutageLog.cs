@@ -5,8 +5,8 @@ using Akka.Persistence.Etcd.Client;
 namespace Dcron.Node.Logging;
 
 /// <summary>
-/// Condenses the errors of a store outage into one line a minute. Every persistent actor retries by itself, and Akka logs each failure with
-/// the same stack trace.
+/// Condenses the errors of a store outage into one line a minute. Every persistent actor retries by itself, and Akka
+/// logs each failure with the same stack trace.
 /// </summary>
 internal sealed class StoreOutageLog
 {
@@ -15,14 +15,19 @@ internal sealed class StoreOutageLog
     private DateTime? loggedAt;
     private int suppressed;
 
-    /// <summary>Returns the exception that indicates a store outage, or null for any other fault, which needs its stack trace.</summary>
-    public static Exception? FindOutage(Exception? fault) => fault switch
-    {
-        null => null,
-        OpenCircuitException or DbException { IsTransient: true } or EtcdException { Fault: EtcdFault.Unavailable or EtcdFault.TimedOut } => fault,
-        AggregateException all => all.InnerExceptions.Select(FindOutage).FirstOrDefault(found => found is not null),
-        _ => FindOutage(fault.InnerException),
-    };
+    /// <summary>
+    /// Returns the exception that indicates a store outage, or null for any other fault, which needs its stack trace.
+    /// </summary>
+    public static Exception? FindOutage(Exception? fault) =>
+        fault switch
+        {
+            null => null,
+            OpenCircuitException
+            or DbException { IsTransient: true }
+            or EtcdException { Fault: EtcdFault.Unavailable or EtcdFault.TimedOut } => fault,
+            AggregateException all => all.InnerExceptions.Select(FindOutage).FirstOrDefault(found => found is not null),
+            _ => FindOutage(fault.InnerException),
+        };
 
     /// <summary>Returns the message to log, or null if one was logged recently.</summary>
     public string? Summarize(Exception outage, DateTime at)
@@ -33,9 +38,10 @@ internal sealed class StoreOutageLog
             return null;
         }
 
-        var repeats = suppressed > 0 ? $" {suppressed} similar errors since the last report are logged at level debug." : "";
+        var repeats =
+            suppressed > 0 ? $" {suppressed} similar errors since the last report are logged at level debug." : "";
         loggedAt = at;
-suppressed = 0;
+        suppressed = 0;
         return $"The store is unavailable; requests are retried: {outage.Message.TrimEnd('.')}.{repeats}";
     }
 }

@@ -4,22 +4,32 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond admin-token</c>: issues an administrator token to a user who can write to a scheduler node's data directory.</summary>
+/// <summary>
+/// <c>dcrond admin-token</c>: issues an administrator token to a user who can write to a scheduler node's data
+/// directory.
+/// </summary>
 internal static class AdminTokenVerb
 {
     public static async Task RunAsync(SetupCall call, TextWriter notes)
     {
         var config = NodeConfig.Load(call.Files, call.Options, call.Environment);
         if (!config.HasRole(NodeRoles.Scheduler))
-            throw new StartException(NodeExitCode.Configuration, $"{config.Name} does not have the scheduler role. Run this command on a scheduler node.");
+            throw new StartException(
+                NodeExitCode.Configuration,
+                $"{config.Name} does not have the scheduler role. Run this command on a scheduler node."
+            );
         if (config is { Trust: null, Access.Required: false })
         {
-            throw new StartException(NodeExitCode.Configuration,
-                $"No node with authentication enabled is set up in {config.DataDir}. Pass the --data-dir or --config that the node is started with.");
+            throw new StartException(
+                NodeExitCode.Configuration,
+                $"No node with authentication enabled is set up in {config.DataDir}. Pass the --data-dir or --config that the node is started with."
+            );
         }
 
         PrivateFile.CreateFolder(config.DataDir);
         await call.Out.WriteLineAsync(AdminTokenFile.Write(config.DataDir, config.Trust?.Fingerprint));
-        await notes.WriteLineAsync($"This token is shown only once. It becomes valid when first used on {config.Name}, or when that node next starts.");
+        await notes.WriteLineAsync(
+            $"This token is shown only once. It becomes valid when first used on {config.Name}, or when that node next starts."
+        );
     }
 }

@@ -6,35 +6,63 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond certify</c>: creates the <c>dcron.trust</c> files for declarative deployments, where nodes cannot be invited.</summary>
+/// <summary>
+/// <c>dcrond certify</c>: creates the <c>dcron.trust</c> files for declarative deployments, where nodes cannot be
+/// invited.
+/// </summary>
 internal static class CertifyVerb
 {
-    private const string AuthorityFile = "authority.pem", RootFile = "ca.pem";
+    private const string AuthorityFile = "authority.pem",
+        RootFile = "ca.pem";
     private const int MaxNameLength = 64;
-    private const UnixFileMode ReadByAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    private const UnixFileMode ReadByAll =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     // The longest lifetime that all browsers accept.
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(820);
 
     public static Command Create(TimeProvider clock)
     {
-        var folder = new Argument<string>("FOLDER") { Description = "Output directory for ca.pem, NAME.pem for each node, and authority.pem (the CA key)" };
+        var folder = new Argument<string>("FOLDER")
+        {
+            Description = "Output directory for ca.pem, NAME.pem for each node, and authority.pem (the CA key)",
+        };
         var nodes = new Argument<string[]>("HOST")
         {
-            Description = "A node's host name (its first label is the node name), or NAME-* for all linked executors with that name prefix",
+            Description =
+                "A node's host name (its first label is the node name), or NAME-* for all linked executors with that name prefix",
             Arity = ArgumentArity.OneOrMore,
         };
-        var more = new Option<string[]>("--address") { Description = "Extra host name or IP address for all these nodes; may be repeated", HelpName = "HOST" };
-        var command = new Command("certify", "Issue certificates in advance for nodes in containers; run it again to renew them") { folder, nodes, more };
+        var more = new Option<string[]>("--address")
+        {
+            Description = "Extra host name or IP address for all these nodes; may be repeated",
+            HelpName = "HOST",
+        };
+        var command = new Command(
+            "certify",
+            "Issue certificates in advance for nodes in containers; run it again to renew them"
+        )
+        {
+            folder,
+            nodes,
+            more,
+        };
         command.SetAction(parsed =>
         {
             var console = parsed.InvocationConfiguration;
             try
             {
-                Run(parsed.GetRequiredValue(folder), parsed.GetRequiredValue(nodes), parsed.GetValue(more) ?? [], clock.GetUtcNow(), console.Output);
+                Run(
+                    parsed.GetRequiredValue(folder),
+                    parsed.GetRequiredValue(nodes),
+                    parsed.GetValue(more) ?? [],
+                    clock.GetUtcNow(),
+                    console.Output
+                );
                 return (int)NodeExitCode.Ok;
             }
-            catch (Exception e) when (e is StartException or TrustException or IOException or UnauthorizedAccessException)
+            catch (Exception e)
+                when (e is StartException or TrustException or IOException or UnauthorizedAccessException)
             {
                 console.Error.WriteLine($"dcrond certify: {e.Message}");
                 return (int)((e as StartException)?.Code ?? NodeExitCode.Store);
@@ -47,15 +75,19 @@ internal static class CertifyVerb
     {
         ValidateArguments(folder, nodes, more);
         var authorityFile = Path.Combine(folder, AuthorityFile);
-var rootFile = Path.Combine(folder, RootFile);
+        var rootFile = Path.Combine(folder, RootFile);
         // Running nodes would refuse the certificates of a new authority.
         var isNew = !File.Exists(authorityFile) && !File.Exists(rootFile);
-        var authority = isNew ? CertificateAuthority.Create(TrustFolder.AuthorityName, now)
+        var authority = isNew
+            ? CertificateAuthority.Create(TrustFolder.AuthorityName, now)
             : TrustException.ReadFile(authorityFile, CertificateAuthority.FromPem);
-        var issued = nodes.Select(node => (Node: node, File: Path.Combine(folder, GetFileName(node)))).ToDictionary(n => n.File, n => Issue(n.Node, n.File));
+        var issued = nodes
+            .Select(node => (Node: node, File: Path.Combine(folder, GetFileName(node))))
+            .ToDictionary(n => n.File, n => Issue(n.Node, n.File));
 
         PrivateFile.CreateFolder(folder);
-        if (isNew) PrivateFile.Write(authorityFile, authority.ToPem());
+        if (isNew)
+            PrivateFile.Write(authorityFile, authority.ToPem());
         WriteForContainers(folder, rootFile, Pem.Export([authority.Certificate]));
         foreach (var (file, text) in issued)
         {
@@ -63,12 +95,17 @@ var rootFile = Path.Combine(folder, RootFile);
             output.WriteLine($"{file} is valid until {now + Lifetime:yyyy-MM-dd}.");
         }
 
-        if (isNew) output.WriteLine($"Keep {authorityFile} for renewals and do not copy it to any node: anyone who can read it controls the cluster.");
+        if (isNew)
+            output.WriteLine(
+                $"Keep {authorityFile} for renewals and do not copy it to any node: anyone who can read it controls the cluster."
+            );
 
         string Issue(string node, string file)
         {
             // Reuse the key, so that a revocation covers all of the node's certificates.
-            using var key = File.Exists(file) ? TrustException.ReadFile(file, Pem.ReadPrivateKey) : CertificateAuthority.NewKey();
+            using var key = File.Exists(file)
+                ? TrustException.ReadFile(file, Pem.ReadPrivateKey)
+                : CertificateAuthority.NewKey();
             var identity = new NodeIdentity(ExternalCertificates.ClusterId, node.Split('.')[0], []);
             using var certificate = authority.Issue(new PublicKey(key), identity, [node, .. more], now, Lifetime);
             return Pem.ExportWithKey(certificate, key);
@@ -77,14 +114,19 @@ var rootFile = Path.Combine(folder, RootFile);
 
     private static void ValidateArguments(string folder, string[] nodes, string[] more)
     {
-        if (folder is "") throw Invalid("FOLDER is empty; specify a directory, such as certificates");
+        if (folder is "")
+            throw Invalid("FOLDER is empty; specify a directory, such as certificates");
         if (Array.Find(nodes, node => !IsNode(node)) is { } name)
             throw Invalid($"'{name}' is neither a host name, such as cron-1.example.org, nor of the form worker-*");
         if (Array.Find(more, host => !NodeAddress.IsHost(host)) is { } address)
             throw Invalid($"'{address}' is not a valid host name or IP address for a single machine");
 
-        var files = nodes.Select(GetFileName).Concat([AuthorityFile, RootFile]).GroupBy(file => file, StringComparer.OrdinalIgnoreCase);
-        if (files.FirstOrDefault(same => same.Skip(1).Any()) is { } duplicate) throw Invalid($"{duplicate.Key} would be written twice; choose another name");
+        var files = nodes
+            .Select(GetFileName)
+            .Concat([AuthorityFile, RootFile])
+            .GroupBy(file => file, StringComparer.OrdinalIgnoreCase);
+        if (files.FirstOrDefault(same => same.Skip(1).Any()) is { } duplicate)
+            throw Invalid($"{duplicate.Key} would be written twice; choose another name");
 
         static StartException Invalid(string reason) => new(NodeExitCode.Usage, $"{reason}. Nothing was written.");
     }
@@ -98,11 +140,16 @@ var rootFile = Path.Combine(folder, RootFile);
 
     private static string GetFileName(string node) => node.Split('.')[0].TrimEnd('*', '-') + ".pem";
 
-    // A container mounts the file without its directory and runs as another user. So the file is world-readable if the directory is private.
+    // A container mounts the file without its directory and runs as another user. So the file is world-readable if the
+    // directory is private.
     private static void WriteForContainers(string folder, string file, string text)
     {
         PrivateFile.Write(file, text);
-        if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(folder) & (UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) == UnixFileMode.None)
+        if (
+            !OperatingSystem.IsWindows()
+            && (File.GetUnixFileMode(folder) & (UnixFileMode.GroupExecute | UnixFileMode.OtherExecute))
+                == UnixFileMode.None
+        )
             File.SetUnixFileMode(file, ReadByAll);
     }
 }

@@ -8,16 +8,20 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>Adds a <c>dcron</c> context for the new cluster, so that the user who ran <c>init</c> needs no options.</summary>
+/// <summary>
+/// Adds a <c>dcron</c> context for the new cluster, so that the user who ran <c>init</c> needs no options.
+/// </summary>
 internal static class CliContext
 {
-    /// <returns>A message for the user. The method never throws, because the cluster already exists and its token must be shown.</returns>
+    /// <returns>A message for the user. The method never throws, because the cluster already exists and its token must
+    /// be shown.</returns>
     public static string Add(IDictionary environment, NodeConfig config, string cluster, string token)
     {
         var isHere = NodeAddress.IsAny(config.Http.Address) && config.HttpsFiles is null;
         var endpoint = "https://" + (isHere ? NodeAddress.Format("127.0.0.1", config.Http.Port) : config.HttpsAddress);
         var otherwise = $"To use it with dcron, set DCRON_TOKEN to the token and DCRON_ENDPOINT={endpoint}";
-        if (FindConfigDirectory(environment) is not { } folder) return otherwise;
+        if (FindConfigDirectory(environment) is not { } folder)
+            return otherwise;
         var path = Path.Combine(folder, "dcron", "contexts.json");
         try
         {
@@ -30,7 +34,14 @@ internal static class CliContext
             PrivateFile.Write(path, root.ToJsonString(JoinProtocol.Json) + "\n");
             return $"The dcron CLI now uses it for this user (context {cluster}{before}). Elsewhere, set DCRON_TOKEN.";
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or ArgumentException)
+        catch (Exception e)
+            when (e
+                    is IOException
+                        or UnauthorizedAccessException
+                        or JsonException
+                        or InvalidOperationException
+                        or ArgumentException
+            )
         {
             return $"It could not be added to {path}: {e.Message.TrimEnd('.')}. {otherwise}";
         }
@@ -38,8 +49,10 @@ internal static class CliContext
 
     private static string? FindConfigDirectory(IDictionary environment)
     {
-        if (OperatingSystem.IsWindows()) return environment["APPDATA"] as string;
-        if (environment["XDG_CONFIG_HOME"] is string { Length: > 0 } folder) return folder;
+        if (OperatingSystem.IsWindows())
+            return environment["APPDATA"] as string;
+        if (environment["XDG_CONFIG_HOME"] is string { Length: > 0 } folder)
+            return folder;
         return environment["HOME"] is string { Length: > 0 } home ? Path.Combine(home, ".config") : null;
     }
 }

@@ -13,7 +13,10 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond init</c>: sets up this machine as the first node of a cluster. It starts nothing and keeps any jobs in the store.</summary>
+/// <summary>
+/// <c>dcrond init</c>: sets up this machine as the first node of a cluster. It starts nothing and keeps any jobs in the
+/// store.
+/// </summary>
 internal static class InitVerb
 {
     /// <param name="store">The value of <c>--store</c>, or null to use the settings.</param>
@@ -22,25 +25,33 @@ internal static class InitVerb
         var draft = new NodeDraft(call);
         if (draft.FindNode() is { } there)
         {
-            await call.Out.WriteLineAsync($"""
-                {draft.DataDir} already belongs to node {Chains.NameOf(there.Certificate)} of the cluster {there.Cluster.Id}; nothing was changed.
+            await call.Out.WriteLineAsync(
+                $"""
+                {draft.DataDir} already belongs to node {Chains.NameOf(
+                    there.Certificate
+                )} of the cluster {there.Cluster.Id}; nothing was changed.
                   Start it:                 {draft.StartCommand}
                   New administrator token:  dcrond admin-token --data-dir {NodeDraft.QuoteIfNeeded(draft.DataDir)}
-                """);
+                """
+            );
             return;
         }
 
         var bindsElsewhere = draft.Has(NodeAddress.BoundKey);
         draft.SetAddresses(Dns.GetHostName());
-        if (!bindsElsewhere) await CheckAddressAsync(draft.Hosts[0], cancel);
+        if (!bindsElsewhere)
+            await CheckAddressAsync(draft.Hosts[0], cancel);
         ChooseRoles(draft);
         ChooseStore(draft, store, call.Files.Length > 0);
         var config = draft.BuildConfig();
-        if (!config.UsesMembershipTable) ChooseSeeds(draft, config);
+        if (!config.UsesMembershipTable)
+            ChooseSeeds(draft, config);
         NodePorts.Check(config);
         var grant = config.Etcd?.Managed is null ? null : StoreSetup.CreateInitialGrant();
-        if (grant is not null) await StoreSetup.CheckAsync(config.Storage, grant);
-        else if (config.Journal is not { IsSqlite: true }) await StoreCheck.CheckAccessAsync(config.Storage, cancel);
+        if (grant is not null)
+            await StoreSetup.CheckAsync(config.Storage, grant);
+        else if (config.Journal is not { IsSqlite: true })
+            await StoreCheck.CheckAccessAsync(config.Storage, cancel);
         CreateCluster(call, draft, config, grant);
     }
 
@@ -49,42 +60,78 @@ internal static class InitVerb
         var now = call.Clock.GetUtcNow();
         var authority = CertificateAuthority.Create(TrustFolder.AuthorityName, now);
         using var key = CertificateAuthority.NewKey();
-        var identity = new NodeIdentity(RandomNumberGenerator.GetHexString(12, lowercase: true).Insert(0, "c"), config.Name, config.Roles);
-        var cluster = new ClusterTrust(identity.Cluster, 1, Pem.Export([authority.Certificate]), [NodeDraft.ToTrustedNode(config, key)]);
-        using var certificate = authority.Issue(new PublicKey(key), identity, draft.Hosts, now, config.Hocon.GetTimeSpan(TrustSettings.LifetimeKey));
-        var storeMessage = draft.Commit(config, new IssuedCertificate(Pem.Export([certificate]), cluster, [authority.ToPem()]), key, grant);
+        var identity = new NodeIdentity(
+            RandomNumberGenerator.GetHexString(12, lowercase: true).Insert(0, "c"),
+            config.Name,
+            config.Roles
+        );
+        var cluster = new ClusterTrust(
+            identity.Cluster,
+            1,
+            Pem.Export([authority.Certificate]),
+            [NodeDraft.ToTrustedNode(config, key)]
+        );
+        using var certificate = authority.Issue(
+            new PublicKey(key),
+            identity,
+            draft.Hosts,
+            now,
+            config.Hocon.GetTimeSpan(TrustSettings.LifetimeKey)
+        );
+        var storeMessage = draft.Commit(
+            config,
+            new IssuedCertificate(Pem.Export([certificate]), cluster, [authority.ToPem()]),
+            key,
+            grant
+        );
         var token = AdminTokenFile.Write(draft.DataDir, authority.Fingerprint);
 
-        call.Out.WriteLine($"{config.Name} is the first node of the cluster {cluster.Id}. Its settings and keys are in {draft.DataDir}.");
-        if (storeMessage is not null) call.Out.WriteLine(storeMessage);
+        call.Out.WriteLine(
+            $"{config.Name} is the first node of the cluster {cluster.Id}. Its settings and keys are in {draft.DataDir}."
+        );
+        if (storeMessage is not null)
+            call.Out.WriteLine(storeMessage);
         if (config.Journal is { IsSqlite: true } && !call.StartsNode)
             call.Out.WriteLine(
-                "The store is SQLite: other nodes can run jobs and serve HTTP, but only this one can be a scheduler. Use --store etcd for failover.");
-        else if (config.Journal is not { IsSqlite: true } && storeMessage is null && new SqliteFolder(draft.DataDir).UnmigratedJournalWarning is { } left)
+                "The store is SQLite: other nodes can run jobs and serve HTTP, but only this one can be a scheduler. Use --store etcd for failover."
+            );
+        else if (
+            config.Journal is not { IsSqlite: true }
+            && storeMessage is null
+            && new SqliteFolder(draft.DataDir).UnmigratedJournalWarning is { } left
+        )
             call.Out.WriteLine(left);
         draft.WarnAboutKeyAccess(config);
-        call.Out.WriteLine($"""
+        call.Out.WriteLine(
+            $"""
 
             Administrator token (shown only once):
               {token}
             {CliContext.Add(call.Environment, config, cluster.Id, token)}
-            """);
-        if (call.StartsNode) return;
-        call.Out.WriteLine($"""
+            """
+        );
+        if (call.StartsNode)
+            return;
+        call.Out.WriteLine(
+            $"""
 
             Next:
               Start the node:           {draft.StartCommand}
               Invite the next machine:  dcron node invite
               Sign in with the token:   https://{config.HttpsAddress}
-            """);
+            """
+        );
     }
 
     private static void ChooseRoles(NodeDraft draft)
     {
-        if (draft.Roles is not { } roles) return;
+        if (draft.Roles is not { } roles)
+            return;
         if (!roles.Contains(NodeRoles.Scheduler))
-            throw new StartException(NodeExitCode.Configuration,
-                "The first node must have the scheduler role. Run init on a scheduler node, then join this node to it.");
+            throw new StartException(
+                NodeExitCode.Configuration,
+                "The first node must have the scheduler role. Run init on a scheduler node, then join this node to it."
+            );
         // Other nodes join through the API.
         draft.Set(TrustSettings.RolesKey, roles.Union([NodeRoles.Api]));
     }
@@ -93,26 +140,42 @@ internal static class InitVerb
     private static void ChooseSeeds(NodeDraft draft, NodeConfig config)
     {
         var isAlone = config.Seeds.IsEmpty || config.Journal is { IsSqlite: true };
-        if (isAlone) draft.Set("dcron.cluster.alone", "on");
+        if (isAlone)
+            draft.Set("dcron.cluster.alone", "on");
         var seeds = isAlone ? [] : config.Seeds.Prepend(config.RemotingAddress).Distinct();
-        if (!config.Seeds.IsEmpty) draft.Set(NodeAddress.SeedsKey, seeds.Select(seed => $"akka.tcp://dcron@{seed}"));
+        if (!config.Seeds.IsEmpty)
+            draft.Set(NodeAddress.SeedsKey, seeds.Select(seed => $"akka.tcp://dcron@{seed}"));
     }
 
     private static void ChooseStore(NodeDraft draft, string? store, bool hasFiles)
     {
         var ownEtcd = draft.Has("akka.persistence.etcd.endpoints");
-        // Configuration files select their own store. Without files, infer it from the store address, which would otherwise be ignored.
-        store ??= hasFiles ? null : ownEtcd ? "etcd" : draft.Has("dcron.postgresql.connection-string") ? "postgresql" : null;
-        if (store == "etcd" && !ownEtcd) draft.Set(ManagedEtcdKeys.RunKey, "on");
+        // Configuration files select their own store. Without files, infer it from the store address, which would
+        // otherwise be ignored.
+        store ??=
+            hasFiles ? null
+            : ownEtcd ? "etcd"
+            : draft.Has("dcron.postgresql.connection-string") ? "postgresql"
+            : null;
+        if (store == "etcd" && !ownEtcd)
+            draft.Set(ManagedEtcdKeys.RunKey, "on");
         else if (store is "etcd" or "postgresql")
-            draft.Merge([.. HoconFile.Load(Path.Combine(HoconFile.ShippedFolder, $"{store}.conf")).Where(setting => !draft.Has(setting.Path))]);
+            draft.Merge([
+                .. HoconFile
+                    .Load(Path.Combine(HoconFile.ShippedFolder, $"{store}.conf"))
+                    .Where(setting => !draft.Has(setting.Path)),
+            ]);
         else if (store == "sqlite" && draft.BuildConfig().Journal is not { IsSqlite: true })
-            throw new StartException(NodeExitCode.Configuration, "--store sqlite conflicts with the store in the settings. Remove one of the two.");
+            throw new StartException(
+                NodeExitCode.Configuration,
+                "--store sqlite conflicts with the store in the settings. Remove one of the two."
+            );
     }
 
     public static async Task CheckAddressAsync(string host, CancellationToken cancel)
     {
-        const string remedy = "Use --address to specify the address at which other nodes reach it. "
+        const string remedy =
+            "Use --address to specify the address at which other nodes reach it. "
             + $"If that address is forwarded to this machine (NAT, a container), add --set {NodeAddress.BoundKey}=0.0.0.0.";
         try
         {
@@ -121,7 +184,11 @@ internal static class InitVerb
         }
         catch (SocketException e)
         {
-            throw new StartException(NodeExitCode.Port, $"{host} is not an address of this machine: the name cannot be resolved. {remedy}", e);
+            throw new StartException(
+                NodeExitCode.Port,
+                $"{host} is not an address of this machine: the name cannot be resolved. {remedy}",
+                e
+            );
         }
     }
 }

@@ -10,7 +10,10 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond join</c>: obtains this machine's certificate and settings. All possible checks run before the invitation is consumed.</summary>
+/// <summary>
+/// <c>dcrond join</c>: obtains this machine's certificate and settings. All possible checks run before the invitation
+/// is consumed.
+/// </summary>
 internal static class JoinVerb
 {
     private const string KeyFile = "join.key";
@@ -18,7 +21,13 @@ internal static class JoinVerb
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
-    public static async Task RunAsync(SetupCall call, string address, string text, bool replace, CancellationToken cancel)
+    public static async Task RunAsync(
+        SetupCall call,
+        string address,
+        string text,
+        bool replace,
+        CancellationToken cancel
+    )
     {
         var (token, fingerprint) = ParseInvitation(text);
         var draft = new NodeDraft(call);
@@ -30,20 +39,41 @@ internal static class JoinVerb
 
         // Ignore the validity dates, so that a wrong clock is reported as clock skew.
         using var signer = new SignerClient(
-            ParseAddress(address), shown => Chains.ValidateByFingerprint(shown, fingerprint, [NodeRoles.Scheduler, NodeRoles.Api], now: null), RequestTimeout);
+            ParseAddress(address),
+            shown => Chains.ValidateByFingerprint(shown, fingerprint, [NodeRoles.Scheduler, NodeRoles.Api], now: null),
+            RequestTimeout
+        );
         var keyFile = Path.Combine(draft.DataDir, KeyFile);
-        using var key = File.Exists(keyFile) ? TrustException.ReadFile(keyFile, Pem.ReadPrivateKey) : CertificateAuthority.NewKey();
-        var offer = await signer.PostAsync<Offer>(JoinProtocol.OfferPath, new OfferRequest(token, NodeKeys.ExportPublicKey(key)), cancel);
+        using var key = File.Exists(keyFile)
+            ? TrustException.ReadFile(keyFile, Pem.ReadPrivateKey)
+            : CertificateAuthority.NewKey();
+        var offer = await signer.PostAsync<Offer>(
+            JoinProtocol.OfferPath,
+            new OfferRequest(token, NodeKeys.ExportPublicKey(key)),
+            cancel
+        );
         CheckClock(call.Clock.GetUtcNow(), offer.Clock);
         draft.SetAddresses(signer.LocalAddress!.ToString());
         var config = await PrepareAsync(draft, offer);
 
-        using var callBack = new ReachabilityCheck(new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort));
-        var request = new JoinRequest(token, NodeDraft.ToTrustedNode(config, key), draft.Hosts, replace, callBack.Nonce, NodeKeys.Sign(key, token));
-        var answer = await SaveKeyAndRequestAsync(key, keyFile, () => signer.PostAsync<JoinAnswer>(JoinProtocol.JoinPath, request, cancel));
+        using var callBack = new ReachabilityCheck(
+            new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort)
+        );
+        var request = new JoinRequest(
+            token,
+            NodeDraft.ToTrustedNode(config, key),
+            draft.Hosts,
+            replace,
+            callBack.Nonce,
+            NodeKeys.Sign(key, token)
+        );
+        var answer = await SaveKeyAndRequestAsync(key, keyFile, () =>
+            signer.PostAsync<JoinAnswer>(JoinProtocol.JoinPath, request, cancel)
+        );
         draft.Merge(HoconFile.Read(answer.Settings, $"the settings of {address}"));
         config = draft.BuildConfig();
-        if (answer.StoreGrant is { } grant) await StoreSetup.CheckAsync(config.Storage, grant);
+        if (answer.StoreGrant is { } grant)
+            await StoreSetup.CheckAsync(config.Storage, grant);
         var storeMessage = draft.Commit(config, answer.Issued, key, answer.StoreGrant);
         File.Delete(keyFile);
         ReportJoined(call.Out, draft, config, answer.Issued.Cluster, storeMessage);
@@ -54,19 +84,24 @@ internal static class JoinVerb
         var roles = draft.Roles ?? offer.Roles;
         if (roles.Contains(NodeRoles.Scheduler) && offer.LocalKeys.FirstOrDefault(key => !draft.Has(key)) is { } local)
         {
-            throw new StartException(NodeExitCode.Configuration,
+            throw new StartException(
+                NodeExitCode.Configuration,
                 "The inviting node connects to the store over loopback or a Unix socket, which would be a different "
-                + $"store on this machine. Specify how to reach the same store with --set {local}=... The invitation is still valid.");
+                    + $"store on this machine. Specify how to reach the same store with --set {local}=... The invitation is still valid."
+            );
         }
 
         draft.Set(TrustSettings.RolesKey, roles);
-        if (draft.Has("dcron.cluster.alone")) draft.Set("dcron.cluster.alone", "off");
+        if (draft.Has("dcron.cluster.alone"))
+            draft.Set("dcron.cluster.alone", "off");
         var runsEtcd = offer.RunsEtcd && roles.Contains(NodeRoles.Scheduler);
-        if (runsEtcd) draft.Set(ManagedEtcdKeys.RunKey, "on");
+        if (runsEtcd)
+            draft.Set(ManagedEtcdKeys.RunKey, "on");
         var config = draft.BuildConfig();
         NodePorts.Check(config);
         // The real grant is secret, and comes with the certificate.
-        if (runsEtcd) await StoreSetup.CheckAsync(config.Storage, joins: true, offer.EtcdVersion);
+        if (runsEtcd)
+            await StoreSetup.CheckAsync(config.Storage, joins: true, offer.EtcdVersion);
         return config;
     }
 
@@ -75,7 +110,7 @@ internal static class JoinVerb
     {
         var folder = Path.GetDirectoryName(file)!;
         var hadFolder = Directory.Exists(folder);
-var hadKey = File.Exists(file);
+        var hadKey = File.Exists(file);
         PrivateFile.CreateFolder(folder);
         PrivateFile.Write(file, key.ExportPkcs8PrivateKeyPem());
         try
@@ -84,64 +119,105 @@ var hadKey = File.Exists(file);
         }
         catch (StartException e) when (e.Code == NodeExitCode.Refused)
         {
-            if (!hadKey) File.Delete(file);
-            if (!hadFolder) Directory.Delete(folder);
+            if (!hadKey)
+                File.Delete(file);
+            if (!hadFolder)
+                Directory.Delete(folder);
             throw;
         }
         catch (StartException e)
         {
-            throw new StartException(e.Code, $"{e.Message} Run the same command again: the invitation remains valid for this data directory.", e);
+            throw new StartException(
+                e.Code,
+                $"{e.Message} Run the same command again: the invitation remains valid for this data directory.",
+                e
+            );
         }
     }
 
     private static (string Token, string Fingerprint) ParseInvitation(string text)
     {
-        if (!Token.TryParse(text, out var token, out var problem)) throw new StartException(NodeExitCode.Usage, problem);
+        if (!Token.TryParse(text, out var token, out var problem))
+            throw new StartException(NodeExitCode.Usage, problem);
         return token is { Kind: Token.Join, Fingerprint: { } fingerprint }
             ? (token.Text, fingerprint)
-            : throw new StartException(NodeExitCode.Usage,
-                "This token is not an invitation: invitations start with dcron_join_. Create one with 'dcron node invite'.");
+            : throw new StartException(
+                NodeExitCode.Usage,
+                "This token is not an invitation: invitations start with dcron_join_. Create one with 'dcron node invite'."
+            );
     }
 
     private static string ParseAddress(string text)
     {
-        var bare = (text.StartsWith("https://", StringComparison.Ordinal) ? text["https://".Length..] : text).TrimEnd('/');
-        return NodeAddress.Parse(bare) is not null ? bare : throw new StartException(
-            NodeExitCode.Usage, $"'{text}' is not a valid node address, such as host1:8080. Use the command that 'dcron node invite' prints.");
+        var bare = (text.StartsWith("https://", StringComparison.Ordinal) ? text["https://".Length..] : text).TrimEnd(
+            '/'
+        );
+        return NodeAddress.Parse(bare) is not null
+            ? bare
+            : throw new StartException(
+                NodeExitCode.Usage,
+                $"'{text}' is not a valid node address, such as host1:8080. Use the command that 'dcron node invite' prints."
+            );
     }
 
     private static void CheckClock(DateTimeOffset own, DateTimeOffset theirs)
     {
         var apart = (own - theirs).Duration();
-        if (apart <= MaxClockSkew) return;
-        var much = $"{DurationText.Format(TimeSpan.FromMinutes(Math.Round(apart.TotalMinutes)))} {(own > theirs ? "ahead of" : "behind")}";
-        throw new StartException(NodeExitCode.Refused, $"This machine's clock is {much} the cluster's: {own:u} here, {theirs:u} there. "
-            + "Jobs would start at the wrong time. Correct the clock that is off, preferably with NTP, and join again: the invitation is still valid.");
+        if (apart <= MaxClockSkew)
+            return;
+        var much =
+            $"{DurationText.Format(TimeSpan.FromMinutes(Math.Round(apart.TotalMinutes)))} {(own > theirs ? "ahead of" : "behind")}";
+        throw new StartException(
+            NodeExitCode.Refused,
+            $"This machine's clock is {much} the cluster's: {own:u} here, {theirs:u} there. "
+                + "Jobs would start at the wrong time. Correct the clock that is off, preferably with NTP, and join again: the invitation is still valid."
+        );
     }
 
-    private static void ReportExistingNode(NodeCredentials there, NodeDraft draft, string fingerprint, TextWriter output)
+    private static void ReportExistingNode(
+        NodeCredentials there,
+        NodeDraft draft,
+        string fingerprint,
+        TextWriter output
+    )
     {
         var name = Chains.NameOf(there.Certificate);
-        if (there.RevokedAt(there.Certificate) is { } at) throw new StartException(NodeExitCode.Refused, TrustFolder.FormatRevokedMessage(name, at) + ".");
+        if (there.RevokedAt(there.Certificate) is { } at)
+            throw new StartException(NodeExitCode.Refused, TrustFolder.FormatRevokedMessage(name, at) + ".");
         if (Chains.ValidateByFingerprint(there.Certificate, fingerprint, [], now: null) is not null)
         {
-            throw new StartException(NodeExitCode.Refused,
+            throw new StartException(
+                NodeExitCode.Refused,
                 $"{draft.DataDir} belongs to node {name} of another cluster ({there.Cluster.Id}); nothing was changed. "
-                    + "Choose another directory with --data-dir.");
+                    + "Choose another directory with --data-dir."
+            );
         }
 
         output.WriteLine($"{draft.DataDir} already belongs to node {name} of this cluster; nothing was changed.");
         output.WriteLine($"  Start it:  {draft.StartCommand}");
-        output.WriteLine("If the node was revoked while offline, move that directory elsewhere and join again: the invitation is still valid.");
+        output.WriteLine(
+            "If the node was revoked while offline, move that directory elsewhere and join again: the invitation is still valid."
+        );
     }
 
-    private static void ReportJoined(TextWriter output, NodeDraft draft, NodeConfig config, ClusterTrust cluster, string? storeMessage)
+    private static void ReportJoined(
+        TextWriter output,
+        NodeDraft draft,
+        NodeConfig config,
+        ClusterTrust cluster,
+        string? storeMessage
+    )
     {
-        output.WriteLine($"{config.Name} has joined the cluster {cluster.Id} as {string.Join(", ", config.Roles)}, at {config.RemotingAddress}.");
+        output.WriteLine(
+            $"{config.Name} has joined the cluster {cluster.Id} as {string.Join(", ", config.Roles)}, at {config.RemotingAddress}."
+        );
         output.WriteLine($"Its settings and keys are in {draft.DataDir}.");
-        if (storeMessage is not null) output.WriteLine(storeMessage);
+        if (storeMessage is not null)
+            output.WriteLine(storeMessage);
         else if (new SqliteFolder(draft.DataDir).UnmigratedJournalWarning is not null)
-            output.WriteLine("The jobs in that directory's journal.db are not part of the cluster: the file is kept, but they no longer run.");
+            output.WriteLine(
+                "The jobs in that directory's journal.db are not part of the cluster: the file is kept, but they no longer run."
+            );
         draft.WarnAboutKeyAccess(config);
         output.WriteLine($"\nNext:\n  Start the node:  {draft.StartCommand}");
     }

@@ -6,43 +6,67 @@ using Dcron.Storage.Options;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>Prepares <c>node.conf</c> for <c>dcrond store recover</c> on a replacement machine, keeping the node's identity.</summary>
+/// <summary>
+/// Prepares <c>node.conf</c> for <c>dcrond store recover</c> on a replacement machine, keeping the node's identity.
+/// </summary>
 internal static class NodeFileRestore
 {
     private const string HttpHostKey = "dcron.http.host";
 
-    /// <summary>Rebuilds a missing file from <c>trust</c>, and applies <c>--address</c>. Otherwise it changes nothing.</summary>
-    /// <exception cref="StartException">The data directory is not a scheduler node's, or the address is not local.</exception>
+    /// <summary>
+    /// Rebuilds a missing file from <c>trust</c>, and applies <c>--address</c>. Otherwise it changes nothing.
+    /// </summary>
+    /// <exception cref="StartException">The data directory is not a scheduler node's, or the address is not
+    /// local.</exception>
     public static async Task RunAsync(SetupCall call, CancellationToken cancel)
     {
         var draft = new NodeDraft(call);
         var trust = TrustFiles.FolderIn(draft.DataDir);
-var hasFile = File.Exists(NodeFile.GetPath(draft.DataDir));
-        if (call.Addresses.Length == 0 && (hasFile || draft.Has(ManagedEtcdKeys.RunKey))) return;
+        var hasFile = File.Exists(NodeFile.GetPath(draft.DataDir));
+        if (call.Addresses.Length == 0 && (hasFile || draft.Has(ManagedEtcdKeys.RunKey)))
+            return;
         if (!Directory.Exists(trust))
         {
-            throw new StartException(NodeExitCode.Configuration, $"{draft.DataDir} has no 'trust' directory. Check --data-dir, or copy 'trust' and 'node.conf' "
-                + "of a scheduler node there from your backup. If they are lost, run 'dcrond init --store etcd' first; all other nodes must then join again.");
+            throw new StartException(
+                NodeExitCode.Configuration,
+                $"{draft.DataDir} has no 'trust' directory. Check --data-dir, or copy 'trust' and 'node.conf' "
+                    + "of a scheduler node there from your backup. If they are lost, run 'dcrond init --store etcd' first; all other nodes must then join again."
+            );
         }
 
         var own = TrustFolder.Read(trust);
-        if (own.Cluster.FindByKey(NodeKeys.ExportPublicKey(own.Certificate)) is not { RevokedAt: null } node || !node.Roles.Contains(NodeRoles.Scheduler))
-            throw new StartException(NodeExitCode.Configuration, $"{trust} does not belong to a current scheduler node. Use the backup of another node.");
+        if (
+            own.Cluster.FindByKey(NodeKeys.ExportPublicKey(own.Certificate)) is not { RevokedAt: null } node
+            || !node.Roles.Contains(NodeRoles.Scheduler)
+        )
+            throw new StartException(
+                NodeExitCode.Configuration,
+                $"{trust} does not belong to a current scheduler node. Use the backup of another node."
+            );
         var previous = NodeAddress.Parse(node.Remoting)!;
-        if (hasFile) draft.Merge(WithoutAddress(ConfigLayers.Load([NodeFile.GetPath(draft.DataDir)])));
-        else draft.Merge(DeriveSettings(node).Where(setting => !draft.Has(setting.Path)).ToList());
+        if (hasFile)
+            draft.Merge(WithoutAddress(ConfigLayers.Load([NodeFile.GetPath(draft.DataDir)])));
+        else
+            draft.Merge(DeriveSettings(node).Where(setting => !draft.Has(setting.Path)).ToList());
 
         var bindsElsewhere = draft.Has(NodeAddress.BoundKey);
         draft.SetAddresses(previous.Host);
-        if (!bindsElsewhere) await InitVerb.CheckAddressAsync(draft.Hosts[0], cancel);
+        if (!bindsElsewhere)
+            await InitVerb.CheckAddressAsync(draft.Hosts[0], cancel);
         var config = draft.BuildConfig();
         // Throws before anything is written if the node does not use the managed etcd.
         ManagedEtcdSettings.From(config.Storage);
-        if (hasFile) File.Copy(NodeFile.GetPath(draft.DataDir), $"{NodeFile.GetPath(draft.DataDir)}.before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
+        if (hasFile)
+            File.Copy(
+                NodeFile.GetPath(draft.DataDir),
+                $"{NodeFile.GetPath(draft.DataDir)}.before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}"
+            );
         draft.WriteSettings(config, own.Cluster.Id);
-        await call.Out.WriteLineAsync(hasFile
-            ? $"Changed the address in {NodeFile.GetPath(draft.DataDir)} to {draft.Hosts[0]}."
-            : $"Rebuilt {NodeFile.GetPath(draft.DataDir)} from {trust}. Add any other settings that {node.Name} had, such as tags, limits and alerts.");
+        await call.Out.WriteLineAsync(
+            hasFile
+                ? $"Changed the address in {NodeFile.GetPath(draft.DataDir)} to {draft.Hosts[0]}."
+                : $"Rebuilt {NodeFile.GetPath(draft.DataDir)} from {trust}. Add any other settings that {node.Name} had, such as tags, limits and alerts."
+        );
     }
 
     private static IEnumerable<Setting> WithoutAddress(List<Setting> saved)
@@ -50,7 +74,8 @@ var hasFile = File.Exists(NodeFile.GetPath(draft.DataDir));
         var bound = saved.Find(setting => setting.Path == NodeAddress.BoundKey)?.Text;
         return saved.Where(setting =>
             setting.Path is not (NodeAddress.BoundKey or NodeAddress.PublicKey or TrustSettings.ClusterKey)
-            && !(setting.Path == HttpHostKey && setting.Text == bound));
+            && !(setting.Path == HttpHostKey && setting.Text == bound)
+        );
     }
 
     private static IEnumerable<Setting> DeriveSettings(TrustedNode node)
@@ -59,7 +84,13 @@ var hasFile = File.Exists(NodeFile.GetPath(draft.DataDir));
         yield return new Setting(TrustSettings.NameKey, node.Name, null, origin);
         yield return new Setting(TrustSettings.RolesKey, null, node.Roles, origin);
         yield return new Setting(ManagedEtcdKeys.RunKey, "on", null, origin);
-        yield return new Setting($"{NodeAddress.Remoting}.port", $"{NodeAddress.Parse(node.Remoting)!.Port}", null, origin);
-        if (NodeAddress.Parse(node.Https) is { } https) yield return new Setting("dcron.http.port", $"{https.Port}", null, origin);
+        yield return new Setting(
+            $"{NodeAddress.Remoting}.port",
+            $"{NodeAddress.Parse(node.Remoting)!.Port}",
+            null,
+            origin
+        );
+        if (NodeAddress.Parse(node.Https) is { } https)
+            yield return new Setting("dcron.http.port", $"{https.Port}", null, origin);
     }
 }

@@ -7,28 +7,34 @@ namespace Dcron.Node.Setup;
 /// <summary>The options that pass node settings to <c>dcrond</c> and its subcommands.</summary>
 internal sealed class NodeOptions
 {
-    public Option<string[]> Config { get; } = new("--config", "-c")
-    {
-        Description = "HOCON configuration file; may be repeated (later files win). A bare name is also looked up among the files shipped with dcrond",
-        HelpName = "FILE",
-    };
+    public Option<string[]> Config { get; } =
+        new("--config", "-c")
+        {
+            Description =
+                "HOCON configuration file; may be repeated (later files win). A bare name is also looked up among the files shipped with dcrond",
+            HelpName = "FILE",
+        };
 
-    public Option<string[]> Set { get; } = new("--set", "-s")
-    {
-        Description = "Set one setting; may be repeated. Overrides files and environment variables",
-        HelpName = "path=value",
-    };
+    public Option<string[]> Set { get; } =
+        new("--set", "-s")
+        {
+            Description = "Set one setting; may be repeated. Overrides files and environment variables",
+            HelpName = "path=value",
+        };
 
-    public Option<string?> DataDir { get; } = new("--data-dir")
-    {
-        Description = "Data directory (dcron.data-dir). Default: ./data; the systemd unit uses /var/lib/dcron",
-        HelpName = "FOLDER",
-    };
+    public Option<string?> DataDir { get; } =
+        new("--data-dir")
+        {
+            Description = "Data directory (dcron.data-dir). Default: ./data; the systemd unit uses /var/lib/dcron",
+            HelpName = "FOLDER",
+        };
 
     /// <summary>Converts an option's value to <c>--set</c> syntax.</summary>
-    public static string[] AsSetting(string key, string? value) => value is null ? [] : [$"{key}={HoconPath.QuoteText(value)}"];
+    public static string[] AsSetting(string key, string? value) =>
+        value is null ? [] : [$"{key}={HoconPath.QuoteText(value)}"];
 
     public string[] GetConfigFiles(ParseResult parsed) => parsed.GetValue(Config) ?? [];
 
-    public string[] GetSettings(ParseResult parsed) => [.. parsed.GetValue(Set) ?? [], .. AsSetting(ConfigLayers.DataDirKey, parsed.GetValue(DataDir))];
+    public string[] GetSettings(ParseResult parsed) =>
+        [.. parsed.GetValue(Set) ?? [], .. AsSetting(ConfigLayers.DataDirKey, parsed.GetValue(DataDir))];
 }

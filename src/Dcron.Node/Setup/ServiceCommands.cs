@@ -12,7 +12,8 @@ namespace Dcron.Node.Setup;
 /// <summary><c>dcrond service</c> and its subcommands.</summary>
 internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
 {
-    private const int AccessDenied = 5, NoSuchService = 1060;
+    private const int AccessDenied = 5,
+        NoSuchService = 1060;
 
     private readonly Option<string> name = new("--service-name")
     {
@@ -21,39 +22,68 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         DefaultValueFactory = _ => Supervision.DefaultName,
     };
 
-    private readonly Option<bool> replaceCron = new("--replace-cron") { Description = "Linux: run this machine's crontabs, and turn cron off" };
-    private readonly Option<bool> yes = new("--yes", "-y") { Description = "Linux: make the listed changes without asking" };
-
-    public Command Create() => new("service", "Run the node as a systemd or Windows service")
+    private readonly Option<bool> replaceCron = new("--replace-cron")
     {
-        CreateSubcommand("install", "Install a service that starts dcrond at boot. On Linux, also set up and start its node",
-            options.DataDir, options.Config, options.Set, replaceCron, yes),
-        CreateSubcommand("start", "Windows: start the service and wait until its ports and store are open"),
-        CreateSubcommand("stop", "Windows: stop the service and wait until the node has drained"),
-        CreateSubcommand("status", "Windows: show whether the service is running; exit code 69 if not"),
-        CreateSubcommand("uninstall", "Stop and remove the service, and restore a replaced cron; the data is kept", yes),
+        Description = "Linux: run this machine's crontabs, and turn cron off",
     };
+    private readonly Option<bool> yes = new("--yes", "-y")
+    {
+        Description = "Linux: make the listed changes without asking",
+    };
+
+    public Command Create() =>
+        new("service", "Run the node as a systemd or Windows service")
+        {
+            CreateSubcommand(
+                "install",
+                "Install a service that starts dcrond at boot. On Linux, also set up and start its node",
+                options.DataDir,
+                options.Config,
+                options.Set,
+                replaceCron,
+                yes
+            ),
+            CreateSubcommand("start", "Windows: start the service and wait until its ports and store are open"),
+            CreateSubcommand("stop", "Windows: stop the service and wait until the node has drained"),
+            CreateSubcommand("status", "Windows: show whether the service is running; exit code 69 if not"),
+            CreateSubcommand(
+                "uninstall",
+                "Stop and remove the service, and restore a replaced cron; the data is kept",
+                yes
+            ),
+        };
 
     private Command CreateSubcommand(string verb, string description, params Option[] more)
     {
         var command = new Command(verb, description) { name };
-        foreach (var option in more) command.Add(option);
-        command.SetAction(async (parsed, cancel) =>
-        {
-            try
+        foreach (var option in more)
+            command.Add(option);
+        command.SetAction(
+            async (parsed, cancel) =>
             {
-                var output = parsed.InvocationConfiguration.Output;
-                if (OperatingSystem.IsWindows()) await output.WriteLineAsync(await RunOnWindowsAsync(verb, parsed, cancel));
-                else if (OperatingSystem.IsLinux() && (verb is "install" or "uninstall")) await RunOnLinuxAsync(verb, parsed, cancel);
-                else throw new StartException(NodeExitCode.Usage, "This command is available only on Windows. Use systemctl or launchctl instead.");
-                return (int)NodeExitCode.Ok;
+                try
+                {
+                    var output = parsed.InvocationConfiguration.Output;
+                    if (OperatingSystem.IsWindows())
+                        await output.WriteLineAsync(await RunOnWindowsAsync(verb, parsed, cancel));
+                    else if (OperatingSystem.IsLinux() && (verb is "install" or "uninstall"))
+                        await RunOnLinuxAsync(verb, parsed, cancel);
+                    else
+                        throw new StartException(
+                            NodeExitCode.Usage,
+                            "This command is available only on Windows. Use systemctl or launchctl instead."
+                        );
+                    return (int)NodeExitCode.Ok;
+                }
+                catch (Exception e) when (Explain(e, parsed.GetRequiredValue(name)) is { } known)
+                {
+                    await parsed.InvocationConfiguration.Error.WriteLineAsync(
+                        $"dcrond service {verb}: {known.Message}"
+                    );
+                    return (int)known.Code;
+                }
             }
-            catch (Exception e) when (Explain(e, parsed.GetRequiredValue(name)) is { } known)
-            {
-                await parsed.InvocationConfiguration.Error.WriteLineAsync($"dcrond service {verb}: {known.Message}");
-                return (int)known.Code;
-            }
-        });
+        );
         return command;
     }
 
@@ -61,20 +91,38 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     private async Task RunOnLinuxAsync(string verb, ParseResult parsed, CancellationToken cancel)
     {
         if (!Directory.Exists("/run/systemd/system"))
-            throw new StartException(NodeExitCode.Usage, "This machine does not run systemd. Run 'dcrond init', and start dcrond with your service manager.");
-        if (!Environment.IsPrivilegedProcess) throw new StartException(NodeExitCode.Refused, "Only root can change services. Run the command with sudo.");
-        if (parsed.GetValue(name) != Supervision.DefaultName || parsed.GetValue(options.DataDir) is not (null or ServiceUnit.DataDir))
-            throw new StartException(NodeExitCode.Usage, $"On Linux, the service is always named dcrond, and its data is in {ServiceUnit.DataDir}.");
+            throw new StartException(
+                NodeExitCode.Usage,
+                "This machine does not run systemd. Run 'dcrond init', and start dcrond with your service manager."
+            );
+        if (!Environment.IsPrivilegedProcess)
+            throw new StartException(NodeExitCode.Refused, "Only root can change services. Run the command with sudo.");
+        if (
+            parsed.GetValue(name) != Supervision.DefaultName
+            || parsed.GetValue(options.DataDir) is not (null or ServiceUnit.DataDir)
+        )
+            throw new StartException(
+                NodeExitCode.Usage,
+                $"On Linux, the service is always named dcrond, and its data is in {ServiceUnit.DataDir}."
+            );
 
         var output = parsed.InvocationConfiguration.Output;
-var machine = new SystemdMachine(clock);
+        var machine = new SystemdMachine(clock);
         var service = new SystemdService(machine);
-        var plan = verb == "install"
-            ? await service.PlanInstallAsync(AppContext.BaseDirectory, parsed.GetValue(replaceCron), PlanSetup(parsed, machine))
-            : service.PlanUninstall();
+        var plan =
+            verb == "install"
+                ? await service.PlanInstallAsync(
+                    AppContext.BaseDirectory,
+                    parsed.GetValue(replaceCron),
+                    PlanSetup(parsed, machine)
+                )
+                : service.PlanUninstall();
         await plan.ShowAsync(output);
         if (!parsed.GetValue(yes) && (Console.IsInputRedirected || Terminal.Ask("Continue? (y/n) ") != true))
-            throw new StartException(NodeExitCode.Usage, "Nothing was changed. To make these changes without a question, add --yes.");
+            throw new StartException(
+                NodeExitCode.Usage,
+                "Nothing was changed. To make these changes without a question, add --yes."
+            );
         await plan.ApplyAsync(output, cancel);
     }
 
@@ -82,32 +130,67 @@ var machine = new SystemdMachine(clock);
     [SupportedOSPlatform("linux")]
     private ServiceChange? PlanSetup(ParseResult parsed, SystemdMachine machine)
     {
-        const string dataDir = ServiceUnit.DataDir, shared = "/etc/dcron/node.conf";
+        const string dataDir = ServiceUnit.DataDir,
+            shared = "/etc/dcron/node.conf";
         if (NodeFile.ExistsIn(dataDir))
         {
-            return options.GetConfigFiles(parsed) is [] && (parsed.GetValue(options.Set) is null or []) ? null : throw new StartException(
-                NodeExitCode.Usage, $"A node is already set up, so --config and --set would have no effect. Put the settings into {NodeFile.GetPath(dataDir)}.");
+            return options.GetConfigFiles(parsed) is [] && (parsed.GetValue(options.Set) is null or [])
+                ? null
+                : throw new StartException(
+                    NodeExitCode.Usage,
+                    $"A node is already set up, so --config and --set would have no effect. Put the settings into {NodeFile.GetPath(dataDir)}."
+                );
         }
 
         string[] files = [.. File.Exists(shared) ? [shared] : Array.Empty<string>(), .. options.GetConfigFiles(parsed)];
-        string[] settings = [.. options.GetSettings(parsed), .. NodeOptions.AsSetting(ConfigLayers.DataDirKey, dataDir)];
-        var call = new SetupCall(files, settings, ["127.0.0.1"], machine.RootEnvironment, parsed.InvocationConfiguration.Output, clock) { StartsNode = true };
+        string[] settings =
+        [
+            .. options.GetSettings(parsed),
+            .. NodeOptions.AsSetting(ConfigLayers.DataDirKey, dataDir),
+        ];
+        var call = new SetupCall(
+            files,
+            settings,
+            ["127.0.0.1"],
+            machine.RootEnvironment,
+            parsed.InvocationConfiguration.Output,
+            clock
+        )
+        {
+            StartsNode = true,
+        };
         return new ServiceChange(
             $"Set up a node in {dataDir} that listens on localhost and requires a token, and give root's dcron that token",
-            cancel => InitVerb.RunAsync(call, store: null, cancel));
+            cancel => InitVerb.RunAsync(call, store: null, cancel)
+        );
     }
 
     [SupportedOSPlatform("windows")]
     private async Task<string> RunOnWindowsAsync(string verb, ParseResult parsed, CancellationToken cancel)
     {
-        if (parsed.GetValue(replaceCron)) throw new StartException(NodeExitCode.Usage, "--replace-cron needs Linux. Use 'dcron crontab import' instead.");
+        if (parsed.GetValue(replaceCron))
+            throw new StartException(
+                NodeExitCode.Usage,
+                "--replace-cron needs Linux. Use 'dcron crontab import' instead."
+            );
         var serviceName = parsed.GetRequiredValue(name);
-        if (serviceName.Length is 0 or > 80 || !serviceName.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-            throw new StartException(NodeExitCode.Usage, $"'{serviceName}' is not a valid service name. Use up to 80 letters, digits, '-', '_' and '.'.");
+        if (
+            serviceName.Length is 0 or > 80
+            || !serviceName.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
+        )
+            throw new StartException(
+                NodeExitCode.Usage,
+                $"'{serviceName}' is not a valid service name. Use up to 80 letters, digits, '-', '_' and '.'."
+            );
         using var service = new ServiceControl(serviceName, clock);
         return verb switch
         {
-            "install" => await InstallAsync(service, serviceName, options.GetConfigFiles(parsed), options.GetSettings(parsed)),
+            "install" => await InstallAsync(
+                service,
+                serviceName,
+                options.GetConfigFiles(parsed),
+                options.GetSettings(parsed)
+            ),
             "start" => await service.StartAsync(cancel),
             "stop" => await service.StopAsync(cancel),
             "uninstall" => await service.UninstallAsync(cancel),
@@ -116,35 +199,61 @@ var machine = new SystemdMachine(clock);
     }
 
     [SupportedOSPlatform("windows")]
-    private static async Task<string> InstallAsync(ServiceControl service, string serviceName, string[] files, string[] settings)
+    private static async Task<string> InstallAsync(
+        ServiceControl service,
+        string serviceName,
+        string[] files,
+        string[] settings
+    )
     {
         // A service has the variables of the machine, not those of this terminal.
         var environment = Environment.GetEnvironmentVariables(EnvironmentVariableTarget.Machine);
         var config = NodeConfig.Load(files, settings, environment);
         if (files is [] && !NodeFile.ExistsIn(config.DataDir))
         {
-            throw new StartException(NodeExitCode.Configuration, $"No node is set up in {config.DataDir}. Run 'dcrond init' or 'dcrond join' first. "
-                + "For an unauthenticated node, which lets every user of this machine run commands as SYSTEM, pass --config single.conf.");
+            throw new StartException(
+                NodeExitCode.Configuration,
+                $"No node is set up in {config.DataDir}. Run 'dcrond init' or 'dcrond join' first. "
+                    + "For an unauthenticated node, which lets every user of this machine run commands as SYSTEM, pass --config single.conf."
+            );
         }
 
-        string[] arguments = [.. files.SelectMany(file => new[] { "--config", file }), .. settings.SelectMany(setting => new[] { "--set", setting })];
+        string[] arguments =
+        [
+            .. files.SelectMany(file => new[] { "--config", file }),
+            .. settings.SelectMany(setting => new[] { "--set", setting }),
+        ];
         await service.InstallAsync([NodeService.FolderOption, Environment.CurrentDirectory, .. arguments]);
         return $"""
             The service {serviceName} is installed. It runs as SYSTEM, starts at boot and restarts after a failure.
               Log:           {NodeLog.GetLogDirectory(config)}
-              Start it now:  dcrond service start{(serviceName == Supervision.DefaultName ? "" : $" --service-name {serviceName}")}
+              Start it now:  dcrond service start{(
+                serviceName == Supervision.DefaultName ? "" : $" --service-name {serviceName}"
+            )}
             """;
     }
 
-    private static StartException? Explain(Exception e, string service) => e switch
-    {
-        _ when !OperatingSystem.IsWindows() || e is StartException or ConfigException => SetupCommands.Explain(e),
-        InvalidOperationException { InnerException: Win32Exception cause } => Explain(cause, service),
-        Win32Exception { NativeErrorCode: AccessDenied } => new(NodeExitCode.Refused, "Access is denied. Open the terminal with 'Run as administrator'."),
-        Win32Exception { NativeErrorCode: NoSuchService } =>
-            new(NodeExitCode.Unreachable, $"The service {service} does not exist. Install it with 'dcrond service install'."),
-        Win32Exception => new(NodeExitCode.Internal, $"Windows reported an error for the service {service}: {e.Message}"),
-        OperationCanceledException => new(NodeExitCode.Interrupted, "interrupted. The service operation continues in the background."),
-        _ => null,
-    };
+    private static StartException? Explain(Exception e, string service) =>
+        e switch
+        {
+            _ when !OperatingSystem.IsWindows() || e is StartException or ConfigException => SetupCommands.Explain(e),
+            InvalidOperationException { InnerException: Win32Exception cause } => Explain(cause, service),
+            Win32Exception { NativeErrorCode: AccessDenied } => new(
+                NodeExitCode.Refused,
+                "Access is denied. Open the terminal with 'Run as administrator'."
+            ),
+            Win32Exception { NativeErrorCode: NoSuchService } => new(
+                NodeExitCode.Unreachable,
+                $"The service {service} does not exist. Install it with 'dcrond service install'."
+            ),
+            Win32Exception => new(
+                NodeExitCode.Internal,
+                $"Windows reported an error for the service {service}: {e.Message}"
+            ),
+            OperationCanceledException => new(
+                NodeExitCode.Interrupted,
+                "interrupted. The service operation continues in the background."
+            ),
+            _ => null,
+        };
 }

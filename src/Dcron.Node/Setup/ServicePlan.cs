@@ -4,10 +4,10 @@ namespace Dcron.Node.Setup;
 internal sealed record ServiceChange(string Description, Func<CancellationToken, Task> ApplyAsync)
 {
     public static ServiceChange FromAction(string description, Action make) => new(description, _ =>
-    {
-        make();
-        return Task.CompletedTask;
-    });
+        {
+            make();
+            return Task.CompletedTask;
+        });
 }
 
 /// <summary>The changes that a command previews and then applies.</summary>
@@ -18,7 +18,8 @@ internal sealed record ServicePlan(IReadOnlyList<ServiceChange> Changes, string 
     public async Task ShowAsync(TextWriter output)
     {
         await output.WriteLineAsync("This will:");
-        foreach (var (index, change) in Changes.Index()) await output.WriteLineAsync($"  {index + 1}. {change.Description}");
+        foreach (var (index, change) in Changes.Index())
+            await output.WriteLineAsync($"  {index + 1}. {change.Description}");
         await output.WriteLineAsync(Caveat);
     }
 
@@ -34,7 +35,9 @@ internal sealed record ServicePlan(IReadOnlyList<ServiceChange> Changes, string 
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 throw new StartException(
-                    NodeExitCode.Internal, $"Step {index + 1} failed, and no later step was made: {e.Message.TrimEnd('.')}. Fix that and repeat the command.");
+                    NodeExitCode.Internal,
+                    $"Step {index + 1} failed, and no later step was made: {e.Message.TrimEnd('.')}. Fix that and repeat the command."
+                );
             }
         }
 

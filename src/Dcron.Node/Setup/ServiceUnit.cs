@@ -1,6 +1,9 @@
 namespace Dcron.Node.Setup;
 
-/// <summary>What <c>service install</c> records in the unit file, so that <c>uninstall</c> can undo it. systemd ignores that section.</summary>
+/// <summary>
+/// What <c>service install</c> records in the unit file, so that <c>uninstall</c> can undo it. systemd ignores that
+/// section.
+/// </summary>
 /// <param name="Masked">The cron units that the installation masked.</param>
 /// <param name="Stopped">The masked units that were running.</param>
 internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] Stopped)
@@ -14,7 +17,9 @@ internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] 
     {
         var own = File.Exists(path) ? File.ReadLines(path).SkipWhile(line => line != Section).ToList() : [];
         var values = own.Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
-        return own is [] ? null : new ServiceUnit(values["ReplacesCron"].Contains("yes"), [.. values["Masked"]], [.. values["Stopped"]]);
+        return own is []
+            ? null
+            : new ServiceUnit(values["ReplacesCron"].Contains("yes"), [.. values["Masked"]], [.. values["Stopped"]]);
     }
 
     /// <param name="shipped">The lines of the archive's unit file.</param>
@@ -24,7 +29,8 @@ internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] 
         // Like cron, the node then does not wait for the network: an @reboot line may be what brings it up.
         var omitted = ReplacesCron ? "=network-online.target" : null;
         foreach (var line in shipped.SkipWhile(line => line.StartsWith('#')))
-            if (omitted is null || !line.EndsWith(omitted, StringComparison.Ordinal)) yield return line;
+            if (omitted is null || !line.EndsWith(omitted, StringComparison.Ordinal))
+                yield return line;
 
         if (ReplacesCron)
         {
@@ -35,7 +41,9 @@ internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] 
         }
 
         yield return $"\n{Section}\nReplacesCron={(ReplacesCron ? "yes" : "no")}";
-        foreach (var unit in Masked) yield return $"Masked={unit}";
-        foreach (var unit in Stopped) yield return $"Stopped={unit}";
+        foreach (var unit in Masked)
+            yield return $"Masked={unit}";
+        foreach (var unit in Stopped)
+            yield return $"Stopped={unit}";
     }
 }

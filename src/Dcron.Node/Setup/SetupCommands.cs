@@ -12,19 +12,32 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
 {
     private readonly Option<string[]> addresses = new("--address")
     {
-        Description = "Host name or IP address at which other nodes reach this one; repeat it to add names to the certificate",
+        Description =
+            "Host name or IP address at which other nodes reach this one; repeat it to add names to the certificate",
         HelpName = "HOST",
     };
 
-    private readonly Option<string?> name = new("--name") { Description = "Node name (dcron.node.name). Default: the host name", HelpName = "NAME" };
+    private readonly Option<string?> name = new("--name")
+    {
+        Description = "Node name (dcron.node.name). Default: the host name",
+        HelpName = "NAME",
+    };
 
     public Command Init()
     {
-        var store = new Option<string?>("--store") { Description = "Storage backend; etcd runs an etcd managed by dcrond. Default: sqlite" };
-        store.AcceptOnlyFromAmong("sqlite", "etcd", "postgresql");
-        var command = new Command("init", "Set up the first node of a cluster: certificate authority (CA), certificate, settings and an administrator token")
+        var store = new Option<string?>("--store")
         {
-            addresses, name, store,
+            Description = "Storage backend; etcd runs an etcd managed by dcrond. Default: sqlite",
+        };
+        store.AcceptOnlyFromAmong("sqlite", "etcd", "postgresql");
+        var command = new Command(
+            "init",
+            "Set up the first node of a cluster: certificate authority (CA), certificate, settings and an administrator token"
+        )
+        {
+            addresses,
+            name,
+            store,
         };
         return WithAction(command, (call, parsed, cancel) => InitVerb.RunAsync(call, parsed.GetValue(store), cancel));
     }
@@ -33,50 +46,97 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
     {
         var address = new Argument<string>("ADDRESS") { Description = "Address of a cluster node, as host:port" };
         var token = new Argument<string>("TOKEN") { Description = "Invitation token" };
-        var replace = new Option<bool>("--replace") { Description = "Reuse the name of a permanently lost node, and revoke that node" };
-        var command = new Command("join", "Join this machine to a cluster, using the command that 'dcron node invite' prints")
+        var replace = new Option<bool>("--replace")
         {
-            address, token, addresses, name, replace,
+            Description = "Reuse the name of a permanently lost node, and revoke that node",
+        };
+        var command = new Command(
+            "join",
+            "Join this machine to a cluster, using the command that 'dcron node invite' prints"
+        )
+        {
+            address,
+            token,
+            addresses,
+            name,
+            replace,
         };
         return WithAction(command, (call, parsed, cancel) =>
-            JoinVerb.RunAsync(call, parsed.GetRequiredValue(address), parsed.GetRequiredValue(token), parsed.GetValue(replace), cancel));
+            JoinVerb.RunAsync(
+                call,
+                parsed.GetRequiredValue(address),
+                parsed.GetRequiredValue(token),
+                parsed.GetValue(replace),
+                cancel
+            )
+        );
     }
 
-    public Command AdminToken() => WithAction(
-        new Command("admin-token", "Create an administrator token on a scheduler node, to regain access when all tokens are lost"),
-        (call, parsed, _) => AdminTokenVerb.RunAsync(call, parsed.InvocationConfiguration.Error));
+    public Command AdminToken() =>
+        WithAction(
+            new Command(
+                "admin-token",
+                "Create an administrator token on a scheduler node, to regain access when all tokens are lost"
+            ),
+            (call, parsed, _) => AdminTokenVerb.RunAsync(call, parsed.InvocationConfiguration.Error)
+        );
 
     private Command WithAction(Command command, Func<SetupCall, ParseResult, CancellationToken, Task> act)
     {
-        foreach (var option in (Option[])[options.DataDir, options.Config, options.Set]) command.Add(option);
-        command.SetAction(async (parsed, cancel) =>
-        {
-            string[] settings = [.. options.GetSettings(parsed), .. NodeOptions.AsSetting(TrustSettings.NameKey, parsed.GetValue(name))];
-            var console = parsed.InvocationConfiguration;
-            try
+        foreach (var option in (Option[])[options.DataDir, options.Config, options.Set])
+            command.Add(option);
+        command.SetAction(
+            async (parsed, cancel) =>
             {
-                var call = new SetupCall(options.GetConfigFiles(parsed), settings, parsed.GetValue(addresses) ?? [], environment, console.Output, clock);
-                await act(call, parsed, cancel);
-                return (int)NodeExitCode.Ok;
+                string[] settings =
+                [
+                    .. options.GetSettings(parsed),
+                    .. NodeOptions.AsSetting(TrustSettings.NameKey, parsed.GetValue(name)),
+                ];
+                var console = parsed.InvocationConfiguration;
+                try
+                {
+                    var call = new SetupCall(
+                        options.GetConfigFiles(parsed),
+                        settings,
+                        parsed.GetValue(addresses) ?? [],
+                        environment,
+                        console.Output,
+                        clock
+                    );
+                    await act(call, parsed, cancel);
+                    return (int)NodeExitCode.Ok;
+                }
+                catch (Exception e) when (Explain(e) is { } known)
+                {
+                    await console.Error.WriteLineAsync($"dcrond {command.Name}: {known.Message}");
+                    return (int)known.Code;
+                }
             }
-            catch (Exception e) when (Explain(e) is { } known)
-            {
-                await console.Error.WriteLineAsync($"dcrond {command.Name}: {known.Message}");
-                return (int)known.Code;
-            }
-        });
+        );
         return command;
     }
 
-    public static StartException? Explain(Exception e) => e switch
-    {
-        StartException start => start,
-        ConfigException wrong => new(NodeExitCode.Configuration, $"invalid configuration:\n  {string.Join("\n  ", wrong.Problems)}"),
-        TrustException => new(NodeExitCode.Store, $"{e.Message}. Nothing was changed. To start over, specify an empty directory with --data-dir."),
-        IOException or UnauthorizedAccessException =>
-            new(NodeExitCode.Store,
-                $"Cannot write to the data directory: {e.Message.TrimEnd('.')}. Use --data-dir to specify one that this user can write to."),
-        OperationCanceledException => new(NodeExitCode.Interrupted, "interrupted. It is safe to run the same command again."),
-        _ => PortCheck.Explain(e),
-    };
+    public static StartException? Explain(Exception e) =>
+        e switch
+        {
+            StartException start => start,
+            ConfigException wrong => new(
+                NodeExitCode.Configuration,
+                $"invalid configuration:\n  {string.Join("\n  ", wrong.Problems)}"
+            ),
+            TrustException => new(
+                NodeExitCode.Store,
+                $"{e.Message}. Nothing was changed. To start over, specify an empty directory with --data-dir."
+            ),
+            IOException or UnauthorizedAccessException => new(
+                NodeExitCode.Store,
+                $"Cannot write to the data directory: {e.Message.TrimEnd('.')}. Use --data-dir to specify one that this user can write to."
+            ),
+            OperationCanceledException => new(
+                NodeExitCode.Interrupted,
+                "interrupted. It is safe to run the same command again."
+            ),
+            _ => PortCheck.Explain(e),
+        };
 }

@@ -13,12 +13,11 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
 
     public string Root => root;
 
-    /// <summary>A minimal environment for root, without the home directory and settings of the user who ran sudo.</summary>
-    public Dictionary<string, string> RootEnvironment { get; } = new()
-    {
-        ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin",
-        ["HOME"] = Account.Find("root")?.Home ?? "/root",
-    };
+    /// <summary>
+    /// A minimal environment for root, without the home directory and settings of the user who ran sudo.
+    /// </summary>
+    public Dictionary<string, string> RootEnvironment { get; } =
+        new() { ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin", ["HOME"] = Account.Find("root")?.Home ?? "/root" };
 
     public string TokenFile => Path.Join(RootEnvironment["HOME"], ".config/dcron/contexts.json");
 
@@ -29,29 +28,46 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
     /// <summary>Returns a unit's properties, even if the unit does not exist.</summary>
     public async Task<ILookup<string, string>> ShowAsync(string unit)
     {
-        var shown = await RunAsync(["systemctl", "show", "--property=Id,LoadState,ActiveState,FragmentPath", unit], CancellationToken.None);
+        var shown = await RunAsync(
+            ["systemctl", "show", "--property=Id,LoadState,ActiveState,FragmentPath", unit],
+            CancellationToken.None
+        );
         return shown.Split('\n').Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
     }
 
-    /// <summary>Waits until early in a minute, because neither daemon runs a minute that begins during the handover.</summary>
+    /// <summary>
+    /// Waits until early in a minute, because neither daemon runs a minute that begins during the handover.
+    /// </summary>
     public async Task WaitForHandoverAsync(CancellationToken cancel)
     {
-        while (clock.GetUtcNow().Second is < 3 or > 50) await Task.Delay(Second, clock, cancel);
+        while (clock.GetUtcNow().Second is < 3 or > 50)
+            await Task.Delay(Second, clock, cancel);
     }
 
     /// <returns>The command's standard output.</returns>
     /// <exception cref="IOException">The command did not start, or failed.</exception>
     public virtual async Task<string> RunAsync(string[] command, CancellationToken cancel)
     {
-        var start = new ProcessStartInfo(command[0], command[1..]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(command[0], command[1..])
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         start.Environment.Clear();
-        foreach (var (name, value) in RootEnvironment) start.Environment[name] = value;
+        foreach (var (name, value) in RootEnvironment)
+            start.Environment[name] = value;
         try
         {
             using var process = Process.Start(start)!;
-            var streams = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
+            var streams = await Task.WhenAll(
+                process.StandardOutput.ReadToEndAsync(cancel),
+                process.StandardError.ReadToEndAsync(cancel)
+            );
             await process.WaitForExitAsync(cancel);
-            return process.ExitCode == 0 ? streams[0] : throw new IOException($"'{string.Join(' ', command)}' failed: {streams[1].Trim()}");
+            return process.ExitCode == 0
+                ? streams[0]
+                : throw new IOException($"'{string.Join(' ', command)}' failed: {streams[1].Trim()}");
         }
         catch (Win32Exception e)
         {
@@ -59,7 +75,10 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
         }
     }
 
-    /// <summary>Waits for the API, which responds shortly after the service starts, so that a script can use it at once. Skipped if root has no token.</summary>
+    /// <summary>
+    /// Waits for the API, which responds shortly after the service starts, so that a script can use it at once. Skipped
+    /// if root has no token.
+    /// </summary>
     /// <exception cref="IOException">The API did not respond in time.</exception>
     public async Task WaitForApiAsync(string cli, CancellationToken cancel)
     {
@@ -77,10 +96,14 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
         }
     }
 
-    /// <summary>Waits for the crontab jobs, which appear seconds after cron stops. Times out silently, because there may be none.</summary>
+    /// <summary>
+    /// Waits for the crontab jobs, which appear seconds after cron stops. Times out silently, because there may be
+    /// none.
+    /// </summary>
     public async Task WaitForLinesAsync(string cli, CancellationToken cancel)
     {
-        for (var triesLeft = 10; HasToken && triesLeft > 0 && await ListJobsAsync(cli, cancel) is ""; triesLeft--) await Task.Delay(Second, clock, cancel);
+        for (var triesLeft = 10; HasToken && triesLeft > 0 && await ListJobsAsync(cli, cancel) is ""; triesLeft--)
+            await Task.Delay(Second, clock, cancel);
     }
 
     private Task<string> ListJobsAsync(string cli, CancellationToken cancel) =>

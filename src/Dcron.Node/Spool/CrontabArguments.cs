@@ -6,19 +6,23 @@ internal sealed class CrontabException(string message, int exitCode = 1) : Excep
     public int ExitCode => exitCode;
 }
 
-/// <summary>The command line of <c>crontab</c>. As with GNU getopt, options may be combined and may follow the file.</summary>
+/// <summary>
+/// The command line of <c>crontab</c>. As with GNU getopt, options may be combined and may follow the file.
+/// </summary>
 internal sealed record CrontabArguments
 {
-    private const string Usage = "usage:\tcrontab [-u user] [-n] file\n\tcrontab [ -u user ] [ -i ] { -e | -l | -r }\n\n" + """
-          file     replace the crontab with this file, or with standard input for -
-          -n       only check the syntax
-          -u user  use this user's crontab
-          -e       edit the crontab
-          -l       print the crontab
-          -r       remove the crontab
-          -i       ask before removing
-          -h       show this help
-        """;
+    private const string Usage =
+        "usage:\tcrontab [-u user] [-n] file\n\tcrontab [ -u user ] [ -i ] { -e | -l | -r }\n\n"
+        + """
+              file     replace the crontab with this file, or with standard input for -
+              -n       only check the syntax
+              -u user  use this user's crontab
+              -e       edit the crontab
+              -l       print the crontab
+              -r       remove the crontab
+              -i       ask before removing
+              -h       show this help
+            """;
 
     /// <summary>The letter of <c>-e</c>, <c>-l</c> or <c>-r</c>, or null to install <see cref="File"/>.</summary>
     public char? Operation { get; private init; }
@@ -35,12 +39,14 @@ internal sealed record CrontabArguments
     public static CrontabArguments Parse(string[] args)
     {
         var parsed = new CrontabArguments();
-var rest = new Queue<string>(args);
-var files = new List<string>();
+        var rest = new Queue<string>(args);
+        var files = new List<string>();
         while (rest.TryDequeue(out var word) && word != "--")
         {
-            if (word is ['-', _, ..]) parsed = parsed.WithOptions(word[1..], rest);
-            else files.Add(word);
+            if (word is ['-', _, ..])
+                parsed = parsed.WithOptions(word[1..], rest);
+            else
+                files.Add(word);
         }
 
         files.AddRange(rest);
@@ -65,8 +71,12 @@ var files = new List<string>();
             {
                 'i' => parsed with { AsksBeforeRemoving = true },
                 'n' => parsed with { IsDryRun = true },
-                'e' or 'l' or 'r' or 'h' =>
-                    parsed.Operation is null ? parsed with { Operation = letters[i] } : throw UsageError("only one operation permitted"),
+                'e' or 'l' or 'r' or 'h' => parsed.Operation is null
+                    ? parsed with
+                    {
+                        Operation = letters[i],
+                    }
+                    : throw UsageError("only one operation permitted"),
                 'u' => throw UsageError("unrecognized option", "crontab: option requires an argument -- 'u'\n"),
                 var other => throw UsageError("unrecognized option", $"crontab: invalid option -- '{other}'\n"),
             };
@@ -75,5 +85,6 @@ var files = new List<string>();
         return parsed;
     }
 
-    private static CrontabException UsageError(string problem, string before = "") => new($"{before}crontab: usage error: {problem}\n{Usage}");
+    private static CrontabException UsageError(string problem, string before = "") =>
+        new($"{before}crontab: usage error: {problem}\n{Usage}");
 }

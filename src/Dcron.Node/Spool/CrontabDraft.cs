@@ -3,7 +3,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;
 
-/// <summary>A crontab in a private temporary directory. The file is named "crontab" so that editors select the right syntax.</summary>
+/// <summary>
+/// A crontab in a private temporary directory. The file is named "crontab" so that editors select the right syntax.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class CrontabDraft
 {
@@ -21,23 +23,31 @@ internal sealed class CrontabDraft
 
     public string Notice => $"crontab: edits left in {Path}";
 
-    public byte[] Read() => CrontabContent.Read(Path) ?? throw new CrontabException($"crontab: the editor removed {Path}. The crontab is unchanged.");
+    public byte[] Read() =>
+        CrontabContent.Read(Path)
+        ?? throw new CrontabException($"crontab: the editor removed {Path}. The crontab is unchanged.");
 
     /// <returns>An error message, or null if the editor succeeded.</returns>
     public string? Edit()
     {
         var editor = Variable("VISUAL") ?? Variable("EDITOR") ?? DefaultEditors.FirstOrDefault(File.Exists) ?? "vi";
-        var status = CommandCalls.RunInForeground($"cd /tmp; {editor} '{Path.Replace("'", @"'\''", StringComparison.Ordinal)}'");
-        if (status == 0) return null;
-        if (status < 0) return $"crontab: cannot start \"{editor}\"";
+        var status = CommandCalls.RunInForeground(
+            $"cd /tmp; {editor} '{Path.Replace("'", @"'\''", StringComparison.Ordinal)}'"
+        );
+        if (status == 0)
+            return null;
+        if (status < 0)
+            return $"crontab: cannot start \"{editor}\"";
 
         var signal = status & 0x7f;
-        if (signal == 0) return $"crontab: \"{editor}\" exited with status {status >> 8}";
+        if (signal == 0)
+            return $"crontab: \"{editor}\" exited with status {status >> 8}";
         var hasCore = (status & 0x80) != 0;
         return $"crontab: \"{editor}\" killed; signal {signal} ({(hasCore ? "" : "no ")}core dumped)";
     }
 
     public void Delete() => folder.Delete(recursive: true);
 
-    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is [_, ..] value ? value : null;
+    private static string? Variable(string name) =>
+        Environment.GetEnvironmentVariable(name) is [_, ..] value ? value : null;
 }

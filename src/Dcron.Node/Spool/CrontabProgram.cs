@@ -4,11 +4,14 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;
 
-/// <summary><c>dcrond</c> invoked as <c>crontab</c>. Its messages and exit codes match Debian's cron, because tools parse them.</summary>
+/// <summary>
+/// <c>dcrond</c> invoked as <c>crontab</c>. Its messages and exit codes match Debian's cron, because tools parse them.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class CrontabProgram(CrontabArguments arguments, Account caller, Account owner, SpoolAccess spool)
 {
-    private static ReadOnlySpan<byte> Template => """
+    private static ReadOnlySpan<byte> Template =>
+        """
         # One job per line. For example, every day at 03:30:
         # 30 3 * * * /usr/local/bin/backup
         #
@@ -17,20 +20,27 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
         """u8;
 
     /// <summary>Reads the process name from the kernel, because the runtime resolves the symbolic link.</summary>
-    public static bool IsInvokedAsCrontab() => LibC.ReadProc("/proc/self/comm", stackalloc byte[16]).SequenceEqual("crontab\n"u8);
+    public static bool IsInvokedAsCrontab() =>
+        LibC.ReadProc("/proc/self/comm", stackalloc byte[16]).SequenceEqual("crontab\n"u8);
 
     public static async Task<int> RunAsync(string[] args)
     {
         try
         {
-            var caller = Account.FindNodeUser() ?? throw new CrontabException("crontab: your UID isn't in the passwd file.\nbailing out.");
+            var caller = Account.FindNodeUser()
+                ?? throw new CrontabException("crontab: your UID isn't in the passwd file.\nbailing out.");
             var arguments = CrontabArguments.Parse(args);
-            var owner = arguments.User is not { } user ? caller : Account.Find(user) ?? throw new CrontabException($"crontab:  user `{user}' unknown");
-            // The node identifies callers by UID only, so it would change the wrong crontab for a second name with the same UID.
-            if (caller.Uid != 0 && owner.Name != caller.Name) throw new CrontabException("must be privileged to use -u");
-            SpoolAccess spool = caller.Uid == 0
-                ? request => Task.FromResult(OpenSpool(SystemCron.Detect()).Perform(owner, request))
-                : new SpoolClient(SpoolServer.SocketPath, TimeProvider.System).SendAsync;
+            var owner = arguments.User is not { } user
+                ? caller
+                : Account.Find(user) ?? throw new CrontabException($"crontab:  user `{user}' unknown");
+            // The node identifies callers by UID only, so it would change the wrong crontab for a second name with the
+            // same UID.
+            if (caller.Uid != 0 && owner.Name != caller.Name)
+                throw new CrontabException("must be privileged to use -u");
+            SpoolAccess spool =
+                caller.Uid == 0
+                    ? request => Task.FromResult(OpenSpool(SystemCron.Detect()).Perform(owner, request))
+                    : new SpoolClient(SpoolServer.SocketPath, TimeProvider.System).SendAsync;
             await new CrontabProgram(arguments, caller, owner, spool).PerformAsync();
             return 0;
         }
@@ -41,14 +51,23 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
         }
     }
 
-    private static SpoolFolder OpenSpool(SystemCron cron) => new(TimeProvider.System, cron.Spool) { WritesHeader = cron.Flavor.HidesSpoolHeader };
+    private static SpoolFolder OpenSpool(SystemCron cron) =>
+        new(TimeProvider.System, cron.Spool) { WritesHeader = cron.Flavor.HidesSpoolHeader };
 
-    private Task PerformAsync() => arguments.Operation switch { 'l' => ListAsync(), 'e' => EditAsync(), 'r' => RemoveAsync(), _ => ReplaceAsync() };
+    private Task PerformAsync() =>
+        arguments.Operation switch
+        {
+            'l' => ListAsync(),
+            'e' => EditAsync(),
+            'r' => RemoveAsync(),
+            _ => ReplaceAsync(),
+        };
 
     private async Task ListAsync()
     {
         var file = GetContentOrThrow(await spool(new(SpoolCode.Read)));
-        if (Environment.GetEnvironmentVariable("CRONTAB_NOHEADER") is not ['n' or 'N', ..]) file = CrontabContent.WithoutHeader(file);
+        if (Environment.GetEnvironmentVariable("CRONTAB_NOHEADER") is not ['n' or 'N', ..])
+            file = CrontabContent.WithoutHeader(file);
 
         // On a terminal, these two characters could hide a job. Latin-1 preserves all other bytes.
         var shown = new StringBuilder(Encoding.Latin1.GetString(file)).Replace("\b", @"\b").Replace("\r", @"\r");
@@ -61,8 +80,10 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
         {
             GetContentOrThrow(await spool(new(SpoolCode.Read)));
             var answer = Terminal.Ask($"crontab: really delete {owner.Name}'s crontab? (y/n) ");
-            while (answer is null) answer = Terminal.Ask("Please enter Y or N: ", Terminal.Error);
-            if (answer == false) return;
+            while (answer is null)
+                answer = Terminal.Ask("Please enter Y or N: ", Terminal.Error);
+            if (answer == false)
+                return;
         }
 
         GetContentOrThrow(await spool(new(SpoolCode.Remove)));
@@ -70,30 +91,40 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
 
     private async Task ReplaceAsync()
     {
-        // Check before reading the input: in "(crontab -l; echo ...) | crontab -", the input is incomplete if the node was down at the start.
+        // Check before reading the input: in "(crontab -l; echo ...) | crontab -", the input is incomplete if the node
+        // was down at the start.
         var access = await spool(new(SpoolCode.Check));
-        if (access.Code == SpoolCode.NotAllowed) throw Failure(access);
+        if (access.Code == SpoolCode.NotAllowed)
+            throw Failure(access);
 
         var file = arguments.File;
         var content = file == "-" ? CrontabContent.Read(Terminal.Input) : ReadFile(file);
-        if (CrontabContent.WhyInvalid(content, file, owner, Terminal.Report) is { } problem) throw new CrontabException(problem);
+        if (CrontabContent.WhyInvalid(content, file, owner, Terminal.Report) is { } problem)
+            throw new CrontabException(problem);
         var reply = access.Code == SpoolCode.Ok || arguments.IsDryRun ? await InstallAsync(content) : access;
-        if (reply.Code == SpoolCode.Ok) return;
+        if (reply.Code == SpoolCode.Ok)
+            return;
         var failure = Failure(reply);
-        if (file != "-") throw failure;
+        if (file != "-")
+            throw failure;
         Terminal.Report(failure.Message);
         throw new CrontabException(new CrontabDraft(content).Notice, failure.ExitCode);
     }
 
-    private static byte[] ReadFile(string file) => Directory.Exists(file)
-        ? throw new CrontabException($"{file}: Not a regular file.")
-        : CrontabContent.Read(file) ?? throw new CrontabException($"{file}: No such file or directory");
+    private static byte[] ReadFile(string file) =>
+        Directory.Exists(file)
+            ? throw new CrontabException($"{file}: Not a regular file.")
+            : CrontabContent.Read(file) ?? throw new CrontabException($"{file}: No such file or directory");
 
     private async Task EditAsync()
     {
         var current = await spool(new(SpoolCode.Read));
-        if (current.Code == SpoolCode.NoCrontab) Terminal.Report($"no crontab for {owner.Name} - using an empty one");
-        var original = current.Code == SpoolCode.NoCrontab ? Template.ToArray() : CrontabContent.WithoutHeader(GetContentOrThrow(current));
+        if (current.Code == SpoolCode.NoCrontab)
+            Terminal.Report($"no crontab for {owner.Name} - using an empty one");
+        var original =
+            current.Code == SpoolCode.NoCrontab
+                ? Template.ToArray()
+                : CrontabContent.WithoutHeader(GetContentOrThrow(current));
         var draft = new CrontabDraft(original);
         do
         {
@@ -102,12 +133,14 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
             if (edited.AsSpan().SequenceEqual(original))
             {
                 draft.Delete();
-                if (editorFailure is not null) throw new CrontabException(editorFailure);
+                if (editorFailure is not null)
+                    throw new CrontabException(editorFailure);
                 Terminal.Report("No modification made");
                 return;
             }
 
-            if (editorFailure is not null) throw new CrontabException($"{editorFailure}\n{draft.Notice}");
+            if (editorFailure is not null)
+                throw new CrontabException($"{editorFailure}\n{draft.Notice}");
             Terminal.Report("crontab: installing new crontab");
             if (CrontabContent.WhyInvalid(edited, draft.Path, owner, Terminal.Report) is not { } problem)
             {
@@ -118,8 +151,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
             }
 
             Terminal.Report(problem);
-        }
-        while (WantsRetry());
+        } while (WantsRetry());
 
         Terminal.Report(draft.Notice);
     }
@@ -128,27 +160,35 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
     {
         while (true)
         {
-            if (Terminal.Ask("Do you want to retry the same edit? (y/n) ") is { } answer) return answer;
+            if (Terminal.Ask("Do you want to retry the same edit? (y/n) ") is { } answer)
+                return answer;
             Terminal.Report("Enter Y or N");
         }
     }
 
     private async Task<SpoolMessage> InstallAsync(byte[] content)
     {
-        if (!arguments.IsDryRun) return await spool(new(SpoolCode.Replace, content));
+        if (!arguments.IsDryRun)
+            return await spool(new(SpoolCode.Replace, content));
         Terminal.Report("The syntax of the crontab file was successfully checked.");
         return new(SpoolCode.Ok);
     }
 
-    private byte[] GetContentOrThrow(SpoolMessage reply) => reply.Code == SpoolCode.Ok ? reply.Content : throw Failure(reply);
+    private byte[] GetContentOrThrow(SpoolMessage reply) =>
+        reply.Code == SpoolCode.Ok ? reply.Content : throw Failure(reply);
 
-    private CrontabException Failure(SpoolMessage reply) => reply.Code switch
-    {
-        SpoolCode.NoCrontab => new($"no crontab for {owner.Name}"),
-        SpoolCode.NotAllowed when caller.Uid == 0 => new($"The user {owner.Name} cannot use this program (crontab)"),
-        SpoolCode.NotAllowed => new($"You ({owner.Name}) are not allowed to use this program (crontab)\nSee crontab(1) for more information"),
-        SpoolCode.Failed => new($"crontab: {reply.Text}"),
-        // Not exit code 1, which Ansible interprets as an empty crontab.
-        _ => new($"crontab: {reply.Text}", (int)NodeExitCode.Unreachable),
-    };
+    private CrontabException Failure(SpoolMessage reply) =>
+        reply.Code switch
+        {
+            SpoolCode.NoCrontab => new($"no crontab for {owner.Name}"),
+            SpoolCode.NotAllowed when caller.Uid == 0 => new(
+                $"The user {owner.Name} cannot use this program (crontab)"
+            ),
+            SpoolCode.NotAllowed => new(
+                $"You ({owner.Name}) are not allowed to use this program (crontab)\nSee crontab(1) for more information"
+            ),
+            SpoolCode.Failed => new($"crontab: {reply.Text}"),
+            // Not exit code 1, which Ansible interprets as an empty crontab.
+            _ => new($"crontab: {reply.Text}", (int)NodeExitCode.Unreachable),
+        };
 }

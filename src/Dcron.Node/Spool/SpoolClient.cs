@@ -17,17 +17,25 @@ internal sealed class SpoolClient(string path, TimeProvider clock)
             while (true)
             {
                 var reply = await TrySendAsync(request, timeout.Token);
-                if (reply is { Code: not SpoolCode.Busy }) return reply;
+                if (reply is { Code: not SpoolCode.Busy })
+                    return reply;
 
-                // Only reads wait for the node. Many scripts treat a failed read as an empty crontab, so the following write must fail too.
+                // Only reads wait for the node. Many scripts treat a failed read as an empty crontab, so the following
+                // write must fail too.
                 if (reply is null && (request.Code != SpoolCode.Read || clock.GetElapsedTime(start) >= RestartWait))
-                    return new(SpoolCode.Unavailable, $"cannot reach dcrond at {path}. Your crontab is unchanged. Ask root to run: service dcrond start");
+                    return new(
+                        SpoolCode.Unavailable,
+                        $"cannot reach dcrond at {path}. Your crontab is unchanged. Ask root to run: service dcrond start"
+                    );
                 await Task.Delay(RetryDelay, clock, timeout.Token);
             }
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            return new(SpoolCode.Unavailable, $"dcrond did not answer at {path}. Check your crontab with 'crontab -l', then try again.");
+            return new(
+                SpoolCode.Unavailable,
+                $"dcrond did not answer at {path}. Check your crontab with 'crontab -l', then try again."
+            );
         }
     }
 
@@ -46,7 +54,8 @@ internal sealed class SpoolClient(string path, TimeProvider clock)
 
         await using var stream = new NetworkStream(socket);
         var greeting = await SpoolMessage.ReadAsync(stream, cancel);
-        if (greeting.Code != SpoolCode.Ok) return greeting;
+        if (greeting.Code != SpoolCode.Ok)
+            return greeting;
         await request.WriteAsync(stream, cancel);
         return await SpoolMessage.ReadAsync(stream, cancel);
     }

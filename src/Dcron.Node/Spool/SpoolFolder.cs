@@ -3,7 +3,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;
 
-/// <summary>The users' crontabs and the rules for changing them. Used by the node, and by root's <c>crontab</c> command.</summary>
+/// <summary>
+/// The users' crontabs and the rules for changing them. Used by the node, and by root's <c>crontab</c> command.
+/// </summary>
 /// <param name="rules">The directory that contains <c>cron.allow</c> and <c>cron.deny</c>.</param>
 [SupportedOSPlatform("linux")]
 internal sealed class SpoolFolder(TimeProvider clock, string folder, string rules = "/etc")
@@ -21,7 +23,8 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
     {
         try
         {
-            if (owner.Name is [] or ['.', ..] || owner.Name.Contains('/') || !IsAllowed(owner.Name)) return new(SpoolCode.NotAllowed);
+            if (owner.Name is [] or ['.', ..] || owner.Name.Contains('/') || !IsAllowed(owner.Name))
+                return new(SpoolCode.NotAllowed);
             var path = Path.Combine(folder, owner.Name);
             return request.Code switch
             {
@@ -29,19 +32,27 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
                 SpoolCode.Read => Read(path),
                 SpoolCode.Replace => Replace(path, owner, request.Content),
                 SpoolCode.Remove => Remove(path),
-                _ => new(SpoolCode.Failed, "the node does not know this request. Restart dcrond to complete its upgrade."),
+                _ => new(
+                    SpoolCode.Failed,
+                    "the node does not know this request. Restart dcrond to complete its upgrade."
+                ),
             };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return new(request.Code is SpoolCode.Check or SpoolCode.Read ? SpoolCode.Unavailable : SpoolCode.Failed, e.Message);
+            return new(
+                request.Code is SpoolCode.Check or SpoolCode.Read ? SpoolCode.Unavailable : SpoolCode.Failed,
+                e.Message
+            );
         }
     }
 
     private bool IsAllowed(string user)
     {
-        if (user == "root") return true;
-        if (IsListedIn("cron.allow", user) is { } allowed) return allowed;
+        if (user == "root")
+            return true;
+        if (IsListedIn("cron.allow", user) is { } allowed)
+            return allowed;
         return IsListedIn("cron.deny", user) is { } denied ? !denied : AllowsAllByDefault;
     }
 
@@ -49,39 +60,59 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
     private bool? IsListedIn(string name, string user)
     {
         using var file = CommandCalls.OpenUnlocked(Path.Combine(rules, name));
-        if (file is null) return null;
+        if (file is null)
+            return null;
         using var reader = new StreamReader(new FileStream(file, FileAccess.Read));
         return reader.ReadToEnd().Split('\n').Contains(user);
     }
 
-    private static SpoolMessage Read(string path) => CrontabContent.Read(path) switch
-    {
-        null => new(SpoolCode.NoCrontab),
-        { Length: > CrontabContent.MaxFileBytes } => throw new IOException($"{path} exceeds {CrontabContent.MaxFileBytes} bytes. Install a shorter one."),
-        var file => new(SpoolCode.Ok, file),
-    };
+    private static SpoolMessage Read(string path) =>
+        CrontabContent.Read(path) switch
+        {
+            null => new(SpoolCode.NoCrontab),
+            { Length: > CrontabContent.MaxFileBytes } => throw new IOException(
+                $"{path} exceeds {CrontabContent.MaxFileBytes} bytes. Install a shorter one."
+            ),
+            var file => new(SpoolCode.Ok, file),
+        };
 
     private static SpoolMessage Remove(string path)
     {
-        if (!File.Exists(path)) return new(SpoolCode.NoCrontab);
+        if (!File.Exists(path))
+            return new(SpoolCode.NoCrontab);
         File.Delete(path);
         return new(SpoolCode.Ok);
     }
 
     private SpoolMessage Replace(string path, Account owner, byte[] content)
     {
-        if (CrontabContent.WhyInvalid(content, "-", owner) is { } problem) return new(SpoolCode.Failed, problem);
+        if (CrontabContent.WhyInvalid(content, "-", owner) is { } problem)
+            return new(SpoolCode.Failed, problem);
 
         // Both cron and the watcher ignore a name that starts with a dot.
         var temporary = Path.Combine(folder, $".tmp.{Guid.NewGuid():N}");
         try
         {
-            var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly };
+            var options = new FileStreamOptions
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                UnixCreateMode = OwnerOnly,
+            };
             using (var file = new FileStream(temporary, options))
             {
                 File.SetUnixFileMode(file.SafeFileHandle, OwnerOnly);
-                if (Account.NodeIsRoot && LibC.fchown((int)file.SafeFileHandle.DangerousGetHandle(), owner.Uid, CommandCalls.FindGroup("crontab") ?? 0) != 0)
-                    throw new IOException($"cannot make {owner.Name} the owner of a file in {folder}. Check the user's disk quota.");
+                if (
+                    Account.NodeIsRoot
+                    && LibC.fchown(
+                        (int)file.SafeFileHandle.DangerousGetHandle(),
+                        owner.Uid,
+                        CommandCalls.FindGroup("crontab") ?? 0
+                    ) != 0
+                )
+                    throw new IOException(
+                        $"cannot make {owner.Name} the owner of a file in {folder}. Check the user's disk quota."
+                    );
                 file.Write(WritesHeader ? CrontabContent.WithHeader(content, clock.GetLocalNow()) : content);
                 file.Flush(flushToDisk: true);
             }

@@ -26,16 +26,15 @@ internal enum SpoolCode : byte
 internal delegate Task<SpoolMessage> SpoolAccess(SpoolMessage request);
 
 /// <summary>
-/// A code, a length and content. The node first sends the result of <see cref="SpoolCode.Check"/>, then answers one request.
-/// A request names neither a user nor a path.
+/// A code, a length and content. The node first sends the result of <see cref="SpoolCode.Check"/>, then answers one
+/// request. A request names neither a user nor a path.
 /// </summary>
 internal sealed record SpoolMessage(SpoolCode Code, byte[] Content)
 {
     private const int HeadLength = 5;
 
-    public SpoolMessage(SpoolCode code, string text = "") : this(code, Encoding.UTF8.GetBytes(text))
-    {
-    }
+    public SpoolMessage(SpoolCode code, string text = "")
+        : this(code, Encoding.UTF8.GetBytes(text)) { }
 
     public string Text => Encoding.UTF8.GetString(Content);
 
@@ -45,7 +44,8 @@ internal sealed record SpoolMessage(SpoolCode Code, byte[] Content)
         var head = new byte[HeadLength];
         await stream.ReadExactlyAsync(head, cancel);
         var length = BinaryPrimitives.ReadUInt32BigEndian(head.AsSpan(1));
-        if (length > CrontabContent.MaxFileBytes) throw new IOException($"a message of {length} bytes is too large");
+        if (length > CrontabContent.MaxFileBytes)
+            throw new IOException($"a message of {length} bytes is too large");
         var content = new byte[length];
         await stream.ReadExactlyAsync(content, cancel);
         return new SpoolMessage((SpoolCode)head[0], content);

@@ -6,17 +6,23 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Spool;
 
-/// <summary>Serves the <c>crontab</c> command of ordinary users, who cannot reach the spool. The kernel identifies each caller.</summary>
+/// <summary>
+/// Serves the <c>crontab</c> command of ordinary users, who cannot reach the spool. The kernel identifies each caller.
+/// </summary>
 internal sealed class SpoolServer : IAsyncDisposable
 {
     public const string SocketPath = "/run/dcron-crontab.sock";
 
-    /// <summary>Further connections of a user must retry, so that one user cannot exhaust the connection slots or the CPU.</summary>
+    /// <summary>
+    /// Further connections of a user must retry, so that one user cannot exhaust the connection slots or the CPU.
+    /// </summary>
     public const int MaxPerUser = 2;
 
     private const int MaxConnections = 64;
 
-    /// <summary>Timeout for a whole connection. The command is not connected while it waits for an editor or for input.</summary>
+    /// <summary>
+    /// Timeout for a whole connection. The command is not connected while it waits for an editor or for input.
+    /// </summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly CancellationTokenSource stop = new();
@@ -27,21 +33,32 @@ internal sealed class SpoolServer : IAsyncDisposable
     private readonly TimeProvider clock;
     private readonly Task accepting;
 
-    private SpoolServer(Socket listener, Func<Account, SpoolMessage, SpoolMessage> perform, ILogger log, TimeProvider clock)
+    private SpoolServer(
+        Socket listener,
+        Func<Account, SpoolMessage, SpoolMessage> perform,
+        ILogger log,
+        TimeProvider clock
+    )
     {
         this.listener = listener;
-this.perform = perform;
-this.log = log;
-this.clock = clock;
+        this.perform = perform;
+        this.log = log;
+        this.clock = clock;
         accepting = Task.Run(AcceptAsync, CancellationToken.None);
     }
 
     /// <returns>Null if the node does not watch cron's own spool, or if it cannot listen (which is logged).</returns>
     public static SpoolServer? Start(CrontabSettings settings, ILogger log, TimeProvider clock)
     {
-        if (!OperatingSystem.IsLinux() || settings.SpoolDirectory is not { } spool) return null;
-        if (spool != CronFlavor.Debian.Spool && spool != settings.Flavor.Spool) return null;
-        var folder = new SpoolFolder(clock, spool) { AllowsAllByDefault = settings.Flavor.AllowsAllByDefault, WritesHeader = settings.Flavor.HidesSpoolHeader };
+        if (!OperatingSystem.IsLinux() || settings.SpoolDirectory is not { } spool)
+            return null;
+        if (spool != CronFlavor.Debian.Spool && spool != settings.Flavor.Spool)
+            return null;
+        var folder = new SpoolFolder(clock, spool)
+        {
+            AllowsAllByDefault = settings.Flavor.AllowsAllByDefault,
+            WritesHeader = settings.Flavor.HidesSpoolHeader,
+        };
         return Start(SocketPath, folder, log, clock);
     }
 
@@ -51,7 +68,8 @@ this.clock = clock;
         Socket? listener = null;
         try
         {
-            if (IsServed(path)) throw new IOException("another node is listening there");
+            if (IsServed(path))
+                throw new IOException("another node is listening there");
             File.Delete(path);
             listener = NewSocket();
             listener.Bind(new UnixDomainSocketEndPoint(path));
@@ -63,14 +81,20 @@ this.clock = clock;
         catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException)
         {
             listener?.Dispose();
-            log.Warning("Cannot listen on {Socket}, so this node does not serve the crontab command until it is restarted: {Reason}", path, e.Message);
+            log.Warning(
+                "Cannot listen on {Socket}, so this node does not serve the crontab command until it is restarted: {Reason}",
+                path,
+                e.Message
+            );
             return null;
         }
     }
 
     public static Socket NewSocket() => new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
 
-    /// <summary>Does not wait for open requests, because each commits with one atomic rename and the file system may hang.</summary>
+    /// <summary>
+    /// Does not wait for open requests, because each commits with one atomic rename and the file system may hang.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await stop.CancelAsync();
@@ -104,7 +128,8 @@ this.clock = clock;
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
                 // The node is stopping, or out of file descriptors.
-                await Task.Delay(TimeSpan.FromSeconds(1), clock, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(TimeSpan.FromSeconds(1), clock, stop.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }
@@ -118,7 +143,9 @@ this.clock = clock;
             using var timeout = new CancellationTokenSource(Timeout, clock);
             using var cancel = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop.Token);
             admitted = Admit(PeerCredentials.GetUserId(socket));
-            var reply = admitted is { } uid ? await AnswerAsync(stream, uid, cancel.Token) : new SpoolMessage(SpoolCode.Busy);
+            var reply = admitted is { } uid
+                ? await AnswerAsync(stream, uid, cancel.Token)
+                : new SpoolMessage(SpoolCode.Busy);
             await reply.WriteAsync(stream, cancel.Token);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
@@ -133,7 +160,8 @@ this.clock = clock;
         {
             lock (callers)
             {
-                if (admitted is { } uid) callers.Remove(uid);
+                if (admitted is { } uid)
+                    callers.Remove(uid);
             }
         }
     }
@@ -142,7 +170,8 @@ this.clock = clock;
     {
         lock (callers)
         {
-            if (callers.Count >= MaxConnections || callers.Count(other => other == uid) >= MaxPerUser) return null;
+            if (callers.Count >= MaxConnections || callers.Count(other => other == uid) >= MaxPerUser)
+                return null;
             callers.Add(uid);
             return uid;
         }
@@ -150,15 +179,21 @@ this.clock = clock;
 
     private async Task<SpoolMessage> AnswerAsync(Stream stream, uint uid, CancellationToken cancel)
     {
-        if (await RunOnDedicatedThreadAsync(() => Account.Find(uid)) is not { } caller) return new(SpoolCode.Unavailable, $"the node finds no account with user id {uid}.");
+        if (await RunOnDedicatedThreadAsync(() => Account.Find(uid)) is not { } caller)
+            return new(SpoolCode.Unavailable, $"the node finds no account with user id {uid}.");
         var greeting = await RunOnDedicatedThreadAsync(() => perform(caller, new(SpoolCode.Check)));
-        if (greeting.Code != SpoolCode.Ok) return greeting;
+        if (greeting.Code != SpoolCode.Ok)
+            return greeting;
         await greeting.WriteAsync(stream, cancel);
 
         var request = await SpoolMessage.ReadAsync(stream, cancel);
         var reply = await RunOnDedicatedThreadAsync(() => perform(caller, request));
         if (reply.Code == SpoolCode.Ok && request.Code is SpoolCode.Replace or SpoolCode.Remove)
-            log.Information("User {User} {Change} their crontab", caller.Name, request.Code == SpoolCode.Replace ? "replaced" : "removed");
+            log.Information(
+                "User {User} {Change} their crontab",
+                caller.Name,
+                request.Code == SpoolCode.Replace ? "replaced" : "removed"
+            );
         return reply;
     }
 

@@ -3,10 +3,15 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;
 
-/// <summary>The standard streams. <see cref="Console"/> would write escape sequences to a terminal, and change its mode under the editor.</summary>
+/// <summary>
+/// The standard streams. <see cref="Console"/> would write escape sequences to a terminal, and change its mode under
+/// the editor.
+/// </summary>
 internal static class Terminal
 {
-    public const int Input = 0, Output = 1, Error = 2;
+    public const int Input = 0,
+        Output = 1,
+        Error = 2;
 
     public static void Write(int stream, string text) => CommandCalls.Write(stream, Encoding.UTF8.GetBytes(text));
 
@@ -22,9 +27,15 @@ internal static class Terminal
         while (CommandCalls.Read(Input, next) > 0)
         {
             first ??= (char)next[0];
-            if (next[0] == '\n') break;
+            if (next[0] == '\n')
+                break;
         }
 
-        return first switch { 'y' or 'Y' => true, 'n' or 'N' or null => false, _ => null };
+        return first switch
+        {
+            'y' or 'Y' => true,
+            'n' or 'N' or null => false,
+            _ => null,
+        };
     }
 }

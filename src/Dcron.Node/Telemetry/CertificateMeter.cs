@@ -3,14 +3,21 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>Reports the remaining lifetime of the node's certificate, because an operator-supplied certificate must be renewed manually.</summary>
+/// <summary>
+/// Reports the remaining lifetime of the node's certificate, because an operator-supplied certificate must be renewed
+/// manually.
+/// </summary>
 internal sealed class CertificateMeter : IDisposable
 {
     private readonly Meter meter = new("Dcron.Trust");
 
-    public CertificateMeter(NodeTrust trust, TimeProvider clock) => meter.CreateObservableGauge(
-        "dcron.certificate.remaining", () => (Chains.ValidUntil(trust.Certificate) - clock.GetUtcNow()).TotalSeconds, "s",
-        "Time until the node's certificate expires.");
+    public CertificateMeter(NodeTrust trust, TimeProvider clock) =>
+        meter.CreateObservableGauge(
+            "dcron.certificate.remaining",
+            () => (Chains.ValidUntil(trust.Certificate) - clock.GetUtcNow()).TotalSeconds,
+            "s",
+            "Time until the node's certificate expires."
+        );
 
     public void Dispose() => meter.Dispose();
 }

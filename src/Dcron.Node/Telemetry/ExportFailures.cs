@@ -4,7 +4,9 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>Logs rate-limited warnings about failed exports, which the library reports only to its event source.</summary>
+/// <summary>
+/// Logs rate-limited warnings about failed exports, which the library reports only to its event source.
+/// </summary>
 internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventListener
 {
     private const int MaxReasonLength = 400;
@@ -16,21 +18,27 @@ internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventLis
 
     protected override void OnEventSourceCreated(EventSource eventSource)
     {
-        if (eventSource.Name == "OpenTelemetry-Exporter-OpenTelemetryProtocol") EnableEvents(eventSource, EventLevel.Warning);
+        if (eventSource.Name == "OpenTelemetry-Exporter-OpenTelemetryProtocol")
+            EnableEvents(eventSource, EventLevel.Warning);
     }
 
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
-        if (eventData is not { EventId: > 0, Message: { } message, Payload: { } values }) return;
+        if (eventData is not { EventId: > 0, Message: { } message, Payload: { } values })
+            return;
         lock (gate)
         {
-            if (lastWarningAt is { } last && clock.GetElapsedTime(last) < WarningInterval) return;
+            if (lastWarningAt is { } last && clock.GetElapsedTime(last) < WarningInterval)
+                return;
             lastWarningAt = clock.GetTimestamp();
         }
 
-        var reason = Redaction.HideInText(string.Format(CultureInfo.InvariantCulture, message, values.ToArray()).Split('\n')[0]);
+        var reason = Redaction.HideInText(
+            string.Format(CultureInfo.InvariantCulture, message, values.ToArray()).Split('\n')[0]
+        );
         log.Warning(
             "Telemetry is being dropped unless a retry succeeds; jobs are not affected. Check the collector. {Reason:l}",
-            reason[..Math.Min(reason.Length, MaxReasonLength)]);
+            reason[..Math.Min(reason.Length, MaxReasonLength)]
+        );
     }
 }

@@ -11,7 +11,10 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>Exports traces, metrics and logs for the lifetime of the process, even while it waits for its cluster. Each signal has its own bounded queue and library thread, so exporting never blocks the node.</summary>
+/// <summary>
+/// Exports traces, metrics and logs for the lifetime of the process, even while it waits for its cluster. Each signal
+/// has its own bounded queue and library thread, so exporting never blocks the node.
+/// </summary>
 internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) : IAsyncDisposable
 {
     private static readonly TimeSpan FinalFlushTimeout = TimeSpan.FromSeconds(3);
@@ -36,12 +39,17 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
     {
         failures = new ExportFailures(log, TimeProvider.System);
         LogSink.Loggers = StartExporter<ILoggerFactory>("logs", settings.Logs, log, (builder, aim) =>
-            builder.WithLogging(logs => logs.AddOtlpExporter(aim), options => options.IncludeFormattedMessage = true));
+            builder.WithLogging(logs => logs.AddOtlpExporter(aim), options => options.IncludeFormattedMessage = true)
+        );
         StartExporter<MeterProvider>("metrics", settings.Metrics, log, (builder, aim) =>
-            builder.WithMetrics(metrics => metrics.AddDcronMeters().AddOtlpExporter(aim)));
+            builder.WithMetrics(metrics => metrics.AddDcronMeters().AddOtlpExporter(aim))
+        );
         // Sampling happens before a span is created, so export every span.
         StartExporter<TracerProvider>("traces", settings.Traces, log, (builder, aim) =>
-            builder.WithTracing(traces => traces.AddSource(ExecutionTraces.Name).SetSampler(new AlwaysOnSampler()).AddOtlpExporter(aim)));
+            builder.WithTracing(traces =>
+                traces.AddSource(ExecutionTraces.Name).SetSampler(new AlwaysOnSampler()).AddOtlpExporter(aim)
+            )
+        );
     }
 
     /// <summary>Flushes the remaining telemetry, with a short timeout.</summary>
@@ -49,37 +57,65 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
     {
         failures?.Dispose();
         LogSink.Loggers = null;
-        await Task.WhenAll(signals.Select(signal => Task.Run(signal.Dispose))).WaitAsync(FinalFlushTimeout, TimeProvider.System)
+        await Task.WhenAll(signals.Select(signal => Task.Run(signal.Dispose)))
+            .WaitAsync(FinalFlushTimeout, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    // Each signal gets its own container, because the library honors signal-specific variables only when it exports all three.
-    private T? StartExporter<T>(string signal, OtlpTarget? target, ILogger log, Action<OpenTelemetryBuilder, Action<OtlpExporterOptions>> add) where T : class
+    // Each signal gets its own container, because the library honors signal-specific variables only when it exports all
+    // three.
+    private T? StartExporter<T>(
+        string signal,
+        OtlpTarget? target,
+        ILogger log,
+        Action<OpenTelemetryBuilder, Action<OtlpExporterOptions>> add
+    )
+        where T : class
     {
-        if (target is null) return null;
+        if (target is null)
+            return null;
         var services = new ServiceCollection()
-            .AddSingleton<IConfiguration>(new ConfigurationBuilder().AddInMemoryCollection(Defaults).AddInMemoryCollection(target.Variables).Build())
+            .AddSingleton<IConfiguration>(
+                new ConfigurationBuilder()
+                    .AddInMemoryCollection(Defaults)
+                    .AddInMemoryCollection(target.Variables)
+                    .Build()
+            )
             .AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace));
         add(services.AddOpenTelemetry().ConfigureResource(DescribeResource), options =>
-            (options.Protocol, options.Endpoint) = (target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf, target.Endpoint));
+            (options.Protocol, options.Endpoint) = (
+                target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf,
+                target.Endpoint
+            )
+        );
         signals.Add(services.BuildServiceProvider());
         try
         {
             var started = signals[^1].GetRequiredService<T>();
-            log.Information("Exporting {Signal:l} to {Endpoint:l} over OTLP", signal, target.Endpoint.GetLeftPart(UriPartial.Path));
+            log.Information(
+                "Exporting {Signal:l} to {Endpoint:l} over OTLP",
+                signal,
+                target.Endpoint.GetLeftPart(UriPartial.Path)
+            );
             return started;
         }
         catch (Exception e)
         {
             // No telemetry error may prevent jobs from running.
-            log.Warning("Not exporting {Signal:l}; check the OTEL_ variables. {Reason:l}", signal, e.GetBaseException().Message);
+            log.Warning(
+                "Not exporting {Signal:l}; check the OTEL_ variables. {Reason:l}",
+                signal,
+                e.GetBaseException().Message
+            );
             return null;
         }
     }
 
-    private void DescribeResource(ResourceBuilder resource) => resource.Clear()
-        .AddTelemetrySdk()
-        .AddService("dcron", serviceVersion: Release.Version, serviceInstanceId: config.Name)
-        .AddAttributes([new("dcron.cluster", config.Hocon.GetString("dcron.cluster.name"))])
-        .AddEnvironmentVariableDetector();
+    private void DescribeResource(ResourceBuilder resource) =>
+        resource
+            .Clear()
+            .AddTelemetrySdk()
+            .AddService("dcron", serviceVersion: Release.Version, serviceInstanceId: config.Name)
+            .AddAttributes([new("dcron.cluster", config.Hocon.GetString("dcron.cluster.name"))])
+            .AddEnvironmentVariableDetector();
 }

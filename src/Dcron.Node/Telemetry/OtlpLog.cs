@@ -5,7 +5,10 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>Forwards log events to OpenTelemetry as rendered messages with passwords masked. Properties are omitted because they would be unmasked.</summary>
+/// <summary>
+/// Forwards log events to OpenTelemetry as rendered messages with passwords masked. Properties are omitted because they
+/// would be unmasked.
+/// </summary>
 internal sealed class OtlpLog : ILogEventSink
 {
     private readonly MessageTemplateTextFormatter messageFormatter = new("{Message:lj}", CultureInfo.InvariantCulture);
@@ -15,13 +18,23 @@ internal sealed class OtlpLog : ILogEventSink
 
     public void Emit(LogEvent logEvent)
     {
-        if (Loggers is not { } loggers) return;
+        if (Loggers is not { } loggers)
+            return;
         using var text = new StringWriter(CultureInfo.InvariantCulture);
         messageFormatter.Format(logEvent, text);
-        KeyValuePair<string, object?>[] attributes = logEvent.Exception is not { } fault ? []
-            : [new("exception.type", fault.GetType().FullName), new("exception.stacktrace", Redaction.HideInText(fault.ToString()))];
-        var source = (logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName) as ScalarValue)?.Value as string ?? "dcrond";
+        KeyValuePair<string, object?>[] attributes = logEvent.Exception is not { } fault
+            ? []
+            :
+            [
+                new("exception.type", fault.GetType().FullName),
+                new("exception.stacktrace", Redaction.HideInText(fault.ToString())),
+            ];
+        var source =
+            (logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName) as ScalarValue)?.Value as string
+            ?? "dcrond";
         var level = Serilog.Extensions.Logging.LevelConvert.ToExtensionsLevel(logEvent.Level);
-        loggers.CreateLogger(source).Log(level, default, attributes, exception: null, (_, _) => Redaction.HideInText(text.ToString()));
+        loggers
+            .CreateLogger(source)
+            .Log(level, default, attributes, exception: null, (_, _) => Redaction.HideInText(text.ToString()));
     }
 }

@@ -12,7 +12,10 @@ internal sealed class Readiness
     public bool IsReady { get; set; }
 }
 
-/// <summary>Serves health and metrics over plain HTTP on <c>dcron.probes.port</c>, for any role. The port is open from before the node joins until it has drained, so that a supervisor does not kill a node that is only waiting.</summary>
+/// <summary>
+/// Serves health and metrics over plain HTTP on <c>dcron.probes.port</c>, for any role. The port is open from before
+/// the node joins until it has drained, so that a supervisor does not kill a node that is only waiting.
+/// </summary>
 internal sealed class ProbePort : IAsyncDisposable
 {
     private readonly WebApplication app;
@@ -21,23 +24,32 @@ internal sealed class ProbePort : IAsyncDisposable
     private ProbePort(NodeConfig config, IPEndPoint endpoint)
     {
         var hasMetrics = config.Hocon.GetBoolean("dcron.probes.metrics");
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
-        {
-            kestrel.AddServerHeader = false;
-            kestrel.Listen(endpoint);
-        });
+        var builder = WebApplication.CreateEmptyBuilder(
+            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory }
+        );
+        builder
+            .WebHost.UseKestrelCore()
+            .ConfigureKestrel(kestrel =>
+            {
+                kestrel.AddServerHeader = false;
+                kestrel.Listen(endpoint);
+            });
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
-        if (hasMetrics) builder.Services.AddDcronMetrics(config.Name);
+        if (hasMetrics)
+            builder.Services.AddDcronMetrics(config.Name);
         app = builder.Build();
-        if (hasMetrics) app.UseOpenTelemetryPrometheusScrapingEndpoint();
+        if (hasMetrics)
+            app.UseOpenTelemetryPrometheusScrapingEndpoint();
         app.Run(AnswerAsync);
     }
 
     /// <exception cref="StartException">The port cannot be opened.</exception>
     public static async Task<ProbePort> OpenAsync(NodeConfig config)
     {
-        var endpoint = new IPEndPoint(IPAddress.Parse(config.Hocon.GetString(NodePorts.ProbeHostKey)), config.Hocon.GetInt(NodePorts.ProbePortKey));
+        var endpoint = new IPEndPoint(
+            IPAddress.Parse(config.Hocon.GetString(NodePorts.ProbeHostKey)),
+            config.Hocon.GetInt(NodePorts.ProbePortKey)
+        );
         PortCheck.EnsureBindable(endpoint, "probe", NodePorts.ProbePortKey, NodePorts.ProbeHostKey);
         var port = new ProbePort(config, endpoint);
         await port.app.StartAsync();
@@ -48,9 +60,12 @@ internal sealed class ProbePort : IAsyncDisposable
     public void TrackHost(IHost host)
     {
         var readiness = host.Services.GetRequiredService<Readiness>();
-var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+        var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         var crontabs = host.Services.GetService<NodeCrontabs>();
-        isReady = () => readiness.IsReady && crontabs?.WhyNoLineRuns is null && !lifetime.ApplicationStopping.IsCancellationRequested;
+        isReady = () =>
+            readiness.IsReady
+            && crontabs?.WhyNoLineRuns is null
+            && !lifetime.ApplicationStopping.IsCancellationRequested;
     }
 
     public ValueTask DisposeAsync() => app.DisposeAsync();
@@ -60,8 +75,13 @@ var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         (http.Response.StatusCode, var text) = http.Request.Path.Value switch
         {
             "/health/live" => (200, "ok"),
-            "/health/ready" => isReady() ? (200, "ok") : (503, "This node has not joined its cluster yet, has no valid crontab line, or is shutting down."),
-            "/metrics" => (403, "Metrics contain job names and this port is unauthenticated. To serve them here, set dcron.probes.metrics = on."),
+            "/health/ready" => isReady()
+                ? (200, "ok")
+                : (503, "This node has not joined its cluster yet, has no valid crontab line, or is shutting down."),
+            "/metrics" => (
+                403,
+                "Metrics contain job names and this port is unauthenticated. To serve them here, set dcron.probes.metrics = on."
+            ),
             _ => (404, "This port serves /health/live, /health/ready and /metrics."),
         };
         http.Response.ContentType = "text/plain";

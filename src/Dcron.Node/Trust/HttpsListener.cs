@@ -8,8 +8,16 @@ using Microsoft.Extensions.Options;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>Opens <c>dcron.http.port</c> and selects each connection's certificate: the configured files if any, otherwise the node's own.</summary>
-internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, TimeProvider clock, ILogger<HttpsListener> log)
+/// <summary>
+/// Opens <c>dcron.http.port</c> and selects each connection's certificate: the configured files if any, otherwise the
+/// node's own.
+/// </summary>
+internal sealed class HttpsListener(
+    NodeTrust? trust,
+    CertificateFiles? files,
+    TimeProvider clock,
+    ILogger<HttpsListener> log
+)
 {
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FileCheckInterval = TimeSpan.FromSeconds(1);
@@ -21,45 +29,66 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
     private string? lastWarning;
 
     public static void Listen(KestrelServerOptions kestrel, NodeConfig config) => kestrel.Listen(config.Http, listen =>
-    {
-        if (!config.ServesHttps) return;
-        // Untrusted clients can reach this port. Body sizes are limited where the bodies are read.
-        kestrel.Limits.RequestHeadersTimeout = ClientTimeout;
-        kestrel.Limits.MaxRequestHeadersTotalSize = 32 * 1024;
-        kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: TimeSpan.FromSeconds(5));
-        // HTTP/1.1 only, as without TLS, so that the same limits apply.
-        listen.Protocols = HttpProtocols.Http1;
-
-        var services = kestrel.ApplicationServices;
-        var listener = new HttpsListener(config.Trust, config.HttpsFiles, TimeProvider.System, services.GetRequiredService<ILogger<HttpsListener>>());
-        listener.CertificateFor(serverName: "");
-        var optionsFactory = services.GetRequiredService<IOptionsFactory<SslServerAuthenticationOptions>>();
-        listen.UseHttps(new TlsHandshakeCallbackOptions
         {
-            HandshakeTimeout = ClientTimeout,
-            OnConnection = connection =>
-            {
-                var options = optionsFactory.Create(Options.DefaultName);
-                options.ServerCertificateContext = listener.CertificateFor(connection.ClientHelloInfo.ServerName);
-                return ValueTask.FromResult(options);
-            },
+            if (!config.ServesHttps)
+                return;
+            // Untrusted clients can reach this port. Body sizes are limited where the bodies are read.
+            kestrel.Limits.RequestHeadersTimeout = ClientTimeout;
+            kestrel.Limits.MaxRequestHeadersTotalSize = 32 * 1024;
+            kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(
+                bytesPerSecond: 240,
+                gracePeriod: TimeSpan.FromSeconds(5)
+            );
+            // HTTP/1.1 only, as without TLS, so that the same limits apply.
+            listen.Protocols = HttpProtocols.Http1;
+
+            var services = kestrel.ApplicationServices;
+            var listener = new HttpsListener(
+                config.Trust,
+                config.HttpsFiles,
+                TimeProvider.System,
+                services.GetRequiredService<ILogger<HttpsListener>>()
+            );
+            listener.CertificateFor(serverName: "");
+            var optionsFactory = services.GetRequiredService<IOptionsFactory<SslServerAuthenticationOptions>>();
+            listen.UseHttps(
+                new TlsHandshakeCallbackOptions
+                {
+                    HandshakeTimeout = ClientTimeout,
+                    OnConnection = connection =>
+                    {
+                        var options = optionsFactory.Create(Options.DefaultName);
+                        options.ServerCertificateContext = listener.CertificateFor(
+                            connection.ClientHelloInfo.ServerName
+                        );
+                        return ValueTask.FromResult(options);
+                    },
+                }
+            );
         });
-    });
 
     public SslStreamCertificateContext CertificateFor(string serverName)
     {
-        lock (gate) return trust is not null && (files is null || serverName == JoinProtocol.ServerName) ? GetNodeCertificate(trust.Current) : GetFileCertificate(files!);
+        lock (gate)
+            return trust is not null && (files is null || serverName == JoinProtocol.ServerName)
+                ? GetNodeCertificate(trust.Current)
+                : GetFileCertificate(files!);
     }
 
     private SslStreamCertificateContext GetNodeCertificate(NodeCredentials own)
     {
-        if (!ReferenceEquals(nodeCertificate.Of, own)) nodeCertificate = (own, SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates], offline: true));
+        if (!ReferenceEquals(nodeCertificate.Of, own))
+            nodeCertificate = (
+                own,
+                SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates], offline: true)
+            );
         return nodeCertificate.Context!;
     }
 
     private SslStreamCertificateContext GetFileCertificate(CertificateFiles named)
     {
-        if (fileCertificate.Context is { } recent && clock.GetElapsedTime(lastCheckedAt) < FileCheckInterval) return recent;
+        if (fileCertificate.Context is { } recent && clock.GetElapsedTime(lastCheckedAt) < FileCheckInterval)
+            return recent;
         lastCheckedAt = clock.GetTimestamp();
         try
         {
@@ -67,14 +96,19 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
             {
                 var (certificate, between) = named.Read();
                 fileCertificate = (stamp, SslStreamCertificateContext.Create(certificate, [.. between], offline: true));
-lastWarning = null;
-                log.LogInformation("HTTPS is using the certificate in {File}, valid until {End:u}", named.Certificate, Chains.ValidUntil(certificate));
+                lastWarning = null;
+                log.LogInformation(
+                    "HTTPS is using the certificate in {File}, valid until {End:u}",
+                    named.Certificate,
+                    Chains.ValidUntil(certificate)
+                );
             }
         }
         catch (TrustException e) when (fileCertificate.Context is not null)
         {
             // A renewal writes the certificate and key separately, so they can briefly mismatch.
-            if (lastWarning != e.Message) log.LogWarning("HTTPS is keeping its current certificate: {Problem}", e.Message);
+            if (lastWarning != e.Message)
+                log.LogWarning("HTTPS is keeping its current certificate: {Problem}", e.Message);
             lastWarning = e.Message;
         }
 

@@ -16,9 +16,18 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>Serves <see cref="JoinProtocol"/> on a node with the scheduler and API roles. Callers authenticate with an invitation or a key.</summary>
+/// <summary>
+/// Serves <see cref="JoinProtocol"/> on a node with the scheduler and API roles. Callers authenticate with an
+/// invitation or a key.
+/// </summary>
 internal sealed class JoinService(
-    Reloadable<NodeConfig> current, TrustFolder folder, ITrustClient trustClient, FailedAttempts failures, TimeProvider clock, IAudit? audit = null)
+    Reloadable<NodeConfig> current,
+    TrustFolder folder,
+    ITrustClient trustClient,
+    FailedAttempts failures,
+    TimeProvider clock,
+    IAudit? audit = null
+)
 {
     private const int MaxBodyBytes = 16 * 1024;
     private const int MaxHosts = 32;
@@ -28,21 +37,33 @@ internal sealed class JoinService(
     // A new scheduler node must get the current limits, including any reloaded since startup.
     private NodeConfig Config => current.Value;
 
-    public Task AnswerAsync(HttpContext http, RequestDelegate next) => (http.Request.Method, http.Request.Path.Value) switch
-    {
-        ("POST", JoinProtocol.OfferPath) => AnswerAsync<OfferRequest, Offer>(http, request => OfferAsync(http, request)),
-        ("POST", JoinProtocol.JoinPath) => AnswerAsync<JoinRequest, JoinAnswer>(http, request => JoinAsync(http, request)),
-        ("POST", JoinProtocol.RenewPath) => AnswerAsync<RenewRequest, IssuedCertificate>(http, request => Task.FromResult(Renew(request))),
-        _ => next(http),
-    };
+    public Task AnswerAsync(HttpContext http, RequestDelegate next) =>
+        (http.Request.Method, http.Request.Path.Value) switch
+        {
+            ("POST", JoinProtocol.OfferPath) => AnswerAsync<OfferRequest, Offer>(http, request =>
+                OfferAsync(http, request)
+            ),
+            ("POST", JoinProtocol.JoinPath) => AnswerAsync<JoinRequest, JoinAnswer>(http, request =>
+                JoinAsync(http, request)
+            ),
+            ("POST", JoinProtocol.RenewPath) => AnswerAsync<RenewRequest, IssuedCertificate>(http, request =>
+                Task.FromResult(Renew(request))
+            ),
+            _ => next(http),
+        };
 
     private async Task AnswerAsync<TRequest, TAnswer>(HttpContext http, Func<TRequest, Task<TAnswer>> answer)
     {
-        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBodyBytes;
+        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
+            size.MaxRequestBodySize = MaxBodyBytes;
         try
         {
             using var timeout = new CancellationTokenSource(BodyTimeout, clock);
-            var request = await JsonSerializer.DeserializeAsync<TRequest>(http.Request.Body, JoinProtocol.Json, timeout.Token) ?? throw new JsonException();
+            var request = await JsonSerializer.DeserializeAsync<TRequest>(
+                http.Request.Body,
+                JoinProtocol.Json,
+                timeout.Token
+            ) ?? throw new JsonException();
             await http.Response.WriteAsJsonAsync(await answer(request), JoinProtocol.Json, http.RequestAborted);
         }
         catch (Exception e) when (!http.RequestAborted.IsCancellationRequested && ToApiProblem(e) is { } problem)
@@ -51,20 +72,40 @@ internal sealed class JoinService(
         }
     }
 
-    private static ApiProblem? ToApiProblem(Exception e) => e switch
-    {
-        RefusalException refused => new ApiProblem(refused.Kind, e.Message),
-        SchedulerUnavailableException => new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message),
-        TrustException => new ApiProblem(ProblemKind.Internal, e.Message + "."),
-        JsonException => new ApiProblem(ProblemKind.InvalidJson, "This release of dcrond does not recognize the request."),
-        BadHttpRequestException bad => new ApiProblem(ProblemKind.BadRequest with { Status = bad.StatusCode }, e.Message),
-        OperationCanceledException => new ApiProblem(ProblemKind.BadRequest with { Status = 408 }, "The request timed out."),
-        _ => null,
-    };
+    private static ApiProblem? ToApiProblem(Exception e) =>
+        e switch
+        {
+            RefusalException refused => new ApiProblem(refused.Kind, e.Message),
+            SchedulerUnavailableException => new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message),
+            TrustException => new ApiProblem(ProblemKind.Internal, e.Message + "."),
+            JsonException => new ApiProblem(
+                ProblemKind.InvalidJson,
+                "This release of dcrond does not recognize the request."
+            ),
+            BadHttpRequestException bad => new ApiProblem(
+                ProblemKind.BadRequest with
+                {
+                    Status = bad.StatusCode,
+                },
+                e.Message
+            ),
+            OperationCanceledException => new ApiProblem(
+                ProblemKind.BadRequest with
+                {
+                    Status = 408,
+                },
+                "The request timed out."
+            ),
+            _ => null,
+        };
 
     private async Task<Offer> OfferAsync(HttpContext http, OfferRequest request) =>
-        new((await ValidateInvitationAsync(http, request.Token, request.Key)).Roles, Config.Etcd?.Managed is not null, clock.GetUtcNow(),
-            SharedSettings.FindLocalStoreKeys(Config))
+        new(
+            (await ValidateInvitationAsync(http, request.Token, request.Key)).Roles,
+            Config.Etcd?.Managed is not null,
+            clock.GetUtcNow(),
+            SharedSettings.FindLocalStoreKeys(Config)
+        )
         {
             EtcdVersion = Config.Etcd?.Managed?.Known.Last.Version,
         };
@@ -72,48 +113,76 @@ internal sealed class JoinService(
     private async Task<JoinAnswer> JoinAsync(HttpContext http, JoinRequest request)
     {
         var node = request.Node;
-var cancel = http.RequestAborted;
+        var cancel = http.RequestAborted;
         var invitation = await ValidateInvitationAsync(http, request.Token, node.Key);
         CheckHosts(request.Hosts);
-        if (!IsWellFormed(request) || NodeAddress.Parse(node.Remoting) is not { } remoting || !request.Hosts.Contains(remoting.Host))
-            throw new RefusalException(ProblemKind.InvalidDocument, "The name, roles, addresses or key of the node are malformed.");
+        if (
+            !IsWellFormed(request)
+            || NodeAddress.Parse(node.Remoting) is not { } remoting
+            || !request.Hosts.Contains(remoting.Host)
+        )
+            throw new RefusalException(
+                ProblemKind.InvalidDocument,
+                "The name, roles, addresses or key of the node are malformed."
+            );
         if (await ReachabilityCheck.ProbeAsync(remoting, request.Nonce, clock) is { } unreached)
         {
-            throw new RefusalException(ProblemKind.ClusterRefused,
+            throw new RefusalException(
+                ProblemKind.ClusterRefused,
                 $"Node {Config.Name} cannot reach the new node at {node.Remoting} ({unreached}). "
-                + "Use --address to specify the address at which other nodes reach it, and open that port in its firewall. The invitation is still valid.");
+                    + "Use --address to specify the address at which other nodes reach it, and open that port in its firewall. The invitation is still valid."
+            );
         }
 
         // Consume the invitation before signing anything.
-        var admit = () => trustClient.AskAsync(new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace), cancel);
-        var entry = CreateAuditEntry(http, invitation.Id, $"node/{node.Name}") with { Detail = $"at {node.Remoting}, as {string.Join(", ", node.Roles)}" };
-        var answer = await (audit?.RecordAsync(entry, admit, (e, a) => a.Refusal is { } why ? e.WithOutcome(AuditOutcome.Failed, why) : e.AsDone(), cancel) ?? admit());
-        if (answer.Refusal is { } refusal) throw new RefusalException(ProblemKind.ClusterRefused, refusal);
+        var admit = () =>
+            trustClient.AskAsync(new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace), cancel);
+        var entry = CreateAuditEntry(http, invitation.Id, $"node/{node.Name}") with
+        {
+            Detail = $"at {node.Remoting}, as {string.Join(", ", node.Roles)}",
+        };
+        var answer = await (
+            audit?.RecordAsync(
+                entry,
+                admit,
+                (e, a) => a.Refusal is { } why ? e.WithOutcome(AuditOutcome.Failed, why) : e.AsDone(),
+                cancel
+            )
+            ?? admit()
+        );
+        if (answer.Refusal is { } refusal)
+            throw new RefusalException(ProblemKind.ClusterRefused, refusal);
         folder.ApplyUpdate(answer.Book.Cluster);
         var issued = folder.Issue(node.Key, request.Hosts, withKeys: true);
         var grant = node.Roles.Contains(NodeRoles.Scheduler) ? StoreSetup.CreateJoinGrant(Config.Storage) : null;
         return new JoinAnswer(issued, SharedSettings.For(node, Config, issued.Cluster).ToHocon(), grant);
     }
 
-    // Does not ask the scheduler, which may be unavailable after a full outage. If this node missed a revocation, peers still reject the new certificate by its key.
+    // Does not ask the scheduler, which may be unavailable after a full outage. If this node missed a revocation, peers
+    // still reject the new certificate by its key.
     private IssuedCertificate Renew(RenewRequest request)
     {
         CheckHosts(request.Hosts);
         if (folder.Trust.Current.Cluster.FindByKey(request.Key) is not { } node || !request.HasValidSignature())
             throw new RefusalException(ProblemKind.Forbidden, "The request is not signed by a node of this cluster.");
-        if (node.RevokedAt is { } at) throw new RefusalException(ProblemKind.Forbidden, TrustFolder.FormatRevokedMessage(node.Name, at) + ".");
+        if (node.RevokedAt is { } at)
+            throw new RefusalException(ProblemKind.Forbidden, TrustFolder.FormatRevokedMessage(node.Name, at) + ".");
         return folder.Issue(request.Key, request.Hosts);
     }
 
     private async Task<Invitation> ValidateInvitationAsync(HttpContext http, string text, string key)
     {
         if (failures.IsBlocked(http))
-            throw new RefusalException(ProblemKind.TooManyRequests, "Too many invalid tokens from this address. Try again in a minute.");
+            throw new RefusalException(
+                ProblemKind.TooManyRequests,
+                "Too many invalid tokens from this address. Try again in a minute."
+            );
         if (Token.TryParse(text, out var token, out var problem))
         {
             var book = (await trustClient.AskAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
             problem = book.WhyNotInvited(token.Id, token.Hash, key, clock.GetUtcNow());
-            if (problem is null) return book.Invitations.First(invitation => invitation.Id == token.Id);
+            if (problem is null)
+                return book.Invitations.First(invitation => invitation.Id == token.Id);
         }
 
         failures.RecordFailure(http);
@@ -122,20 +191,41 @@ var cancel = http.RequestAborted;
     }
 
     private static AuditEntry CreateAuditEntry(HttpContext http, string invitation, string resource) =>
-        new(new AuditCaller("invitation", invitation, invitation, RequestAuthentication.AddressOf(http).ToString(), "join"), "node.join", resource);
+        new(
+            new AuditCaller(
+                "invitation",
+                invitation,
+                invitation,
+                RequestAuthentication.AddressOf(http).ToString(),
+                "join"
+            ),
+            "node.join",
+            resource
+        );
 
     private static bool IsWellFormed(JoinRequest request)
     {
-        if (request.Node is not { RevokedAt: null, Roles.IsEmpty: false, Name: { Length: > 0 and <= 64 } name } node) return false;
-        if (!char.IsAsciiLetterOrDigit(name[0]) || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')) return false;
-        if (node.Roles.Intersect(NodeRoles.All).Count() != node.Roles.Length) return false;
-        if (node.Https.Length > 0 && NodeAddress.Parse(node.Https) is null) return false;
-        return NodeKeys.IsValidPublicKey(node.Key) && NodeKeys.VerifySignature(node.Key, request.Token, request.Signature);
+        if (request.Node is not { RevokedAt: null, Roles.IsEmpty: false, Name: { Length: > 0 and <= 64 } name } node)
+            return false;
+        if (
+            !char.IsAsciiLetterOrDigit(name[0])
+            || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
+        )
+            return false;
+        if (node.Roles.Intersect(NodeRoles.All).Count() != node.Roles.Length)
+            return false;
+        if (node.Https.Length > 0 && NodeAddress.Parse(node.Https) is null)
+            return false;
+        return NodeKeys.IsValidPublicKey(node.Key)
+            && NodeKeys.VerifySignature(node.Key, request.Token, request.Signature);
     }
 
     private static void CheckHosts(ImmutableArray<string> hosts)
     {
         if (hosts.Length > MaxHosts || !hosts.All(NodeAddress.IsHost))
-            throw new RefusalException(ProblemKind.InvalidDocument, $"A certificate can contain at most {MaxHosts} host names and IP addresses.");
+            throw new RefusalException(
+                ProblemKind.InvalidDocument,
+                $"A certificate can contain at most {MaxHosts} host names and IP addresses."
+            );
     }
 }

@@ -5,16 +5,34 @@ using Dcron.Storage.EtcdMembers;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>The settings that a joining node receives: those that all nodes must agree on, plus the store settings for a scheduler node.</summary>
+/// <summary>
+/// The settings that a joining node receives: those that all nodes must agree on, plus the store settings for a
+/// scheduler node.
+/// </summary>
 internal static class SharedSettings
 {
     private static readonly string[] SectionsForAllNodes =
-        ["dcron.cluster.name", "dcron.cluster.death-certificate", "dcron.executor.warrant", "akka.cluster.failure-detector"];
+    [
+        "dcron.cluster.name",
+        "dcron.cluster.death-certificate",
+        "dcron.executor.warrant",
+        "akka.cluster.failure-detector",
+    ];
 
     private static readonly string[] SectionsForSchedulers =
     [
-        "akka.persistence", "akka.coordination", "akka.cluster.singleton", "akka.cluster.split-brain-resolver", "dcron.postgresql", "dcron.history",
-        "dcron.scheduler", "dcron.limits", "dcron.dkron", "dcron.audit", ManagedEtcdKeys.RunKey, TrustSettings.LifetimeKey,
+        "akka.persistence",
+        "akka.coordination",
+        "akka.cluster.singleton",
+        "akka.cluster.split-brain-resolver",
+        "dcron.postgresql",
+        "dcron.history",
+        "dcron.scheduler",
+        "dcron.limits",
+        "dcron.dkron",
+        "dcron.audit",
+        ManagedEtcdKeys.RunKey,
+        TrustSettings.LifetimeKey,
     ];
 
     public static Settings For(TrustedNode node, NodeConfig own, ClusterTrust cluster)
@@ -22,25 +40,39 @@ internal static class SharedSettings
         var schedules = node.Roles.Contains(NodeRoles.Scheduler);
         string[] sections = schedules ? [.. SectionsForAllNodes, .. SectionsForSchedulers] : SectionsForAllNodes;
         var shared = new Settings();
-        shared.Set(ConfigLayers.GetNonDefault(own.Given).ExceptBy(FindLocalStoreKeys(own), s => s.Path)
-            .Where(s => sections.Any(section => s.Path == section || HoconPath.IsUnder(s.Path, section))));
-        if (schedules && !own.UsesMembershipTable) shared.Set(new Setting(NodeAddress.SeedsKey, null, [.. TrustSettings.GetSeedAddresses(cluster)], own.Name));
+        shared.Set(
+            ConfigLayers
+                .GetNonDefault(own.Given)
+                .ExceptBy(FindLocalStoreKeys(own), s => s.Path)
+                .Where(s => sections.Any(section => s.Path == section || HoconPath.IsUnder(s.Path, section)))
+        );
+        if (schedules && !own.UsesMembershipTable)
+            shared.Set(new Setting(NodeAddress.SeedsKey, null, [.. TrustSettings.GetSeedAddresses(cluster)], own.Name));
         return shared;
     }
 
-    /// <summary>Keys that address the store by loopback or a Unix socket, which would be a different store on another machine. Empty for a single-machine cluster.</summary>
-    public static string[] FindLocalStoreKeys(NodeConfig own) => IsLocal(NodeAddress.Format(NodeAddress.GetAdvertisedHost(own.Given), own.RemotingPort))
-        ? []
-        : [.. own.Given.All.Where(setting => GetServers(setting).Any(IsLocal)).Select(setting => setting.Path)];
+    /// <summary>
+    /// Keys that address the store by loopback or a Unix socket, which would be a different store on another machine.
+    /// Empty for a single-machine cluster.
+    /// </summary>
+    public static string[] FindLocalStoreKeys(NodeConfig own) =>
+        IsLocal(NodeAddress.Format(NodeAddress.GetAdvertisedHost(own.Given), own.RemotingPort))
+            ? []
+            : [.. own.Given.All.Where(setting => GetServers(setting).Any(IsLocal)).Select(setting => setting.Path)];
 
     private static IEnumerable<string> GetServers(Setting setting)
     {
-        if (setting.Path == "akka.persistence.etcd.endpoints") return setting.List ?? [];
-        if (!setting.Path.EndsWith(".connection-string", StringComparison.Ordinal)) return [];
+        if (setting.Path == "akka.persistence.etcd.endpoints")
+            return setting.List ?? [];
+        if (!setting.Path.EndsWith(".connection-string", StringComparison.Ordinal))
+            return [];
         var parts = new DbConnectionStringBuilder { ConnectionString = setting.Text };
-        return parts.TryGetValue("Host", out var hosts) || parts.TryGetValue("Server", out hosts) ? $"{hosts}".Split(',', StringSplitOptions.TrimEntries) : [];
+        return parts.TryGetValue("Host", out var hosts) || parts.TryGetValue("Server", out hosts)
+            ? $"{hosts}".Split(',', StringSplitOptions.TrimEntries)
+            : [];
     }
 
     private static bool IsLocal(string server) =>
-        server is ['/' or '@', ..] or "::1" || (Uri.TryCreate("http://" + server.Split("://")[^1], UriKind.Absolute, out var url) && url.IsLoopback);
+        server is ['/' or '@', ..] or "::1"
+        || (Uri.TryCreate("http://" + server.Split("://")[^1], UriKind.Absolute, out var url) && url.IsLoopback);
 }

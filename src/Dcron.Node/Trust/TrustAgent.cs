@@ -10,45 +10,65 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>Keeps a running node's credentials current: reports them to the scheduler, saves trust updates and renews the certificate. It is not an actor because it does file I/O.</summary>
-internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClient trustClient, ActorSystem system, TimeProvider clock, ILogger<TrustAgent> log)
-    : BackgroundService
+/// <summary>
+/// Keeps a running node's credentials current: reports them to the scheduler, saves trust updates and renews the
+/// certificate. It is not an actor because it does file I/O.
+/// </summary>
+internal sealed class TrustAgent(
+    NodeConfig config,
+    TrustFiles files,
+    TrustClient trustClient,
+    ActorSystem system,
+    TimeProvider clock,
+    ILogger<TrustAgent> log
+) : BackgroundService
 {
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
     private long? lastWarningAt;
 
     // A linked executor has no gossip.
-    private bool HasEnded => system.TryGetExtension<Cluster>(out var cluster) ? cluster.IsTerminated : system.WhenTerminated.IsCompleted;
+    private bool HasEnded =>
+        system.TryGetExtension<Cluster>(out var cluster) ? cluster.IsTerminated : system.WhenTerminated.IsCompleted;
 
     /// <summary>Returns a message with the remedy if the node knows that it is revoked, otherwise null.</summary>
     public static string? GetRevocationMessage(NodeConfig config)
     {
-        if (config.Trust?.Current is not { } own || own.RevokedAt(own.Certificate) is not { } at) return null;
-        if (own.Cluster.HasAuthority()) return TrustFolder.FormatRevokedMessage(config.Name, at) + ".";
+        if (config.Trust?.Current is not { } own || own.RevokedAt(own.Certificate) is not { } at)
+            return null;
+        if (own.Cluster.HasAuthority())
+            return TrustFolder.FormatRevokedMessage(config.Name, at) + ".";
         return $"The node {config.Name} was revoked at {at:u}. To rejoin, give it a new key and a certificate whose validity starts after that time.";
     }
 
-    /// <summary>Renews a certificate that peers would reject, before the node opens its ports. Retries without a timeout.</summary>
+    /// <summary>
+    /// Renews a certificate that peers would reject, before the node opens its ports. Retries without a timeout.
+    /// </summary>
     /// <exception cref="StartException">The problem is permanent, so retrying would not help.</exception>
     public static async Task PrepareAsync(NodeConfig config, Serilog.ILogger log, CancellationToken stop)
     {
-        if (config.TrustFiles is not { Trust: var trust } files) return;
-        if (GetRevocationMessage(config) is { } revoked) throw new StartException(NodeExitCode.Configuration, revoked);
+        if (config.TrustFiles is not { Trust: var trust } files)
+            return;
+        if (GetRevocationMessage(config) is { } revoked)
+            throw new StartException(NodeExitCode.Configuration, revoked);
         // Nodes with a shared certificate accept no incoming connections, so their host is not checked.
         var host = trust.Identity.SharedPrefix() is null ? NodeAddress.GetAdvertisedHost(config.Given) : null;
         for (var round = 0; trust.Check(trust.Certificate, host: host).Refusal is { } unfit; round++)
         {
             try
             {
-                if (round > 0) await Task.Delay(TimeSpan.FromSeconds(Math.Min(round, 10)), TimeProvider.System, stop);
-                if (!await files.RefreshAsync(stop)) throw new TrustException($"Other nodes would reject this node: {unfit}");
+                if (round > 0)
+                    await Task.Delay(TimeSpan.FromSeconds(Math.Min(round, 10)), TimeProvider.System, stop);
+                if (!await files.RefreshAsync(stop))
+                    throw new TrustException($"Other nodes would reject this node: {unfit}");
                 log.Information("Renewed this node's certificate because {Reason:l}", unfit);
             }
             catch (Exception e) when (IsExpected(e))
             {
-                if (files is not TrustFolder { CanSign: false }) throw new StartException(NodeExitCode.Configuration, e.Message, e);
-                if (round % 10 == 0) log.Warning("Waiting for a new certificate because {Reason:l}. {Problem:l}", unfit, e.Message);
+                if (files is not TrustFolder { CanSign: false })
+                    throw new StartException(NodeExitCode.Configuration, e.Message, e);
+                if (round % 10 == 0)
+                    log.Warning("Waiting for a new certificate because {Reason:l}. {Problem:l}", unfit, e.Message);
             }
         }
     }
@@ -66,27 +86,41 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
             }
 
             await RunAndLogFailureAsync(ReportAsync, stoppingToken);
-            if (HasEnded) return;
+            if (HasEnded)
+                return;
         }
 
         log.LogError("This node was revoked and is shutting down");
-        if (system.TryGetExtension<Cluster>(out var cluster)) NodeRemoval.RemoveSelf(cluster);
-        else await NodeRemoval.ShutDownAsync(system);
+        if (system.TryGetExtension<Cluster>(out var cluster))
+            NodeRemoval.RemoveSelf(cluster);
+        else
+            await NodeRemoval.ShutDownAsync(system);
     }
 
     private async Task RefreshAsync(CancellationToken cancel)
     {
-        if (await files.RefreshAsync(cancel)) log.LogInformation("This node has a new certificate, valid until {End:u}", Chains.ValidUntil(files.Trust.Certificate));
-        if ((files as TrustFolder)?.CreateProposal() is { } proposal) await trustClient.AskAsync(proposal, cancel);
+        if (await files.RefreshAsync(cancel))
+            log.LogInformation(
+                "This node has a new certificate, valid until {End:u}",
+                Chains.ValidUntil(files.Trust.Certificate)
+            );
+        if ((files as TrustFolder)?.CreateProposal() is { } proposal)
+            await trustClient.AskAsync(proposal, cancel);
     }
 
     private async Task ReportAsync(CancellationToken cancel)
     {
         var own = files.Trust.Current;
         var report = new TrustReport(
-            config.Name, Pem.Export([own.Certificate, .. own.Intermediates]), own.Cluster.Version, Chains.NameOf(own.Roots[^1]),
-            config.RemotingAddress, config.HttpsAddress);
-        if (await trustClient.ReportAsync(report, cancel) is { } told) files.ApplyUpdate(told);
+            config.Name,
+            Pem.Export([own.Certificate, .. own.Intermediates]),
+            own.Cluster.Version,
+            Chains.NameOf(own.Roots[^1]),
+            config.RemotingAddress,
+            config.HttpsAddress
+        );
+        if (await trustClient.ReportAsync(report, cancel) is { } told)
+            files.ApplyUpdate(told);
     }
 
     private async Task RunAndLogFailureAsync(Func<CancellationToken, Task> step, CancellationToken cancel)
@@ -102,8 +136,11 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
             {
                 lastWarningAt = clock.GetTimestamp();
                 log.LogWarning(
-                    IsExpected(e) ? null : e, "Keeping the current certificate, valid until {End:u}, and will retry: {Problem}",
-                    Chains.ValidUntil(files.Trust.Certificate), e.Message);
+                    IsExpected(e) ? null : e,
+                    "Keeping the current certificate, valid until {End:u}, and will retry: {Problem}",
+                    Chains.ValidUntil(files.Trust.Certificate),
+                    e.Message
+                );
             }
 
             await Task.Delay(TrustClient.ReportInterval, clock, cancel);
@@ -111,5 +148,10 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
     }
 
     public static bool IsExpected(Exception e) =>
-        e is TrustException or IOException or UnauthorizedAccessException or CryptographicException or SchedulerUnavailableException;
+        e
+            is TrustException
+                or IOException
+                or UnauthorizedAccessException
+                or CryptographicException
+                or SchedulerUnavailableException;
 }

@@ -5,11 +5,17 @@ using System.ServiceProcess;
 
 namespace Dcron.Node.Windows;
 
-/// <summary>Runs the process as a Windows service. The generic host's service lifetime is unsuitable: Windows waits only 30 s for a first response, which a node waiting for its store would miss. Windows also allows one service per process, but a rejoining node builds a new host.</summary>
+/// <summary>
+/// Runs the process as a Windows service. The generic host's service lifetime is unsuitable: Windows waits only 30 s
+/// for a first response, which a node waiting for its store would miss. Windows also allows one service per process,
+/// but a rejoining node builds a new host.
+/// </summary>
 [SupportedOSPlatform("windows")]
 internal sealed class NodeService(string[] arguments, Func<string[], Supervision, Task<int>> runNode) : ServiceBase
 {
-    /// <summary>The service's first argument. It sets the base directory for relative paths, which would otherwise be System32.</summary>
+    /// <summary>
+    /// The service's first argument. It sets the base directory for relative paths, which would otherwise be System32.
+    /// </summary>
     public const string FolderOption = "--service-folder";
 
     private static readonly TimeSpan StopProgressInterval = TimeSpan.FromSeconds(5);
@@ -20,18 +26,20 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
     public int RunToEnd()
     {
         ServiceName = Supervision.DefaultName;
-CanShutdown = true;
-AutoLog = false;
+        CanShutdown = true;
+        AutoLog = false;
         Run(this);
         return ExitCode;
     }
 
-    protected override void OnStart(string[] args) => _ = StopWhenNodeExitsAsync(node = Task.Run(() => RunAsync(args.FirstOrDefault())));
+    protected override void OnStart(string[] args) =>
+        _ = StopWhenNodeExitsAsync(node = Task.Run(() => RunAsync(args.FirstOrDefault())));
 
     protected override void OnStop()
     {
         stop.Cancel();
-        while (!node.Wait(StopProgressInterval)) RequestAdditionalTime(StopProgressInterval * 4);
+        while (!node.Wait(StopProgressInterval))
+            RequestAdditionalTime(StopProgressInterval * 4);
         ExitCode = node.Result;
     }
 
@@ -45,7 +53,9 @@ AutoLog = false;
         var code = (int)NodeExitCode.Internal;
         try
         {
-            var (folder, rest) = arguments is [FolderOption, var given, .. var others] ? (given, others) : (".", arguments);
+            var (folder, rest) = arguments is [FolderOption, var given, .. var others]
+                ? (given, others)
+                : (".", arguments);
             Environment.CurrentDirectory = folder;
             code = await runNode(rest, new Supervision(() => report.Send(0, ""), stop.Token));
         }
@@ -54,7 +64,8 @@ AutoLog = false;
             errors.WriteLine(e);
         }
 
-        if (code == 0) return code;
+        if (code == 0)
+            return code;
         var why = $"dcrond exited with code {code}. {errors}".Trim();
         report.Send(code, why);
         WriteToEventLog(why);
@@ -65,9 +76,12 @@ AutoLog = false;
     private async Task StopWhenNodeExitsAsync(Task<int> ending)
     {
         var code = await ending;
-        if (stop.IsCancellationRequested) return;
-        if ((NodeExitCode)code is NodeExitCode.Ok or NodeExitCode.Usage or NodeExitCode.Configuration) Stop();
-        else Environment.Exit(code);
+        if (stop.IsCancellationRequested)
+            return;
+        if ((NodeExitCode)code is NodeExitCode.Ok or NodeExitCode.Usage or NodeExitCode.Configuration)
+            Stop();
+        else
+            Environment.Exit(code);
     }
 
     private void WriteToEventLog(string why)
@@ -76,7 +90,13 @@ AutoLog = false;
         {
             EventLog.WriteEntry(why, EventLogEntryType.Error);
         }
-        catch (Exception e) when (e is Win32Exception or InvalidOperationException or ArgumentException or System.Security.SecurityException)
+        catch (Exception e)
+            when (e
+                    is Win32Exception
+                        or InvalidOperationException
+                        or ArgumentException
+                        or System.Security.SecurityException
+            )
         {
             // This account cannot write to the event log. Windows records the exit code anyway.
         }

@@ -6,7 +6,9 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Node.Windows;
 
-/// <summary>Controls one service through the Windows service manager. Returned strings are messages for the user.</summary>
+/// <summary>
+/// Controls one service through the Windows service manager. Returned strings are messages for the user.
+/// </summary>
 [SupportedOSPlatform("windows")]
 internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposable
 {
@@ -16,8 +18,15 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
 
     public async Task InstallAsync(string[] arguments)
     {
-        if (ServiceController.GetServices().Any(other => other.ServiceName.Equals(name, StringComparison.OrdinalIgnoreCase)))
-            throw new StartException(NodeExitCode.Usage, $"The service {name} already exists. To change its options, run 'dcrond service uninstall' first.");
+        if (
+            ServiceController
+                .GetServices()
+                .Any(other => other.ServiceName.Equals(name, StringComparison.OrdinalIgnoreCase))
+        )
+            throw new StartException(
+                NodeExitCode.Usage,
+                $"The service {name} already exists. To change its options, run 'dcrond service uninstall' first."
+            );
         var line = $"\"{Path.Combine(AppContext.BaseDirectory, "dcrond.exe")}\" {WindowsArguments.Join(arguments)}";
         await RunScAsync("create", "binPath=", line, "start=", "auto", "DisplayName=", $"Dcron node ({name})");
         try
@@ -34,19 +43,23 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
 
     public async Task<string> StartAsync(CancellationToken cancel)
     {
-        if (await WaitUntilSettledAsync(cancel) == ServiceControllerStatus.Running) return $"The service {name} is already running.";
+        if (await WaitUntilSettledAsync(cancel) == ServiceControllerStatus.Running)
+            return $"The service {name} is already running.";
         await StartReport.AwaitAsync(id => service.Start([id]), cancel);
         return $"The service {name} is running.";
     }
 
     public async Task<string> StopAsync(CancellationToken cancel)
     {
-        const int cannotAcceptNow = 1061, notActive = 1062;
+        const int cannotAcceptNow = 1061,
+            notActive = 1062;
         try
         {
-            if (await WaitUntilSettledAsync(cancel) != ServiceControllerStatus.Stopped) service.Stop(stopDependentServices: false);
+            if (await WaitUntilSettledAsync(cancel) != ServiceControllerStatus.Stopped)
+                service.Stop(stopDependentServices: false);
         }
-        catch (InvalidOperationException e) when (e.InnerException is Win32Exception { NativeErrorCode: cannotAcceptNow or notActive })
+        catch (InvalidOperationException e)
+            when (e.InnerException is Win32Exception { NativeErrorCode: cannotAcceptNow or notActive })
         {
             // The service is already stopping.
         }
@@ -62,31 +75,42 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
         return $"The service {name} was removed. Its data directory is unchanged.";
     }
 
-    public string Status() => service.Status switch
-    {
-        ServiceControllerStatus.Running => $"The service {name} is running.",
-        ServiceControllerStatus.StartPending => throw NotRunning("starting"),
-        ServiceControllerStatus.StopPending => throw NotRunning("stopping"),
-        _ => throw NotRunning("stopped"),
-    };
+    public string Status() =>
+        service.Status switch
+        {
+            ServiceControllerStatus.Running => $"The service {name} is running.",
+            ServiceControllerStatus.StartPending => throw NotRunning("starting"),
+            ServiceControllerStatus.StopPending => throw NotRunning("stopping"),
+            _ => throw NotRunning("stopped"),
+        };
 
     public void Dispose() => service.Dispose();
 
     private StartException NotRunning(string state) => new(NodeExitCode.Unreachable, $"The service {name} is {state}.");
 
     private Task<ServiceControllerStatus> WaitUntilSettledAsync(CancellationToken cancel) =>
-        WaitForStatusAsync(status => status is not (ServiceControllerStatus.StartPending or ServiceControllerStatus.StopPending), cancel);
+        WaitForStatusAsync(
+            status => status is not (ServiceControllerStatus.StartPending or ServiceControllerStatus.StopPending),
+            cancel
+        );
 
-    private async Task<ServiceControllerStatus> WaitForStatusAsync(Func<ServiceControllerStatus, bool> isWanted, CancellationToken cancel)
+    private async Task<ServiceControllerStatus> WaitForStatusAsync(
+        Func<ServiceControllerStatus, bool> isWanted,
+        CancellationToken cancel
+    )
     {
-        for (service.Refresh(); !isWanted(service.Status); service.Refresh()) await Task.Delay(PollInterval, clock, cancel);
+        for (service.Refresh(); !isWanted(service.Status); service.Refresh())
+            await Task.Delay(PollInterval, clock, cancel);
         return service.Status;
     }
 
     // .NET cannot create or delete a service. The exit code of sc.exe is the Win32 error code.
     private async Task RunScAsync(string verb, params string[] arguments)
     {
-        var start = new ProcessStartInfo(Path.Combine(Environment.SystemDirectory, "sc.exe"), [verb, name, .. arguments])
+        var start = new ProcessStartInfo(
+            Path.Combine(Environment.SystemDirectory, "sc.exe"),
+            [verb, name, .. arguments]
+        )
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,
@@ -94,6 +118,7 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
         using var sc = Process.Start(start)!;
         await sc.StandardOutput.ReadToEndAsync();
         await sc.WaitForExitAsync();
-        if (sc.ExitCode != 0) throw new Win32Exception(sc.ExitCode);
+        if (sc.ExitCode != 0)
+            throw new Win32Exception(sc.ExitCode);
     }
 }

@@ -6,7 +6,10 @@ using System.Text;
 
 namespace Dcron.Node.Windows;
 
-/// <summary>Reports the startup result to <c>dcrond service start</c> through a named pipe, because Windows considers the service running as soon as its process starts. The format is one exit code byte, then the reason.</summary>
+/// <summary>
+/// Reports the startup result to <c>dcrond service start</c> through a named pipe, because Windows considers the
+/// service running as soon as its process starts. The format is one exit code byte, then the reason.
+/// </summary>
 [SupportedOSPlatform("windows")]
 internal sealed class StartReport : IDisposable
 {
@@ -17,8 +20,15 @@ internal sealed class StartReport : IDisposable
     /// <param name="id">The pipe id, or null if no caller is waiting, as at boot.</param>
     public StartReport(string? id)
     {
-        if (!Guid.TryParse(id, out var known)) return;
-        pipe = new NamedPipeClientStream(".", Prefix + known, PipeDirection.Out, PipeOptions.None, TokenImpersonationLevel.Anonymous);
+        if (!Guid.TryParse(id, out var known))
+            return;
+        pipe = new NamedPipeClientStream(
+            ".",
+            Prefix + known,
+            PipeDirection.Out,
+            PipeOptions.None,
+            TokenImpersonationLevel.Anonymous
+        );
         // Connect immediately, so that the caller also notices a crash.
         IgnorePipeErrors(() => pipe.Connect(timeout: 1));
     }
@@ -28,23 +38,40 @@ internal sealed class StartReport : IDisposable
     public static async Task AwaitAsync(Action<string> start, CancellationToken cancel)
     {
         var id = Guid.NewGuid().ToString();
-var rights = new PipeSecurity();
-        rights.AddAccessRule(new(new SecurityIdentifier(WellKnownSidType.AuthenticatedUserSid, null), PipeAccessRights.ReadWrite, AccessControlType.Allow));
+        var rights = new PipeSecurity();
+        rights.AddAccessRule(
+            new(
+                new SecurityIdentifier(WellKnownSidType.AuthenticatedUserSid, null),
+                PipeAccessRights.ReadWrite,
+                AccessControlType.Allow
+            )
+        );
         await using var pipe = NamedPipeServerStreamAcl.Create(
-            Prefix + id, PipeDirection.In, 1, PipeTransmissionMode.Byte, PipeOptions.Asynchronous, inBufferSize: 64 * 1024, outBufferSize: 0, rights);
+            Prefix + id,
+            PipeDirection.In,
+            1,
+            PipeTransmissionMode.Byte,
+            PipeOptions.Asynchronous,
+            inBufferSize: 64 * 1024,
+            outBufferSize: 0,
+            rights
+        );
         var connecting = pipe.WaitForConnectionAsync(cancel);
         start(id);
         await connecting;
         using var received = new MemoryStream();
         await pipe.CopyToAsync(received, cancel);
-        if (received.ToArray() is not [var code, .. var why]) throw new StartException(NodeExitCode.Internal, "The node exited during startup; see its log.");
-        if (code != 0) throw new StartException((NodeExitCode)code, Encoding.UTF8.GetString(why));
+        if (received.ToArray() is not [var code, .. var why])
+            throw new StartException(NodeExitCode.Internal, "The node exited during startup; see its log.");
+        if (code != 0)
+            throw new StartException((NodeExitCode)code, Encoding.UTF8.GetString(why));
     }
 
     /// <summary>Only the first call has an effect.</summary>
     public void Send(int code, string why)
     {
-        if (pipe is { IsConnected: true }) IgnorePipeErrors(() => pipe.Write([(byte)code, .. Encoding.UTF8.GetBytes(why)]));
+        if (pipe is { IsConnected: true })
+            IgnorePipeErrors(() => pipe.Write([(byte)code, .. Encoding.UTF8.GetBytes(why)]));
         Dispose();
     }
 

@@ -19,15 +19,27 @@ public sealed class AttemptStop
 
     public void Request(Outcome outcome, string why)
     {
-        if (Interlocked.CompareExchange(ref reason, new StopReason(outcome, why), null) is null) requested.Cancel();
+        if (Interlocked.CompareExchange(ref reason, new StopReason(outcome, why), null) is null)
+            requested.Cancel();
     }
 
     public void TimeOut() => Request(Outcome.TimedOut, "it ran longer than its timeout");
 
     public void Kill() => killed.Cancel();
 
-    /// <summary>Attributes a failure to a preceding stop request. A success is unchanged, because the work had already finished.</summary>
-    /// <remarks>A result with a timestamp comes from a shim, which has already classified it. A later stop may have arrived while the shim sent its mail.</remarks>
+    /// <summary>
+    /// Attributes a failure to a preceding stop request. A success is unchanged, because the work had already finished.
+    /// </summary>
+    /// <remarks>
+    /// A result with a timestamp comes from a shim, which has already classified it. A later stop may have arrived
+    /// while the shim sent its mail.
+    /// </remarks>
     public RunEnd ApplyStopReason(RunEnd end) =>
-        Reason is { } stopped && end is { Outcome: Outcome.Failed, At: null } ? end with { Outcome = stopped.Outcome, Reason = stopped.Text } : end;
+        Reason is { } stopped && end is { Outcome: Outcome.Failed, At: null }
+            ? end with
+            {
+                Outcome = stopped.Outcome,
+                Reason = stopped.Text,
+            }
+            : end;
 }

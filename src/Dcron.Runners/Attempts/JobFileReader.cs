@@ -12,19 +12,29 @@ public static class JobFileReader
     {
         try
         {
-            var bytes = SmallFile.Read(file.Path, JobFile.MaxBytes, real => run.Rules.Allow.CheckFile(run.Attempt, file with { Path = real }));
+            var bytes = SmallFile.Read(file.Path, JobFile.MaxBytes, real =>
+                run.Rules.Allow.CheckFile(run.Attempt, file with { Path = real })
+            );
             if (bytes.Length == 0)
-                throw new CannotSendException($"{file.Description} cannot be read: '{file.Path}' on node {run.Node} is empty or not a regular file");
+                throw new CannotSendException(
+                    $"{file.Description} cannot be read: '{file.Path}' on node {run.Node} is empty or not a regular file"
+                );
             using var reader = new StreamReader(new MemoryStream(bytes), detectEncodingFromByteOrderMarks: true);
             return reader.ReadToEnd();
         }
         catch (Exception fault) when (fault is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new CannotSendException($"{file.Description} cannot be read: '{file.Path}' does not exist on node {run.Node}", fault);
+            throw new CannotSendException(
+                $"{file.Description} cannot be read: '{file.Path}' does not exist on node {run.Node}",
+                fault
+            );
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            throw new CannotSendException($"{file.Description} cannot be read on node {run.Node}: {fault.Message}", fault);
+            throw new CannotSendException(
+                $"{file.Description} cannot be read on node {run.Node}: {fault.Message}",
+                fault
+            );
         }
     }
 }

@@ -5,7 +5,12 @@ using Dcron.Runners.Secrets;
 namespace Dcron.Runners.Attempts;
 
 /// <summary>The node-local policies that apply to every attempt.</summary>
-public sealed record NodeRules(ExecutionPolicy Allow, SecretSources Secrets, AttemptLimits Limits, InheritedVariables Inherited)
+public sealed record NodeRules(
+    ExecutionPolicy Allow,
+    SecretSources Secrets,
+    AttemptLimits Limits,
+    InheritedVariables Inherited
+)
 {
     public static NodeRules Default { get; } = Create(new RunnerOptions(), _ => null, _ => { });
 
@@ -13,6 +18,11 @@ public sealed record NodeRules(ExecutionPolicy Allow, SecretSources Secrets, Att
     {
         var secrets = new SecretSources(options, environment);
         var allow = new ExecutionPolicy(options, [.. options.ProtectedPaths, .. secrets.Folders]);
-        return new NodeRules(allow, secrets, options.Limits.Open(options.Cgroup, warn), new InheritedVariables(options));
+        return new NodeRules(
+            allow,
+            secrets,
+            options.Limits.Open(options.Cgroup, warn),
+            new InheritedVariables(options)
+        );
     }
 }

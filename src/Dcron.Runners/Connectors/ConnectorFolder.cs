@@ -6,12 +6,15 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Runners.Connectors;
 
-/// <summary>Loads Dcron.Connectors, isolating its libraries from the node's. Each library is loaded when a job first needs it.</summary>
+/// <summary>
+/// Loads Dcron.Connectors, isolating its libraries from the node's. Each library is loaded when a job first needs it.
+/// </summary>
 public sealed class ConnectorFolder : AssemblyLoadContext
 {
     public const string Key = "dcron.executor.connectors";
 
-    private const string Library = "Dcron.Connectors.dll", Dependencies = "Dcron.Connectors.deps.json";
+    private const string Library = "Dcron.Connectors.dll",
+        Dependencies = "Dcron.Connectors.deps.json";
 
     private static readonly AssemblyName Core = typeof(IConnector).Assembly.GetName();
 
@@ -22,20 +25,25 @@ public sealed class ConnectorFolder : AssemblyLoadContext
 
     private ConnectorFolder(string library) => resolver = new AssemblyDependencyResolver(library);
 
-    internal static string Remedy => $"install dcron-connectors {Core.Version!.ToString(3)} for {RuntimeInformation.RuntimeIdentifier}";
+    internal static string Remedy =>
+        $"install dcron-connectors {Core.Version!.ToString(3)} for {RuntimeInformation.RuntimeIdentifier}";
 
     /// <param name="setting">The value of <see cref="Key"/>.</param>
     /// <exception cref="ConnectorException">The directory does not contain a usable connector library.</exception>
     public static IReadOnlyList<IConnector> Open(string setting)
     {
-        if (setting is "off" or "") return [];
-        if (setting != "auto") return Loaded.GetOrAdd(Path.GetFullPath(setting), LoadConnectors);
+        if (setting is "off" or "")
+            return [];
+        if (setting != "auto")
+            return Loaded.GetOrAdd(Path.GetFullPath(setting), LoadConnectors);
         var beside = Path.Combine(AppContext.BaseDirectory, "connectors");
         return File.Exists(Path.Combine(beside, Library)) ? Open(beside) : [];
     }
 
     protected override Assembly? Load(AssemblyName assemblyName) =>
-        assemblyName.Name != Core.Name && resolver.ResolveAssemblyToPath(assemblyName) is { } path ? LoadFromAssemblyPath(path) : null;
+        assemblyName.Name != Core.Name && resolver.ResolveAssemblyToPath(assemblyName) is { } path
+            ? LoadFromAssemblyPath(path)
+            : null;
 
     protected override nint LoadUnmanagedDll(string unmanagedDllName) =>
         resolver.ResolveUnmanagedDllToPath(unmanagedDllName) is { } path ? LoadUnmanagedDllFromPath(path) : 0;
@@ -43,20 +51,33 @@ public sealed class ConnectorFolder : AssemblyLoadContext
     private static IReadOnlyList<IConnector> LoadConnectors(string folder)
     {
         var library = Path.Combine(folder, Library);
-        if (!File.Exists(library)) throw InvalidDirectory($"has no {Library}");
+        if (!File.Exists(library))
+            throw InvalidDirectory($"has no {Library}");
         try
         {
-            if (AssemblyName.GetAssemblyName(library).Version is var version && version != Core.Version) throw InvalidDirectory($"has version {version?.ToString(3)}");
-            if (!File.Exists(Path.Combine(folder, Dependencies))) throw InvalidDirectory($"has no {Dependencies}");
+            if (AssemblyName.GetAssemblyName(library).Version is var version && version != Core.Version)
+                throw InvalidDirectory($"has version {version?.ToString(3)}");
+            if (!File.Exists(Path.Combine(folder, Dependencies)))
+                throw InvalidDirectory($"has no {Dependencies}");
             var types = new ConnectorFolder(library).LoadFromAssemblyPath(library).GetExportedTypes();
-            return [.. types.Where(typeof(IConnector).IsAssignableFrom).Select(Activator.CreateInstance).Cast<IConnector>()];
+            return
+            [
+                .. types.Where(typeof(IConnector).IsAssignableFrom).Select(Activator.CreateInstance).Cast<IConnector>(),
+            ];
         }
-        catch (Exception fault) when (fault is BadImageFormatException or IOException or UnauthorizedAccessException or TypeLoadException
-            or InvalidOperationException)
+        catch (Exception fault)
+            when (fault
+                    is BadImageFormatException
+                        or IOException
+                        or UnauthorizedAccessException
+                        or TypeLoadException
+                        or InvalidOperationException
+            )
         {
             throw InvalidDirectory($"cannot be loaded ({fault.Message.Trim()})");
         }
 
-        ConnectorException InvalidDirectory(string what) => new($"the directory '{folder}' {what}; {Remedy} there, or set this to off");
+        ConnectorException InvalidDirectory(string what) =>
+            new($"the directory '{folder}' {what}; {Remedy} there, or set this to off");
     }
 }

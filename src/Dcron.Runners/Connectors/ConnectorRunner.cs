@@ -7,7 +7,9 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Connectors;
 
-/// <summary>Sends an attempt through a connector, with headers that identify the attempt, and describes the result.</summary>
+/// <summary>
+/// Sends an attempt through a connector, with headers that identify the attempt, and describes the result.
+/// </summary>
 internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
 {
     private const int MaxReason = 2000;
@@ -22,17 +24,22 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
         var work = (ConnectorWork)run.Attempt.Work;
         // Validate again, because secrets have been substituted.
         foreach (var (name, value) in work.Headers())
-            if (ConnectorRules.WhyInvalidHeader(work, name, value) is { } wrong) return RunEnd.Failed($"not sent: work.headers.{name} {wrong}");
+            if (ConnectorRules.WhyInvalidHeader(work, name, value) is { } wrong)
+                return RunEnd.Failed($"not sent: work.headers.{name} {wrong}");
         foreach (var (name, value) in HttpRequests.GetAttemptHeaders(run))
         {
             // Job names may contain any Unicode characters, but gRPC and NATS headers must be ASCII.
             if (!work.Headers().Any(own => own.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
-                work = work.With(ConnectorWork.Header + name, value.All(char.IsAscii) ? value : Uri.EscapeDataString(value));
+                work = work.With(
+                    ConnectorWork.Header + name,
+                    value.All(char.IsAscii) ? value : Uri.EscapeDataString(value)
+                );
         }
 
         try
         {
-            if (work.FileFields().Any()) work = await SetUpStep.RunAsync(run, () => WithFiles(work, run), stop);
+            if (work.FileFields().Any())
+                work = await SetUpStep.RunAsync(run, () => WithFiles(work, run), stop);
         }
         catch (CannotSendException fault)
         {
@@ -43,14 +50,19 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
     }
 
     private static ConnectorWork WithFiles(ConnectorWork work, Run run) =>
-        work.FileFields().Aggregate(work, (read, field) => read.WithFileContent(field, JobFile.FromField(work, field).Read(run)));
+        work.FileFields()
+            .Aggregate(work, (read, field) => read.WithFileContent(field, JobFile.FromField(work, field).Read(run)));
 
     private async Task<RunEnd> SendAsync(ConnectorWork work, Run run, CancellationToken stop)
     {
         try
         {
-            var sending = Task.Run(() => connector.SendAsync(work, line => run.Output.Append(line + "\n"), stop), CancellationToken.None);
-            if (!await sending.EndsWithinAsync(CloseTimeout, run.Clock, stop).WaitAsync(run.Kill)) stop.ThrowIfCancellationRequested();
+            var sending = Task.Run(
+                () => connector.SendAsync(work, line => run.Output.Append(line + "\n"), stop),
+                CancellationToken.None
+            );
+            if (!await sending.EndsWithinAsync(CloseTimeout, run.Clock, stop).WaitAsync(run.Kill))
+                stop.ThrowIfCancellationRequested();
             return RunEnd.Succeeded(await sending);
         }
         catch (Exception) when (stop.IsCancellationRequested || run.Kill.IsCancellationRequested)
@@ -61,22 +73,28 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
         {
             return Failed(run, fault.Message, fault.Status);
         }
-        catch (Exception fault) when (fault is TypeLoadException or FileNotFoundException or FileLoadException or BadImageFormatException)
+        catch (Exception fault)
+            when (fault is TypeLoadException or FileNotFoundException or FileLoadException or BadImageFormatException)
         {
-            return RunEnd.Failed($"not sent: node {run.Node} cannot load a library ({fault.Message.Trim()}); {ConnectorFolder.Remedy}");
+            return RunEnd.Failed(
+                $"not sent: node {run.Node} cannot load a library ({fault.Message.Trim()}); {ConnectorFolder.Remedy}"
+            );
         }
         catch (Exception fault)
         {
             // The libraries' exception types are unknown here, but the innermost exception always has the cause.
-            while (fault.InnerException is { } inner) fault = inner;
+            while (fault.InnerException is { } inner)
+                fault = inner;
             return Failed(run, $"{work.Text("url")}: {fault.Message}", null);
         }
     }
 
-    // Reasons go into the journal and alerts. A long one moves to the output, because truncation could split a secret and defeat masking.
+    // Reasons go into the journal and alerts. A long one moves to the output, because truncation could split a secret
+    // and defeat masking.
     private static RunEnd Failed(Run run, string reason, int? status)
     {
-        if (reason.Length <= MaxReason) return RunEnd.Failed(reason, status);
+        if (reason.Length <= MaxReason)
+            return RunEnd.Failed(reason, status);
         run.Output.Append(reason + "\n");
         return RunEnd.Failed("not confirmed; the end of the output says why", status);
     }

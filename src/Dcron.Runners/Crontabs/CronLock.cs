@@ -4,7 +4,11 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>The flock that cron daemons use for mutual exclusion, and cron's <c>@reboot</c> marker. cron writes its pid into the locked file. Dcron leaves it empty, which identifies the last holder and keeps cron's init script from signaling the node.</summary>
+/// <summary>
+/// The flock that cron daemons use for mutual exclusion, and cron's <c>@reboot</c> marker. cron writes its pid into the
+/// locked file. Dcron leaves it empty, which identifies the last holder and keeps cron's init script from signaling the
+/// node.
+/// </summary>
 internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor) : IDisposable
 {
     private const int WouldBlock = 11; // EWOULDBLOCK
@@ -28,11 +32,13 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
         {
             // cron's init script deletes the file, and a lock on a deleted file has no effect.
             var present = FileStatus.ForPath(path);
-            if (held is null || !FileStatus.ForHandle(held).IsSameFile(present)) Acquire(isNew: present is null);
+            if (held is null || !FileStatus.ForHandle(held).IsSameFile(present))
+                Acquire(isNew: present is null);
             // Clear cron's pid only after the caller has received CronHasRun, so that a crash cannot lose that fact.
-            else if (!cronHasRun && present!.Size > 0) RandomAccess.SetLength(held, 0);
+            else if (!cronHasRun && present!.Size > 0)
+                RandomAccess.SetLength(held, 0);
             IsCronRunning = false;
-Problem = null;
+            Problem = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -45,28 +51,35 @@ Problem = null;
         }
     }
 
-    /// <summary>True once after the lock has passed from a cron daemon, or from an unknown holder, to this node.</summary>
+    /// <summary>
+    /// True once after the lock has passed from a cron daemon, or from an unknown holder, to this node.
+    /// </summary>
     public bool ConsumeCronHasRun()
     {
-        if (!IsHeld || !cronHasRun) return false;
+        if (!IsHeld || !cronHasRun)
+            return false;
         cronHasRun = false;
         return true;
     }
 
-    /// <summary>Returns true if this call created the marker, which means that the <c>@reboot</c> lines have not run since boot.</summary>
+    /// <summary>
+    /// Returns true if this call created the marker, which means that the <c>@reboot</c> lines have not run since boot.
+    /// </summary>
     public bool ClaimReboot()
     {
         var marker = Path.Join(machine.Root, flavor.BootMarker);
         try
         {
             // The setting may differ from the cron that ran at boot.
-            if (CronFlavor.All.Any(any => Path.Exists(Path.Join(machine.Root, any.BootMarker)))) return false;
+            if (CronFlavor.All.Any(any => Path.Exists(Path.Join(machine.Root, any.BootMarker))))
+                return false;
             File.OpenHandle(marker, FileMode.CreateNew, FileAccess.Write).Dispose();
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            MarkerProblem = $"{marker}: cannot create the file, so @reboot lines did not run. Fix this and restart the node. {e.Message}";
+            MarkerProblem =
+                $"{marker}: cannot create the file, so @reboot lines did not run. Fix this and restart the node. {e.Message}";
             return false;
         }
     }

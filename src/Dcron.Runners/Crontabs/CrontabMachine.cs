@@ -2,7 +2,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>The machine facts that the watcher needs. Tests replace them so that they never touch the real cron's files.</summary>
+/// <summary>
+/// The machine facts that the watcher needs. Tests replace them so that they never touch the real cron's files.
+/// </summary>
 internal sealed record CrontabMachine
 {
     /// <summary>The directory that holds <c>etc</c>, <c>run</c> and <c>var</c>.</summary>
@@ -12,19 +14,26 @@ internal sealed record CrontabMachine
 
     public string? ZoneVariable { get; init; } = Environment.GetEnvironmentVariable("TZ");
 
-    /// <summary>Returns null if the account does not exist or the lookup failed, which the C library does not reliably distinguish.</summary>
+    /// <summary>
+    /// Returns null if the account does not exist or the lookup failed, which the C library does not reliably
+    /// distinguish.
+    /// </summary>
     public Func<string, uint?> FindUid { get; init; } = name => Find(() => Account.Find(name))?.Uid;
 
     public Func<string?> FindOwnName { get; init; } = () => Find(Account.FindNodeUser)?.Name;
 
     public Func<TimeProvider, string> GetBootId { get; init; } = clock => BootId.Current(clock, new BootClock());
 
-    /// <summary>When process 1 started. Containers share their host's boot id, but each start has a new process 1.</summary>
+    /// <summary>
+    /// When process 1 started. Containers share their host's boot id, but each start has a new process 1.
+    /// </summary>
     public long ContainerStart { get; init; } = ProcessStat.Find(1)?.Started ?? 0;
 
     public Func<string, FallbackFolder> FallbackFor { get; init; } = folder => new(folder);
 
-    /// <summary>A non-root node trusts its own user like root, because that user has the same control over it.</summary>
+    /// <summary>
+    /// A non-root node trusts its own user like root, because that user has the same control over it.
+    /// </summary>
     public bool CountsAsRoot(uint uid) => uid == 0 || uid == NodeUid;
 
     /// <summary>Whether a cron daemon would read this file, or the files in this directory.</summary>

@@ -10,7 +10,8 @@ namespace Dcron.Runners.Crontabs;
 internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, byte[] Content)
 {
     /// <summary>Whether the file is missing, empty or ends mid-line, as it does while being rewritten.</summary>
-    public bool LooksUnfinished => Target is null or { IsRegular: true, Size: <= WatchedFile.MaxBytes } && Content is not [.., (byte)'\n'];
+    public bool LooksUnfinished =>
+        Target is null or { IsRegular: true, Size: <= WatchedFile.MaxBytes } && Content is not [.., (byte)'\n'];
 
     /// <summary>Returns null if the file changed while it was being read.</summary>
     /// <exception cref="IOException"/>
@@ -18,14 +19,19 @@ internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, by
     {
         var (entry, target) = Stat(path);
         // Opening a device can have side effects.
-        if (target is not { IsRegular: true, Size: <= WatchedFile.MaxBytes }) return new(entry, target, []);
+        if (target is not { IsRegular: true, Size: <= WatchedFile.MaxBytes })
+            return new(entry, target, []);
 
         using var handle = SmallFile.Open(path);
-        if (FileStatus.ForHandle(handle) != target) return null;
+        if (FileStatus.ForHandle(handle) != target)
+            return null;
         using var stream = new FileStream(handle, FileAccess.Read, bufferSize: 0);
         var content = new byte[target.Size];
         var isWhole = stream.ReadAtLeast(content, content.Length, throwOnEndOfStream: false) == content.Length;
-        return isWhole && FileStatus.ForHandle(handle) == target && FileStatus.ForPath(path, followLinks: false) == entry ? new(entry, target, content) : null;
+        return
+            isWhole && FileStatus.ForHandle(handle) == target && FileStatus.ForPath(path, followLinks: false) == entry
+            ? new(entry, target, content)
+            : null;
     }
 
     /// <exception cref="IOException"/>
@@ -35,23 +41,32 @@ internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, by
     /// <param name="account">The uid of a spool file's user.</param>
     public string? WhyNotRunnable(WatchedFile file, uint? account, CrontabMachine machine)
     {
-        if (Entry is null || Target is null) return "it is a broken symbolic link; repair or remove it";
-        if (!Target.IsRegular) return "it is not a regular file";
-        if (Target.Size > WatchedFile.MaxBytes) return $"it is larger than {WatchedFile.MaxBytes / 1024} KiB";
-        if (file.IsStandalone) return null;
+        if (Entry is null || Target is null)
+            return "it is a broken symbolic link; repair or remove it";
+        if (!Target.IsRegular)
+            return "it is not a regular file";
+        if (Target.Size > WatchedFile.MaxBytes)
+            return $"it is larger than {WatchedFile.MaxBytes / 1024} KiB";
+        if (file.IsStandalone)
+            return null;
 
         if (file.Account is null)
         {
-            if (!machine.CountsAsRoot(Target.Owner)) return "wrong file owner; run chown root on it";
-            if (!machine.CountsAsRoot(Entry.Owner)) return "wrong symbolic link owner; run chown -h root on it";
+            if (!machine.CountsAsRoot(Target.Owner))
+                return "wrong file owner; run chown root on it";
+            if (!machine.CountsAsRoot(Entry.Owner))
+                return "wrong symbolic link owner; run chown -h root on it";
             if ((Target.Permissions & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != UnixFileMode.None)
                 return "insecure mode (writable by group or others); run chmod go-w on it";
         }
         else
         {
-            if (Entry.IsLink) return "a user's crontab cannot be a symbolic link; install it with the crontab command";
-            if (Target.Owner != account && !machine.CountsAsRoot(Target.Owner)) return $"wrong file owner; run chown {file.Account} on it";
-            if (Target.Permissions != (UnixFileMode.UserRead | UnixFileMode.UserWrite)) return "insecure mode; run chmod 600 on it";
+            if (Entry.IsLink)
+                return "a user's crontab cannot be a symbolic link; install it with the crontab command";
+            if (Target.Owner != account && !machine.CountsAsRoot(Target.Owner))
+                return $"wrong file owner; run chown {file.Account} on it";
+            if (Target.Permissions != (UnixFileMode.UserRead | UnixFileMode.UserWrite))
+                return "insecure mode; run chmod 600 on it";
         }
 
         return Target.Links > 1 ? "it has more than one hard link; replace it with a copy" : null;

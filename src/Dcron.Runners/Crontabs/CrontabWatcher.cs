@@ -5,12 +5,19 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>Polls a node's crontabs with stat(2). Unlike inotify, that also sees swapped symbolic links, new mounts and network file systems.</summary>
-public sealed class CrontabWatcher(CrontabSettings settings, string node, string stateFolder, TimeProvider clock) : ICrontabWatcher
+/// <summary>
+/// Polls a node's crontabs with stat(2). Unlike inotify, that also sees swapped symbolic links, new mounts and network
+/// file systems.
+/// </summary>
+public sealed class CrontabWatcher(CrontabSettings settings, string node, string stateFolder, TimeProvider clock)
+    : ICrontabWatcher
 {
     private const int MaxProblems = 100;
 
-    /// <summary>Maximum scans by which a constantly changing file delays the first result. It is a count and not a duration, because a scan may be slow at boot.</summary>
+    /// <summary>
+    /// Maximum scans by which a constantly changing file delays the first result. It is a count and not a duration,
+    /// because a scan may be slow at boot.
+    /// </summary>
     private const int MaxScansWithoutResult = 3;
 
     private readonly SortedDictionary<string, TrackedCrontab> files = new(StringComparer.Ordinal);
@@ -31,33 +38,41 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     public WatchedCrontabs? Scan()
     {
         var isFirstScan = scans++ == 0;
-        if (isFirstScan) state = StateFile.Load();
+        if (isFirstScan)
+            state = StateFile.Load();
         zone ??= new MachineZone(Machine, clock);
         zone.Refresh();
 
         var listed = new HashSet<string>();
-var listErrors = new Dictionary<string, string>();
+        var listErrors = new Dictionary<string, string>();
         var wereMisnamed = misnamed.ToList();
         misnamed.Clear();
-        if (settings.File is { } single) Discover(single, PathKind.Standalone, listed, listErrors);
-        foreach (var path in settings.SystemPaths) Discover(path, PathKind.System, listed, listErrors);
-        if (settings.SpoolDirectory is { } spool) Discover(spool, PathKind.Spool, listed, listErrors);
+        if (settings.File is { } single)
+            Discover(single, PathKind.Standalone, listed, listErrors);
+        foreach (var path in settings.SystemPaths)
+            Discover(path, PathKind.System, listed, listErrors);
+        if (settings.SpoolDirectory is { } spool)
+            Discover(spool, PathKind.Spool, listed, listErrors);
         cron?.Refresh();
 
         var hasChanged = RefreshFiles(zone.Id, isFirstScan) || last is null || !misnamed.SetEquals(wereMisnamed);
-        foreach (var path in files.Keys.Where(path => files[path].IsGone && !listed.Contains(path)).ToList()) files.Remove(path);
+        foreach (var path in files.Keys.Where(path => files[path].IsGone && !listed.Contains(path)).ToList())
+            files.Remove(path);
 
-        if (last is null && !files.Values.All(file => file.HasResult) && scans <= MaxScansWithoutResult) return null;
+        if (last is null && !files.Values.All(file => file.HasResult) && scans <= MaxScansWithoutResult)
+            return null;
         hasChanged |= ClaimReboot(listErrors.Keys);
         var booted = TakeDueRebootFiles(listErrors.Keys);
-        if (hasChanged || booted.Count > 0 || StateFile.SaveProblem is not null) Save();
+        if (hasChanged || booted.Count > 0 || StateFile.SaveProblem is not null)
+            Save();
 
         var problems = CollectProblems(listErrors.Values);
         var cronHasRun = cron?.ConsumeCronHasRun() == true;
-        if (!hasChanged && !cronHasRun && booted.Count == 0 && problems.SequenceEqual(lastProblems)) return null;
+        if (!hasChanged && !cronHasRun && booted.Count == 0 && problems.SequenceEqual(lastProblems))
+            return null;
         lastProblems = problems;
         var before = last;
-var result = BuildResult(problems, booted) with { CronHasRun = cronHasRun };
+        var result = BuildResult(problems, booted) with { CronHasRun = cronHasRun };
         last = result;
         return before is null || ShouldReport(result, before) ? result : null;
     }
@@ -66,19 +81,33 @@ var result = BuildResult(problems, booted) with { CronHasRun = cronHasRun };
 
     private static bool ShouldReport(WatchedCrontabs now, WatchedCrontabs before)
     {
-        if (now.CronHasRun || !now.RebootLines.IsEmpty) return true;
-        var isUnchanged = now.Lines.SequenceEqual(before.Lines) && now.Problems.SequenceEqual(before.Problems) && now.Hints.SequenceEqual(before.Hints)
-            && now.MisnamedFiles.SequenceEqual(before.MisnamedFiles) && now.Inactive.SequenceEqual(before.Inactive);
+        if (now.CronHasRun || !now.RebootLines.IsEmpty)
+            return true;
+        var isUnchanged =
+            now.Lines.SequenceEqual(before.Lines)
+            && now.Problems.SequenceEqual(before.Problems)
+            && now.Hints.SequenceEqual(before.Hints)
+            && now.MisnamedFiles.SequenceEqual(before.MisnamedFiles)
+            && now.Inactive.SequenceEqual(before.Inactive);
         return !isUnchanged;
     }
 
     private bool RefreshFiles(string? zoneId, bool isFirstScan)
     {
         var changed = files.Values.Where(file => file.Refresh(zoneId, isFirstScan)).ToList();
-        if (changed.Count == 0) return false;
-        // A missing file normally gets a grace period. If its lines appear in another file, it was renamed, and waiting would run them twice.
-        var appeared = changed.SelectMany(file => file.Added).Select(line => RenamedLines.GetUserAndCommand(line.Job)).ToHashSet();
-        foreach (var file in files.Values.Where(file => file.IsVanishing && file.Lines.Any(line => appeared.Contains(RenamedLines.GetUserAndCommand(line.Job)))))
+        if (changed.Count == 0)
+            return false;
+        // A missing file normally gets a grace period. If its lines appear in another file, it was renamed, and waiting
+        // would run them twice.
+        var appeared = changed
+            .SelectMany(file => file.Added)
+            .Select(line => RenamedLines.GetUserAndCommand(line.Job))
+            .ToHashSet();
+        foreach (
+            var file in files.Values.Where(file =>
+                file.IsVanishing && file.Lines.Any(line => appeared.Contains(RenamedLines.GetUserAndCommand(line.Job)))
+            )
+        )
             file.AcceptVanishing();
         return true;
     }
@@ -90,128 +119,191 @@ var result = BuildResult(problems, booted) with { CronHasRun = cronHasRun };
         bool? isCronPath = null;
         try
         {
-            if (last is null) isCronPath = Machine.IsCronPath(root);
+            if (last is null)
+                isCronPath = Machine.IsCronPath(root);
             if (kind != PathKind.Standalone && FileStatus.ForPath(root) is { IsDirectory: true })
                 paths.AddRange(ListCrontabs(root, kind));
             else if (kind != PathKind.Spool)
                 paths.Add(root);
-            if (!paths.TrueForAll(files.ContainsKey)) isCronPath ??= Machine.IsCronPath(root);
+            if (!paths.TrueForAll(files.ContainsKey))
+                isCronPath ??= Machine.IsCronPath(root);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             errors[root] = $"{root}: cannot list the crontabs, so new files have no effect: {e.Message}";
         }
 
-        if (isCronPath == true && cronRoots.Add(root)) cron ??= new CronLock(Machine, settings.Flavor);
+        if (isCronPath == true && cronRoots.Add(root))
+            cron ??= new CronLock(Machine, settings.Flavor);
         listed.UnionWith(paths);
         foreach (var path in paths.Where(path => !files.ContainsKey(path)))
         {
             var memory = state.Files.GetValueOrDefault(path, WatchedFileState.None);
-            files[path] = new TrackedCrontab(CreateWatchedFile(path, kind), memory, Machine, clock) { IsCronPath = isCronPath == true };
+            files[path] = new TrackedCrontab(CreateWatchedFile(path, kind), memory, Machine, clock)
+            {
+                IsCronPath = isCronPath == true,
+            };
         }
     }
 
     private static bool IsIn(string root, string path) =>
-        Path.TrimEndingDirectorySeparator(root) is var trimmed && (path == trimmed || Path.GetDirectoryName(path) == trimmed);
+        Path.TrimEndingDirectorySeparator(root) is var trimmed
+        && (path == trimmed || Path.GetDirectoryName(path) == trimmed);
 
     private IEnumerable<string> ListCrontabs(string directory, PathKind kind)
     {
-        var entries = Directory.EnumerateFileSystemEntries(directory).ToLookup(path => IsCrontabName(Path.GetFileName(path), kind));
-        if (kind == PathKind.System && !settings.Flavor.ReadsAnyFileName) misnamed.UnionWith(entries[false].Where(path => !IsBackupOrTemporaryFile(Path.GetFileName(path))));
+        var entries = Directory
+            .EnumerateFileSystemEntries(directory)
+            .ToLookup(path => IsCrontabName(Path.GetFileName(path), kind));
+        if (kind == PathKind.System && !settings.Flavor.ReadsAnyFileName)
+            misnamed.UnionWith(entries[false].Where(path => !IsBackupOrTemporaryFile(Path.GetFileName(path))));
         return entries[true];
     }
 
     // Editors and package managers rely on cron to ignore these.
-    private static bool IsBackupOrTemporaryFile(string name) => name is ['.' or '#', ..] or [.., '~'] || name.Any(char.IsControl)
-        || Path.GetExtension(name).Split('-')[0] is ".dpkg" or ".ucf" or ".rpmnew" or ".rpmsave" or ".bak" or ".old" or ".orig" or ".disabled" or ".tmp";
+    private static bool IsBackupOrTemporaryFile(string name) =>
+        name is ['.' or '#', ..] or [.., '~']
+        || name.Any(char.IsControl)
+        || Path.GetExtension(name).Split('-')[0]
+            is ".dpkg"
+                or ".ucf"
+                or ".rpmnew"
+                or ".rpmsave"
+                or ".bak"
+                or ".old"
+                or ".orig"
+                or ".disabled"
+                or ".tmp";
 
     private bool IsCrontabName(string name, PathKind kind)
     {
-        if (name[0] == '.' || name.Any(char.IsControl)) return false;
-        return (kind != PathKind.System && !settings.Flavor.ReadsAnyFileName) || CrontabReader.IsCronFileName(name, settings.Flavor);
+        if (name[0] == '.' || name.Any(char.IsControl))
+            return false;
+        return (kind != PathKind.System && !settings.Flavor.ReadsAnyFileName)
+            || CrontabReader.IsCronFileName(name, settings.Flavor);
     }
 
-    private WatchedFile CreateWatchedFile(string path, PathKind kind) => new(path, node)
-    {
-        Account = kind switch
+    private WatchedFile CreateWatchedFile(string path, PathKind kind) =>
+        new(path, node)
         {
-            PathKind.Spool => Path.GetFileName(path),
-            PathKind.Standalone => Machine.FindOwnName() ?? $"{Machine.NodeUid}",
-            _ => null,
-        },
-        IsOwnedByRoot = kind != PathKind.Spool,
-        IsStandalone = kind == PathKind.Standalone,
-        Flavor = settings.Flavor,
-        Group = settings.Group,
-        Sendmail = settings.Sendmail,
-        Pam = OperatingSystem.IsLinux() && Machine.NodeUid == 0,
-    };
+            Account = kind switch
+            {
+                PathKind.Spool => Path.GetFileName(path),
+                PathKind.Standalone => Machine.FindOwnName() ?? $"{Machine.NodeUid}",
+                _ => null,
+            },
+            IsOwnedByRoot = kind != PathKind.Spool,
+            IsStandalone = kind == PathKind.Standalone,
+            Flavor = settings.Flavor,
+            Group = settings.Group,
+            Sendmail = settings.Sendmail,
+            Pam = OperatingSystem.IsLinux() && Machine.NodeUid == 0,
+        };
 
     // A container may keep its file at /etc/crontab without having a writable /run.
-    private bool MayRun(TrackedCrontab file) => !file.IsCronPath || cron!.IsHeld || (file.File.IsStandalone && !cron.IsCronRunning);
+    private bool MayRun(TrackedCrontab file) =>
+        !file.IsCronPath || cron!.IsHeld || (file.File.IsStandalone && !cron.IsCronRunning);
 
-    /// <summary>Records, once per boot, the paths whose <c>@reboot</c> lines are due. Returns false if nothing was claimed.</summary>
+    /// <summary>
+    /// Records, once per boot, the paths whose <c>@reboot</c> lines are due. Returns false if nothing was claimed.
+    /// </summary>
     private bool ClaimReboot(IEnumerable<string> unlisted)
     {
         var forCron = false;
-var forOthers = false;
-var forStandalone = false;
-        if (!hasCheckedMarker && cron is { IsHeld: true }) {
-hasCheckedMarker = true;
-forCron = cron.ClaimReboot();
-}
+        var forOthers = false;
+        var forStandalone = false;
+        if (!hasCheckedMarker && cron is { IsHeld: true })
+        {
+            hasCheckedMarker = true;
+            forCron = cron.ClaimReboot();
+        }
         if (last is null)
         {
             var boot = Machine.GetBootId(clock);
             forOthers = !BootId.AreSame(boot, state.Boot);
             forStandalone = forOthers || state.ContainerStart != Machine.ContainerStart;
-            if (forOthers) state.AwaitedAtBoot.Clear();
+            if (forOthers)
+                state.AwaitedAtBoot.Clear();
             state = state with { Boot = boot, ContainerStart = Machine.ContainerStart };
         }
 
-        if (!(forCron || forStandalone)) return false;
+        if (!(forCron || forStandalone))
+            return false;
         state.AwaitedAtBoot.UnionWith(files.Keys.Where(path => IsClaimed(path, files[path].IsCronPath)));
-        state.AwaitedAtBoot.UnionWith(unlisted.Where(root => IsClaimed(root, cronRoots.Contains(root))).Select(Path.TrimEndingDirectorySeparator));
+        state.AwaitedAtBoot.UnionWith(
+            unlisted.Where(root => IsClaimed(root, cronRoots.Contains(root))).Select(Path.TrimEndingDirectorySeparator)
+        );
         return true;
 
-        bool IsClaimed(string path, bool isCronPath) => path == settings.File ? forStandalone : isCronPath ? forCron : forOthers;
+        bool IsClaimed(string path, bool isCronPath) =>
+            path == settings.File ? forStandalone
+            : isCronPath ? forCron
+            : forOthers;
     }
 
     /// <summary>Removes and returns the pending files whose <c>@reboot</c> lines can start now.</summary>
     private HashSet<string> TakeDueRebootFiles(IReadOnlyCollection<string> unlisted)
     {
         var awaited = state.AwaitedAtBoot;
-        foreach (var path in awaited.Where(path => !files.ContainsKey(path) && !unlisted.Any(root => IsIn(root, path))).ToList())
+        foreach (
+            var path in awaited
+                .Where(path => !files.ContainsKey(path) && !unlisted.Any(root => IsIn(root, path)))
+                .ToList()
+        )
         {
             awaited.Remove(path);
             awaited.UnionWith(files.Keys.Where(file => IsIn(path, file)));
         }
 
         // Skip a file until its directory can be listed. Otherwise the listing would queue it a second time.
-        var booted = awaited.Where(path => files.GetValueOrDefault(path) is { IsRead: true } file && MayRun(file))
-            .Where(path => !awaited.Contains(Path.GetDirectoryName(path)!)).ToHashSet();
+        var booted = awaited
+            .Where(path => files.GetValueOrDefault(path) is { IsRead: true } file && MayRun(file))
+            .Where(path => !awaited.Contains(Path.GetDirectoryName(path)!))
+            .ToHashSet();
         awaited.ExceptWith(booted);
         return booted;
     }
 
     private void Save()
     {
-        state = state with { Files = files.Where(file => file.Value.Memory.WasValid).ToDictionary(file => file.Key, file => file.Value.Memory) };
+        state = state with
+        {
+            Files = files
+                .Where(file => file.Value.Memory.WasValid)
+                .ToDictionary(file => file.Key, file => file.Value.Memory),
+        };
         StateFile.Save(state);
     }
 
     private List<string> CollectProblems(IEnumerable<string> listErrors)
     {
         var lockProblem = cron is { IsCronRunning: true } || !files.Values.All(MayRun) ? cron?.Problem : null;
-        string?[] general = [lockProblem, cron?.MarkerProblem, zone?.Problem, StateFile.LoadProblem, StateFile.SaveProblem];
-        return [.. general.OfType<string>(), .. listErrors, .. GetFlavorMismatchProblems(), .. GetFilesInPriorityOrder().SelectMany(file => file.Problems)];
+        string?[] general =
+        [
+            lockProblem,
+            cron?.MarkerProblem,
+            zone?.Problem,
+            StateFile.LoadProblem,
+            StateFile.SaveProblem,
+        ];
+        return
+        [
+            .. general.OfType<string>(),
+            .. listErrors,
+            .. GetFlavorMismatchProblems(),
+            .. GetFilesInPriorityOrder().SelectMany(file => file.Problems),
+        ];
     }
 
-    private IEnumerable<string> GetFlavorMismatchProblems() => settings.SuggestedFlavor is { ReadsAnyFileName: true } own
-        ? misnamed.Select(path => $"{path}: the file does not run, although {own.Title} would run it. Set dcron.crontabs.flavor = {own.Name}")
-        : [];
+    private IEnumerable<string> GetFlavorMismatchProblems() =>
+        settings.SuggestedFlavor is { ReadsAnyFileName: true } own
+            ? misnamed.Select(path =>
+                $"{path}: the file does not run, although {own.Title} would run it. Set dcron.crontabs.flavor = {own.Name}"
+            )
+            : [];
 
-    private IEnumerable<TrackedCrontab> GetFilesInPriorityOrder() => files.Values.OrderBy(file => !file.File.IsOwnedByRoot).ThenBy(file => file.Memory.Lines.Count);
+    private IEnumerable<TrackedCrontab> GetFilesInPriorityOrder() =>
+        files.Values.OrderBy(file => !file.File.IsOwnedByRoot).ThenBy(file => file.Memory.Lines.Count);
 
     private WatchedCrontabs BuildResult(List<string> known, HashSet<string> booted)
     {
@@ -219,23 +311,35 @@ forCron = cron.ClaimReboot();
         var lines = WatchedQuota.Admit(files.Values.Where(MayRun).Select(file => (file.File, file.Lines)), problems);
         problems.AddRange(known);
         ImmutableArray<string> shown = [.. problems.Take(MaxProblems)];
-        if (problems.Count > MaxProblems) shown = shown.Add($"{problems.Count - MaxProblems} more crontab problems are not listed");
+        if (problems.Count > MaxProblems)
+            shown = shown.Add($"{problems.Count - MaxProblems} more crontab problems are not listed");
 
-        var stopped = GetFilesInPriorityOrder().SelectMany(file => file.Memory.Lines, (file, line) => (File: file, Job: line.GetJobName(file.File)))
+        var stopped = GetFilesInPriorityOrder()
+            .SelectMany(file => file.Memory.Lines, (file, line) => (File: file, Job: line.GetJobName(file.File)))
             .ExceptBy(lines.Select(line => line.Job.Name), line => line.Job);
-        var atBoot = lines.Where(line => line.Job.Schedule is ClusterStartSchedule && booted.Contains(line.Job.Crontab!.File));
+        var atBoot = lines.Where(line =>
+            line.Job.Schedule is ClusterStartSchedule && booted.Contains(line.Job.Crontab!.File)
+        );
         return new WatchedCrontabs(lines, shown)
         {
-            Inactive = [.. stopped.Take(WatchedCrontabs.MaxLines - lines.Length).Select(line => new InactiveLine(line.Job, WhyInactive(line.File)))],
+            Inactive =
+            [
+                .. stopped
+                    .Take(WatchedCrontabs.MaxLines - lines.Length)
+                    .Select(line => new InactiveLine(line.Job, WhyInactive(line.File))),
+            ],
             Hints = [.. GetFilesInPriorityOrder().SelectMany(file => file.Hints).Take(MaxProblems)],
             MisnamedFiles = [.. misnamed.Take(MaxProblems)],
             RebootLines = [.. atBoot.Select(line => line.Job.Name)],
         };
     }
 
-    private string WhyInactive(TrackedCrontab file) => Excerpt.Head(
-        (MayRun(file) ? file.Problems.FirstOrDefault() : cron?.Problem) ?? $"{file.File.Path}: the file has not been read yet, or the node has too many lines",
-        InactiveLine.MaxCauseLength);
+    private string WhyInactive(TrackedCrontab file) =>
+        Excerpt.Head(
+            (MayRun(file) ? file.Problems.FirstOrDefault() : cron?.Problem)
+                ?? $"{file.File.Path}: the file has not been read yet, or the node has too many lines",
+            InactiveLine.MaxCauseLength
+        );
 
     private enum PathKind
     {

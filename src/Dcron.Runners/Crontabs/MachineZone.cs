@@ -16,18 +16,25 @@ internal sealed class MachineZone(CrontabMachine machine, TimeProvider clock)
 
     public void Refresh()
     {
-        if (HasFileChanged() && zone is not null) TimeZoneInfo.ClearCachedData();
-        if (ReferenceEquals(zone, clock.LocalTimeZone)) return;
+        if (HasFileChanged() && zone is not null)
+            TimeZoneInfo.ClearCachedData();
+        if (ReferenceEquals(zone, clock.LocalTimeZone))
+            return;
         zone = clock.LocalTimeZone;
 
         // The runtime silently uses UTC for a TZ that it cannot find.
-        var isUtc = zone.BaseUtcOffset == TimeSpan.Zero
+        var isUtc =
+            zone.BaseUtcOffset == TimeSpan.Zero
             && zone.GetAdjustmentRules().All(rule => rule is { DaylightDelta.Ticks: 0, BaseUtcOffsetDelta.Ticks: 0 });
-        var name = isUtc ? machine.ZoneVariable?.TrimStart(':') : zone.Id.Replace("posix/", "", StringComparison.Ordinal);
-        var isKnown = (isUtc && name is null or "" or "UTC0" or "Etc/UTC" or ['/', ..])
+        var name = isUtc
+            ? machine.ZoneVariable?.TrimStart(':')
+            : zone.Id.Replace("posix/", "", StringComparison.Ordinal);
+        var isKnown =
+            (isUtc && name is null or "" or "UTC0" or "Etc/UTC" or ['/', ..])
             || ScheduleParser.TryParse("@daily", name, JobId.Of("job"), out _, out _);
         Id = isKnown && !isUtc ? name : null;
-        Problem = isKnown ? null
+        Problem = isKnown
+            ? null
             : $"The machine's time zone '{name}' is unknown, so crontabs use UTC. Set TZ to an IANA name such as Europe/Berlin, and install tzdata";
     }
 

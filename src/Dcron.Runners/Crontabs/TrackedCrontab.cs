@@ -2,8 +2,15 @@ using Dcron.Core.Crontabs;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>Tracks one crontab and reads it once a change is stable. A read failure leaves its lines unchanged.</summary>
-internal sealed class TrackedCrontab(WatchedFile file, WatchedFileState memory, CrontabMachine machine, TimeProvider clock)
+/// <summary>
+/// Tracks one crontab and reads it once a change is stable. A read failure leaves its lines unchanged.
+/// </summary>
+internal sealed class TrackedCrontab(
+    WatchedFile file,
+    WatchedFileState memory,
+    CrontabMachine machine,
+    TimeProvider clock
+)
 {
     private const int MaxProblems = 10;
 
@@ -32,7 +39,10 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedFileState memory, 
     /// <summary>The lines that the latest read added.</summary>
     public IReadOnlyList<WatchedLine> Added { get; private set; } = [];
 
-    /// <summary>False while its lines are unknown, because the file is unreadable or refused, or an account that it needs is missing.</summary>
+    /// <summary>
+    /// False while its lines are unknown, because the file is unreadable or refused, or an account that it needs is
+    /// missing.
+    /// </summary>
     public bool IsRead { get; private set; }
 
     public required bool IsCronPath { get; init; }
@@ -45,7 +55,9 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedFileState memory, 
 
     public bool IsGone => accepted is { Entry: null } && pending is null && readError is null && !isDirectoryMissing;
 
-    /// <summary>Whether the file is missing or empty. Its lines are kept for now, in case a writer is replacing it.</summary>
+    /// <summary>
+    /// Whether the file is missing or empty. Its lines are kept for now, in case a writer is replacing it.
+    /// </summary>
     public bool IsVanishing => pending is { Content: [], LooksUnfinished: true };
 
     private string? Folder => Path.GetDirectoryName(File.Path);
@@ -53,12 +65,13 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedFileState memory, 
     public void AcceptVanishing()
     {
         accepted = pending;
-pending = null;
-Memory = WatchedFileState.None;
+        pending = null;
+        Memory = WatchedFileState.None;
         Read(accepted!);
     }
 
-    /// <param name="isFirstScan">On the first scan, a file that was not modified recently is accepted without waiting.</param>
+    /// <param name="isFirstScan">On the first scan, a file that was not modified recently is accepted without
+    /// waiting.</param>
     /// <returns>Whether its lines or its memory may have changed.</returns>
     public bool Refresh(string? zone, bool isFirstScan)
     {
@@ -66,8 +79,10 @@ Memory = WatchedFileState.None;
         {
             var stable = Poll(isFirstScan);
             readError = null;
-            if ((stable ?? accepted) is not { } snapshot) return false;
-            if (stable is null && zone == File.TimeZone && !HasAccountAppeared() && !HasDirectoryAppeared()) return false;
+            if ((stable ?? accepted) is not { } snapshot)
+                return false;
+            if (stable is null && zone == File.TimeZone && !HasAccountAppeared() && !HasDirectoryAppeared())
+                return false;
             File = File with { TimeZone = zone };
             Read(snapshot);
             accepted = snapshot;
@@ -82,15 +97,21 @@ Memory = WatchedFileState.None;
 
     private CrontabSnapshot? Poll(bool isFirstScan)
     {
-        if (pending is null && accepted?.IsCurrent(File.Path) == true) return null;
-        if (CrontabSnapshot.Capture(File.Path) is not { } now) return null;
+        if (pending is null && accepted?.IsCurrent(File.Path) == true)
+            return null;
+        if (CrontabSnapshot.Capture(File.Path) is not { } now)
+            return null;
 
         // Compare by content, so that a file that is rewritten unchanged every second still settles.
-        if (pending is null || !pending.Content.AsSpan().SequenceEqual(now.Content)) pendingSince = clock.GetTimestamp();
+        if (pending is null || !pending.Content.AsSpan().SequenceEqual(now.Content))
+            pendingSince = clock.GetTimestamp();
         pending = now;
         var wait = now.LooksUnfinished ? UnfinishedSettleTime : SettleTime;
-        var age = clock.GetUtcNow() - DateTimeOffset.UnixEpoch.AddTicks((now.Target?.Modified ?? 0) / TimeSpan.NanosecondsPerTick);
-        if (clock.GetElapsedTime(pendingSince) < wait && !(isFirstScan && age.Duration() >= wait)) return null;
+        var age =
+            clock.GetUtcNow()
+            - DateTimeOffset.UnixEpoch.AddTicks((now.Target?.Modified ?? 0) / TimeSpan.NanosecondsPerTick);
+        if (clock.GetElapsedTime(pendingSince) < wait && !(isFirstScan && age.Duration() >= wait))
+            return null;
         pending = null;
         return now;
     }
@@ -99,21 +120,27 @@ Memory = WatchedFileState.None;
     {
         lookups.Clear();
         IsRead = false;
-Added = [];
-Hints = [];
-        // Deleting a file removes its jobs. A directory that is gone is more likely a lost mount or a failed deployment.
+        Added = [];
+        Hints = [];
+        // Deleting a file removes its jobs. A directory that is gone is more likely a lost mount or a failed
+        // deployment.
         isDirectoryMissing = snapshot.Entry is null && Memory.Lines.Count > 0 && !Directory.Exists(Folder);
         if (isDirectoryMissing)
         {
-            (Lines, problems) = ([], [$"{File.Path}: the file does not run: {Folder} does not exist; restore it, or create it empty to remove the jobs"]);
+            (Lines, problems) = (
+                [],
+                [
+                    $"{File.Path}: the file does not run: {Folder} does not exist; restore it, or create it empty to remove the jobs",
+                ]
+            );
             return;
         }
 
         if (snapshot.Entry is null || (snapshot.Target is { IsDirectory: true } && !File.IsStandalone))
         {
             Lines = [];
-Memory = WatchedFileState.None;
-problems = File.IsStandalone ? [$"{File.Path}: the file does not exist"] : [];
+            Memory = WatchedFileState.None;
+            problems = File.IsStandalone ? [$"{File.Path}: the file does not exist"] : [];
             IsRead = true;
             return;
         }
@@ -125,7 +152,9 @@ problems = File.IsStandalone ? [$"{File.Path}: the file does not exist"] : [];
             {
                 // Debian's crontab command leaves files named tmp.* behind.
                 var isTemporary = account.StartsWith("tmp.", StringComparison.Ordinal);
-                problems = isTemporary ? [] : [$"{File.Path}: the file does not run: its user does not exist, or the lookup failed"];
+                problems = isTemporary
+                    ? []
+                    : [$"{File.Path}: the file does not run: its user does not exist, or the lookup failed"];
                 return;
             }
 
@@ -135,26 +164,29 @@ problems = File.IsStandalone ? [$"{File.Path}: the file does not exist"] : [];
         if (snapshot.WhyNotRunnable(File, lastUid, machine) is { } refusal)
         {
             Lines = [];
-problems = [$"{File.Path}: the file does not run: {refusal}"];
+            problems = [$"{File.Path}: the file does not run: {refusal}"];
             return;
         }
 
         var reading = CrontabReader.ReadWatched(snapshot.Content, File, Memory, user => Lookup(user) is not null);
         Added = [.. reading.Lines.ExceptBy(Lines.Select(line => line.Job.Name), line => line.Job.Name)];
         Lines = reading.Lines;
-Memory = reading.Memory;
-IsRead = !(reading.IsIgnored && lookups.ContainsValue(null));
+        Memory = reading.Memory;
+        IsRead = !(reading.IsIgnored && lookups.ContainsValue(null));
         problems = [.. reading.Notes.OrderByDescending(note => note.Severity).Take(MaxProblems).Select(Describe)];
         Hints = [.. reading.Hints.Take(MaxProblems).Select(Describe)];
-        if (reading.IsIgnored) problems[0] += ". As under cron, no line of this file runs until its errors are fixed";
-        if (reading.Notes.Length > MaxProblems) problems.Add($"{File.Path}: {reading.Notes.Length - MaxProblems} more problems are not listed");
+        if (reading.IsIgnored)
+            problems[0] += ". As under cron, no line of this file runs until its errors are fixed";
+        if (reading.Notes.Length > MaxProblems)
+            problems.Add($"{File.Path}: {reading.Notes.Length - MaxProblems} more problems are not listed");
     }
 
     private string Describe(CrontabNote note) => $"{File.Path}:{note.Line}: {note.Message}";
 
     private uint? Lookup(string account)
     {
-        if (lookups.TryGetValue(account, out var uid)) return uid;
+        if (lookups.TryGetValue(account, out var uid))
+            return uid;
         uid = lookups[account] = machine.FindUid(account);
         lookedUpAt = clock.GetTimestamp();
         return uid;
@@ -164,7 +196,8 @@ IsRead = !(reading.IsIgnored && lookups.ContainsValue(null));
 
     private bool HasAccountAppeared()
     {
-        if (!lookups.ContainsValue(null) || clock.GetElapsedTime(lookedUpAt) < LookupRetry) return false;
+        if (!lookups.ContainsValue(null) || clock.GetElapsedTime(lookedUpAt) < LookupRetry)
+            return false;
         var hasAppeared = lookups.Any(lookup => lookup.Value is null && machine.FindUid(lookup.Key) is not null);
         lookedUpAt = clock.GetTimestamp();
         return hasAppeared;

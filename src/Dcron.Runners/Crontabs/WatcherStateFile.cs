@@ -9,11 +9,15 @@ namespace Dcron.Runners.Crontabs;
 /// <param name="Files">The remembered state of each file, by path.</param>
 internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary<string, WatchedFileState> Files)
 {
-    /// <summary>Files and directories whose <c>@reboot</c> lines are due in this boot, but have not been read yet.</summary>
+    /// <summary>
+    /// Files and directories whose <c>@reboot</c> lines are due in this boot, but have not been read yet.
+    /// </summary>
     public HashSet<string> AwaitedAtBoot { get; set; } = [];
 }
 
-/// <summary>Stores the watcher's state. Crontabs must also run on a full disk, so a failure is only reported, and retried.</summary>
+/// <summary>
+/// Stores the watcher's state. Crontabs must also run on a full disk, so a failure is only reported, and retried.
+/// </summary>
 internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
 {
     private readonly string path = Path.Join(folder, "files.json");
@@ -32,12 +36,15 @@ internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
                 var text = File.ReadAllText(latest);
                 stored = latest == path ? text : null;
                 var state = JsonSerializer.Deserialize(text, WatcherStateJson.Default.WatcherState);
-                return state is not null && state.Files.Values.All(IsValid) ? state : throw new JsonException("It has an invalid entry.");
+                return state is not null && state.Files.Values.All(IsValid)
+                    ? state
+                    : throw new JsonException("It has an invalid entry.");
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {
-            LoadProblem = $"{path}: the file was unreadable and is replaced, so edited lines may have new job names. A restart clears this. {e.Message}";
+            LoadProblem =
+                $"{path}: the file was unreadable and is replaced, so edited lines may have new job names. A restart clears this. {e.Message}";
         }
 
         return new WatcherState("", 0, []);
@@ -48,30 +55,42 @@ internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
         try
         {
             var text = JsonSerializer.Serialize(state, WatcherStateJson.Default.WatcherState);
-            if (text == stored) return;
+            if (text == stored)
+                return;
             stored = null;
             var cause = fallback.Write(path, to =>
             {
-                if (to == path) PrivateFile.CreateFolder(folder);
+                if (to == path)
+                    PrivateFile.CreateFolder(folder);
                 PrivateFile.Write(to, text);
             });
-            if (cause is null) {
-stored = text;
-SaveProblem = null;
-}
-            else SaveProblem = $"{path}: cannot write the file. Crontabs still run, but a reboot may rename edited lines. {cause}";
+            if (cause is null)
+            {
+                stored = text;
+                SaveProblem = null;
+            }
+            else
+                SaveProblem =
+                    $"{path}: cannot write the file. Crontabs still run, but a reboot may rename edited lines. {cause}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            SaveProblem = $"{path}: cannot write the file. Crontabs still run, but a restart may rename edited lines and repeat @reboot lines. {e.Message}";
+            SaveProblem =
+                $"{path}: cannot write the file. Crontabs still run, but a restart may rename edited lines and repeat @reboot lines. {e.Message}";
         }
     }
 
     private static bool IsValid(WatchedFileState? memory) =>
-        memory is not null && memory.Lines.All(line => line is { Slug.Length: <= WatchedNames.MaxSlugLength } && JobId.TryOf(line.Slug, out _));
+        memory is not null
+        && memory.Lines.All(line =>
+            line is { Slug.Length: <= WatchedNames.MaxSlugLength } && JobId.TryOf(line.Slug, out _)
+        );
 }
 
 [JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
 [JsonSerializable(typeof(WatcherState))]
 internal sealed partial class WatcherStateJson : JsonSerializerContext;

@@ -4,7 +4,10 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>Reads a response body to its end, regardless of length, because a server may work while it writes and abort if the client stops reading.</summary>
+/// <summary>
+/// Reads a response body to its end, regardless of length, because a server may work while it writes and abort if the
+/// client stops reading.
+/// </summary>
 internal sealed class HttpBody(HttpContent content, params OutputBuffer[] outputs)
 {
     /// <summary>Length of the longest byte-order mark.</summary>
@@ -25,16 +28,20 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
             {
                 Length += count;
                 held += count;
-                if (decoders is null && held < MaxBomLength) continue;
+                if (decoders is null && held < MaxBomLength)
+                    continue;
                 FlushToDecoders();
                 foreach (var output in outputs)
-                    if (output.Files is { } files) await files.WaitForSpaceAsync().WaitAsync(stop);
+                    if (output.Files is { } files)
+                        await files.WaitForSpaceAsync().WaitAsync(stop);
             }
         }
         finally
         {
-            if (held > 0) FlushToDecoders();
-            foreach (var decoder in decoders ?? []) decoder.End();
+            if (held > 0)
+                FlushToDecoders();
+            foreach (var decoder in decoders ?? [])
+                decoder.End();
             ArrayPool<byte>.Shared.Return(buffer);
         }
 
@@ -45,21 +52,30 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
             {
                 var (encoding, mark) = DetectEncoding(bytes);
                 decoders = new EncodedOutput[outputs.Length];
-                for (var i = 0; i < outputs.Length; i++) decoders[i] = new EncodedOutput(encoding, outputs[i]) { Mask = outputs[i].NewMask() };
+                for (var i = 0; i < outputs.Length; i++)
+                    decoders[i] = new EncodedOutput(encoding, outputs[i]) { Mask = outputs[i].NewMask() };
                 bytes = bytes[mark..];
             }
 
-            foreach (var decoder in decoders) decoder.Append(bytes);
+            foreach (var decoder in decoders)
+                decoder.Append(bytes);
             held = 0;
         }
     }
 
     // A byte-order mark is part of the body, so it overrides a header that a proxy or a default may have set.
-    private (Encoding Encoding, int Mark) DetectEncoding(ReadOnlySpan<byte> start) => start switch
-    {
-        [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),
-        [0xFF, 0xFE, ..] => (Encoding.Unicode, 2),
-        [0xFE, 0xFF, ..] => (Encoding.BigEndianUnicode, 2),
-        _ => (content.Headers.ContentType?.CharSet?.Trim('"', '\'', ' ') is { Length: > 0 } name && TextEncodings.Find(name) is { } named ? named : Encoding.UTF8, 0),
-    };
+    private (Encoding Encoding, int Mark) DetectEncoding(ReadOnlySpan<byte> start) =>
+        start switch
+        {
+            [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),
+            [0xFF, 0xFE, ..] => (Encoding.Unicode, 2),
+            [0xFE, 0xFF, ..] => (Encoding.BigEndianUnicode, 2),
+            _ => (
+                content.Headers.ContentType?.CharSet?.Trim('"', '\'', ' ') is { Length: > 0 } name
+                && TextEncodings.Find(name) is { } named
+                    ? named
+                    : Encoding.UTF8,
+                0
+            ),
+        };
 }

@@ -25,15 +25,23 @@ internal sealed class HttpClients
     {
         public static readonly Pems None = new(null, null, null);
 
-        public string Hash() => this == None ? "" : Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{Ca}\0{Certificate}\0{Key}")));
+        public string Hash() =>
+            this == None
+                ? ""
+                : Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{Ca}\0{Certificate}\0{Key}")));
     }
 
     /// <exception cref="CannotSendException">A file in the TLS options is missing or invalid.</exception>
     public async ValueTask<HttpConnections> GetAsync(HttpTls tls, Run run, CancellationToken stop)
     {
         var (ca, certificate, key) = JobFile.FromTls(tls);
-        if ((ca ?? certificate ?? key) is null) return Get(tls, Pems.None, run.Node);
-        return await SetUpStep.RunAsync(run, () => Get(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node), stop);
+        if ((ca ?? certificate ?? key) is null)
+            return Get(tls, Pems.None, run.Node);
+        return await SetUpStep.RunAsync(
+            run,
+            () => Get(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node),
+            stop
+        );
     }
 
     private HttpConnections Get(HttpTls tls, Pems pems, string node)
@@ -41,33 +49,39 @@ internal sealed class HttpClients
         var key = new Key(tls, pems.Hash());
         lock (gate)
         {
-            if (clients.TryGetValue(key, out var known)) return known;
+            if (clients.TryGetValue(key, out var known))
+                return known;
         }
 
         // Outside the lock, which all HTTP jobs share: parsing certificates takes time.
         var made = CreateConnections(tls, pems, node);
         lock (gate)
         {
-            if (!clients.TryAdd(key, made)) return clients[key];
+            if (!clients.TryAdd(key, made))
+                return clients[key];
             oldestFirst.Enqueue(key);
             // The evicted client is not disposed, because requests may be in flight.
-            if (clients.Count > MaxClients) clients.Remove(oldestFirst.Dequeue());
+            if (clients.Count > MaxClients)
+                clients.Remove(oldestFirst.Dequeue());
             return made;
         }
     }
 
     private static HttpConnections CreateConnections(HttpTls tls, Pems pems, string node) =>
-        new(() => new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false, // see Redirects
-            AutomaticDecompression = DecompressionMethods.All,
-            UseCookies = false, // jobs share the client and must not share a session
-            ConnectCallback = ConnectAsync,
-            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // job names may contain any Unicode characters
-            SslOptions = CreateSslOptions(tls, pems, node),
-        });
+        new(() =>
+            new SocketsHttpHandler
+            {
+                AllowAutoRedirect = false, // see Redirects
+                AutomaticDecompression = DecompressionMethods.All,
+                UseCookies = false, // jobs share the client and must not share a session
+                ConnectCallback = ConnectAsync,
+                RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // job names may contain any Unicode characters
+                SslOptions = CreateSslOptions(tls, pems, node),
+            }
+        );
 
-    // Enables TCP keep-alive. Otherwise an attempt without a timeout would run forever if its server silently disappeared.
+    // Enables TCP keep-alive. Otherwise an attempt without a timeout would run forever if its server silently
+    // disappeared.
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -89,19 +103,28 @@ internal sealed class HttpClients
     private static SslClientAuthenticationOptions CreateSslOptions(HttpTls tls, Pems pems, string node)
     {
         var options = new SslClientAuthenticationOptions();
-        if (tls.SkipVerify) options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-        else if (tls.CaFile is { } authorities) options.CertificateChainPolicy = CreateChainPolicy(authorities, pems.Ca!, node);
+        if (tls.SkipVerify)
+            options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+        else if (tls.CaFile is { } authorities)
+            options.CertificateChainPolicy = CreateChainPolicy(authorities, pems.Ca!, node);
 
-        if (tls.CertificateFile is { } file) options.ClientCertificateContext = LoadClientCertificate(file, pems, node);
-        else if (tls.KeyFile is not null) throw new CannotSendException("a key file is given without the certificate file that it belongs to");
+        if (tls.CertificateFile is { } file)
+            options.ClientCertificateContext = LoadClientCertificate(file, pems, node);
+        else if (tls.KeyFile is not null)
+            throw new CannotSendException("a key file is given without the certificate file that it belongs to");
         return options;
     }
 
     private static X509ChainPolicy CreateChainPolicy(string file, string pem, string node)
     {
-        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
         WrapParseErrors(file, node, "the CA file", () => policy.CustomTrustStore.ImportFromPem(pem));
-        if (policy.CustomTrustStore.Count == 0) throw new CannotSendException($"the CA file '{file}' on node {node} holds no PEM certificate");
+        if (policy.CustomTrustStore.Count == 0)
+            throw new CannotSendException($"the CA file '{file}' on node {node} holds no PEM certificate");
         return policy;
     }
 

@@ -3,7 +3,11 @@ using Dcron.HttpHandlers;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>Connections for all jobs with the same TLS options. A request normally gets a new connection, because a server may close an idle one just as a request is sent, leaving delivery unknown. Requests to a busy server share connections, because each closed connection blocks a local port for a minute.</summary>
+/// <summary>
+/// Connections for all jobs with the same TLS options. A request normally gets a new connection, because a server may
+/// close an idle one just as a request is sent, leaving delivery unknown. Requests to a busy server share connections,
+/// because each closed connection blocks a local port for a minute.
+/// </summary>
 /// <param name="createHandler">Called once for the unpooled handler and once for the pooled one.</param>
 internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
 {
@@ -18,12 +22,21 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
     private readonly HttpMessageInvoker shared = CreateInvoker(createHandler(), lifetime: TimeSpan.FromMinutes(1));
 
     private readonly Lock gate = new();
-    private Dictionary<(string Host, int Port), int> current = [], previous = [];
+    private Dictionary<(string Host, int Port), int> current = [],
+        previous = [];
     private long secondBegan;
 
     /// <param name="request">Must have content. Otherwise the library resends it when its connection closes.</param>
-    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, HttpWork work, TimeProvider clock, CancellationToken stop) =>
-        (!work.NewConnection && CountRequestAndCheckBusy(request.RequestUri!, clock) ? shared : fresh).SendAsync(request, stop);
+    public Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request,
+        HttpWork work,
+        TimeProvider clock,
+        CancellationToken stop
+    ) =>
+        (!work.NewConnection && CountRequestAndCheckBusy(request.RequestUri!, clock) ? shared : fresh).SendAsync(
+            request,
+            stop
+        );
 
     private static HttpMessageInvoker CreateInvoker(SocketsHttpHandler handler, TimeSpan lifetime)
     {
@@ -43,10 +56,13 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
             {
                 (previous, current, secondBegan) = (current, previous, clock.GetTimestamp());
                 current.Clear();
-                if (elapsed >= 2 * Second) previous.Clear();
+                if (elapsed >= 2 * Second)
+                    previous.Clear();
             }
 
-            return ++CollectionsMarshal.GetValueRefOrAddDefault(current, server, out _) + previous.GetValueOrDefault(server) >= BusyThreshold;
+            return ++CollectionsMarshal.GetValueRefOrAddDefault(current, server, out _)
+                    + previous.GetValueOrDefault(server)
+                >= BusyThreshold;
         }
     }
 }

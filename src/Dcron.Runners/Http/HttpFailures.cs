@@ -7,7 +7,10 @@ internal static class HttpFailures
     public static string Explain(Uri url, string? proxy, HttpRequestException fault)
     {
         // With a proxy, these errors concern the proxy, because it resolves and connects to the server.
-        if (proxy is not null && fault.HttpRequestError is HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError)
+        if (
+            proxy is not null
+            && fault.HttpRequestError is HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError
+        )
             return $"could not connect to the proxy {proxy} for {url.Authority}: {InnermostMessage(fault)}; add the server to no_proxy if it needs none";
         return Explain(url.Authority, fault) + ProxySuffix(proxy);
     }
@@ -21,7 +24,8 @@ internal static class HttpFailures
             HttpRequestError.NameResolutionError => $"the host of {server} was not found: {InnermostMessage(fault)}",
             HttpRequestError.ConnectionError => $"could not connect to {server}: {InnermostMessage(fault)}",
             HttpRequestError.SecureConnectionError => $"no secure connection to {server}: {InnermostMessage(fault)}",
-            HttpRequestError.ProxyTunnelError => $"the proxy refused a connection to {server}: {InnermostMessage(fault)}",
+            HttpRequestError.ProxyTunnelError =>
+                $"the proxy refused a connection to {server}: {InnermostMessage(fault)}",
             HttpRequestError.ResponseEnded => $"{server} closed the connection without a whole answer",
             _ => $"no valid answer from {server}: {InnermostMessage(fault)}",
         };
@@ -30,7 +34,8 @@ internal static class HttpFailures
     /// <summary>The innermost exception's message, which names the cause.</summary>
     public static string InnermostMessage(Exception fault)
     {
-        while (fault.InnerException is { } inner) fault = inner;
+        while (fault.InnerException is { } inner)
+            fault = inner;
         return fault.Message;
     }
 }

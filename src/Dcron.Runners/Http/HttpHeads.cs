@@ -2,25 +2,50 @@ using System.Text;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>Formats request and response headers for the job output. Secret values are masked, because viewers can read the output.</summary>
+/// <summary>
+/// Formats request and response headers for the job output. Secret values are masked, because viewers can read the
+/// output.
+/// </summary>
 internal static class HttpHeads
 {
     private static readonly string[] SecretHeaders = ["Authorization", "Proxy-Authorization", "Cookie", "Set-Cookie"];
 
     private static readonly HashSet<string> HarmlessHeaders = new(StringComparer.OrdinalIgnoreCase)
     {
-        "Accept", "Accept-Charset", "Accept-Encoding", "Accept-Language", "Cache-Control", "Content-Length", "Content-Type", "If-Match", "If-Modified-Since",
-        "If-None-Match", "If-Unmodified-Since", "Idempotency-Key", "Pragma", "Prefer", "Range", "traceparent", "User-Agent",
+        "Accept",
+        "Accept-Charset",
+        "Accept-Encoding",
+        "Accept-Language",
+        "Cache-Control",
+        "Content-Length",
+        "Content-Type",
+        "If-Match",
+        "If-Modified-Since",
+        "If-None-Match",
+        "If-Unmodified-Since",
+        "Idempotency-Key",
+        "Pragma",
+        "Prefer",
+        "Range",
+        "traceparent",
+        "User-Agent",
     };
 
-    /// <summary>Whether a request header is known not to hold a secret. Any other job header might, regardless of its name.</summary>
-    public static bool IsHarmless(string name) => HarmlessHeaders.Contains(name) || name.StartsWith(HttpRequests.DcronHeaderPrefix, StringComparison.OrdinalIgnoreCase);
+    /// <summary>
+    /// Whether a request header is known not to hold a secret. Any other job header might, regardless of its name.
+    /// </summary>
+    public static bool IsHarmless(string name) =>
+        HarmlessHeaders.Contains(name)
+        || name.StartsWith(HttpRequests.DcronHeaderPrefix, StringComparison.OrdinalIgnoreCase);
 
     public static string FormatRequest(HttpRequestMessage request, HttpWork work)
     {
-        var text = new StringBuilder($"{request.Method} {request.RequestUri!.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped)}\n");
+        var text = new StringBuilder(
+            $"{request.Method} {request.RequestUri!.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped)}\n"
+        );
         Add(text, request.Headers, work);
-        if (request.Content is { } content) Add(text, content.Headers, work);
+        if (request.Content is { } content)
+            Add(text, content.Headers, work);
         return text.Append('\n').ToString();
     }
 
@@ -35,11 +60,13 @@ internal static class HttpHeads
     private static void Add(StringBuilder text, System.Net.Http.Headers.HttpHeaders headers, HttpWork work)
     {
         foreach (var (name, values) in headers.NonValidated)
-            foreach (var value in values) text.Append(name).Append(": ").Append(IsSecret(name, work) ? SecretNames.Mask : value).Append('\n');
+        foreach (var value in values)
+            text.Append(name).Append(": ").Append(IsSecret(name, work) ? SecretNames.Mask : value).Append('\n');
     }
 
     // The job's own headers are also masked in the response, since a server may echo them.
     private static bool IsSecret(string name, HttpWork work) =>
-        SecretHeaders.Contains(name, StringComparer.OrdinalIgnoreCase) || SecretNames.IsSecret(name)
+        SecretHeaders.Contains(name, StringComparer.OrdinalIgnoreCase)
+        || SecretNames.IsSecret(name)
         || (!IsHarmless(name) && work.Headers.Keys.Contains(name, StringComparer.OrdinalIgnoreCase));
 }

@@ -20,16 +20,20 @@ internal static class HttpRequests
     {
         var url = ParseUrl(work.Url);
         var request = new HttpRequestMessage(ParseMethod(work.Method), url);
-        if (work.Body is { } body) request.Content = new ByteArrayContent(Encoding.UTF8.GetBytes(body));
-        foreach (var (name, value) in work.Headers) Add(request, name, value);
+        if (work.Body is { } body)
+            request.Content = new ByteArrayContent(Encoding.UTF8.GetBytes(body));
+        foreach (var (name, value) in work.Headers)
+            Add(request, name, value);
 
         AddDefault(request, "User-Agent", "dcron");
-        foreach (var (name, value) in GetAttemptHeaders(run)) AddDefault(request, name, value);
+        foreach (var (name, value) in GetAttemptHeaders(run))
+            AddDefault(request, name, value);
         // .NET resends a request without a body if the server closes the connection, which could run the work twice.
         request.Content ??= new ByteArrayContent([]);
         // It also resends while waiting for 100 Continue, and servers do not need this header.
         request.Headers.Remove("Expect");
-        if (url.UserInfo is not "") request.Headers.Authorization ??= CreateBasicAuthHeader(url.UserInfo);
+        if (url.UserInfo is not "")
+            request.Headers.Authorization ??= CreateBasicAuthHeader(url.UserInfo);
         return request;
     }
 
@@ -37,22 +41,29 @@ internal static class HttpRequests
     public static IEnumerable<(string Name, string Value)> GetAttemptHeaders(Run run)
     {
         var id = run.Attempt.Id;
-var execution = run.Attempt.Id.Execution.ToString();
+        var execution = run.Attempt.Id.Execution.ToString();
         yield return ("Idempotency-Key", execution);
         yield return ("X-Dcron-Job", id.Execution.Job.Value);
         yield return ("X-Dcron-Execution-Id", execution);
         yield return ("X-Dcron-Attempt", id.Number.ToString(CultureInfo.InvariantCulture));
         yield return ("X-Dcron-Due-Time", Launch.FormatDueTime(id.Execution));
-        if (run.TraceParent is { } trace) yield return ("traceparent", trace);
+        if (run.TraceParent is { } trace)
+            yield return ("traceparent", trace);
     }
 
     /// <summary>The job's Host header, or null if it sets none.</summary>
-    public static string? FindHostHeader(HttpRequestMessage request) => request.Headers.NonValidated.TryGetValues("Host", out var host) ? host.ToString() : null;
+    public static string? FindHostHeader(HttpRequestMessage request) =>
+        request.Headers.NonValidated.TryGetValues("Host", out var host) ? host.ToString() : null;
 
     private static Uri ParseUrl(string text)
     {
-        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || (url.Scheme != Uri.UriSchemeHttp && url.Scheme != Uri.UriSchemeHttps))
-            throw new CannotSendException($"'{text}' is not an absolute http or https URL such as https://example.com/hook");
+        if (
+            !Uri.TryCreate(text, UriKind.Absolute, out var url)
+            || (url.Scheme != Uri.UriSchemeHttp && url.Scheme != Uri.UriSchemeHttps)
+        )
+            throw new CannotSendException(
+                $"'{text}' is not an absolute http or https URL such as https://example.com/hook"
+            );
         return url;
     }
 
@@ -70,17 +81,21 @@ var execution = run.Attempt.Id.Execution.ToString();
 
     private static void Add(HttpRequestMessage request, string name, string value)
     {
-        if (value.AsSpan().ContainsAny(LineEnds)) throw new CannotSendException($"the value of the header '{name}' contains a line end or NUL");
-        if (request.Headers.TryAddWithoutValidation(name, value)) return;
+        if (value.AsSpan().ContainsAny(LineEnds))
+            throw new CannotSendException($"the value of the header '{name}' contains a line end or NUL");
+        if (request.Headers.TryAddWithoutValidation(name, value))
+            return;
 
         // Headers such as Content-Type belong to the body, even to an empty one.
         request.Content ??= new ByteArrayContent([]);
-        if (!request.Content.Headers.TryAddWithoutValidation(name, value)) throw new CannotSendException($"'{name}' is not a header's name");
+        if (!request.Content.Headers.TryAddWithoutValidation(name, value))
+            throw new CannotSendException($"'{name}' is not a header's name");
     }
 
     private static void AddDefault(HttpRequestMessage request, string name, string value)
     {
-        if (!request.Headers.NonValidated.Contains(name)) request.Headers.TryAddWithoutValidation(name, value);
+        if (!request.Headers.NonValidated.Contains(name))
+            request.Headers.TryAddWithoutValidation(name, value);
     }
 
     private static AuthenticationHeaderValue CreateBasicAuthHeader(string userInfo) =>

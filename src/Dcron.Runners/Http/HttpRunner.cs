@@ -5,7 +5,9 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>Sends one HTTP request, reads the whole response and evaluates it. Only the attempt's timeout applies.</summary>
+/// <summary>
+/// Sends one HTTP request, reads the whole response and evaluates it. Only the attempt's timeout applies.
+/// </summary>
 public sealed class HttpRunner : IWorkRunner
 {
     /// <summary>Bytes at each end of the body that are matched against the expected pattern.</summary>
@@ -24,8 +26,10 @@ public sealed class HttpRunner : IWorkRunner
         {
             using var request = sent = HttpRequests.Create(work, run);
             run.Rules.Allow.CheckRequest(run.Attempt, request.RequestUri!, HttpRequests.FindHostHeader(request));
-            if (work.Remark is { } remark) run.Output.Append(remark + "\n");
-            if (work.Verbose) run.Output.Append(HttpHeads.FormatRequest(request, work));
+            if (work.Remark is { } remark)
+                run.Output.Append(remark + "\n");
+            if (work.Verbose)
+                run.Output.Append(HttpHeads.FormatRequest(request, work));
             var client = await clients.GetAsync(work.Tls, run, stop);
             using var response = work.ExpectedStatus.Any(Redirects.IsRedirect)
                 ? await client.SendAsync(request, work, run.Clock, stop)
@@ -46,12 +50,19 @@ public sealed class HttpRunner : IWorkRunner
         }
     }
 
-    private static async ValueTask<RunEnd> EvaluateResponseAsync(HttpWork work, HttpResponseMessage response, OutputBuffer output, CancellationToken stop)
+    private static async ValueTask<RunEnd> EvaluateResponseAsync(
+        HttpWork work,
+        HttpResponseMessage response,
+        OutputBuffer output,
+        CancellationToken stop
+    )
     {
         var status = (int)response.StatusCode;
         // A verbose job gets the status line and headers in every output file, even a body-only one.
         output.Files?.IsInStatusLine = !work.Verbose;
-        output.Append($"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.FormatResponse(response, work) : "")}\n");
+        output.Append(
+            $"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.FormatResponse(response, work) : "")}\n"
+        );
         output.Files?.IsInStatusLine = false;
         var matched = work.ExpectedBody is null ? null : new OutputBuffer(2 * MatchedBytes);
         var body = new HttpBody(response.Content, matched is null ? [output] : [output, matched]);
@@ -65,24 +76,35 @@ public sealed class HttpRunner : IWorkRunner
         }
         catch (Exception fault) when (fault is HttpRequestException or IOException)
         {
-            return RunEnd.Failed($"the answer broke off after {body.Length} bytes: {HttpFailures.InnermostMessage(fault)}", status);
+            return RunEnd.Failed(
+                $"the answer broke off after {body.Length} bytes: {HttpFailures.InnermostMessage(fault)}",
+                status
+            );
         }
 
-        if (!IsExpected(work, status)) return RunEnd.Failed(DescribeUnexpectedStatus(work, status) + HttpFailures.ProxySuffix(ProxyOf(response.RequestMessage)), status);
+        if (!IsExpected(work, status))
+            return RunEnd.Failed(
+                DescribeUnexpectedStatus(work, status) + HttpFailures.ProxySuffix(ProxyOf(response.RequestMessage)),
+                status
+            );
         return work.ExpectedBody is { } pattern ? MatchBody(pattern, matched!, status) : RunEnd.Succeeded(status);
     }
 
-    private static string? ProxyOf(HttpRequestMessage? request) => request?.RequestUri is { } url ? ProxyRules.GetProxyAddress(HttpClient.DefaultProxy, url) : null;
+    private static string? ProxyOf(HttpRequestMessage? request) =>
+        request?.RequestUri is { } url ? ProxyRules.GetProxyAddress(HttpClient.DefaultProxy, url) : null;
 
     private static bool IsExpected(HttpWork work, int status) =>
-        work.AnyStatus || (work.ExpectedStatus.IsDefaultOrEmpty ? status is >= 200 and < 300 : work.ExpectedStatus.Contains(status));
+        work.AnyStatus
+        || (work.ExpectedStatus.IsDefaultOrEmpty ? status is >= 200 and < 300 : work.ExpectedStatus.Contains(status));
 
     private static string DescribeUnexpectedStatus(HttpWork work, int status)
     {
         var expected = work.ExpectedStatus.IsDefaultOrEmpty
             ? "200 to 299"
             : string.Join(", ", work.ExpectedStatus.Select(s => s.ToString(CultureInfo.InvariantCulture)));
-        var redirects = Redirects.IsRedirect(status) ? $"; redirects are followed {Redirects.Max} times at most, and never from https to http" : "";
+        var redirects = Redirects.IsRedirect(status)
+            ? $"; redirects are followed {Redirects.Max} times at most, and never from https to http"
+            : "";
         return $"status {status}, expected {expected}{redirects}";
     }
 
@@ -90,16 +112,26 @@ public sealed class HttpRunner : IWorkRunner
     {
         try
         {
-            if (HttpWork.CompileBodyPattern(pattern).IsMatch(body.ToPlainText())) return RunEnd.Succeeded(status);
-            return RunEnd.Failed($"the body does not match '{pattern}'{(body.OmittedBytes > 0 ? $" in its first and last {MatchedBytes} bytes" : "")}", status);
+            if (HttpWork.CompileBodyPattern(pattern).IsMatch(body.ToPlainText()))
+                return RunEnd.Succeeded(status);
+            return RunEnd.Failed(
+                $"the body does not match '{pattern}'{(body.OmittedBytes > 0 ? $" in its first and last {MatchedBytes} bytes" : "")}",
+                status
+            );
         }
         catch (RegexMatchTimeoutException fault)
         {
-            return RunEnd.Failed($"matching the body timed out after {fault.MatchTimeout.TotalSeconds:0} s; simplify expectedBody", status);
+            return RunEnd.Failed(
+                $"matching the body timed out after {fault.MatchTimeout.TotalSeconds:0} s; simplify expectedBody",
+                status
+            );
         }
         catch (Exception fault) when (fault is ArgumentException or NotSupportedException)
         {
-            return RunEnd.Failed($"the expected body is no regular expression that can be used here: {fault.Message}", status);
+            return RunEnd.Failed(
+                $"the expected body is no regular expression that can be used here: {fault.Message}",
+                status
+            );
         }
     }
 }

@@ -3,7 +3,10 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>Follows redirects like a browser, except that another server receives only headers known not to hold secrets. A header's name does not reveal whether it is secret.</summary>
+/// <summary>
+/// Follows redirects like a browser, except that another server receives only headers known not to hold secrets. A
+/// header's name does not reveal whether it is secret.
+/// </summary>
 internal static class Redirects
 {
     public const int Max = 10;
@@ -12,10 +15,19 @@ internal static class Redirects
 
     /// <summary>Returns the first response that is not a redirect or must not be followed.</summary>
     /// <param name="run">Its output records the dropped headers, and its node's policy must allow each URL.</param>
-    public static async Task<HttpResponseMessage> SendAsync(HttpConnections client, HttpRequestMessage request, Run run, CancellationToken stop)
+    public static async Task<HttpResponseMessage> SendAsync(
+        HttpConnections client,
+        HttpRequestMessage request,
+        Run run,
+        CancellationToken stop
+    )
     {
         var response = await client.SendAsync(request, (HttpWork)run.Attempt.Work, run.Clock, stop);
-        for (var followed = 0; followed < Max && FindRedirectTarget(request.RequestUri!, response) is { } next; followed++)
+        for (
+            var followed = 0;
+            followed < Max && FindRedirectTarget(request.RequestUri!, response) is { } next;
+            followed++
+        )
         {
             Redirect(request, response.StatusCode, next, run.Output.Append);
             response.Dispose();
@@ -28,10 +40,17 @@ internal static class Redirects
 
     private static Uri? FindRedirectTarget(Uri from, HttpResponseMessage response)
     {
-        if (!IsRedirect((int)response.StatusCode) || response.Headers.Location is not { } location) return null;
+        if (!IsRedirect((int)response.StatusCode) || response.Headers.Location is not { } location)
+            return null;
         var next = location.IsAbsoluteUri ? location : new Uri(from, location);
-        if (next.Scheme != Uri.UriSchemeHttps && (next.Scheme != Uri.UriSchemeHttp || from.Scheme == Uri.UriSchemeHttps)) return null;
-        return next.Fragment is "" && from.Fragment is not "" ? new UriBuilder(next) { Fragment = from.Fragment }.Uri : next;
+        if (
+            next.Scheme != Uri.UriSchemeHttps
+            && (next.Scheme != Uri.UriSchemeHttp || from.Scheme == Uri.UriSchemeHttps)
+        )
+            return null;
+        return next.Fragment is "" && from.Fragment is not ""
+            ? new UriBuilder(next) { Fragment = from.Fragment }.Uri
+            : next;
     }
 
     private static void Redirect(HttpRequestMessage request, HttpStatusCode status, Uri next, Action<string> note)
@@ -39,8 +58,12 @@ internal static class Redirects
         if (!IsSameServer(request.RequestUri!, next) && RemoveSecretHeaders(request) is { Count: > 0 } left)
             note($"[redirected to {next.Authority}, without the job's headers {string.Join(", ", left)}]\n");
         request.RequestUri = next;
-        var switchesToGet = status is HttpStatusCode.SeeOther ? request.Method != HttpMethod.Head : (int)status < 303 && request.Method == HttpMethod.Post;
-        if (!switchesToGet) return;
+        var switchesToGet =
+            status is HttpStatusCode.SeeOther
+                ? request.Method != HttpMethod.Head
+                : (int)status < 303 && request.Method == HttpMethod.Post;
+        if (!switchesToGet)
+            return;
         request.Method = HttpMethod.Get;
         request.Content = new ByteArrayContent([]);
     }
@@ -48,15 +71,18 @@ internal static class Redirects
     // An upgrade from HTTP to HTTPS on the default ports counts as the same server.
     private static bool IsSameServer(Uri a, Uri b)
     {
-        if (!a.IdnHost.Equals(b.IdnHost, StringComparison.OrdinalIgnoreCase)) return false;
-        if (a.Scheme == b.Scheme && a.Port == b.Port) return true;
+        if (!a.IdnHost.Equals(b.IdnHost, StringComparison.OrdinalIgnoreCase))
+            return false;
+        if (a.Scheme == b.Scheme && a.Port == b.Port)
+            return true;
         return a.Scheme == Uri.UriSchemeHttp && a.IsDefaultPort && b.Scheme == Uri.UriSchemeHttps && b.IsDefaultPort;
     }
 
     private static List<string> RemoveSecretHeaders(HttpRequestMessage request)
     {
         var left = request.Headers.NonValidated.Select(h => h.Key).Where(name => !HttpHeads.IsHarmless(name)).ToList();
-        foreach (var name in left) request.Headers.Remove(name);
+        foreach (var name in left)
+            request.Headers.Remove(name);
         return left;
     }
 }

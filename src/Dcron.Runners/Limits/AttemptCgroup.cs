@@ -10,8 +10,10 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
     {
         get
         {
-            if (HasEvent("memory.events", "oom")) return $"it needed more than the {ByteSizeText.Format(limits.Memory)} of {AttemptLimits.Section}.memory";
-            if (HasEvent("pids.events", "max")) return $"it wanted more than the {limits.Processes} of {AttemptLimits.Section}.processes";
+            if (HasEvent("memory.events", "oom"))
+                return $"it needed more than the {ByteSizeText.Format(limits.Memory)} of {AttemptLimits.Section}.memory";
+            if (HasEvent("pids.events", "max"))
+                return $"it wanted more than the {limits.Processes} of {AttemptLimits.Section}.processes";
             return null;
         }
     }
@@ -22,17 +24,22 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
         if (limits.Memory > 0)
         {
             Cgroups.Write(folder, "memory.max", $"{limits.Memory}");
-            // Prevent swapping and kill the whole group on OOM, so that a script cannot continue after losing a step. Some kernels lack these files.
+            // Prevent swapping and kill the whole group on OOM, so that a script cannot continue after losing a step.
+            // Some kernels lack these files.
             WriteIfExists("memory.swap.max", "0");
             WriteIfExists("memory.oom.group", "1");
         }
 
-        if (limits.CpuPercent > 0) Cgroups.Write(folder, "cpu.max", $"{limits.CpuPercent * PeriodMicroseconds / 100} {PeriodMicroseconds}");
-        if (limits.Processes > 0) Cgroups.Write(folder, "pids.max", $"{limits.Processes}");
+        if (limits.CpuPercent > 0)
+            Cgroups.Write(folder, "cpu.max", $"{limits.CpuPercent * PeriodMicroseconds / 100} {PeriodMicroseconds}");
+        if (limits.Processes > 0)
+            Cgroups.Write(folder, "pids.max", $"{limits.Processes}");
         Cgroups.Write(folder, "cgroup.procs", $"{pid}");
     }
 
-    /// <summary>Kills every process in it, including those that left the attempt's session. Does nothing before Linux 5.14.</summary>
+    /// <summary>
+    /// Kills every process in it, including those that left the attempt's session. Does nothing before Linux 5.14.
+    /// </summary>
     public void Kill()
     {
         try
@@ -49,10 +56,12 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
 
     private void WriteIfExists(string file, string value)
     {
-        if (File.Exists(Path.Combine(folder, file))) Cgroups.Write(folder, file, value);
+        if (File.Exists(Path.Combine(folder, file)))
+            Cgroups.Write(folder, file, value);
     }
 
     private bool HasEvent(string file, string what) =>
         File.Exists(Path.Combine(folder, file))
-        && File.ReadLines(Path.Combine(folder, file)).Any(line => line.Split(' ') is [var name, not "0"] && name == what);
+        && File.ReadLines(Path.Combine(folder, file))
+            .Any(line => line.Split(' ') is [var name, not "0"] && name == what);
 }

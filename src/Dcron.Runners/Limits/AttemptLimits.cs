@@ -15,52 +15,79 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
 
     /// <summary>The cgroup controllers that enforce these limits.</summary>
     public IReadOnlyList<string> Controllers =>
-        [.. new (string Name, long Limit)[] { ("memory", Memory), ("cpu", CpuPercent), ("pids", Processes) }.Where(c => c.Limit > 0).Select(c => c.Name)];
+        [
+            .. new (string Name, long Limit)[] { ("memory", Memory), ("cpu", CpuPercent), ("pids", Processes) }
+                .Where(c => c.Limit > 0)
+                .Select(c => c.Name),
+        ];
 
     /// <param name="folder">The parent cgroup, <c>auto</c> or <c>off</c>.</param>
     /// <param name="warn">Receives a warning if the limits fall back to rlimits.</param>
     public AttemptLimits Open(string folder, Action<string> warn)
     {
-        if (Controllers is not [_, ..] controllers) return this;
+        if (Controllers is not [_, ..] controllers)
+            return this;
 
         var why = $"{Section}.cgroup is off";
         try
         {
             if (folder == "auto")
-                return this with { Cgroups = Cgroups.Open(CgroupDelegation.Require(Cgroups.FindCurrent()), controllers, isOfThisProcess: true) };
-            if (folder != "off") return this with { Cgroups = Cgroups.Open(folder, controllers) };
+                return this with
+                {
+                    Cgroups = Cgroups.Open(
+                        CgroupDelegation.Require(Cgroups.FindCurrent()),
+                        controllers,
+                        isOfThisProcess: true
+                    ),
+                };
+            if (folder != "off")
+                return this with { Cgroups = Cgroups.Open(folder, controllers) };
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
             why = $"no cgroup can be used ({fault.Message.TrimEnd('.')}; under systemd, set Delegate=yes)";
         }
 
-        warn($"Resource limits are enforced with rlimits, because {why}."
-            + (CpuPercent > 0 ? $" {Section}.cpu-percent has no effect; use cpu-time instead." : "")
-            + (Processes > 0 ? $" {Section}.processes counts all processes of a job's user and does not apply to root." : ""));
+        warn(
+            $"Resource limits are enforced with rlimits, because {why}."
+                + (CpuPercent > 0 ? $" {Section}.cpu-percent has no effect; use cpu-time instead." : "")
+                + (
+                    Processes > 0
+                        ? $" {Section}.processes counts all processes of a job's user and does not apply to root."
+                        : ""
+                )
+        );
         return this;
     }
 
     /// <summary>Returns the memory limit that the node must enforce by monitoring, given the job's own limit.</summary>
-    public long? GetMonitoredMemoryLimit(long? jobLimit) => Memory == 0 || Cgroups is not null || jobLimit <= Memory ? jobLimit : Memory;
+    public long? GetMonitoredMemoryLimit(long? jobLimit) =>
+        Memory == 0 || Cgroups is not null || jobLimit <= Memory ? jobLimit : Memory;
 
     /// <summary>Shell commands that apply the limits before the job's command starts.</summary>
-    /// <param name="keepsLower">A PAM session may have set a lower hard limit, which the job's user cannot raise.</param>
+    /// <param name="keepsLower">A PAM session may have set a lower hard limit, which the job's user cannot
+    /// raise.</param>
     public IEnumerable<string> GetShellSteps(bool keepsLower = false)
     {
         // Wait for the line that the node sends once the shell is in its cgroup.
-        if (Cgroups is not null) yield return "read -r _";
-        foreach (var step in Rlimits()) yield return keepsLower ? $"{{ {step} || true; }} 2>/dev/null" : step;
+        if (Cgroups is not null)
+            yield return "read -r _";
+        foreach (var step in Rlimits())
+            yield return keepsLower ? $"{{ {step} || true; }} 2>/dev/null" : step;
     }
 
     private IEnumerable<string> Rlimits()
     {
         // The soft limit sends SIGXCPU, which identifies the cause. The hard limit sends SIGKILL.
-        if (CpuSeconds > 0) yield return $"ulimit -t {CpuSeconds + 5} && ulimit -S -t {CpuSeconds}";
-        if (Cgroups is not null) yield break;
+        if (CpuSeconds > 0)
+            yield return $"ulimit -t {CpuSeconds + 5} && ulimit -S -t {CpuSeconds}";
+        if (Cgroups is not null)
+            yield break;
         // Limit the data segment, because runtimes reserve far more address space than they use.
-        if (Memory > 0) yield return $"ulimit -d {Memory / 1024}";
+        if (Memory > 0)
+            yield return $"ulimit -d {Memory / 1024}";
         // dash uses -p instead of -u.
-        if (Processes > 0) yield return $"{{ ulimit -u {Processes} 2>/dev/null || ulimit -p {Processes}; }}";
+        if (Processes > 0)
+            yield return $"{{ ulimit -u {Processes} 2>/dev/null || ulimit -p {Processes}; }}";
     }
 }

@@ -7,7 +7,8 @@ namespace Dcron.Runners.Limits;
 /// <summary>A cgroup v2 directory that the node manages, with one child cgroup per attempt.</summary>
 public sealed class Cgroups
 {
-    private const string NodeCgroupName = "dcrond", AttemptPrefix = "attempt-";
+    private const string NodeCgroupName = "dcrond",
+        AttemptPrefix = "attempt-";
     private const int MaxRemovalsPerCall = 4;
 
     private readonly string folder;
@@ -15,7 +16,8 @@ public sealed class Cgroups
     // Cgroups awaiting removal. One cannot be removed while a job's background processes still run in it.
     private readonly ConcurrentQueue<string> ended;
 
-    private Cgroups(string folder) => (this.folder, ended) = (folder, new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*")));
+    private Cgroups(string folder) =>
+        (this.folder, ended) = (folder, new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*")));
 
     public string Folder => folder;
 
@@ -32,7 +34,8 @@ public sealed class Cgroups
     /// <exception cref="IOException"/>
     public static string Find(IEnumerable<string> memberships)
     {
-        var line = memberships.FirstOrDefault(line => line.StartsWith("0::/", StringComparison.Ordinal)) ?? throw new IOException("cgroup v2 is missing");
+        var line = memberships.FirstOrDefault(line => line.StartsWith("0::/", StringComparison.Ordinal))
+            ?? throw new IOException("cgroup v2 is missing");
         var own = "/sys/fs/cgroup" + line[3..].TrimEnd('/');
         return Path.GetFileName(own) == NodeCgroupName ? own[..own.LastIndexOf('/')] : own;
     }
@@ -42,14 +45,20 @@ public sealed class Cgroups
     public static Cgroups Open(string folder, IReadOnlyList<string> controllers, bool isOfThisProcess = false)
     {
         var offered = Path.Combine(folder, "cgroup.controllers");
-        if (!File.Exists(offered)) throw new IOException($"{folder} is not a cgroup v2 directory");
+        if (!File.Exists(offered))
+            throw new IOException($"{folder} is not a cgroup v2 directory");
         if (controllers.Except(File.ReadAllText(offered).Split(' ', '\n')).FirstOrDefault() is { } lacking)
             throw new IOException($"{folder} lacks the controller '{lacking}'");
 
-        // A cgroup with child cgroups must not contain processes. One with unrelated processes, such as a login session's, must be left alone.
-        var inside = File.ReadLines(Path.Combine(folder, "cgroup.procs")).Select(line => int.Parse(line, CultureInfo.InvariantCulture)).ToList();
-        if (!inside.TrueForAll(IsInNodeProcessTree)) throw new IOException($"{folder} contains unrelated processes");
-        foreach (var pid in inside) Write(Directory.CreateDirectory(Path.Combine(folder, NodeCgroupName)).FullName, "cgroup.procs", $"{pid}");
+        // A cgroup with child cgroups must not contain processes. One with unrelated processes, such as a login
+        // session's, must be left alone.
+        var inside = File.ReadLines(Path.Combine(folder, "cgroup.procs"))
+            .Select(line => int.Parse(line, CultureInfo.InvariantCulture))
+            .ToList();
+        if (!inside.TrueForAll(IsInNodeProcessTree))
+            throw new IOException($"{folder} contains unrelated processes");
+        foreach (var pid in inside)
+            Write(Directory.CreateDirectory(Path.Combine(folder, NodeCgroupName)).FullName, "cgroup.procs", $"{pid}");
         var cgroups = new Cgroups(folder) { IsOfThisProcess = isOfThisProcess };
         cgroups.EnableControllers(controllers);
         return cgroups;
@@ -58,7 +67,12 @@ public sealed class Cgroups
     /// <summary>Writes the value in one call without preallocation, as the kernel requires.</summary>
     public static void Write(string cgroup, string file, string value)
     {
-        using var handle = File.OpenHandle(Path.Combine(cgroup, file), FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
+        using var handle = File.OpenHandle(
+            Path.Combine(cgroup, file),
+            FileMode.OpenOrCreate,
+            FileAccess.Write,
+            FileShare.ReadWrite
+        );
         RandomAccess.Write(handle, System.Text.Encoding.ASCII.GetBytes(value), 0);
     }
 
@@ -76,7 +90,10 @@ public sealed class Cgroups
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
         {
             cgroup.Dispose();
-            throw new CannotStartException($"the limits of {AttemptLimits.Section} could not be set in {folder}: {fault.Message}", fault);
+            throw new CannotStartException(
+                $"the limits of {AttemptLimits.Section} could not be set in {folder}: {fault.Message}",
+                fault
+            );
         }
     }
 
@@ -84,8 +101,11 @@ public sealed class Cgroups
     private void EnableControllers(IReadOnlyList<string> controllers)
     {
         const string Control = "cgroup.subtree_control";
-        var enabled = File.Exists(Path.Combine(folder, Control)) ? File.ReadAllText(Path.Combine(folder, Control)).Split(' ', '\n') : [];
-        if (controllers.Except(enabled).Any()) Write(folder, Control, string.Join(' ', controllers.Select(name => "+" + name)));
+        var enabled = File.Exists(Path.Combine(folder, Control))
+            ? File.ReadAllText(Path.Combine(folder, Control)).Split(' ', '\n')
+            : [];
+        if (controllers.Except(enabled).Any())
+            Write(folder, Control, string.Join(' ', controllers.Select(name => "+" + name)));
     }
 
     // Commands are grandchildren of the node, and may be running when a reload turns limits on.
@@ -93,7 +113,8 @@ public sealed class Cgroups
     {
         while (pid > 1 && pid != Environment.ProcessId)
         {
-            var parent = File.ReadLines($"/proc/{pid}/status").First(line => line.StartsWith("PPid:", StringComparison.Ordinal));
+            var parent = File.ReadLines($"/proc/{pid}/status")
+                .First(line => line.StartsWith("PPid:", StringComparison.Ordinal));
             pid = int.Parse(parent.AsSpan("PPid:".Length), CultureInfo.InvariantCulture);
         }
 
@@ -111,7 +132,8 @@ public sealed class Cgroups
             }
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
             {
-                if (Directory.Exists(next)) ended.Enqueue(next);
+                if (Directory.Exists(next))
+                    ended.Enqueue(next);
             }
         }
     }

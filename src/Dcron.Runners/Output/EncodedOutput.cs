@@ -4,7 +4,9 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>Converts output from a given encoding to UTF-8 and appends it to the buffers. Chunks may end mid-character.</summary>
+/// <summary>
+/// Converts output from a given encoding to UTF-8 and appends it to the buffers. Chunks may end mid-character.
+/// </summary>
 internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] outputs)
 {
     // UTF-8 passes through unchanged. Invalid bytes are replaced when the output is read.
@@ -16,7 +18,10 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     /// <summary>If set, decodes the output instead of the encoding.</summary>
     public ConsoleText? Console { get; init; }
 
-    /// <summary>Masks before decoding. A secret echoed as UTF-8 would otherwise be decoded into legible text that the buffers' mask does not match.</summary>
+    /// <summary>
+    /// Masks before decoding. A secret echoed as UTF-8 would otherwise be decoded into legible text that the buffers'
+    /// mask does not match.
+    /// </summary>
     public SecretMask? Mask { get; init; }
 
     private SecretMask? MaskIfDecoding => Console is null && decoder is null ? null : Mask;
@@ -25,17 +30,25 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
 
     private void Convert(ReadOnlySpan<byte> bytes)
     {
-        if (Console is not null) Add(Console.Read(bytes, isLast: false));
-        else if (decoder is null) Add(bytes);
-        else Decode(bytes, flush: false);
+        if (Console is not null)
+            Add(Console.Read(bytes, isLast: false));
+        else if (decoder is null)
+            Add(bytes);
+        else
+            Decode(bytes, flush: false);
     }
 
-    /// <summary>Flushes at the end of the output. An incomplete last character becomes a replacement character.</summary>
+    /// <summary>
+    /// Flushes at the end of the output. An incomplete last character becomes a replacement character.
+    /// </summary>
     public void End()
     {
-        if (MaskIfDecoding is { } mask) Convert(mask.Flush());
-        if (Console is not null) Add(Console.Read([], isLast: true));
-        else if (decoder is not null) Decode([], flush: true);
+        if (MaskIfDecoding is { } mask)
+            Convert(mask.Flush());
+        if (Console is not null)
+            Add(Console.Read([], isLast: true));
+        else if (decoder is not null)
+            Decode([], flush: true);
         Lines?.End();
     }
 
@@ -48,7 +61,8 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
 
     private void Add(ReadOnlySpan<byte> utf8)
     {
-        foreach (var output in outputs) output.Append(utf8);
+        foreach (var output in outputs)
+            output.Append(utf8);
         Lines?.Append(utf8);
     }
 }

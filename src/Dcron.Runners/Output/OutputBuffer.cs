@@ -4,13 +4,17 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>The output of one attempt. Above the capacity, only the head and tail are kept. Safe for concurrent writers. Memory is allocated on the first write and never exceeds the capacity.</summary>
+/// <summary>
+/// The output of one attempt. Above the capacity, only the head and tail are kept. Safe for concurrent writers. Memory
+/// is allocated on the first write and never exceeds the capacity.
+/// </summary>
 public sealed class OutputBuffer
 {
     public const int DefaultCapacity = 256 * 1024;
 
-    private static readonly SearchValues<char> Unprintable =
-        SearchValues.Create([.. Enumerable.Range(0, 0xA0).Select(c => (char)c).Where(c => Printable(c) != c)]);
+    private static readonly SearchValues<char> Unprintable = SearchValues.Create([
+        .. Enumerable.Range(0, 0xA0).Select(c => (char)c).Where(c => Printable(c) != c),
+    ]);
 
     private HeadAndTailStorage? kept;
     private volatile SecretMask? mask;
@@ -37,35 +41,49 @@ public sealed class OutputBuffer
     /// <summary>Receives the same bytes as <see cref="Files"/> while it is set.</summary>
     internal OutputSpool? Spool { get; set; }
 
-    /// <summary>Call this before the first write. Writers must then await <see cref="OutputFiles.WaitForSpaceAsync"/> between chunks.</summary>
+    /// <summary>
+    /// Call this before the first write. Writers must then await <see cref="OutputFiles.WaitForSpaceAsync"/> between
+    /// chunks.
+    /// </summary>
     internal void StreamTo(IReadOnlyList<OutputFile> files, TimeProvider clock)
     {
-        if (files.Count > 0) Files = new OutputFiles(files, clock);
+        if (files.Count > 0)
+            Files = new OutputFiles(files, clock);
     }
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
-        if (mask is not { } masking) Store(bytes);
-        else lock (masking) Store(masking.Process(bytes));
+        if (mask is not { } masking)
+            Store(bytes);
+        else
+            lock (masking)
+                Store(masking.Process(bytes));
     }
 
-    /// <summary>Masks later writes before they are stored, so that neither reading nor truncation can expose part of a secret.</summary>
+    /// <summary>
+    /// Masks later writes before they are stored, so that neither reading nor truncation can expose part of a secret.
+    /// </summary>
     internal void BeginMasking(SecretMask secrets) => mask = secrets;
 
-    /// <summary>Returns a separate mask for a writer that transforms its output, or null if nothing is masked.</summary>
+    /// <summary>
+    /// Returns a separate mask for a writer that transforms its output, or null if nothing is masked.
+    /// </summary>
     internal SecretMask? NewMask() => mask?.CreateForNewStream();
 
     /// <summary>Flushes the mask after the last write.</summary>
     internal void EndMasking()
     {
-        if (mask is not { } masking) return;
-        lock (masking) Store(masking.Flush());
+        if (mask is not { } masking)
+            return;
+        lock (masking)
+            Store(masking.Flush());
         mask = null;
     }
 
     private void Store(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.IsEmpty) return;
+        if (bytes.IsEmpty)
+            return;
         GetOrCreateStorage().Append(bytes);
         Files?.Append(bytes);
         Spool?.Append(bytes);
@@ -73,20 +91,30 @@ public sealed class OutputBuffer
 
     private HeadAndTailStorage GetOrCreateStorage()
     {
-        if (Volatile.Read(ref this.kept) is { } existing) return existing;
+        if (Volatile.Read(ref this.kept) is { } existing)
+            return existing;
         var fresh = new HeadAndTailStorage(Capacity);
         return Interlocked.CompareExchange(ref this.kept, fresh, null) ?? fresh;
     }
 
-    /// <summary>Returns the head and tail chunks that a replica lacks if it has everything before this offset.</summary>
-    internal IReadOnlyList<(long Offset, byte[] Bytes)> GetChunksSince(long offset) => Volatile.Read(ref this.kept)?.GetChunksSince(offset) ?? [];
+    /// <summary>
+    /// Returns the head and tail chunks that a replica lacks if it has everything before this offset.
+    /// </summary>
+    internal IReadOnlyList<(long Offset, byte[] Bytes)> GetChunksSince(long offset) =>
+        Volatile.Read(ref this.kept)?.GetChunksSince(offset) ?? [];
 
-    /// <summary>Appends an already masked chunk from <see cref="GetChunksSince"/> of a buffer with the same capacity.</summary>
+    /// <summary>
+    /// Appends an already masked chunk from <see cref="GetChunksSince"/> of a buffer with the same capacity.
+    /// </summary>
     internal void Replicate(long offset, ReadOnlySpan<byte> bytes) => GetOrCreateStorage().AppendAt(offset, bytes);
 
     public void Append(string text) => Append(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>The output as text that any store accepts. Invalid UTF-8 is replaced, and control characters other than tab and line ends become Unicode control pictures (NUL as &#x2400;). A marker line shows the truncation, which never splits a character.</summary>
+    /// <summary>
+    /// The output as text that any store accepts. Invalid UTF-8 is replaced, and control characters other than tab and
+    /// line ends become Unicode control pictures (NUL as &#x2400;). A marker line shows the truncation, which never
+    /// splits a character.
+    /// </summary>
     public string ToText() => Printable(ToPlainText());
 
     /// <summary>Like <see cref="ToText"/>, but keeps control characters.</summary>
@@ -95,9 +123,12 @@ public sealed class OutputBuffer
     /// <summary>Returns the retained output from this offset, or null if there is none yet.</summary>
     /// <param name="maxBytes">Maximum number of bytes. Must be at least 4.</param>
     /// <param name="ended">Whether the output is complete, so that an incomplete last character is included.</param>
-    public OutputPart? Read(long offset, int maxBytes, bool ended) => Volatile.Read(ref this.kept)?.Read(offset, maxBytes, ended);
+    public OutputPart? Read(long offset, int maxBytes, bool ended) =>
+        Volatile.Read(ref this.kept)?.Read(offset, maxBytes, ended);
 
-    /// <summary>One array that holds the head, followed by a ring buffer for the tail. It is contiguous until the ring wraps.</summary>
+    /// <summary>
+    /// One array that holds the head, followed by a ring buffer for the tail. It is contiguous until the ring wraps.
+    /// </summary>
     private sealed class HeadAndTailStorage(int capacity)
     {
         private readonly Lock gate = new();
@@ -109,12 +140,20 @@ public sealed class OutputBuffer
 
         public long Written
         {
-            get { lock (gate) return written; }
+            get
+            {
+                lock (gate)
+                    return written;
+            }
         }
 
         public long OmittedBytes
         {
-            get { lock (gate) return written <= capacity ? 0 : written - HeadBytes().Length - TailBytes().Length; }
+            get
+            {
+                lock (gate)
+                    return written <= capacity ? 0 : written - HeadBytes().Length - TailBytes().Length;
+            }
         }
 
         public void Append(ReadOnlySpan<byte> bytes)
@@ -122,7 +161,8 @@ public sealed class OutputBuffer
             lock (gate)
             {
                 Grow(bytes.Length);
-                if (written < this.head) CopyIn(ref bytes, (int)Math.Min(this.head - written, bytes.Length), (int)written);
+                if (written < this.head)
+                    CopyIn(ref bytes, (int)Math.Min(this.head - written, bytes.Length), (int)written);
                 if (bytes.Length > RingSize)
                 {
                     written += bytes.Length - RingSize;
@@ -151,11 +191,15 @@ public sealed class OutputBuffer
         {
             lock (gate)
             {
-                if (offset >= written) return [];
+                if (offset >= written)
+                    return [];
                 var from = Math.Max(offset, written - RingSize);
-                if (from <= Math.Max(offset, this.head)) return [(offset, Copy(offset, (int)(written - offset)).ToArray())];
+                if (from <= Math.Max(offset, this.head))
+                    return [(offset, Copy(offset, (int)(written - offset)).ToArray())];
                 var tail = (from, Copy(from, RingSize).ToArray());
-                return offset < this.head ? [(offset, Copy(offset, (int)(this.head - offset)).ToArray()), tail] : [tail];
+                return offset < this.head
+                    ? [(offset, Copy(offset, (int)(this.head - offset)).ToArray()), tail]
+                    : [tail];
             }
         }
 
@@ -163,7 +207,8 @@ public sealed class OutputBuffer
         {
             lock (gate)
             {
-                if (written <= capacity) return Encoding.UTF8.GetString(this.bytes.AsSpan(0, (int)written));
+                if (written <= capacity)
+                    return Encoding.UTF8.GetString(this.bytes.AsSpan(0, (int)written));
                 var head = HeadBytes();
                 var tail = TailBytes();
                 var cut = written - head.Length - tail.Length;
@@ -181,7 +226,14 @@ public sealed class OutputBuffer
                 var from = inHead ? offset : Math.Max(offset, isCut ? TailStart() : written);
                 var bytes = Copy(from, (int)Math.Min(maxBytes, (inHead ? headEnd : written) - from));
                 var whole = ended && from + bytes.Length == written ? bytes : Utf8Edges.TrimEnd(bytes);
-                return whole.IsEmpty ? null : new OutputPart(from, Printable(Encoding.UTF8.GetString(whole)), from + whole.Length, from - offset);
+                return whole.IsEmpty
+                    ? null
+                    : new OutputPart(
+                        from,
+                        Printable(Encoding.UTF8.GetString(whole)),
+                        from + whole.Length,
+                        from - offset
+                    );
             }
         }
 
@@ -193,10 +245,13 @@ public sealed class OutputBuffer
 
         private ReadOnlySpan<byte> Copy(long from, int count)
         {
-            if (count <= 0) return [];
-            if (from + count <= this.head || written <= capacity) return this.bytes.AsSpan((int)from, count);
+            if (count <= 0)
+                return [];
+            if (from + count <= this.head || written <= capacity)
+                return this.bytes.AsSpan((int)from, count);
             var copy = new byte[count];
-            for (var i = 0; i < count; i++) copy[i] = this.bytes[from + i < this.head ? from + i : this.head + (from + i - this.head) % RingSize];
+            for (var i = 0; i < count; i++)
+                copy[i] = this.bytes[from + i < this.head ? from + i : this.head + (from + i - this.head) % RingSize];
             return copy;
         }
 
@@ -210,15 +265,20 @@ public sealed class OutputBuffer
         private void Grow(int more)
         {
             var needed = (int)Math.Min(written + more, capacity);
-            if (needed <= this.bytes.Length) return;
-            Array.Resize(ref this.bytes, (int)Math.Min(capacity, Math.Max(needed, Math.Max(256, 2L * this.bytes.Length))));
+            if (needed <= this.bytes.Length)
+                return;
+            Array.Resize(
+                ref this.bytes,
+                (int)Math.Min(capacity, Math.Max(needed, Math.Max(256, 2L * this.bytes.Length)))
+            );
         }
 
         private ReadOnlySpan<byte> HeadBytes() => Utf8Edges.TrimEnd(this.bytes.AsSpan(0, this.head));
 
         private ReadOnlySpan<byte> TailBytes()
         {
-            if (RingSize == 0) return [];
+            if (RingSize == 0)
+                return [];
             var oldest = (int)((written - this.head) % RingSize);
             var ring = this.bytes.AsSpan(this.head);
             var tail = new byte[RingSize];
@@ -230,19 +290,20 @@ public sealed class OutputBuffer
 
     // PostgreSQL cannot store U+0000, and terminals must not execute escape sequences from job output.
     /// <summary>Replaces control characters with Unicode control pictures, as <see cref="ToText"/> does.</summary>
-    public static string Printable(string text) => !text.AsSpan().ContainsAny(Unprintable)
-        ? text
-        : string.Create(text.Length, text, static (to, from) =>
-        {
-            for (var i = 0; i < to.Length; i++) to[i] = Printable(from[i]);
-        });
+    public static string Printable(string text) =>
+        !text.AsSpan().ContainsAny(Unprintable) ? text : string.Create(text.Length, text, static (to, from) =>
+            {
+                for (var i = 0; i < to.Length; i++)
+                    to[i] = Printable(from[i]);
+            });
 
-    internal static char Printable(char c) => c switch
-    {
-        '\t' or '\n' or '\r' => c,
-        < ' ' => (char)('\u2400' + c),
-        '\u007f' => '\u2421',
-        > '\u007f' and < '\u00a0' => '\ufffd',
-        _ => c,
-    };
+    internal static char Printable(char c) =>
+        c switch
+        {
+            '\t' or '\n' or '\r' => c,
+            < ' ' => (char)('\u2400' + c),
+            '\u007f' => '\u2421',
+            > '\u007f' and < '\u00a0' => '\ufffd',
+            _ => c,
+        };
 }

@@ -3,7 +3,10 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>A file that receives a copy of an attempt's output. The node checks its directory against the policy. The process that creates it, possibly a shim without the policy, verifies that it is still the same directory.</summary>
+/// <summary>
+/// A file that receives a copy of an attempt's output. The node checks its directory against the policy. The process
+/// that creates it, possibly a shim without the policy, verifies that it is still the same directory.
+/// </summary>
 /// <param name="Folder">The directory as specified in the job.</param>
 /// <param name="FullPath">The file's path, with symbolic links in <paramref name="Folder"/> unresolved.</param>
 /// <param name="RealFolder">The resolved directory at the time of the policy check.</param>
@@ -23,14 +26,18 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
     /// <inheritdoc cref="ExecutionPolicy.CompleteOutputFiles"/>
     public bool AppearsComplete { get; init; }
 
-    /// <summary>The temporary path of an incomplete file. Programs that collect <c>*.log</c> or visible files ignore it.</summary>
-    internal string PartPath => Path.Combine(Path.GetDirectoryName(FullPath)!, $".{Path.GetFileNameWithoutExtension(FullPath)}.tmp");
+    /// <summary>
+    /// The temporary path of an incomplete file. Programs that collect <c>*.log</c> or visible files ignore it.
+    /// </summary>
+    internal string PartPath =>
+        Path.Combine(Path.GetDirectoryName(FullPath)!, $".{Path.GetFileNameWithoutExtension(FullPath)}.tmp");
 
     /// <summary>The file's owner, or null for the node's account.</summary>
     public (uint User, uint Group)? Owner { get; init; }
 
     /// <summary>Tests replace it with a disk that is full, slow or hung.</summary>
-    internal Action<FileStream, ReadOnlyMemory<byte>> Write { get; init; } = static (stream, bytes) => stream.Write(bytes.Span);
+    internal Action<FileStream, ReadOnlyMemory<byte>> Write { get; init; } =
+        static (stream, bytes) => stream.Write(bytes.Span);
 
     /// <summary>Blocks on the file system and the account database.</summary>
     /// <exception cref="NotAllowedException"/>
@@ -52,28 +59,41 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
 
     /// <inheritdoc cref="ForAttempt"/>
     internal static IReadOnlyList<OutputFile> AllForAttempt(ArmedAttempt attempt, ExecutionPolicy allow) =>
-        [.. attempt.CopyOutput.Where(copy => copy.To == OutputPlace.File).Select(copy => ForAttempt(attempt, copy, allow))];
+        [
+            .. attempt
+                .CopyOutput.Where(copy => copy.To == OutputPlace.File)
+                .Select(copy => ForAttempt(attempt, copy, allow)),
+        ];
 
     /// <summary>Blocks on the file system.</summary>
     /// <param name="path">Either <see cref="FullPath"/> or <see cref="PartPath"/>.</param>
     internal FileStream Create(string path)
     {
         var folder = Path.GetDirectoryName(path)!;
-        if (RealPath.Resolve(folder) != RealFolder) throw FolderReplaced();
+        if (RealPath.Resolve(folder) != RealFolder)
+            throw FolderReplaced();
         Directory.CreateDirectory(folder);
         // A job can predict this name and may have planted a symbolic link there.
         File.Delete(path);
         var options = new FileStreamOptions
         {
-            Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Share = FileShare.Read | FileShare.Delete, BufferSize = 0,
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.Read | FileShare.Delete,
+            BufferSize = 0,
         };
-        if (IsPrivate && !OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        if (IsPrivate && !OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         var stream = new FileStream(path, options);
         try
         {
             // A job's process may have replaced the directory with a link since the check.
-            if (!IsAt(path, stream)) throw FolderReplaced();
-            if (Owner is var (user, group) && LibC.fchown((int)stream.SafeFileHandle.DangerousGetHandle(), user, group) != 0)
+            if (!IsAt(path, stream))
+                throw FolderReplaced();
+            if (
+                Owner is var (user, group)
+                && LibC.fchown((int)stream.SafeFileHandle.DangerousGetHandle(), user, group) != 0
+            )
                 throw new IOException($"the owner of '{path}' cannot be changed to the user with ID {user}");
             return stream;
         }
@@ -84,15 +104,23 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         }
     }
 
-    /// <summary>Whether the open file has this name in the checked directory. Ignores case, as some file systems do.</summary>
-    internal bool IsAt(string path, FileStream stream) => File.Exists(path)
-        && (SmallFile.GetRealPath(stream.SafeFileHandle) is not { } real
-            || real.Equals(Path.Combine(RealFolder, Path.GetFileName(path)), StringComparison.OrdinalIgnoreCase));
+    /// <summary>
+    /// Whether the open file has this name in the checked directory. Ignores case, as some file systems do.
+    /// </summary>
+    internal bool IsAt(string path, FileStream stream) =>
+        File.Exists(path)
+        && (
+            SmallFile.GetRealPath(stream.SafeFileHandle) is not { } real
+            || real.Equals(Path.Combine(RealFolder, Path.GetFileName(path)), StringComparison.OrdinalIgnoreCase)
+        );
 
-    private IOException FolderReplaced() => new($"the folder is no longer '{RealFolder}', which the execution policy allowed");
+    private IOException FolderReplaced() =>
+        new($"the folder is no longer '{RealFolder}', which the execution policy allowed");
 
     private static (uint User, uint Group)? OwnerOf(string user) =>
-        !OperatingSystem.IsWindows() && Account.NodeIsRoot && Account.Find(user) is { } account ? (account.Uid, account.Gid) : null;
+        !OperatingSystem.IsWindows() && Account.NodeIsRoot && Account.Find(user) is { } account
+            ? (account.Uid, account.Gid)
+            : null;
 }
 
 /// <summary>The result of writing an <see cref="OutputFile"/>.</summary>

@@ -5,8 +5,9 @@ using Dcron.Runners.Platform;
 namespace Dcron.Runners.Output;
 
 /// <summary>
-/// Streams output to one file, as the same printable text that the history keeps. Only <see cref="BlockingCalls"/> touch the file system,
-/// so no caller blocks. A slow disk applies backpressure through <see cref="WaitForSpaceAsync"/>; a hung or full one ends the copy. Thread-safe.
+/// Streams output to one file, as the same printable text that the history keeps. Only <see cref="BlockingCalls"/>
+/// touch the file system, so no caller blocks. A slow disk applies backpressure through
+/// <see cref="WaitForSpaceAsync"/>; a hung or full one ends the copy. Thread-safe.
 /// </summary>
 internal sealed class OutputFileWriter
 {
@@ -26,7 +27,8 @@ internal sealed class OutputFileWriter
     private readonly CancellationTokenSource abandoned = new();
     private readonly TaskCompletionSource<string?> failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ArrayBufferWriter<byte> pending = new();
-    private TaskCompletionSource? arrived, room;
+    private TaskCompletionSource? arrived,
+        room;
     private int maxPending = MaxPending;
     private bool isClosed;
     private string path;
@@ -36,8 +38,8 @@ internal sealed class OutputFileWriter
     public OutputFileWriter(OutputFile file, TimeProvider clock)
     {
         File = file;
-this.clock = clock;
-path = file.AppearsComplete ? file.PartPath : file.FullPath;
+        this.clock = clock;
+        path = file.AppearsComplete ? file.PartPath : file.FullPath;
         _ = CopyAsync();
     }
 
@@ -49,7 +51,8 @@ path = file.AppearsComplete ? file.PartPath : file.FullPath;
     {
         lock (gate)
         {
-            if (isClosed) return;
+            if (isClosed)
+                return;
             pending.Write(bytes);
             Signal(ref arrived);
         }
@@ -60,13 +63,16 @@ path = file.AppearsComplete ? file.PartPath : file.FullPath;
     {
         lock (gate)
         {
-            if (isClosed || pending.WrittenCount < maxPending) return Task.CompletedTask;
+            if (isClosed || pending.WrittenCount < maxPending)
+                return Task.CompletedTask;
             room ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
             return WaitOrGiveUpAsync(room.Task);
         }
     }
 
-    /// <summary>Raises the buffer limit for the output left in an exited command's pipes, which are read only briefly.</summary>
+    /// <summary>
+    /// Raises the buffer limit for the output left in an exited command's pipes, which are read only briefly.
+    /// </summary>
     public void PrepareForFinalOutput()
     {
         lock (gate)
@@ -86,16 +92,22 @@ path = file.AppearsComplete ? file.PartPath : file.FullPath;
             Signal(ref arrived);
         }
 
-        await failure.Task.WaitCountedAsync(FileSystemTimeout, clock).WaitAsync(hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!hurry.IsCancellationRequested) End(NoResponse);
-        else if (!await failure.Task.EndsWithinAsync(BlockingCalls.Grace, clock, hurry)) End("the file system did not respond in time");
+        await failure
+            .Task.WaitCountedAsync(FileSystemTimeout, clock)
+            .WaitAsync(hurry)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!hurry.IsCancellationRequested)
+            End(NoResponse);
+        else if (!await failure.Task.EndsWithinAsync(BlockingCalls.Grace, clock, hurry))
+            End("the file system did not respond in time");
         return await failure.Task;
     }
 
     private async Task WaitOrGiveUpAsync(Task caughtUp)
     {
         await caughtUp.WaitCountedAsync(FileSystemTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        if (!caughtUp.IsCompleted) End(NoResponse);
+        if (!caughtUp.IsCompleted)
+            End(NoResponse);
     }
 
     private async Task CopyAsync()
@@ -105,7 +117,8 @@ path = file.AppearsComplete ? file.PartPath : file.FullPath;
             await OnFileSystemAsync(Open);
             for (var batch = await SwapAsync(new()); batch.WrittenCount > 0; batch = await SwapAsync(batch))
                 await OnFileSystemAsync(() => Write(batch.WrittenSpan));
-            if (!failure.Task.IsCompleted) await OnFileSystemAsync(Close);
+            if (!failure.Task.IsCompleted)
+                await OnFileSystemAsync(Close);
             End(null);
         }
         catch (Exception fault)
@@ -114,17 +127,27 @@ path = file.AppearsComplete ? file.PartPath : file.FullPath;
         }
     }
 
-    private Task<bool> OnFileSystemAsync(Action call) => BlockingCalls.RunAsync(File.Job, clock, () =>
-    {
-        call();
-        return true;
-    }, abandoned.Token);
+    private Task<bool> OnFileSystemAsync(Action call) =>
+        BlockingCalls.RunAsync(
+            File.Job,
+            clock,
+            () =>
+            {
+                call();
+                return true;
+            },
+            abandoned.Token
+        );
 
     /// <returns>The pending output. Empty once the writer is closed and drained.</returns>
     private async Task<ArrayBufferWriter<byte>> SwapAsync(ArrayBufferWriter<byte> used)
     {
         Task more;
-        lock (gate) more = isClosed || pending.WrittenCount > 0 ? Task.CompletedTask : (arrived = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        lock (gate)
+            more =
+                isClosed || pending.WrittenCount > 0
+                    ? Task.CompletedTask
+                    : (arrived = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         await more;
         used.ResetWrittenCount();
         lock (gate)
@@ -140,13 +163,15 @@ path = file.AppearsComplete ? file.PartPath : file.FullPath;
     {
         lock (gate)
         {
-            if (!failure.TrySetResult(why) || why is null) return;
+            if (!failure.TrySetResult(why) || why is null)
+                return;
             isClosed = true;
-pending = new();
+            pending = new();
             Signal(ref arrived);
             Signal(ref room);
             // Closing can block too.
-            if (stream is { } open) BlockingCalls.Enqueue(open.Dispose);
+            if (stream is { } open)
+                BlockingCalls.Enqueue(open.Dispose);
         }
 
         abandoned.Cancel();
@@ -155,8 +180,10 @@ pending = new();
     private void Open()
     {
         var created = File.Create(path);
-        lock (gate) stream = created;
-        if (failure.Task.IsCompleted) created.Dispose();
+        lock (gate)
+            stream = created;
+        if (failure.Task.IsCompleted)
+            created.Dispose();
     }
 
     private void Close()
@@ -167,23 +194,31 @@ pending = new();
 
     private void Publish()
     {
-        if (!File.IsAt(path, stream!)) RecreateFile();
+        if (!File.IsAt(path, stream!))
+            RecreateFile();
         stream!.Dispose();
-        if (path != File.FullPath) System.IO.File.Move(path, File.FullPath, overwrite: true);
+        if (path != File.FullPath)
+            System.IO.File.Move(path, File.FullPath, overwrite: true);
     }
 
-    // The file was moved or deleted, for example by a script that collects finished files. Recreate it from the open handle.
+    // The file was moved or deleted, for example by a script that collects finished files. Recreate it from the open
+    // handle.
     private void RecreateFile()
     {
         using var removed = stream!;
         var length = removed.Position;
-var buffer = new byte[MaxPending];
+        var buffer = new byte[MaxPending];
         path = File.PartPath;
         Open();
-        for (long at = 0; at < length;)
+        for (long at = 0; at < length; )
         {
-            var read = RandomAccess.Read(removed.SafeFileHandle, buffer.AsSpan(0, (int)Math.Min(buffer.Length, length - at)), at);
-            if (read == 0) throw new IOException($"'{File.FullPath}' was truncated and removed while the attempt ran");
+            var read = RandomAccess.Read(
+                removed.SafeFileHandle,
+                buffer.AsSpan(0, (int)Math.Min(buffer.Length, length - at)),
+                at
+            );
+            if (read == 0)
+                throw new IOException($"'{File.FullPath}' was truncated and removed while the attempt ran");
             File.Write(stream!, buffer.AsMemory(0, read));
             at += read;
         }
@@ -191,7 +226,8 @@ var buffer = new byte[MaxPending];
 
     private void Write(ReadOnlySpan<byte> bytes)
     {
-        for (var at = 0; at < bytes.Length; at += SliceBytes) WriteSlice(bytes.Slice(at, Math.Min(SliceBytes, bytes.Length - at)), isLast: false);
+        for (var at = 0; at < bytes.Length; at += SliceBytes)
+            WriteSlice(bytes.Slice(at, Math.Min(SliceBytes, bytes.Length - at)), isLast: false);
     }
 
     private void WriteSlice(ReadOnlySpan<byte> bytes, bool isLast)
@@ -199,7 +235,8 @@ var buffer = new byte[MaxPending];
         // The decoder may hold three bytes of a character from the previous slice.
         Span<char> text = stackalloc char[bytes.Length + 4];
         text = text[..decoder.GetChars(bytes, text, isLast)];
-        foreach (ref var character in text) character = OutputBuffer.Printable(character);
+        foreach (ref var character in text)
+            character = OutputBuffer.Printable(character);
         var encoded = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(text.Length));
         WriteWithinLimit(encoded.AsMemory(0, Encoding.UTF8.GetBytes(text, encoded)));
         ArrayPool<byte>.Shared.Return(encoded);
@@ -208,10 +245,13 @@ var buffer = new byte[MaxPending];
     private void WriteWithinLimit(ReadOnlyMemory<byte> text)
     {
         var fits = File.Limit <= 0 || written + text.Length <= File.Limit;
-        if (!fits) text = text[..Utf8Edges.TrimEnd(text.Span[..(int)(File.Limit - written)]).Length];
-        if (!text.IsEmpty) File.Write(stream!, text);
+        if (!fits)
+            text = text[..Utf8Edges.TrimEnd(text.Span[..(int)(File.Limit - written)]).Length];
+        if (!text.IsEmpty)
+            File.Write(stream!, text);
         written += text.Length;
-        if (fits) return;
+        if (fits)
+            return;
 
         var cut = $"cut at {ByteSizeText.Format(File.Limit)} by {OutputFile.LimitKey}";
         File.Write(stream!, Encoding.UTF8.GetBytes($"\n[... {cut} ...]\n"));

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>The files that one attempt's output is being streamed to. They are closed before its result is reported.</summary>
+/// <summary>
+/// The files that one attempt's output is being streamed to. They are closed before its result is reported.
+/// </summary>
 public sealed class OutputFiles
 {
     private readonly IReadOnlyList<OutputFile> files;
@@ -20,7 +22,12 @@ public sealed class OutputFiles
 
     /// <summary>Writes the file of an attempt that has ended without streaming its output.</summary>
     /// <inheritdoc cref="CloseAsync"/>
-    public static async Task<OutputFileResult> WriteAsync(OutputFile file, string text, TimeProvider clock, CancellationToken hurry)
+    public static async Task<OutputFileResult> WriteAsync(
+        OutputFile file,
+        string text,
+        TimeProvider clock,
+        CancellationToken hurry
+    )
     {
         var only = new OutputFiles([file], clock);
         only.Append(Encoding.UTF8.GetBytes(text));
@@ -40,11 +47,15 @@ public sealed class OutputFiles
     internal void Append(ReadOnlySpan<byte> masked)
     {
         foreach (var writer in writers)
-            if (!(IsInStatusLine && writer.File.BodyOnly)) writer.Append(masked);
+            if (!(IsInStatusLine && writer.File.BodyOnly))
+                writer.Append(masked);
     }
 
     /// <inheritdoc cref="OutputFileWriter.WaitForSpaceAsync"/>
-    internal Task WaitForSpaceAsync() => writers is [var only] ? only.WaitForSpaceAsync() : Task.WhenAll(writers.Select(writer => writer.WaitForSpaceAsync()));
+    internal Task WaitForSpaceAsync() =>
+        writers is [var only]
+            ? only.WaitForSpaceAsync()
+            : Task.WhenAll(writers.Select(writer => writer.WaitForSpaceAsync()));
 
     /// <inheritdoc cref="OutputFileWriter.PrepareForFinalOutput"/>
     internal void PrepareForFinalOutput() => Array.ForEach(writers, writer => writer.PrepareForFinalOutput());

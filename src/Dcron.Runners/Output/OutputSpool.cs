@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>Holds a command's complete output until it is mailed, first in memory and then in an unlinked temporary file. Thread-safe.</summary>
+/// <summary>
+/// Holds a command's complete output until it is mailed, first in memory and then in an unlinked temporary file.
+/// Thread-safe.
+/// </summary>
 /// <param name="limit">Maximum bytes, or 0 for no limit.</param>
 internal sealed class OutputSpool(long limit) : IDisposable
 {
@@ -20,7 +23,8 @@ internal sealed class OutputSpool(long limit) : IDisposable
     {
         lock (gate)
         {
-            if (truncationReason is not null) return;
+            if (truncationReason is not null)
+                return;
             if (limit > 0 && length + bytes.Length > limit)
             {
                 bytes = bytes[..(int)(limit - length)];
@@ -30,8 +34,10 @@ internal sealed class OutputSpool(long limit) : IDisposable
             length += bytes.Length;
             try
             {
-                if (length <= MaxBytesInMemory) head.Write(bytes);
-                else (overflow ??= CreateFile()).Write(bytes);
+                if (length <= MaxBytesInMemory)
+                    head.Write(bytes);
+                else
+                    (overflow ??= CreateFile()).Write(bytes);
             }
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
             {
@@ -49,7 +55,8 @@ internal sealed class OutputSpool(long limit) : IDisposable
             await part.CopyToAsync(to, cancel);
         }
 
-        if (truncationReason is not null) await to.WriteAsync(Encoding.UTF8.GetBytes($"\n[... {truncationReason} ...]\n"), cancel);
+        if (truncationReason is not null)
+            await to.WriteAsync(Encoding.UTF8.GetBytes($"\n[... {truncationReason} ...]\n"), cancel);
     }
 
     public void Dispose() => overflow?.Dispose();
@@ -57,8 +64,15 @@ internal sealed class OutputSpool(long limit) : IDisposable
     private static FileStream CreateFile()
     {
         var path = Path.Combine(Path.GetTempPath(), $"dcron-mail-{Guid.NewGuid():n}");
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Share = FileShare.Delete, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.Delete,
+            BufferSize = 0,
+        };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         var file = new FileStream(path, options);
         File.Delete(path);
         return file;

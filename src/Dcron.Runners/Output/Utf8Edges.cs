@@ -11,8 +11,11 @@ public static class Utf8Edges
     {
         for (var back = 1; back <= Math.Min(3, bytes.Length); back++)
         {
-            if (IsContinuation(bytes[^back])) continue;
-            return Rune.DecodeFromUtf8(bytes[^back..], out _, out _) == OperationStatus.NeedMoreData ? bytes[..^back] : bytes;
+            if (IsContinuation(bytes[^back]))
+                continue;
+            return Rune.DecodeFromUtf8(bytes[^back..], out _, out _) == OperationStatus.NeedMoreData
+                ? bytes[..^back]
+                : bytes;
         }
 
         return bytes;
@@ -22,7 +25,8 @@ public static class Utf8Edges
     public static ReadOnlySpan<byte> TrimStart(ReadOnlySpan<byte> bytes)
     {
         var skip = 0;
-        while (skip < Math.Min(3, bytes.Length) && IsContinuation(bytes[skip])) skip++;
+        while (skip < Math.Min(3, bytes.Length) && IsContinuation(bytes[skip]))
+            skip++;
         return bytes[skip..];
     }
 

@@ -24,7 +24,12 @@ public sealed record Account(string Name, uint Uid, uint Gid, string Home)
     /// <summary>Parses a struct passwd.</summary>
     /// <param name="name">The name that was looked up, or null for a lookup by UID.</param>
     public static Account Read(ReadOnlySpan<byte> entry, string? name, Unix unix) =>
-        new(name ?? ReadString(entry), BitConverter.ToUInt32(entry[16..]), BitConverter.ToUInt32(entry[20..]), ReadString(entry[unix.HomeOffset..]));
+        new(
+            name ?? ReadString(entry),
+            BitConverter.ToUInt32(entry[16..]),
+            BitConverter.ToUInt32(entry[20..]),
+            ReadString(entry[unix.HomeOffset..])
+        );
 
     // Looks up by name, or by UID if the name is null.
     private static unsafe Account? Find(string? name, uint uid)
@@ -36,12 +41,18 @@ public sealed record Account(string Name, uint Uid, uint Gid, string Home)
             var buffer = (byte*)NativeMemory.Alloc((nuint)size);
             try
             {
-                var error = name is null ? LibC.getpwuid_r(uid, entry, buffer, (nuint)size, out var found) : LibC.getpwnam_r(name, entry, buffer, (nuint)size, out found);
-                if (error == range && size < 1 << 20) continue;
-                if (found != 0) return Read(new ReadOnlySpan<byte>(entry, 128), name, Unix.Current);
+                var error = name is null
+                    ? LibC.getpwuid_r(uid, entry, buffer, (nuint)size, out var found)
+                    : LibC.getpwnam_r(name, entry, buffer, (nuint)size, out found);
+                if (error == range && size < 1 << 20)
+                    continue;
+                if (found != 0)
+                    return Read(new ReadOnlySpan<byte>(entry, 128), name, Unix.Current);
                 // Some C libraries report "not found" as an error, so only these codes count as failures.
                 if (error is LibC.EMFile or LibC.ENFile or LibC.ENoMem)
-                    throw new CannotStartException($"the user '{name ?? uid.ToString(CultureInfo.InvariantCulture)}' could not be looked up: {Marshal.GetPInvokeErrorMessage(error)}");
+                    throw new CannotStartException(
+                        $"the user '{name ?? uid.ToString(CultureInfo.InvariantCulture)}' could not be looked up: {Marshal.GetPInvokeErrorMessage(error)}"
+                    );
                 return null;
             }
             finally
@@ -51,5 +62,6 @@ public sealed record Account(string Name, uint Uid, uint Gid, string Home)
         }
     }
 
-    private static string ReadString(ReadOnlySpan<byte> field) => Marshal.PtrToStringUTF8(MemoryMarshal.Read<nint>(field)) ?? "";
+    private static string ReadString(ReadOnlySpan<byte> field) =>
+        Marshal.PtrToStringUTF8(MemoryMarshal.Read<nint>(field)) ?? "";
 }

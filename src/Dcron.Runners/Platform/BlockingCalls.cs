@@ -2,13 +2,19 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>Runs calls that cannot be canceled and may never return, such as a lookup on an unresponsive NFS mount or LDAP server. They run outside the thread pool, so a blocked call delays no other job and a stopped attempt can abandon it.</summary>
+/// <summary>
+/// Runs calls that cannot be canceled and may never return, such as a lookup on an unresponsive NFS mount or LDAP
+/// server. They run outside the thread pool, so a blocked call delays no other job and a stopped attempt can abandon
+/// it.
+/// </summary>
 public static class BlockingCalls
 {
     /// <summary>How long a call may continue after its attempt was stopped.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
-    /// <summary>Limit per job. Each abandoned call holds a thread, so a frequent job could otherwise exhaust the node's threads.</summary>
+    /// <summary>
+    /// Limit per job. Each abandoned call holds a thread, so a frequent job could otherwise exhaust the node's threads.
+    /// </summary>
     public const int MaxAbandoned = 8;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
@@ -17,11 +23,14 @@ public static class BlockingCalls
     private static readonly Queue<Action> Waiting = new();
     private static int idleThreads;
 
-    /// <exception cref="CannotStartException">The call was abandoned, or too many of this job's calls are still blocked.</exception>
+    /// <exception cref="CannotStartException">The call was abandoned, or too many of this job's calls are still
+    /// blocked.</exception>
     public static async Task<T> RunAsync<T>(JobId job, TimeProvider clock, Func<T> call, CancellationToken stop)
     {
         if (!Abandoned.IsEmpty && Abandoned.Count(one => one.Value == job) >= MaxAbandoned)
-            throw new CannotStartException("earlier attempts of this job are still blocked; check the file systems and the account that it uses");
+            throw new CannotStartException(
+                "earlier attempts of this job are still blocked; check the file systems and the account that it uses"
+            );
 
         var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         Enqueue(() =>
@@ -35,20 +44,36 @@ public static class BlockingCalls
                 result.SetException(fault);
             }
         });
-        if (await result.Task.EndsWithinAsync(Grace, clock, stop)) return await result.Task;
+        if (await result.Task.EndsWithinAsync(Grace, clock, stop))
+            return await result.Task;
 
         Abandoned[result.Task] = job;
         _ = result.Task.ContinueWith(ended => Abandoned.TryRemove(ended, out _), TaskScheduler.Default);
         throw new CannotStartException("a file system or the account database did not respond");
     }
 
-    /// <summary>Waits for the task, but at most <paramref name="grace"/> after <paramref name="stop"/>. Returns whether it has ended.</summary>
-    public static async Task<bool> EndsWithinAsync(this Task task, TimeSpan grace, TimeProvider clock, CancellationToken stop)
+    /// <summary>
+    /// Waits for the task, but at most <paramref name="grace"/> after <paramref name="stop"/>. Returns whether it has
+    /// ended.
+    /// </summary>
+    public static async Task<bool> EndsWithinAsync(
+        this Task task,
+        TimeSpan grace,
+        TimeProvider clock,
+        CancellationToken stop
+    )
     {
         await task.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await task.WaitAsync(grace, clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (task.IsCompleted) return true;
-        _ = task.ContinueWith(static late => late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        await task.WaitAsync(grace, clock, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (task.IsCompleted)
+            return true;
+        _ = task.ContinueWith(
+            static late => late.Exception,
+            CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted,
+            TaskScheduler.Default
+        );
         return false;
     }
 
@@ -70,7 +95,8 @@ public static class BlockingCalls
 
     private static void RunWorker()
     {
-        while (WaitForNextCall() is { } call) call();
+        while (WaitForNextCall() is { } call)
+            call();
     }
 
     private static Action? WaitForNextCall()
@@ -82,7 +108,8 @@ public static class BlockingCalls
                 idleThreads++;
                 var woken = Monitor.Wait(Waiting, IdleTimeout);
                 idleThreads--;
-                if (!woken && Waiting.Count == 0) return null;
+                if (!woken && Waiting.Count == 0)
+                    return null;
             }
 
             return Waiting.Dequeue();

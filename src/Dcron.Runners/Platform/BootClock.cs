@@ -2,24 +2,35 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>A monotonic clock that keeps counting while the machine is suspended. It measures only elapsed time.</summary>
+/// <summary>
+/// A monotonic clock that keeps counting while the machine is suspended. It measures only elapsed time.
+/// </summary>
 public interface IBootClock
 {
     /// <summary>Milliseconds since an instant that is fixed until the machine restarts.</summary>
     long Milliseconds { get; }
 }
 
-/// <summary>The operating system's time since boot. <see cref="Environment.TickCount64"/> and <see cref="TimeProvider.GetTimestamp"/> stop during suspend on Linux and macOS, so a resumed node would consider its execution lease still valid.</summary>
+/// <summary>
+/// The operating system's time since boot. <see cref="Environment.TickCount64"/> and
+/// <see cref="TimeProvider.GetTimestamp"/> stop during suspend on Linux and macOS, so a resumed node would consider its
+/// execution lease still valid.
+/// </summary>
 public sealed partial class BootClock : IBootClock
 {
     public long Milliseconds
     {
         get
         {
-            if (OperatingSystem.IsLinux()) return ReadLinuxBootTime();
-            if (OperatingSystem.IsMacOS()) return (long)(clock_gettime_nsec_np(MacMonotonicRaw) / 1_000_000);
-            if (OperatingSystem.IsWindows()) return (long)GetTickCount64();
-            throw new PlatformNotSupportedException("This operating system has no supported clock that keeps counting during suspend.");
+            if (OperatingSystem.IsLinux())
+                return ReadLinuxBootTime();
+            if (OperatingSystem.IsMacOS())
+                return (long)(clock_gettime_nsec_np(MacMonotonicRaw) / 1_000_000);
+            if (OperatingSystem.IsWindows())
+                return (long)GetTickCount64();
+            throw new PlatformNotSupportedException(
+                "This operating system has no supported clock that keeps counting during suspend."
+            );
         }
     }
 
@@ -29,7 +40,9 @@ public sealed partial class BootClock : IBootClock
     private static long ReadLinuxBootTime()
     {
         if (clock_gettime(LinuxBootTime, out var time) != 0)
-            throw new PlatformNotSupportedException("This kernel has no CLOCK_BOOTTIME; Dcron needs Linux 2.6.39 or later.");
+            throw new PlatformNotSupportedException(
+                "This kernel has no CLOCK_BOOTTIME; Dcron needs Linux 2.6.39 or later."
+            );
         return (time.Seconds * 1000L) + (time.Nanoseconds / 1_000_000);
     }
 

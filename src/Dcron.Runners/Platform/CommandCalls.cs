@@ -3,18 +3,25 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>The C library calls of the <c>crontab</c> command, on Linux. An <see cref="IOException"/> has the library's message.</summary>
+/// <summary>
+/// The C library calls of the <c>crontab</c> command, on Linux. An <see cref="IOException"/> has the library's message.
+/// </summary>
 public static unsafe partial class CommandCalls
 {
     private const int Interrupted = 4; // EINTR
 
-    /// <summary>Opens a file without the runtime's shared <c>flock</c>, which any user who can read the file could block.</summary>
+    /// <summary>
+    /// Opens a file without the runtime's shared <c>flock</c>, which any user who can read the file could block.
+    /// </summary>
     /// <returns>Null if the file does not exist.</returns>
     public static SafeFileHandle? OpenUnlocked(string path)
     {
         const int closeOnExec = 0x80000;
-        if (open(path, closeOnExec) is >= 0 and var handle) return new SafeFileHandle(handle, ownsHandle: true);
-        return Marshal.GetLastPInvokeError() == LibC.ENoEnt ? null : throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
+        if (open(path, closeOnExec) is >= 0 and var handle)
+            return new SafeFileHandle(handle, ownsHandle: true);
+        return Marshal.GetLastPInvokeError() == LibC.ENoEnt
+            ? null
+            : throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
     /// <returns>0 at the end of the input.</returns>
@@ -22,8 +29,10 @@ public static unsafe partial class CommandCalls
     {
         while (true)
         {
-            if (read(handle, into, into.Length) is >= 0 and var count) return (int)count;
-            if (Marshal.GetLastPInvokeError() != Interrupted) throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+            if (read(handle, into, into.Length) is >= 0 and var count)
+                return (int)count;
+            if (Marshal.GetLastPInvokeError() != Interrupted)
+                throw new IOException(Marshal.GetLastPInvokeErrorMessage());
         }
     }
 
@@ -33,19 +42,25 @@ public static unsafe partial class CommandCalls
         const int brokenPipe = 32; // EPIPE
         while (!bytes.IsEmpty)
         {
-            if (write(handle, bytes, bytes.Length) is >= 0 and var count) bytes = bytes[(int)count..];
-            else if (Marshal.GetLastPInvokeError() == brokenPipe) return;
-            else if (Marshal.GetLastPInvokeError() != Interrupted) throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+            if (write(handle, bytes, bytes.Length) is >= 0 and var count)
+                bytes = bytes[(int)count..];
+            else if (Marshal.GetLastPInvokeError() == brokenPipe)
+                return;
+            else if (Marshal.GetLastPInvokeError() != Interrupted)
+                throw new IOException(Marshal.GetLastPInvokeErrorMessage());
         }
     }
 
     /// <returns>Null if the group does not exist.</returns>
     public static uint? FindGroup(string name)
     {
-        const int size = 64 * 1024, idOffset = 16; // gr_gid
+        const int size = 64 * 1024,
+            idOffset = 16; // gr_gid
         var entry = stackalloc byte[64];
         fixed (byte* buffer = new byte[size])
-            return getgrnam_r(name, entry, buffer, size, out var found) == 0 && found != 0 ? *(uint*)(entry + idOffset) : null;
+            return getgrnam_r(name, entry, buffer, size, out var found) == 0 && found != 0
+                ? *(uint*)(entry + idOffset)
+                : null;
     }
 
     /// <summary>Runs a shell command on this terminal. Ctrl-C meanwhile reaches only that command.</summary>

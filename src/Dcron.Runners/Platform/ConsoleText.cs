@@ -4,7 +4,10 @@ using System.Text.Unicode;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>Decodes Windows output when the job specifies no encoding. cmd.exe and PowerShell write the console's code page, but programs that they start may write UTF-8. A line that is not valid UTF-8 is decoded with the code page.</summary>
+/// <summary>
+/// Decodes Windows output when the job specifies no encoding. cmd.exe and PowerShell write the console's code page, but
+/// programs that they start may write UTF-8. A line that is not valid UTF-8 is decoded with the code page.
+/// </summary>
 internal sealed class ConsoleText(Encoding codePage)
 {
     private readonly Decoder decoder = codePage.GetDecoder();
@@ -20,15 +23,22 @@ internal sealed class ConsoleText(Encoding codePage)
     {
         ReadOnlySpan<byte> rest = [.. partialCharacter, .. piece];
         var utf8 = new List<byte>(rest.Length);
-        if (codePage.GetMaxCharCount(rest.Length) is var most && most > text.Length) text = new char[most];
-        for (partialCharacter = []; !rest.IsEmpty;)
+        if (codePage.GetMaxCharCount(rest.Length) is var most && most > text.Length)
+            text = new char[most];
+        for (partialCharacter = []; !rest.IsEmpty; )
         {
             var line = rest.IndexOf((byte)'\n') is >= 0 and var end ? rest[..(end + 1)] : rest;
             rest = rest[line.Length..];
-            isInCodePage |= Utf8.ToUtf16(line, text, out var whole, out _, replaceInvalidSequences: false, isLast) == OperationStatus.InvalidData;
-            utf8.AddRange(isInCodePage ? Encoding.UTF8.GetBytes(text, 0, decoder.GetChars(line, text, isLast)) : line[..whole]);
-            if (!isInCodePage) partialCharacter = line[whole..].ToArray();
-            if (line[^1] == '\n') isInCodePage = false;
+            isInCodePage |=
+                Utf8.ToUtf16(line, text, out var whole, out _, replaceInvalidSequences: false, isLast)
+                == OperationStatus.InvalidData;
+            utf8.AddRange(
+                isInCodePage ? Encoding.UTF8.GetBytes(text, 0, decoder.GetChars(line, text, isLast)) : line[..whole]
+            );
+            if (!isInCodePage)
+                partialCharacter = line[whole..].ToArray();
+            if (line[^1] == '\n')
+                isInCodePage = false;
         }
 
         return [.. utf8];

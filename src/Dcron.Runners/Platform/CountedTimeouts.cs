@@ -1,6 +1,9 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>Timeouts that count timer ticks. A pause of the process or the machine costs one tick, so the awaited work still gets its time.</summary>
+/// <summary>
+/// Timeouts that count timer ticks. A pause of the process or the machine costs one tick, so the awaited work still
+/// gets its time.
+/// </summary>
 internal static class CountedTimeouts
 {
     private const int Ticks = 20;
@@ -8,15 +11,17 @@ internal static class CountedTimeouts
     /// <summary>Completes when the task ends, even with an error, or when the timeout expires.</summary>
     public static async Task WaitCountedAsync(this Task task, TimeSpan timeout, TimeProvider clock)
     {
-        if (task.IsCompleted) return;
+        if (task.IsCompleted)
+            return;
         var left = Ticks;
-var expired = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var expired = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var timer = clock.CreateTimer(_ => Count(), null, timeout / Ticks, timeout / Ticks);
         await Task.WhenAny(task, expired.Task);
 
         void Count()
         {
-            if (Interlocked.Decrement(ref left) == 0) expired.SetResult();
+            if (Interlocked.Decrement(ref left) == 0)
+                expired.SetResult();
         }
     }
 }

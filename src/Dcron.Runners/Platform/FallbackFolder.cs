@@ -3,7 +3,11 @@ using System.Text;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>A private directory on a memory file system that replaces <paramref name="folder"/> while its disk is full or read-only. It survives a node restart but not a reboot. It is created on demand and used only by the holder of the directory's lock. Thread-safe.</summary>
+/// <summary>
+/// A private directory on a memory file system that replaces <paramref name="folder"/> while its disk is full or
+/// read-only. It survives a node restart but not a reboot. It is created on demand and used only by the holder of the
+/// directory's lock. Thread-safe.
+/// </summary>
 public sealed class FallbackFolder(string folder)
 {
     private const string SharedMemory = "/dev/shm";
@@ -11,7 +15,8 @@ public sealed class FallbackFolder(string folder)
 
     private static readonly Lock Gate = new();
 
-    private readonly string prefix = $"dcron-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(folder))), 0, 8)}-";
+    private readonly string prefix =
+        $"dcron-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(folder))), 0, 8)}-";
     private string? found;
     private bool hasSearched;
 
@@ -23,10 +28,11 @@ public sealed class FallbackFolder(string folder)
     {
         lock (Gate)
         {
-            if (!hasSearched || (found is not null && !IsPrivateToNode(found))) {
-found = Search();
-hasSearched = true;
-}
+            if (!hasSearched || (found is not null && !IsPrivateToNode(found)))
+            {
+                found = Search();
+                hasSearched = true;
+            }
             return found;
         }
     }
@@ -36,7 +42,8 @@ hasSearched = true;
     {
         lock (Gate)
         {
-            if ((found = Find() ?? Search()) is not null) return found;
+            if ((found = Find() ?? Search()) is not null)
+                return found;
             // Another user could occupy a predictable name.
             var path = Path.Join(Parent, prefix + RandomNumberGenerator.GetHexString(16, lowercase: true));
             PrivateFile.CreateFolder(path);
@@ -46,7 +53,11 @@ hasSearched = true;
 
     /// <summary>Returns the path of a file's newest version: the original or its fallback copy.</summary>
     public string GetLatestPath(string path) =>
-        FindCopyPath(path) is { } copy && File.Exists(copy) && File.GetLastWriteTimeUtc(copy) >= File.GetLastWriteTimeUtc(path) ? copy : path;
+        FindCopyPath(path) is { } copy
+        && File.Exists(copy)
+        && File.GetLastWriteTimeUtc(copy) >= File.GetLastWriteTimeUtc(path)
+            ? copy
+            : path;
 
     /// <summary>Writes a file, or a fallback copy if that fails.</summary>
     /// <param name="write">Replaces the file at the given path.</param>
@@ -64,7 +75,8 @@ hasSearched = true;
             return e.Message;
         }
 
-        if (FindCopyPath(path) is { } copy) File.Delete(copy);
+        if (FindCopyPath(path) is { } copy)
+            File.Delete(copy);
         return null;
     }
 
@@ -74,7 +86,14 @@ hasSearched = true;
         try
         {
             PrivateFile.CreateFolder(directory);
-            File.OpenHandle(Path.Join(directory, "probe"), FileMode.Create, FileAccess.Write, FileShare.ReadWrite, FileOptions.DeleteOnClose).Dispose();
+            File.OpenHandle(
+                    Path.Join(directory, "probe"),
+                    FileMode.Create,
+                    FileAccess.Write,
+                    FileShare.ReadWrite,
+                    FileOptions.DeleteOnClose
+                )
+                .Dispose();
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -107,17 +126,23 @@ hasSearched = true;
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // An outdated copy must not be mistaken for the latest version.
-            if (FindCopyPath(path) is { } copy) File.Delete(copy);
+            if (FindCopyPath(path) is { } copy)
+                File.Delete(copy);
             throw new IOException($"{cause.Message.TrimEnd('.')}. A copy in {Parent} failed too: {e.Message}", cause);
         }
     }
 
-    private string? FindCopyPath(string path) => Find() is { } directory ? Path.Join(directory, Path.GetFileName(path)) : null;
+    private string? FindCopyPath(string path) =>
+        Find() is { } directory ? Path.Join(directory, Path.GetFileName(path)) : null;
 
-    private string? Search() => Directory.Exists(Parent)
-        ? Directory.EnumerateDirectories(Parent, prefix + "*", new EnumerationOptions { IgnoreInaccessible = true }).FirstOrDefault(IsPrivateToNode)
-        : null;
+    private string? Search() =>
+        Directory.Exists(Parent)
+            ? Directory
+                .EnumerateDirectories(Parent, prefix + "*", new EnumerationOptions { IgnoreInaccessible = true })
+                .FirstOrDefault(IsPrivateToNode)
+            : null;
 
     private static bool IsPrivateToNode(string path) =>
-        FileStatus.ForPath(path, followLinks: false) is { IsDirectory: true, Permissions: OwnerOnly } status && status.Owner == LibC.geteuid();
+        FileStatus.ForPath(path, followLinks: false) is { IsDirectory: true, Permissions: OwnerOnly } status
+        && status.Owner == LibC.geteuid();
 }

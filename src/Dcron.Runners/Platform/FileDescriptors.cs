@@ -3,15 +3,25 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>Measures open files against the limit, for the node and its shim. The runtime aborts the process if it cannot get a descriptor.</summary>
+/// <summary>
+/// Measures open files against the limit, for the node and its shim. The runtime aborts the process if it cannot get a
+/// descriptor.
+/// </summary>
 public static class FileDescriptors
 {
-    private const string LimitLine = "Max open files", TableLine = "FDSize:";
+    private const string LimitLine = "Max open files",
+        TableLine = "FDSize:";
 
-    /// <summary>Returns null if the limit is not at risk or the system has no /proc. The limit is read each time, because prlimit can change it.</summary>
+    /// <summary>
+    /// Returns null if the limit is not at risk or the system has no /proc. The limit is read each time, because
+    /// prlimit can change it.
+    /// </summary>
     public static OpenFiles? Measure(long needed) => Measure(needed, "self");
 
-    /// <summary>Measures this process and the shim that holds its commands' pipes, and returns the one with fewer free descriptors.</summary>
+    /// <summary>
+    /// Measures this process and the shim that holds its commands' pipes, and returns the one with fewer free
+    /// descriptors.
+    /// </summary>
     public static OpenFiles? MeasureWith(int? shim, long needed) =>
         (Measure(needed), shim is null ? null : Measure(needed, $"{shim}")) switch
         {
@@ -21,10 +31,12 @@ public static class FileDescriptors
 
     private static OpenFiles? Measure(long needed, string process)
     {
-        if (!OperatingSystem.IsLinux()) return null;
+        if (!OperatingSystem.IsLinux())
+            return null;
         try
         {
-            return SoftLimit(File.ReadLines($"/proc/{process}/limits")) is { } limit
+            return
+                SoftLimit(File.ReadLines($"/proc/{process}/limits")) is { } limit
                 && limit - TableSize(process) < ExecutorCapacity.ReservedFiles + needed
                 ? new OpenFiles(limit, Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Count())
                 : null;
@@ -37,12 +49,16 @@ public static class FileDescriptors
 
     // A cheap upper bound on the open descriptors. Counting them costs one system call each.
     private static long TableSize(string process) =>
-        File.ReadLines($"/proc/{process}/status").FirstOrDefault(line => line.StartsWith(TableLine, StringComparison.Ordinal)) is { } found
+        File.ReadLines($"/proc/{process}/status")
+            .FirstOrDefault(line => line.StartsWith(TableLine, StringComparison.Ordinal))
+            is { } found
             ? long.Parse(found.AsSpan(TableLine.Length), CultureInfo.InvariantCulture)
             : int.MaxValue;
 
     internal static long? SoftLimit(IEnumerable<string> limits) =>
         limits.FirstOrDefault(line => line.StartsWith(LimitLine, StringComparison.Ordinal)) is { } found
         && found[LimitLine.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var soft, ..]
-        && long.TryParse(soft, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) ? limit : null;
+        && long.TryParse(soft, NumberStyles.None, CultureInfo.InvariantCulture, out var limit)
+            ? limit
+            : null;
 }

@@ -4,14 +4,24 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>C library calls for process management. Constants here are valid on 64-bit Linux and macOS. Those that differ are in <see cref="Unix"/>.</summary>
+/// <summary>
+/// C library calls for process management. Constants here are valid on 64-bit Linux and macOS. Those that differ are in
+/// <see cref="Unix"/>.
+/// </summary>
 public static unsafe partial class LibC
 {
     public const int SigKill = 9;
     public const int SigTerm = 15;
     public const int SigXCpu = 24;
 
-    public const int EPerm = 1, ENoEnt = 2, E2Big = 7, ENoExec = 8, ENoMem = 12, EAcces = 13, ENFile = 23, EMFile = 24;
+    public const int EPerm = 1,
+        ENoEnt = 2,
+        E2Big = 7,
+        ENoExec = 8,
+        ENoMem = 12,
+        EAcces = 13,
+        ENFile = 23,
+        EMFile = 24;
 
     public const int CanExecute = 1; // X_OK
 
@@ -73,7 +83,14 @@ public static unsafe partial class LibC
     public static partial int getpwuid_r(uint uid, byte* entry, byte* buffer, nuint length, out nint found);
 
     [LibraryImport("libc")]
-    public static partial int posix_spawn(out int pid, byte* path, byte* actions, byte* attributes, byte** arguments, byte** environment);
+    public static partial int posix_spawn(
+        out int pid,
+        byte* path,
+        byte* actions,
+        byte* attributes,
+        byte** arguments,
+        byte** environment
+    );
 
     [LibraryImport("libc")]
     public static partial int posix_spawn_file_actions_init(byte* actions);
@@ -85,7 +102,13 @@ public static unsafe partial class LibC
     public static partial int posix_spawn_file_actions_adddup2(byte* actions, int from, int to);
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int posix_spawn_file_actions_addopen(byte* actions, int to, string path, int flags, uint mode);
+    public static partial int posix_spawn_file_actions_addopen(
+        byte* actions,
+        int to,
+        string path,
+        int flags,
+        uint mode
+    );
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int posix_spawn_file_actions_addchdir_np(byte* actions, string path);
@@ -116,16 +139,21 @@ public static unsafe partial class LibC
     /// <summary>Opens a directory, which the runtime cannot do. Linux only.</summary>
     /// <exception cref="IOException"/>
     public static SafeFileHandle OpenFolder(string path) =>
-        open(path, LinuxCloseOnExec) is >= 0 and var handle ? new SafeFileHandle(handle, ownsHandle: true) : throw new IOException($"cannot open {path}");
+        open(path, LinuxCloseOnExec) is >= 0 and var handle
+            ? new SafeFileHandle(handle, ownsHandle: true)
+            : throw new IOException($"cannot open {path}");
 
     /// <summary>Linux only.</summary>
     /// <exception cref="CannotStartException"/>
     public static (SafeSocketHandle, SafeFileHandle) SocketPair()
     {
-        const int unix = 1, stream = 1;
+        const int unix = 1,
+            stream = 1;
         var ends = stackalloc int[2];
         if (socketpair(unix, stream | LinuxCloseOnExec, 0, ends) != 0)
-            throw new CannotStartException($"the node could not create a socket pair: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw new CannotStartException(
+                $"the node could not create a socket pair: {Marshal.GetLastPInvokeErrorMessage()}"
+            );
         return (new SafeSocketHandle(ends[0], ownsHandle: true), new SafeFileHandle(ends[1], ownsHandle: true));
     }
 
@@ -136,11 +164,15 @@ public static unsafe partial class LibC
         _ = dup2((int)nothing.DangerousGetHandle(), handle);
     }
 
-    /// <summary>Reads the start of a /proc file. Returns an empty span if the file is missing, which is too common for an exception.</summary>
+    /// <summary>
+    /// Reads the start of a /proc file. Returns an empty span if the file is missing, which is too common for an
+    /// exception.
+    /// </summary>
     public static ReadOnlySpan<byte> ReadProc(string path, Span<byte> into)
     {
         var handle = open(path, LinuxCloseOnExec);
-        if (handle < 0) return [];
+        if (handle < 0)
+            return [];
         var count = (int)read(handle, into, into.Length);
         _ = close(handle);
         return into[..Math.Max(0, count)];
@@ -161,16 +193,24 @@ public static unsafe partial class LibC
         return poll(asked, 1, 0) == 1;
     }
 
-    /// <summary>Returns the pid of any exited child that is not yet reaped, or 0. On macOS it may be a suspended child.</summary>
-    public static int FindExitedChild() => BitConverter.ToInt32(Peek(idType: 0, 0, stackalloc byte[256])[Unix.Current.PidOffset..]);
+    /// <summary>
+    /// Returns the pid of any exited child that is not yet reaped, or 0. On macOS it may be a suspended child.
+    /// </summary>
+    public static int FindExitedChild() =>
+        BitConverter.ToInt32(Peek(idType: 0, 0, stackalloc byte[256])[Unix.Current.PidOffset..]);
 
     /// <summary>Whether the child has exited. It is not reaped, so its pid and group id cannot be reused.</summary>
     public static bool HasEnded(int pid) => IsExit(Peek(idType: 1, (uint)pid, stackalloc byte[256]));
 
-    /// <summary>Whether a siginfo_t reports an exit. macOS also reports suspended children, even if they were not requested.</summary>
+    /// <summary>
+    /// Whether a siginfo_t reports an exit. macOS also reports suspended children, even if they were not requested.
+    /// </summary>
     public static bool IsExit(ReadOnlySpan<byte> info)
     {
-        const int codeOffset = 8, exited = 1, killed = 2, dumped = 3; // si_code, CLD_*
+        const int codeOffset = 8,
+            exited = 1,
+            killed = 2,
+            dumped = 3; // si_code, CLD_*
         return BitConverter.ToInt32(info[codeOffset..]) is exited or killed or dumped;
     }
 

@@ -2,12 +2,16 @@ using System.Text;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>Files and directories that only the node's account can access, plus SYSTEM and the administrators on Windows.</summary>
+/// <summary>
+/// Files and directories that only the node's account can access, plus SYSTEM and the administrators on Windows.
+/// </summary>
 public static class PrivateFile
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Replaces the file atomically and durably, so that it is never partly written, even after a power failure.</summary>
+    /// <summary>
+    /// Replaces the file atomically and durably, so that it is never partly written, even after a power failure.
+    /// </summary>
     public static void Write(string path, string text) => Write(path, Encoding.UTF8.GetBytes(text));
 
     /// <inheritdoc cref="Write(string, string)"/>
@@ -21,7 +25,8 @@ public static class PrivateFile
         }
 
         File.Move(temporaryPath, path, overwrite: true);
-        if (!OperatingSystem.IsLinux()) return;
+        if (!OperatingSystem.IsLinux())
+            return;
         // Otherwise a power cut could undo the rename.
         using var folder = LibC.OpenFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
         RandomAccess.FlushToDisk(folder);
@@ -34,27 +39,39 @@ public static class PrivateFile
         return CreateNew(path);
     }
 
-    /// <summary>For a file that a library would create with wider permissions. A failure is left for that library to report.</summary>
+    /// <summary>
+    /// For a file that a library would create with wider permissions. A failure is left for that library to report.
+    /// </summary>
     public static void CreateIfMissing(string path)
     {
         try
         {
             // Never opened if it exists: closing it would release the process's locks on it.
-            if (!File.Exists(path)) CreateNew(path).Dispose();
+            if (!File.Exists(path))
+                CreateNew(path).Dispose();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException) { }
     }
 
     /// <summary>An existing directory is left unchanged.</summary>
     public static void CreateFolder(string path)
     {
-        if (OperatingSystem.IsWindows()) PrivateAccess.CreateFolder(path);
-        else Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+        if (OperatingSystem.IsWindows())
+            PrivateAccess.CreateFolder(path);
+        else
+            Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
     }
 
-    private static FileStream CreateNew(string path) => OperatingSystem.IsWindows()
-        ? PrivateAccess.CreateFile(path)
-        : new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly });
+    private static FileStream CreateNew(string path) =>
+        OperatingSystem.IsWindows()
+            ? PrivateAccess.CreateFile(path)
+            : new FileStream(
+                path,
+                new FileStreamOptions
+                {
+                    Mode = FileMode.CreateNew,
+                    Access = FileAccess.Write,
+                    UnixCreateMode = OwnerOnly,
+                }
+            );
 }

@@ -9,7 +9,8 @@ public readonly record struct ProcessIdentity(int Pid, long Started)
     /// <summary>Returns null if no running process has this pid.</summary>
     public static ProcessIdentity? Find(int pid, Unix? unix = null)
     {
-        if (!(unix ?? Unix.Current).HasProc) return FindWithoutProc(pid);
+        if (!(unix ?? Unix.Current).HasProc)
+            return FindWithoutProc(pid);
         return ProcessStat.Find(pid) is { IsRunning: true } stat ? new(pid, stat.Started) : null;
     }
 
@@ -22,7 +23,8 @@ public readonly record struct ProcessIdentity(int Pid, long Started)
             using var process = Process.GetProcessById(pid);
             return new(pid, process.StartTime.ToUniversalTime().Ticks);
         }
-        catch (Exception gone) when (gone is ArgumentException or InvalidOperationException or System.ComponentModel.Win32Exception)
+        catch (Exception gone)
+            when (gone is ArgumentException or InvalidOperationException or System.ComponentModel.Win32Exception)
         {
             return null;
         }

@@ -9,7 +9,12 @@ namespace Dcron.Runners.Platform;
 public readonly record struct ProcessStat(int Pid, string State, int Group, int Session, long Started, long Pages)
 {
     // Indexes count from the end of the process name, which may contain any character and ends at the last parenthesis.
-    private const int StateField = 0, GroupField = 2, SessionField = 3, FlagsField = 6, StartField = 19, PagesField = 21;
+    private const int StateField = 0,
+        GroupField = 2,
+        SessionField = 3,
+        FlagsField = 6,
+        StartField = 19,
+        PagesField = 21;
     private const int ForkedWithoutExec = 0x40;
 
     /// <summary>False if the process has exited but has not been reaped.</summary>
@@ -18,17 +23,32 @@ public readonly record struct ProcessStat(int Pid, string State, int Group, int 
     /// <summary>Returns null if the process does not exist.</summary>
     public static ProcessStat? Find(int pid)
     {
-        if (!Unix.Current.HasProc) return null;
-        return Read(pid, LibC.ReadProc(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"), stackalloc byte[1024]));
+        if (!Unix.Current.HasProc)
+            return null;
+        return Read(
+            pid,
+            LibC.ReadProc(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"), stackalloc byte[1024])
+        );
     }
 
     public static ProcessStat? Read(int pid, ReadOnlySpan<byte> stat)
     {
-        var fields = Encoding.ASCII.GetString(stat[(stat.LastIndexOf((byte)')') + 1)..]).Split(' ', PagesField + 2, StringSplitOptions.RemoveEmptyEntries);
-        if (fields.Length <= PagesField) return null;
+        var fields = Encoding
+            .ASCII.GetString(stat[(stat.LastIndexOf((byte)')') + 1)..])
+            .Split(' ', PagesField + 2, StringSplitOptions.RemoveEmptyEntries);
+        if (fields.Length <= PagesField)
+            return null;
         // posix_spawn returns just before the child has its own memory. Until then, the reported pages are the node's.
-        var pages = Number(SessionField) == pid && (Number(FlagsField) & ForkedWithoutExec) != 0 ? 0 : Number(PagesField);
-        return new(pid, fields[StateField], (int)Number(GroupField), (int)Number(SessionField), Number(StartField), pages);
+        var pages =
+            Number(SessionField) == pid && (Number(FlagsField) & ForkedWithoutExec) != 0 ? 0 : Number(PagesField);
+        return new(
+            pid,
+            fields[StateField],
+            (int)Number(GroupField),
+            (int)Number(SessionField),
+            Number(StartField),
+            pages
+        );
 
         long Number(int field) => long.Parse(fields[field], CultureInfo.InvariantCulture);
     }

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>The C library's <c>struct rusage</c>: the resource usage of a process and the children that it has waited for.</summary>
+/// <summary>
+/// The C library's <c>struct rusage</c>: the resource usage of a process and the children that it has waited for.
+/// </summary>
 [StructLayout(LayoutKind.Explicit, Size = 272)] // musl's size, which is the largest
 public readonly struct Rusage
 {
@@ -11,21 +13,36 @@ public readonly struct Rusage
 
     private static long nodesPeak;
 
-    [FieldOffset(0)] private readonly long userSeconds;
-    [FieldOffset(8)] private readonly int userMicroseconds;
-    [FieldOffset(16)] private readonly long systemSeconds;
-    [FieldOffset(24)] private readonly int systemMicroseconds;
-    [FieldOffset(32)] private readonly long maxResident;
+    [FieldOffset(0)]
+    private readonly long userSeconds;
+
+    [FieldOffset(8)]
+    private readonly int userMicroseconds;
+
+    [FieldOffset(16)]
+    private readonly long systemSeconds;
+
+    [FieldOffset(24)]
+    private readonly int systemMicroseconds;
+
+    [FieldOffset(32)]
+    private readonly long maxResident;
 
     /// <summary>In whole milliseconds.</summary>
-    public TimeSpan Cpu => TimeSpan.FromSeconds(userSeconds + systemSeconds, (userMicroseconds + systemMicroseconds + 500) / 1000);
+    public TimeSpan Cpu =>
+        TimeSpan.FromSeconds(userSeconds + systemSeconds, (userMicroseconds + systemMicroseconds + 500) / 1000);
 
-    /// <summary>Peak memory in bytes of the child's largest process, or 0 if unknown. On Linux a child inherits its parent's peak, so even <c>true</c> would seem as large as the node. Only a higher value is the child's own.</summary>
+    /// <summary>
+    /// Peak memory in bytes of the child's largest process, or 0 if unknown. On Linux a child inherits its parent's
+    /// peak, so even <c>true</c> would seem as large as the node. Only a higher value is the child's own.
+    /// </summary>
     public long GetChildPeakMemory(Unix unix)
     {
-        if (unix.PeakIsOwnBytes) return maxResident;
+        if (unix.PeakIsOwnBytes)
+            return maxResident;
         var bytes = maxResident * 1024;
-        if (bytes > nodesPeak + ToleranceBytes && LibC.getrusage(0, out var node) == 0) nodesPeak = node.maxResident * 1024;
+        if (bytes > nodesPeak + ToleranceBytes && LibC.getrusage(0, out var node) == 0)
+            nodesPeak = node.maxResident * 1024;
         return bytes > nodesPeak + ToleranceBytes ? bytes : 0;
     }
 }

@@ -1,28 +1,81 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>The process-related differences between Linux (glibc or musl) and macOS. It is a value so that tests on Linux can exercise the macOS paths. <c>UnixHeadersSpec</c> checks the constants against the C headers.</summary>
-/// <param name="HasProc">Whether /proc provides sessions, memory use and the boot id. Without it, a job is its process group and memory cannot be limited.</param>
+/// <summary>
+/// The process-related differences between Linux (glibc or musl) and macOS. It is a value so that tests on Linux can
+/// exercise the macOS paths. <c>UnixHeadersSpec</c> checks the constants against the C headers.
+/// </summary>
+/// <param name="HasProc">Whether /proc provides sessions, memory use and the boot id. Without it, a job is its process
+/// group and memory cannot be limited.</param>
 /// <param name="HasSetpriv">Whether the system supports setpriv, which runs a job as another user.</param>
-/// <param name="SpawnFlags">Flags that start a new session. On macOS they also close all other descriptors, because it cannot set close-on-exec atomically.</param>
+/// <param name="SpawnFlags">Flags that start a new session. On macOS they also close all other descriptors, because it
+/// cannot set close-on-exec atomically.</param>
 /// <param name="NoWait">WNOWAIT.</param>
 /// <param name="PidOffset">Offset of si_pid in siginfo_t.</param>
 /// <param name="HomeOffset">Offset of pw_dir in struct passwd.</param>
-/// <param name="PeakIsOwnBytes">Whether ru_maxrss is in bytes and of the child alone, rather than in KiB and inherited.</param>
+/// <param name="PeakIsOwnBytes">Whether ru_maxrss is in bytes and of the child alone, rather than in KiB and
+/// inherited.</param>
 public sealed record Unix(
-    bool HasProc, bool HasSetpriv, string SyslogSocket,
-    int SigBus, int SigSys, int SigUsr1, int SigUsr2, int SigStop, int SigCont, int LastSignal,
-    int EAgain, int SpawnFlags, int NoWait, int PidOffset, int HomeOffset, bool PeakIsOwnBytes)
+    bool HasProc,
+    bool HasSetpriv,
+    string SyslogSocket,
+    int SigBus,
+    int SigSys,
+    int SigUsr1,
+    int SigUsr2,
+    int SigStop,
+    int SigCont,
+    int LastSignal,
+    int EAgain,
+    int SpawnFlags,
+    int NoWait,
+    int PidOffset,
+    int HomeOffset,
+    bool PeakIsOwnBytes
+)
 {
     public static readonly Unix Linux = new(
-        HasProc: true, HasSetpriv: true, SyslogSocket: "/dev/log",
-        SigBus: 7, SigSys: 31, SigUsr1: 10, SigUsr2: 12, SigStop: 19, SigCont: 18, LastSignal: 64,
-        EAgain: 11, SpawnFlags: 0x80, NoWait: 0x01000000, PidOffset: 16, HomeOffset: 32, PeakIsOwnBytes: false);
+        HasProc: true,
+        HasSetpriv: true,
+        SyslogSocket: "/dev/log",
+        SigBus: 7,
+        SigSys: 31,
+        SigUsr1: 10,
+        SigUsr2: 12,
+        SigStop: 19,
+        SigCont: 18,
+        LastSignal: 64,
+        EAgain: 11,
+        SpawnFlags: 0x80,
+        NoWait: 0x01000000,
+        PidOffset: 16,
+        HomeOffset: 32,
+        PeakIsOwnBytes: false
+    );
 
     public static readonly Unix MacOS = new(
-        HasProc: false, HasSetpriv: false, SyslogSocket: "/var/run/syslog",
-        SigBus: 10, SigSys: 12, SigUsr1: 30, SigUsr2: 31, SigStop: 17, SigCont: 19, LastSignal: 31,
-        EAgain: 35, SpawnFlags: 0x0400 | 0x4000, NoWait: 0x20, PidOffset: 12, HomeOffset: 48, PeakIsOwnBytes: true);
+        HasProc: false,
+        HasSetpriv: false,
+        SyslogSocket: "/var/run/syslog",
+        SigBus: 10,
+        SigSys: 12,
+        SigUsr1: 30,
+        SigUsr2: 31,
+        SigStop: 17,
+        SigCont: 19,
+        LastSignal: 31,
+        EAgain: 35,
+        SpawnFlags: 0x0400 | 0x4000,
+        NoWait: 0x20,
+        PidOffset: 12,
+        HomeOffset: 48,
+        PeakIsOwnBytes: true
+    );
 
     /// <summary>On Windows, only <see cref="HasProc"/> (false) is meaningful.</summary>
-    public static readonly Unix Current = OperatingSystem.IsMacOS() ? MacOS : Linux with { HasProc = OperatingSystem.IsLinux() };
+    public static readonly Unix Current = OperatingSystem.IsMacOS()
+        ? MacOS
+        : Linux with
+        {
+            HasProc = OperatingSystem.IsLinux(),
+        };
 }

@@ -3,16 +3,30 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Policy;
 
-/// <summary>One set of allow-lists: the node's, or that of a label. Each check passes or throws a <see cref="NotAllowedException"/>.</summary>
+/// <summary>
+/// One set of allow-lists: the node's, or that of a label. Each check passes or throws a
+/// <see cref="NotAllowedException"/>.
+/// </summary>
 internal sealed class AllowLists
 {
     private static readonly string[] Shells = ["/bin/sh", "/bin/bash", "/usr/bin/sh", "/usr/bin/bash"];
 
-    private readonly AllowRule kinds, labels, users, programs, commands, variables, folders, urls;
+    private readonly AllowRule kinds,
+        labels,
+        users,
+        programs,
+        commands,
+        variables,
+        folders,
+        urls;
     private readonly ImmutableArray<string> protectedPaths;
 
     /// <param name="protectedPaths">The node's files and directories that no job may reference.</param>
-    public AllowLists(string section, IReadOnlyDictionary<string, string[]> lists, ImmutableArray<string> protectedPaths)
+    public AllowLists(
+        string section,
+        IReadOnlyDictionary<string, string[]> lists,
+        ImmutableArray<string> protectedPaths
+    )
     {
         (kinds, labels, users, programs) = (Rule("kinds"), Rule("labels"), Rule("users"), Rule("programs"));
         (commands, variables, folders, urls) = (Rule("commands"), Rule("environment"), Rule("folders"), Rule("urls"));
@@ -27,34 +41,53 @@ internal sealed class AllowLists
     /// <summary>Checks the work kind and labels, which needs no I/O.</summary>
     public void CheckJob(ArmedAttempt attempt)
     {
-        if (!kinds.AllowsAll) CheckKind(attempt.Work.Kind);
-        if (!labels.AllowsAll) labels.CheckLabels(attempt.Labels);
+        if (!kinds.AllowsAll)
+            CheckKind(attempt.Work.Kind);
+        if (!labels.AllowsAll)
+            labels.CheckLabels(attempt.Labels);
     }
 
-    /// <summary>Checks the work's definition. The program and working directory are checked later, once they are resolved.</summary>
+    /// <summary>
+    /// Checks the work's definition. The program and working directory are checked later, once they are resolved.
+    /// </summary>
     public void CheckWork(ArmedAttempt attempt)
     {
         foreach (var copy in attempt.CopyOutput)
-            if (copy.To == OutputPlace.File) CheckOutputFolder(copy.Folder!);
-        if (attempt.Work is ShellWork shell) CheckShell(shell);
-        else if (attempt.Work is HttpWork http && !urls.AllowsAll && Uri.TryCreate(http.Url, UriKind.Absolute, out var url)) CheckUrl(url);
-        else if (attempt.Work is ConnectorWork connector) CheckServers(connector);
-        foreach (var file in JobFile.AllIn(attempt.Work)) CheckFile(file);
+            if (copy.To == OutputPlace.File)
+                CheckOutputFolder(copy.Folder!);
+        if (attempt.Work is ShellWork shell)
+            CheckShell(shell);
+        else if (
+            attempt.Work is HttpWork http
+            && !urls.AllowsAll
+            && Uri.TryCreate(http.Url, UriKind.Absolute, out var url)
+        )
+            CheckUrl(url);
+        else if (attempt.Work is ConnectorWork connector)
+            CheckServers(connector);
+        foreach (var file in JobFile.AllIn(attempt.Work))
+            CheckFile(file);
     }
 
     /// <returns>The checked path, by which the program must be started.</returns>
     public string CheckLaunch(ShellWork work, string program, string workingDirectory)
     {
-        if (work.WorkingDirectory is not null) CheckPath("the working directory", workingDirectory);
-        if (!RestrictsCode || (work.Command is not null && (work.Shell is null || Shells.Contains(program)))) return program;
-        if (programs.AllowsAll) throw commands.Refusal($"the program '{program}', and {programs.Key} lists none");
-        if (!Path.IsPathFullyQualified(program)) throw programs.Refusal($"the program '{program}' without its whole path");
+        if (work.WorkingDirectory is not null)
+            CheckPath("the working directory", workingDirectory);
+        if (!RestrictsCode || (work.Command is not null && (work.Shell is null || Shells.Contains(program))))
+            return program;
+        if (programs.AllowsAll)
+            throw commands.Refusal($"the program '{program}', and {programs.Key} lists none");
+        if (!Path.IsPathFullyQualified(program))
+            throw programs.Refusal($"the program '{program}' without its whole path");
 
         // Check both the name and the link target, because BusyBox is a shell under one name and echo under another.
         var named = RealPath.ResolveParent(program);
-var real = RealPath.Resolve(program);
+        var real = RealPath.Resolve(program);
         programs.Check($"the program '{named}'", entry => MatchesProgram(entry, named));
-        programs.Check($"the program '{real}', to which '{named}' leads", entry => MatchesProgram(entry, real) || RealPath.Resolve(entry) == real);
+        programs.Check($"the program '{real}', to which '{named}' leads", entry =>
+            MatchesProgram(entry, real) || RealPath.Resolve(entry) == real
+        );
         return named;
     }
 
@@ -63,16 +96,25 @@ var real = RealPath.Resolve(program);
     /// <summary>A proxy routes by the Host header, so the URL must also be allowed with that host.</summary>
     public void CheckHostHeader(Uri url, string host)
     {
-        if (urls.AllowsAll) return;
-        if (!Uri.TryCreate($"{url.Scheme}://{host}/", UriKind.Absolute, out var named) || named is not { UserInfo: "", PathAndQuery: "/", Fragment: "" })
+        if (urls.AllowsAll)
+            return;
+        if (
+            !Uri.TryCreate($"{url.Scheme}://{host}/", UriKind.Absolute, out var named)
+            || named is not { UserInfo: "", PathAndQuery: "/", Fragment: "" }
+        )
             throw urls.Refusal("a Host header that is not a host name with an optional port");
-        CheckUrl(new UriBuilder(url) { Host = named.Host, Port = named.IsDefaultPort ? url.Port : named.Port }.Uri, " of the Host header");
+        CheckUrl(
+            new UriBuilder(url) { Host = named.Host, Port = named.IsDefaultPort ? url.Port : named.Port }.Uri,
+            " of the Host header"
+        );
     }
 
     public void CheckFile(JobFile file)
     {
-        if (file.IsCredential) CheckPath(file.Description, file.Path);
-        else RejectProtectedPath(file.Description, RealPath.Resolve(file.Path));
+        if (file.IsCredential)
+            CheckPath(file.Description, file.Path);
+        else
+            RejectProtectedPath(file.Description, RealPath.Resolve(file.Path));
     }
 
     public void CheckOutputFolder(string folder)
@@ -80,7 +122,9 @@ var real = RealPath.Resolve(program);
         CheckPath("output files in", folder);
         // The node writes these files, and writing arbitrary content as root is equivalent to running a job as root.
         if (folders.AllowsAll && !AllowsUser(null))
-            throw users.Refusal($"the node's own account, which would write the output files in '{folder}'; list that folder in {folders.Key}");
+            throw users.Refusal(
+                $"the node's own account, which would write the output files in '{folder}'; list that folder in {folders.Key}"
+            );
     }
 
     private void CheckKind(string kind) => kinds.Check($"work of kind '{kind}'", entry => entry == kind);
@@ -89,51 +133,70 @@ var real = RealPath.Resolve(program);
     {
         if (!AllowsUser(work.User))
         {
-            throw users.Refusal(work.User is { } user
-                ? $"the user '{user}'"
-                : $"the user '{Environment.UserName}', as whom a job without work.user runs here; name another, or change that setting");
+            throw users.Refusal(
+                work.User is { } user
+                    ? $"the user '{user}'"
+                    : $"the user '{Environment.UserName}', as whom a job without work.user runs here; name another, or change that setting"
+            );
         }
 
         if (work.Command is { } command && RestrictsCode)
         {
-            if (commands.AllowsAll) throw programs.Refusal($"commands for a shell, and {commands.Key} lists none; give the job work.arguments");
-            if (!commands.Entries.Contains(command)) throw commands.Refusal("this command, which has to be listed letter for letter");
+            if (commands.AllowsAll)
+                throw programs.Refusal(
+                    $"commands for a shell, and {commands.Key} lists none; give the job work.arguments"
+                );
+            if (!commands.Entries.Contains(command))
+                throw commands.Refusal("this command, which has to be listed letter for letter");
         }
 
         foreach (var name in work.Environment.Keys)
         {
-            variables.Check($"the variable '{name}'", entry => AllowRule.Matches(entry, name, OperatingSystem.IsWindows()));
+            variables.Check($"the variable '{name}'", entry =>
+                AllowRule.Matches(entry, name, OperatingSystem.IsWindows())
+            );
             if (RestrictsCode && CodeVariables.Includes(name) && !variables.Entries.Contains(name))
-                throw variables.Refusal($"the variable '{name}' unless it lists that very name, since it can make an allowed program run other code");
+                throw variables.Refusal(
+                    $"the variable '{name}' unless it lists that very name, since it can make an allowed program run other code"
+                );
         }
     }
 
     private void CheckUrl(Uri url, string origin)
     {
-        if (urls.AllowsAll) return;
+        if (urls.AllowsAll)
+            return;
         var what = $"the address '{url.Scheme}://{url.Authority}{url.AbsolutePath}'{origin}";
         urls.Check(what, entry => UrlPattern.Matches(entry, url, normalize: false));
-        urls.Check($"{what}, whose path a server may read as '{UrlPattern.Normalized(url.AbsolutePath)}'", entry => UrlPattern.Matches(entry, url, true));
+        urls.Check($"{what}, whose path a server may read as '{UrlPattern.Normalized(url.AbsolutePath)}'", entry =>
+            UrlPattern.Matches(entry, url, true)
+        );
     }
 
     private void CheckServers(ConnectorWork work)
     {
-        foreach (var server in work.Servers()) CheckUrl(server);
+        foreach (var server in work.Servers())
+            CheckUrl(server);
     }
 
     // Also compare by UID, because an account may have several names.
     private bool AllowsUser(string? user)
     {
-        if (users.AllowsAll) return true;
+        if (users.AllowsAll)
+            return true;
         var name = user ?? Environment.UserName;
-        if (OperatingSystem.IsWindows()) return users.Allows(entry => AllowRule.Matches(entry, name, ignoreCase: true));
+        if (OperatingSystem.IsWindows())
+            return users.Allows(entry => AllowRule.Matches(entry, name, ignoreCase: true));
         var number = user is null ? LibC.geteuid() : Account.Find(user)?.Uid;
-        return users.Allows(entry => AllowRule.Matches(entry, name) || (number is not null && Account.Find(entry)?.Uid == number));
+        return users.Allows(entry =>
+            AllowRule.Matches(entry, name) || (number is not null && Account.Find(entry)?.Uid == number)
+        );
     }
 
     private void CheckPath(string what, string path)
     {
-        if (folders.AllowsAll && protectedPaths.IsEmpty) return;
+        if (folders.AllowsAll && protectedPaths.IsEmpty)
+            return;
         var real = RealPath.Resolve(path);
         RejectProtectedPath(what, real);
         folders.Check($"{what} '{real}'", entry => RealPath.IsWithin(real, entry));
@@ -142,8 +205,11 @@ var real = RealPath.Resolve(program);
     private void RejectProtectedPath(string what, string real)
     {
         if (protectedPaths.Any(kept => RealPath.IsWithin(real, kept)))
-            throw new NotAllowedException($"no job may use {what} '{real}', where the node keeps its keys, secrets or data");
+            throw new NotAllowedException(
+                $"no job may use {what} '{real}', where the node keeps its keys, secrets or data"
+            );
     }
 
-    private static bool MatchesProgram(string pattern, string path) => AllowRule.Matches(RealPath.ResolveParent(pattern), path, RealPath.IgnoresCase);
+    private static bool MatchesProgram(string pattern, string path) =>
+        AllowRule.Matches(RealPath.ResolveParent(pattern), path, RealPath.IgnoresCase);
 }

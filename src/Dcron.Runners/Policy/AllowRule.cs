@@ -12,25 +12,37 @@ internal sealed record AllowRule(string Key, ImmutableArray<string> Entries)
     public bool AllowsAll => Entries is [Any];
 
     public static bool Matches(string pattern, string text, bool ignoreCase = false) =>
-        FileSystemName.MatchesSimpleExpression(pattern.Replace(@"\", @"\\", StringComparison.Ordinal), text, ignoreCase);
+        FileSystemName.MatchesSimpleExpression(
+            pattern.Replace(@"\", @"\\", StringComparison.Ordinal),
+            text,
+            ignoreCase
+        );
 
-    /// <summary>Compares name and value separately. As one string, <c>team=b*</c> would also match a label named <c>team=b</c>.</summary>
+    /// <summary>
+    /// Compares name and value separately. As one string, <c>team=b*</c> would also match a label named <c>team=b</c>.
+    /// </summary>
     public static bool MatchesLabel(string pattern, IReadOnlyDictionary<string, string> labels) =>
-        JobLabel.TryParse(pattern, out var wanted) && labels.Any(label => Matches(wanted.Name, label.Key) && MatchesValue(wanted.Value, label.Value));
+        JobLabel.TryParse(pattern, out var wanted)
+        && labels.Any(label => Matches(wanted.Name, label.Key) && MatchesValue(wanted.Value, label.Value));
 
-    public bool Allows(Func<string, bool> fits) => Entries.Any(entry => entry == Any || (entry is not ['!', ..] && fits(entry))) && !Excludes(fits);
+    public bool Allows(Func<string, bool> fits) =>
+        Entries.Any(entry => entry == Any || (entry is not ['!', ..] && fits(entry))) && !Excludes(fits);
 
-    public bool Excludes(Func<string, bool> fits) => Entries.Any(entry => entry is ['!', .. var excluded] && (excluded == Any || fits(excluded)));
+    public bool Excludes(Func<string, bool> fits) =>
+        Entries.Any(entry => entry is ['!', .. var excluded] && (excluded == Any || fits(excluded)));
 
     /// <exception cref="NotAllowedException"/>
     public void Check(string what, Func<string, bool> fits)
     {
-        if (!Allows(fits)) throw Refusal(what);
+        if (!Allows(fits))
+            throw Refusal(what);
     }
 
     /// <exception cref="NotAllowedException"/>
-    public void CheckLabels(IReadOnlyDictionary<string, string> labels) => Check(
-        $"this job, by its labels; it allows [{string.Join(", ", Entries)}]", entry => MatchesLabel(entry, labels));
+    public void CheckLabels(IReadOnlyDictionary<string, string> labels) =>
+        Check($"this job, by its labels; it allows [{string.Join(", ", Entries)}]", entry =>
+            MatchesLabel(entry, labels)
+        );
 
     public NotAllowedException Refusal(string what) => new($"{Key} does not allow {what}");
 

@@ -1,12 +1,13 @@
 namespace Dcron.Runners.Policy;
 
 /// <summary>
-/// The execution policy of a node. A job must pass the node's lists and those of each of its labels, so adding a label never widens
-/// its permissions. Each check passes or throws a <see cref="NotAllowedException"/>.
+/// The execution policy of a node. A job must pass the node's lists and those of each of its labels, so adding a label
+/// never widens its permissions. Each check passes or throws a <see cref="NotAllowedException"/>.
 /// </summary>
 public sealed class ExecutionPolicy
 {
-    private const string Section = "dcron.executor.allow", LabelSection = "dcron.executor.allow-by-label";
+    private const string Section = "dcron.executor.allow",
+        LabelSection = "dcron.executor.allow-by-label";
 
     private readonly AllowLists nodeLists;
     private readonly List<AllowLists> nodeListsOnly;
@@ -17,10 +18,15 @@ public sealed class ExecutionPolicy
     {
         nodeLists = new AllowLists(Section, options.Allow, protectedPaths);
         nodeListsOnly = [nodeLists];
-        labelLists = [.. options.AllowByLabel.Select(one => (one.Label, new AllowLists($"{LabelSection}.\"{one.Label}\"", one.Lists, [])))];
+        labelLists =
+        [
+            .. options.AllowByLabel.Select(one =>
+                (one.Label, new AllowLists($"{LabelSection}.\"{one.Label}\"", one.Lists, []))
+            ),
+        ];
         PrivateOutputFiles = options.PrivateOutputFiles;
-CompleteOutputFiles = options.CompleteOutputFiles;
-OutputFileLimit = options.OutputFileLimit;
+        CompleteOutputFiles = options.CompleteOutputFiles;
+        OutputFileLimit = options.OutputFileLimit;
     }
 
     /// <summary>Whether only the job's account may read its output files.</summary>
@@ -38,18 +44,21 @@ OutputFileLimit = options.OutputFileLimit;
         // Iterates directly instead of building a list, because no-op work passes through here and must not allocate.
         nodeLists.CheckJob(attempt);
         foreach (var (label, lists) in labelLists)
-            if (AllowRule.MatchesLabel(label, attempt.Labels)) lists.CheckJob(attempt);
+            if (AllowRule.MatchesLabel(label, attempt.Labels))
+                lists.CheckJob(attempt);
     }
 
     /// <inheritdoc cref="AllowLists.CheckWork"/>
     public void CheckWork(ArmedAttempt attempt)
     {
-        foreach (var lists in GetApplicableLists(attempt)) lists.CheckWork(attempt);
+        foreach (var lists in GetApplicableLists(attempt))
+            lists.CheckWork(attempt);
     }
 
     /// <inheritdoc cref="AllowLists.CheckLaunch"/>
     public string CheckLaunch(ArmedAttempt attempt, ShellWork work, string program, string workingDirectory) =>
-        GetApplicableLists(attempt).Aggregate(program, (allowed, lists) => lists.CheckLaunch(work, allowed, workingDirectory));
+        GetApplicableLists(attempt)
+            .Aggregate(program, (allowed, lists) => lists.CheckLaunch(work, allowed, workingDirectory));
 
     /// <summary>Checks a URL against the node's own list.</summary>
     public void CheckUrl(Uri url) => nodeLists.CheckUrl(url);
@@ -74,16 +83,23 @@ OutputFileLimit = options.OutputFileLimit;
         foreach (var lists in GetApplicableLists(attempt))
         {
             lists.CheckUrl(url);
-            if (host is not null) lists.CheckHostHeader(url, host);
+            if (host is not null)
+                lists.CheckHostHeader(url, host);
         }
     }
 
-    public void CheckFile(ArmedAttempt attempt, JobFile file) => GetApplicableLists(attempt).ForEach(lists => lists.CheckFile(file));
+    public void CheckFile(ArmedAttempt attempt, JobFile file) =>
+        GetApplicableLists(attempt).ForEach(lists => lists.CheckFile(file));
 
-    public void CheckOutputFolder(ArmedAttempt attempt, string folder) => GetApplicableLists(attempt).ForEach(lists => lists.CheckOutputFolder(folder));
+    public void CheckOutputFolder(ArmedAttempt attempt, string folder) =>
+        GetApplicableLists(attempt).ForEach(lists => lists.CheckOutputFolder(folder));
 
-    private List<AllowLists> GetApplicableLists(ArmedAttempt attempt) => labelLists.IsEmpty ? nodeListsOnly : GetNodeAndLabelLists(attempt);
+    private List<AllowLists> GetApplicableLists(ArmedAttempt attempt) =>
+        labelLists.IsEmpty ? nodeListsOnly : GetNodeAndLabelLists(attempt);
 
     private List<AllowLists> GetNodeAndLabelLists(ArmedAttempt attempt) =>
-        [nodeLists, .. labelLists.Where(one => AllowRule.MatchesLabel(one.Label, attempt.Labels)).Select(one => one.Lists)];
+        [
+            nodeLists,
+            .. labelLists.Where(one => AllowRule.MatchesLabel(one.Label, attempt.Labels)).Select(one => one.Lists),
+        ];
 }

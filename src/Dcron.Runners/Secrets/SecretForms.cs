@@ -6,7 +6,10 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Runners.Secrets;
 
-/// <summary>The encodings in which programs may accidentally print a secret. <see cref="SecretMask"/> also matches each of them in any quoting.</summary>
+/// <summary>
+/// The encodings in which programs may accidentally print a secret. <see cref="SecretMask"/> also matches each of them
+/// in any quoting.
+/// </summary>
 internal static partial class SecretForms
 {
     /// <summary>Shorter values occur in ordinary text, where masking them would reveal the secret.</summary>
@@ -22,9 +25,23 @@ internal static partial class SecretForms
 
     public static byte[][] Generate(IEnumerable<string> secrets)
     {
-        var values = secrets.SelectMany(secret => SecretParts.ExtractPasswords(secret).Prepend(secret)).Where(value => value.Length >= MinLength).Distinct().ToList();
-        var inLatin1 = values.Where(value => !Ascii.IsValid(value) && value.All(c => c <= 0xFF)).Select(Encoding.Latin1.GetBytes);
-        return [.. values.SelectMany(GetEncodings).Where(form => form.Length >= MinLength).Distinct().Select(Encoding.UTF8.GetBytes), .. inLatin1];
+        var values = secrets
+            .SelectMany(secret => SecretParts.ExtractPasswords(secret).Prepend(secret))
+            .Where(value => value.Length >= MinLength)
+            .Distinct()
+            .ToList();
+        var inLatin1 = values
+            .Where(value => !Ascii.IsValid(value) && value.All(c => c <= 0xFF))
+            .Select(Encoding.Latin1.GetBytes);
+        return
+        [
+            .. values
+                .SelectMany(GetEncodings)
+                .Where(form => form.Length >= MinLength)
+                .Distinct()
+                .Select(Encoding.UTF8.GetBytes),
+            .. inLatin1,
+        ];
     }
 
     private static IEnumerable<string> GetEncodings(string secret)
@@ -33,30 +50,63 @@ internal static partial class SecretForms
         var json = JsonEncodedText.Encode(bytes, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value;
         var url = Uri.EscapeDataString(secret);
         string[] urls =
-            [url, url.Replace("%2F", "/", StringComparison.Ordinal), url.Replace("%20", "+", StringComparison.Ordinal), WebUtility.UrlEncode(secret)];
-        string[] base64 = [Convert.ToBase64String(bytes), EmbeddedBase64(bytes, 0), EmbeddedBase64(bytes, 1), EmbeddedBase64(bytes, 2)];
+        [
+            url,
+            url.Replace("%2F", "/", StringComparison.Ordinal),
+            url.Replace("%20", "+", StringComparison.Ordinal),
+            WebUtility.UrlEncode(secret),
+        ];
+        string[] base64 =
+        [
+            Convert.ToBase64String(bytes),
+            EmbeddedBase64(bytes, 0),
+            EmbeddedBase64(bytes, 1),
+            EmbeddedBase64(bytes, 2),
+        ];
         return
         [
-            secret, .. secret.Split('\n', StringSplitOptions.TrimEntries),
-            .. urls, .. urls.Select(form => PercentEscape().Replace(form, escape => escape.Value.ToLowerInvariant())),
-            .. DollarQuoted(secret), .. DollarQuoted(Encoding.Latin1.GetString(bytes), escapeHighBytes: true),
-            json, json.Replace("/", @"\/", StringComparison.Ordinal), JsonEncodedText.Encode(bytes).Value,
+            secret,
+            .. secret.Split('\n', StringSplitOptions.TrimEntries),
+            .. urls,
+            .. urls.Select(form => PercentEscape().Replace(form, escape => escape.Value.ToLowerInvariant())),
+            .. DollarQuoted(secret),
+            .. DollarQuoted(Encoding.Latin1.GetString(bytes), escapeHighBytes: true),
+            json,
+            json.Replace("/", @"\/", StringComparison.Ordinal),
+            JsonEncodedText.Encode(bytes).Value,
             string.Concat(json.Select(c => char.IsAscii(c) ? $"{c}" : $@"\u{(int)c:x4}")),
-            .. base64, .. base64.Select(form => form.Replace('+', '-').Replace('/', '_')),
+            .. base64,
+            .. base64.Select(form => form.Replace('+', '-').Replace('/', '_')),
             .. LineWidths.SelectMany(width => base64[1].Chunk(width)).Select(line => new string(line)),
         ];
     }
 
-    // The contents of $'...'. Shells differ in how they write ESC and numeric escapes, and escape non-ASCII bytes only in the C locale.
+    // The contents of $'...'. Shells differ in how they write ESC and numeric escapes, and escape non-ASCII bytes only
+    // in the C locale.
     private static IEnumerable<string> DollarQuoted(string text, bool escapeHighBytes = false)
     {
-        if (!text.Any(NeedsEscape)) return [];
-        return [Escaped(@"\E", Octal), Escaped(@"\e", Octal), Escaped(@"\033", Octal), Escaped(@"\E", Hex), Escaped(@"\e", Hex)];
+        if (!text.Any(NeedsEscape))
+            return [];
+        return
+        [
+            Escaped(@"\E", Octal),
+            Escaped(@"\e", Octal),
+            Escaped(@"\033", Octal),
+            Escaped(@"\E", Hex),
+            Escaped(@"\e", Hex),
+        ];
 
         bool NeedsEscape(char c) => c is < ' ' or '\x7f' || (escapeHighBytes && c > '\x7f');
 
-        string Escaped(string escape, Func<char, string> numeric) => string.Concat(text.Select(c =>
-            !NeedsEscape(c) ? $"{c}" : c == '\e' ? escape : c is >= '\a' and <= '\r' ? $@"\{"abtnvfr"[c - '\a']}" : numeric(c)));
+        string Escaped(string escape, Func<char, string> numeric) =>
+            string.Concat(
+                text.Select(c =>
+                    !NeedsEscape(c) ? $"{c}"
+                    : c == '\e' ? escape
+                    : c is >= '\a' and <= '\r' ? $@"\{"abtnvfr"[c - '\a']}"
+                    : numeric(c)
+                )
+            );
 
         static string Octal(char c) => @"\" + Convert.ToString((int)c, 8).PadLeft(3, '0');
 
@@ -66,7 +116,10 @@ internal static partial class SecretForms
     [GeneratedRegex("%[0-9A-F]{2}", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex PercentEscape();
 
-    // The base64 characters that depend only on these bytes when they start at this offset in a 3-byte group, as in a "user:password" header.
+    // The base64 characters that depend only on these bytes when they start at this offset in a 3-byte group, as in a
+    // "user:password" header.
     private static string EmbeddedBase64(byte[] bytes, int offset) =>
-        Convert.ToBase64String([.. new byte[offset], .. bytes])[((offset * 8 + 5) / 6)..((offset + bytes.Length) * 8 / 6)];
+        Convert.ToBase64String([.. new byte[offset], .. bytes])[
+            ((offset * 8 + 5) / 6)..((offset + bytes.Length) * 8 / 6)
+        ];
 }

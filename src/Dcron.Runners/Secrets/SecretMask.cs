@@ -3,9 +3,13 @@ using System.Text;
 
 namespace Dcron.Runners.Secrets;
 
-/// <summary>Masks secrets in a chunked byte stream. A possible start of a secret is held back until more data arrives. Not thread-safe.</summary>
+/// <summary>
+/// Masks secrets in a chunked byte stream. A possible start of a secret is held back until more data arrives. Not
+/// thread-safe.
+/// </summary>
 /// <remarks>
-/// Quoting characters are ignored in both the secret and the text. That finds a secret in the quoting of any shell, however deeply it is nested.
+/// Quoting characters are ignored in both the secret and the text. That finds a secret in the quoting of any shell,
+/// however deeply it is nested.
 /// </remarks>
 internal sealed class SecretMask
 {
@@ -20,7 +24,8 @@ internal sealed class SecretMask
     // Quoting characters of POSIX shells, PowerShell and cmd.exe.
     private static readonly SearchValues<byte> Quoting = SearchValues.Create("\\'\"$`^"u8);
 
-    private readonly byte[][] exact, unquoted;
+    private readonly byte[][] exact,
+        unquoted;
 
     private byte[] held = [];
     private bool[] heldHidden = [];
@@ -28,16 +33,24 @@ internal sealed class SecretMask
 
     public SecretMask(byte[][] forms)
     {
-        var stripped = forms.Select(form => (Form: form, Unquoted: Array.FindAll(form, b => !Quoting.Contains(b)))).ToList();
+        var stripped = forms
+            .Select(form => (Form: form, Unquoted: Array.FindAll(form, b => !Quoting.Contains(b))))
+            .ToList();
         exact = [.. stripped.Where(one => one.Unquoted.Length < one.Form.Length).Select(one => one.Form)];
-        unquoted = [.. stripped.Select(one => one.Unquoted).Where(form => form.Length >= MinUnquotedLength).DistinctBy(form => Encoding.Latin1.GetString(form))];
+        unquoted =
+        [
+            .. stripped
+                .Select(one => one.Unquoted)
+                .Where(form => form.Length >= MinUnquotedLength)
+                .DistinctBy(form => Encoding.Latin1.GetString(form)),
+        ];
     }
 
-    private SecretMask(SecretMask other) 
-{
-exact = other.exact;
-unquoted = other.unquoted;
-}
+    private SecretMask(SecretMask other)
+    {
+        exact = other.exact;
+        unquoted = other.unquoted;
+    }
 
     public static string Hide(byte[][] forms, string text)
     {
@@ -57,28 +70,31 @@ unquoted = other.unquoted;
         heldHidden.CopyTo(hidden, 0);
         var sure = Math.Min(Mark(exact, bytes, positions: [], hidden), MarkUnquoted(bytes, hidden));
         held = bytes[sure..];
-heldHidden = hidden[sure..];
+        heldHidden = hidden[sure..];
         return ApplyMask(bytes.AsSpan(0, sure), hidden.AsSpan(0, sure));
     }
 
     /// <summary>Returns the held-back bytes. A truncated secret is still masked.</summary>
     public ReadOnlySpan<byte> Flush()
     {
-        if (held.Length >= SecretForms.MinLength) Array.Fill(heldHidden, true);
+        if (held.Length >= SecretForms.MinLength)
+            Array.Fill(heldHidden, true);
         return ApplyMask(held, heldHidden);
     }
 
     private int MarkUnquoted(byte[] bytes, bool[] hidden)
     {
-        if (!bytes.AsSpan().ContainsAny(Quoting)) return Mark(unquoted, bytes, positions: [], hidden);
+        if (!bytes.AsSpan().ContainsAny(Quoting))
+            return Mark(unquoted, bytes, positions: [], hidden);
         var text = new byte[bytes.Length];
-var positions = ArrayPool<int>.Shared.Rent(bytes.Length);
-var count = 0;
+        var positions = ArrayPool<int>.Shared.Rent(bytes.Length);
+        var count = 0;
         for (var i = 0; i < bytes.Length; i++)
         {
-            if (Quoting.Contains(bytes[i])) continue;
+            if (Quoting.Contains(bytes[i]))
+                continue;
             text[count] = bytes[i];
-positions[count] = i;
+            positions[count] = i;
             count++;
         }
 
@@ -87,7 +103,8 @@ positions[count] = i;
         return sure;
     }
 
-    /// <param name="positions">Each text byte's index in <paramref name="hidden"/>, or empty if the indexes are the same.</param>
+    /// <param name="positions">Each text byte's index in <paramref name="hidden"/>, or empty if the indexes are the
+    /// same.</param>
     /// <returns>The position from which the bytes may be the start of a form.</returns>
     private static int Mark(byte[][] forms, ReadOnlySpan<byte> text, int[] positions, bool[] hidden)
     {
@@ -97,7 +114,11 @@ positions[count] = i;
             for (var from = 0; text[from..].IndexOf(form) is var at and >= 0; from += at + 1)
                 hidden.AsSpan(At(from + at)..(At(from + at + form.Length - 1) + 1)).Fill(true);
             for (var from = Math.Max(0, text.Length - form.Length + 1); from < text.Length && At(from) < sure; from++)
-                if (form.AsSpan().StartsWith(text[from..]) && hidden.Length - At(from) <= MaxQuotingPerByte * (text.Length - from)) sure = At(from);
+                if (
+                    form.AsSpan().StartsWith(text[from..])
+                    && hidden.Length - At(from) <= MaxQuotingPerByte * (text.Length - from)
+                )
+                    sure = At(from);
         }
 
         return sure;
@@ -111,8 +132,10 @@ positions[count] = i;
         while (!bytes.IsEmpty)
         {
             var alike = hidden.IndexOf(!hidden[0]) is var other and >= 0 ? other : bytes.Length;
-            if (!hidden[0]) shown.Write(bytes[..alike]);
-            else if (!hiding) shown.Write(MaskBytes);
+            if (!hidden[0])
+                shown.Write(bytes[..alike]);
+            else if (!hiding)
+                shown.Write(MaskBytes);
             hiding = hidden[0];
             bytes = bytes[alike..];
             hidden = hidden[alike..];

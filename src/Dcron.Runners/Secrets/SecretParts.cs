@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Dcron.Runners.Secrets;
 
 /// <summary>
-/// Finds the passwords inside a secret that is a URL, a JSON or YAML document, a <c>.env</c> file or a connection string. The format is not known,
-/// so every plausible reading of a value is returned.
+/// Finds the passwords inside a secret that is a URL, a JSON or YAML document, a <c>.env</c> file or a connection
+/// string. The format is not known, so every plausible reading of a value is returned.
 /// </summary>
 internal static partial class SecretParts
 {
@@ -17,11 +17,20 @@ internal static partial class SecretParts
     public static IEnumerable<string> ExtractPasswords(string secret)
     {
         // JSON may escape the slashes of a URL.
-        var inUrls = UserInfo().Matches(secret.Replace(@"\/", "/", StringComparison.Ordinal)).SelectMany(found => Passwords(found.Groups["info"].Value));
-        var named = NamedValue().Matches(secret).Where(found => !SecretNames.IsLocation(found.Groups["name"].Value)).SelectMany(Values);
+        var inUrls = UserInfo()
+            .Matches(secret.Replace(@"\/", "/", StringComparison.Ordinal))
+            .SelectMany(found => Passwords(found.Groups["info"].Value));
+        var named = NamedValue()
+            .Matches(secret)
+            .Where(found => !SecretNames.IsLocation(found.Groups["name"].Value))
+            .SelectMany(Values);
         var credential = Credential().Match(secret);
         string[] whole = [credential.Groups["token"].Value, .. Passwords(credential.Groups["info"].Value)];
-        return inUrls.Concat(named).Concat(whole).SelectMany(part => new[] { part, Uri.UnescapeDataString(part) }).Distinct(StringComparer.Ordinal);
+        return inUrls
+            .Concat(named)
+            .Concat(whole)
+            .SelectMany(part => new[] { part, Uri.UnescapeDataString(part) })
+            .Distinct(StringComparer.Ordinal);
     }
 
     // The password may contain @, so the user information may end at the first or the last one.
@@ -33,11 +42,17 @@ internal static partial class SecretParts
 
     private static string[] Values(Match found)
     {
-        if (found.Groups["bare"] is { Success: true, Value: var bare }) return [bare.TrimEnd(), .. ValueEnds.Select(end => bare.Split(end)[0].TrimEnd())];
+        if (found.Groups["bare"] is { Success: true, Value: var bare })
+            return [bare.TrimEnd(), .. ValueEnds.Select(end => bare.Split(end)[0].TrimEnd())];
         var quoted = found.Groups["quoted"].Value;
         var inner = quoted[1..^1];
-var closing = quoted[^1..];
-        return [inner, inner.Replace(closing + closing, closing, StringComparison.Ordinal), closing == "\"" ? FromJson(quoted) ?? inner : inner];
+        var closing = quoted[^1..];
+        return
+        [
+            inner,
+            inner.Replace(closing + closing, closing, StringComparison.Ordinal),
+            closing == "\"" ? FromJson(quoted) ?? inner : inner,
+        ];
     }
 
     private static string? FromJson(string quoted)
@@ -52,17 +67,27 @@ var closing = quoted[^1..];
         }
     }
 
-    [GeneratedRegex("""://(?=[^\s/@:"]{0,256}[:@])(?=(?<info>[^\s"]{1,1024}@))""", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    [GeneratedRegex(
+        """://(?=[^\s/@:"]{0,256}[:@])(?=(?<info>[^\s"]{1,1024}@))""",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex UserInfo();
 
     // "user:password", a DSN such as "user:password@tcp(db)/shop", or the value of an Authorization header.
-    [GeneratedRegex(@"^(?:(?:Bearer|Basic|Token) (?<token>\S+)|(?<info>[\w.@-]+:(?!//)\S+))$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"^(?:(?:Bearer|Basic|Token) (?<token>\S+)|(?<info>[\w.@-]+:(?!//)\S+))$",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
     private static partial Regex Credential();
 
     // The value is a lookahead, since a bare one may contain further names. Braces are ODBC's quotes.
     [GeneratedRegex(
         """(?<name>(?:pass|pwd|secret|token|key|credential|auth(?!ors?\b)|\bsig)[\w.-]{0,64})["']?\s{0,64}[=:]\s{0,64}"""
-        + """(?=(?<quoted>"(?>(?:[^"\\]|\\.|"")*)"|'(?>(?:[^'\\]|\\.|'')*)'|\{(?!\s*")(?>(?:[^}\r\n]|\}\}){1,1024})\})|(?<bare>[^\s{\[][^\r\n]{0,4096}))""",
-        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, Timeout.Infinite)]
+            + """(?=(?<quoted>"(?>(?:[^"\\]|\\.|"")*)"|'(?>(?:[^'\\]|\\.|'')*)'|\{(?!\s*")(?>(?:[^}\r\n]|\}\}){1,1024})\})|(?<bare>[^\s{\[][^\r\n]{0,4096}))""",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
     private static partial Regex NamedValue();
 }

@@ -4,15 +4,22 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Secrets;
 
-/// <summary>Resolves the secrets that jobs reference, and enforces which jobs may use them. Each attempt rereads them, so a changed file needs no restart.</summary>
+/// <summary>
+/// Resolves the secrets that jobs reference, and enforces which jobs may use them. Each attempt rereads them, so a
+/// changed file needs no restart.
+/// </summary>
 public sealed class SecretSources
 {
     public const string VariablePrefix = "DCRON_SECRET_";
 
-    private const string Section = "dcron.executor.secrets", RequireRuleKey = "dcron.executor.secrets-require-rule";
+    private const string Section = "dcron.executor.secrets",
+        RequireRuleKey = "dcron.executor.secrets-require-rule";
     private const int MaxBytes = 64 * 1024;
 
-    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private static readonly UTF8Encoding StrictUtf8 = new(
+        encoderShouldEmitUTF8Identifier: false,
+        throwOnInvalidBytes: true
+    );
 
     private readonly Func<string, string?> environment;
     private readonly bool requiresRule;
@@ -25,8 +32,13 @@ public sealed class SecretSources
         this.environment = environment;
         requiresRule = options.SecretsRequireRule;
         var folder = Path.GetFullPath(options.SecretsFolder);
-        Folders = environment("CREDENTIALS_DIRECTORY") is { Length: > 0 } credentials ? [folder, credentials] : [folder];
-        rules = options.SecretRules.ToLookup(rule => ToVariableName(rule.Secret.Trim('"')), rule => new AllowRule($"{Section}.{rule.Secret}", [.. rule.Labels]));
+        Folders = environment("CREDENTIALS_DIRECTORY") is { Length: > 0 } credentials
+            ? [folder, credentials]
+            : [folder];
+        rules = options.SecretRules.ToLookup(
+            rule => ToVariableName(rule.Secret.Trim('"')),
+            rule => new AllowRule($"{Section}.{rule.Secret}", [.. rule.Labels])
+        );
     }
 
     /// <summary>The node's secrets directory, followed by systemd's credentials directory.</summary>
@@ -38,20 +50,29 @@ public sealed class SecretSources
     {
         var variable = ToVariableName(name);
         if (requiresRule && !rules.Contains(variable))
-            throw new NotAllowedException($"{RequireRuleKey} does not allow the secret '{name}', which has no rule in {Section}");
-        foreach (var rule in rules[variable]) rule.CheckLabels(attempt.Labels);
+            throw new NotAllowedException(
+                $"{RequireRuleKey} does not allow the secret '{name}', which has no rule in {Section}"
+            );
+        foreach (var rule in rules[variable])
+            rule.CheckLabels(attempt.Labels);
         var what = $"the secret '{name}' on node {node}";
-        var value = Folders.Select(folder => ReadFile(Path.Combine(folder, name), what)).FirstOrDefault(text => text is not null) ?? environment(variable);
+        var value = Folders
+            .Select(folder => ReadFile(Path.Combine(folder, name), what))
+            .FirstOrDefault(text => text is not null)
+            ?? environment(variable);
         return value switch
         {
-            null => throw new CannotStartException($"node {node} has no secret '{name}'; write it into the file {Path.Combine(Folders[0], name)}, "
-                + $"or give the node a systemd credential of that name or the variable {variable}"),
+            null => throw new CannotStartException(
+                $"node {node} has no secret '{name}'; write it into the file {Path.Combine(Folders[0], name)}, "
+                    + $"or give the node a systemd credential of that name or the variable {variable}"
+            ),
             "" => throw new CannotStartException($"{what} is empty"),
             _ => value,
         };
     }
 
-    private static string ToVariableName(string name) => VariablePrefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
+    private static string ToVariableName(string name) =>
+        VariablePrefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
 
     private static string? ReadFile(string file, string what)
     {

@@ -5,14 +5,19 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Acts as init when dcrond is process 1 in a container. There the runtime reaps all children, which would lose the exit codes of jobs. So process 1 only starts the node as a child, forwards signals and returns its exit code. Because its own exit kills the whole container, it restarts a node whose commands must outlive it.</summary>
+/// <summary>
+/// Acts as init when dcrond is process 1 in a container. There the runtime reaps all children, which would lose the
+/// exit codes of jobs. So process 1 only starts the node as a child, forwards signals and returns its exit code.
+/// Because its own exit kills the whole container, it restarts a node whose commands must outlive it.
+/// </summary>
 public static class FirstProcess
 {
     [SupportedOSPlatformGuard("linux")]
     public static bool IsCurrentProcess => OperatingSystem.IsLinux() && Environment.ProcessId == 1;
 
     /// <param name="arguments">This program's command-line arguments.</param>
-    /// <param name="adopts">Whether the node adopts its predecessor's commands. If so, it is restarted as <see cref="NodeRestarts"/> decides.</param>
+    /// <param name="adopts">Whether the node adopts its predecessor's commands. If so, it is restarted as
+    /// <see cref="NodeRestarts"/> decides.</param>
     /// <returns>The exit code of the last node.</returns>
     [SupportedOSPlatform("linux")]
     public static async Task<int> RunNodeAsync(IEnumerable<string> arguments, bool adopts)
@@ -20,33 +25,50 @@ public static class FirstProcess
         var own = OwnProgram.CommandLine;
         var start = new ProcessStartInfo(own[0], [.. own.Skip(1), .. arguments]) { UseShellExecute = false };
         var clock = TimeProvider.System;
-var restarts = new NodeRestarts();
-var exitCode = 0;
+        var restarts = new NodeRestarts();
+        var exitCode = 0;
         using var node = new SignalledNode();
         while (true)
         {
             var started = clock.GetTimestamp();
-            if (await node.RunAsync(start) is not { } ended) return exitCode;
+            if (await node.RunAsync(start) is not { } ended)
+                return exitCode;
             exitCode = ended.ExitCode;
-            if (!adopts || node.Stopped.IsCompleted) return exitCode;
-            if (restarts.GetRestartDelay(exitCode, clock.GetElapsedTime(started), ended.WasRestartRequested) is not { } pause) return exitCode;
-            if (pause == TimeSpan.Zero) continue;
-            await Console.Error.WriteLineAsync($"dcrond: the node exited with code {exitCode}. Restarting it in {pause.TotalSeconds:0} s.");
+            if (!adopts || node.Stopped.IsCompleted)
+                return exitCode;
+            if (
+                restarts.GetRestartDelay(exitCode, clock.GetElapsedTime(started), ended.WasRestartRequested)
+                is not { } pause
+            )
+                return exitCode;
+            if (pause == TimeSpan.Zero)
+                continue;
+            await Console.Error.WriteLineAsync(
+                $"dcrond: the node exited with code {exitCode}. Restarting it in {pause.TotalSeconds:0} s."
+            );
             await Task.WhenAny(node.Stopped, Task.Delay(pause, clock));
         }
     }
 
-    /// <summary>Forwards signals to the current node process, and remembers a stop request that arrives between two node processes.</summary>
+    /// <summary>
+    /// Forwards signals to the current node process, and remembers a stop request that arrives between two node
+    /// processes.
+    /// </summary>
     [SupportedOSPlatform("linux")]
     private sealed class SignalledNode : IDisposable
     {
-        private const int SigHup = 1, SigQuit = 3;
+        private const int SigHup = 1,
+            SigQuit = 3;
 
         // A terminal sends SIGINT to the node as well, and the node exits immediately on a second one.
         private static readonly (PosixSignal Signal, int Number)[] Forwarded =
         [
-            (PosixSignal.SIGTERM, LibC.SigTerm), (PosixSignal.SIGINT, LibC.SigTerm), (PosixSignal.SIGQUIT, SigQuit), (PosixSignal.SIGHUP, SigHup),
-            ((PosixSignal)Unix.Current.SigUsr1, Unix.Current.SigUsr1), ((PosixSignal)Unix.Current.SigUsr2, Unix.Current.SigUsr2),
+            (PosixSignal.SIGTERM, LibC.SigTerm),
+            (PosixSignal.SIGINT, LibC.SigTerm),
+            (PosixSignal.SIGQUIT, SigQuit),
+            (PosixSignal.SIGHUP, SigHup),
+            ((PosixSignal)Unix.Current.SigUsr1, Unix.Current.SigUsr1),
+            ((PosixSignal)Unix.Current.SigUsr2, Unix.Current.SigUsr2),
         ];
 
         private readonly Lock gate = new();
@@ -55,7 +77,10 @@ var exitCode = 0;
         private int? pid;
         private bool isRestartRequested;
 
-        public SignalledNode() => registrations = [.. Forwarded.Select(s => PosixSignalRegistration.Create(s.Signal, signal => Forward(signal, s.Number)))];
+        public SignalledNode() =>
+            registrations = [
+                .. Forwarded.Select(s => PosixSignalRegistration.Create(s.Signal, signal => Forward(signal, s.Number))),
+            ];
 
         public Task Stopped => stopped.Task;
 
@@ -65,10 +90,11 @@ var exitCode = 0;
             using var process = new Process { StartInfo = start };
             lock (gate)
             {
-                if (Stopped.IsCompleted) return null;
+                if (Stopped.IsCompleted)
+                    return null;
                 process.Start();
                 pid = process.Id;
-isRestartRequested = false;
+                isRestartRequested = false;
             }
 
             await process.WaitForExitAsync();
@@ -86,9 +112,11 @@ isRestartRequested = false;
             signal.Cancel = true;
             lock (gate)
             {
-                if (number is LibC.SigTerm or SigQuit) stopped.TrySetResult();
+                if (number is LibC.SigTerm or SigQuit)
+                    stopped.TrySetResult();
                 isRestartRequested |= number == Unix.Current.SigUsr2;
-                if (pid is { } node) _ = LibC.kill(node, number);
+                if (pid is { } node)
+                    _ = LibC.kill(node, number);
             }
         }
     }

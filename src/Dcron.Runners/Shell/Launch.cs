@@ -10,7 +10,9 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>A fully resolved and validated process to start, so that configuration errors are reported before anything runs.</summary>
+/// <summary>
+/// A fully resolved and validated process to start, so that configuration errors are reported before anything runs.
+/// </summary>
 /// <param name="Program">Absolute path.</param>
 /// <param name="Arguments">The arguments, excluding the program name.</param>
 /// <param name="RawArguments">On Windows, a verbatim command line that replaces the arguments.</param>
@@ -21,18 +23,26 @@ public sealed record Launch(
     string? RawArguments,
     string WorkingDirectory,
     IReadOnlyDictionary<string, string> Environment,
-    string? Stdin)
+    string? Stdin
+)
 {
     /// <summary>Environment variables that identify a process's attempt.</summary>
-    public const string ExecutionVariable = "DCRON_EXECUTION_ID", NodeVariable = "DCRON_NODE", AttemptVariable = "DCRON_ATTEMPT";
+    public const string ExecutionVariable = "DCRON_EXECUTION_ID",
+        NodeVariable = "DCRON_NODE",
+        AttemptVariable = "DCRON_ATTEMPT";
 
-    /// <summary>Replaces <see cref="Environment"/> in a shim, which passes the <see cref="TextBlock"/> on without decoding it.</summary>
+    /// <summary>
+    /// Replaces <see cref="Environment"/> in a shim, which passes the <see cref="TextBlock"/> on without decoding it.
+    /// </summary>
     public ReadOnlyMemory<byte>? EncodedEnvironment { get; init; }
 
     /// <summary>The user that <see cref="Program"/> switches to first, or null to keep the node's user.</summary>
     public string? RunAsUser { get; init; }
 
-    /// <summary>The user and group that must be able to open the standard streams by path, such as <c>/dev/stderr</c>. Null means the node's.</summary>
+    /// <summary>
+    /// The user and group that must be able to open the standard streams by path, such as <c>/dev/stderr</c>. Null
+    /// means the node's.
+    /// </summary>
     public (uint User, uint Group)? StreamOwner { get; init; }
 
     /// <summary>Memory limit in bytes for the process tree, or null for no limit.</summary>
@@ -43,7 +53,10 @@ public sealed record Launch(
 
     public Encoding OutputEncoding { get; init; } = Encoding.UTF8;
 
-    /// <summary>On Windows, the code page for lines that are not valid UTF-8. Null if all output is in <see cref="OutputEncoding"/>.</summary>
+    /// <summary>
+    /// On Windows, the code page for lines that are not valid UTF-8. Null if all output is in
+    /// <see cref="OutputEncoding"/>.
+    /// </summary>
     public Encoding? CodePage { get; init; }
 
     public Unix Unix { get; init; } = Unix.Current;
@@ -60,41 +73,75 @@ public sealed record Launch(
     /// <summary>The <see cref="PamProgram.Channel"/>, set only when launching the PAM wrapper itself.</summary>
     internal SafeHandle? PamChannel { get; init; }
 
-    /// <param name="pamWrapper">The command line of <see cref="PamProgram"/>, or empty if this node cannot use it.</param>
+    /// <param name="pamWrapper">The command line of <see cref="PamProgram"/>, or empty if this node cannot use
+    /// it.</param>
     /// <exception cref="CannotStartException"/>
-    public static Launch Create(ShellWork work, Run run, NodeEnvironment node, Unix? unix = null, ImmutableArray<string> pamWrapper = default)
+    public static Launch Create(
+        ShellWork work,
+        Run run,
+        NodeEnvironment node,
+        Unix? unix = null,
+        ImmutableArray<string> pamWrapper = default
+    )
     {
         unix ??= Unix.Current;
-        if (run.Cron is { } cron) work = CronEnvironment.Apply(work, cron);
+        if (run.Cron is { } cron)
+            work = CronEnvironment.Apply(work, cron);
         var account = work.User is null ? null : FindAccount(work.User, unix, run.Node);
         var isLikeCron = run.Cron is not null && account is not null;
         var pam = PamRequest.ForRun(work, run, account, pamWrapper);
         var (inherited, own) = isLikeCron
             ? CronEnvironment.Build(work, account!, run.Cron!.Flavor, node.Copy(run.Rules.Inherited))
             : BuildEnvironment(work, run, account, node);
-        if (run.TraceParent is { } trace) own.TryAdd("TRACEPARENT", trace);
+        if (run.TraceParent is { } trace)
+            own.TryAdd("TRACEPARENT", trace);
         AddAttemptVariables(run, own);
 
         // The wrapper enters the directory as the user, and after PAM, which may create or mount it.
         var (directory, fallback) = WorkingDirectories.Resolve(work, account, isLikeCron);
-        if (isLikeCron && run.Cron!.Flavor.NeedsHome) fallback = null;
-        if (pam is null) directory = WorkingDirectories.Check(directory, fallback, run.Node);
-        else pam = pam with { Inherited = TextBlock.Encode(inherited), FallbackDirectory = fallback ?? "" };
+        if (isLikeCron && run.Cron!.Flavor.NeedsHome)
+            fallback = null;
+        if (pam is null)
+            directory = WorkingDirectories.Check(directory, fallback, run.Node);
+        else
+            pam = pam with { Inherited = TextBlock.Encode(inherited), FallbackDirectory = fallback ?? "" };
 
         var environment = inherited;
-        foreach (var (name, value) in own) environment[name] = value;
+        foreach (var (name, value) in own)
+            environment[name] = value;
         // Root must not look up a file that a user's crontab names, because the error would reveal whether it exists.
-        Func<string, string> find = isLikeCron ? name => Path.GetFullPath(name, directory) : name => Programs.Find(name, directory, environment, run.Node);
+        Func<string, string> find = isLikeCron
+            ? name => Path.GetFullPath(name, directory)
+            : name => Programs.Find(name, directory, environment, run.Node);
         var launch = work.Command is { } command
-            ? ForShellCommand(command, work.Arguments, find(work.Shell ?? DefaultShell), directory, environment, run.Node)
+            ? ForShellCommand(
+                command,
+                work.Arguments,
+                find(work.Shell ?? DefaultShell),
+                directory,
+                environment,
+                run.Node
+            )
             : ForArguments(work.Arguments, directory, environment, run.Node);
-        if (pam is not null) launch = launch with { Pam = pam, Environment = own };
-        launch = launch with { Program = run.Rules.Allow.CheckLaunch(run.Attempt, work, launch.Program, launch.WorkingDirectory) };
+        if (pam is not null)
+            launch = launch with { Pam = pam, Environment = own };
+        launch = launch with
+        {
+            Program = run.Rules.Allow.CheckLaunch(run.Attempt, work, launch.Program, launch.WorkingDirectory),
+        };
         if (work.MemoryLimit is not null && !unix.HasProc)
-            throw new CannotStartException($"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node");
-        launch = launch with { Stdin = work.Stdin is "" ? null : work.Stdin, MemoryLimit = work.MemoryLimit, OutputEncoding = GetOutputEncoding(work, run.Node) };
+            throw new CannotStartException(
+                $"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node"
+            );
+        launch = launch with
+        {
+            Stdin = work.Stdin is "" ? null : work.Stdin,
+            MemoryLimit = work.MemoryLimit,
+            OutputEncoding = GetOutputEncoding(work, run.Node),
+        };
         launch = launch with { MarkStderr = work.MarkStderr, SuccessExitCodes = work.SuccessExitCodes, Unix = unix };
-        if (OperatingSystem.IsWindows() && work.OutputEncoding is null) launch = launch with { CodePage = ConsoleText.CodePage };
+        if (OperatingSystem.IsWindows() && work.OutputEncoding is null)
+            launch = launch with { CodePage = ConsoleText.CodePage };
         RejectNulCharacters(launch);
         return ApplyUserAndLimits(launch, account, run.Rules.Limits, isLikeCron, run.Node);
     }
@@ -103,39 +150,74 @@ public sealed record Launch(
 
     // Returns two parts, because a PAM session's variables override the first but not the second.
     private static (Dictionary<string, string> Inherited, Dictionary<string, string> Own) BuildEnvironment(
-        ShellWork work, Run run, Account? account, NodeEnvironment node)
+        ShellWork work,
+        Run run,
+        Account? account,
+        NodeEnvironment node
+    )
     {
         var inherited = node.Copy(run.Rules.Inherited, isContainer: run.Cron is { InheritsEnvironment: true });
         var own = new Dictionary<string, string>(inherited.Comparer);
-        if (!OperatingSystem.IsWindows()) inherited.TryAdd("PATH", Programs.DefaultPath);
-        if (account is not null) AddAccountVariables(account, work, own);
-        else if (!OperatingSystem.IsWindows()) AddMissingUserVariables(work, inherited);
-        foreach (var (name, value) in work.Environment) own[name] = value;
+        if (!OperatingSystem.IsWindows())
+            inherited.TryAdd("PATH", Programs.DefaultPath);
+        if (account is not null)
+            AddAccountVariables(account, work, own);
+        else if (!OperatingSystem.IsWindows())
+            AddMissingUserVariables(work, inherited);
+        foreach (var (name, value) in work.Environment)
+            own[name] = value;
         return (inherited, own);
     }
 
-    private static Launch ApplyUserAndLimits(Launch launch, Account? account, AttemptLimits limits, bool isLikeCron, string node)
+    private static Launch ApplyUserAndLimits(
+        Launch launch,
+        Account? account,
+        AttemptLimits limits,
+        bool isLikeCron,
+        string node
+    )
     {
         if (OperatingSystem.IsWindows() && limits != AttemptLimits.None)
-            throw new CannotStartException($"node {node} runs on Windows, where {AttemptLimits.Section} cannot be held; take them out of its settings");
+            throw new CannotStartException(
+                $"node {node} runs on Windows, where {AttemptLimits.Section} cannot be held; take them out of its settings"
+            );
         // macOS accepts the memory rlimit but does not enforce it.
         if (limits.Memory > 0 && !launch.Unix.HasProc)
-            throw new CannotStartException($"node {node} runs on macOS, where {AttemptLimits.Section}.memory cannot be held; take it out of its settings");
+            throw new CannotStartException(
+                $"node {node} runs on macOS, where {AttemptLimits.Section}.memory cannot be held; take it out of its settings"
+            );
         var steps = limits.GetShellSteps(keepsLower: launch.Pam is not null).ToList();
-        launch = launch with { MemoryLimit = limits.GetMonitoredMemoryLimit(launch.MemoryLimit), Stdin = limits.Cgroups is null ? launch.Stdin : "\n" + launch.Stdin };
-        if (launch.Pam is null && isLikeCron) steps.Add("umask 022");
-        if (launch.Pam is null && account is { IsNodeUser: false }) return RunAs.Wrap(launch, account, steps, node);
+        launch = launch with
+        {
+            MemoryLimit = limits.GetMonitoredMemoryLimit(launch.MemoryLimit),
+            Stdin = limits.Cgroups is null ? launch.Stdin : "\n" + launch.Stdin,
+        };
+        if (launch.Pam is null && isLikeCron)
+            steps.Add("umask 022");
+        if (launch.Pam is null && account is { IsNodeUser: false })
+            return RunAs.Wrap(launch, account, steps, node);
         return steps.Count == 0 ? launch : Prelude.Wrap(launch, steps);
     }
 
     private static Encoding GetOutputEncoding(ShellWork work, string node) =>
-        work.OutputEncoding is not { } name ? Encoding.UTF8
-        : TextEncodings.Find(name) ?? throw new CannotStartException($"node {node} does not know the encoding '{name}' of its output");
+        work.OutputEncoding is not { } name
+            ? Encoding.UTF8
+            : TextEncodings.Find(name)
+                ?? throw new CannotStartException($"node {node} does not know the encoding '{name}' of its output");
 
     private static Launch ForShellCommand(
-        string command, ImmutableArray<string> arguments, string program, string directory, Dictionary<string, string> environment, string node)
+        string command,
+        ImmutableArray<string> arguments,
+        string program,
+        string directory,
+        Dictionary<string, string> environment,
+        string node
+    )
     {
-        if (OperatingSystem.IsWindows() && WindowsCommand.GetRawShellArguments(program, command, !arguments.IsDefaultOrEmpty, node) is { } raw)
+        if (
+            OperatingSystem.IsWindows()
+            && WindowsCommand.GetRawShellArguments(program, command, !arguments.IsDefaultOrEmpty, node) is { } raw
+        )
             return new(program, [], raw, directory, environment, null);
 
         // The arguments after the command become its $0, $1, $2 and so on.
@@ -143,22 +225,41 @@ public sealed record Launch(
         return new(program, ["-c", command, .. positional], null, directory, environment, null);
     }
 
-    private static Launch ForArguments(ImmutableArray<string> arguments, string directory, Dictionary<string, string> environment, string node)
+    private static Launch ForArguments(
+        ImmutableArray<string> arguments,
+        string directory,
+        Dictionary<string, string> environment,
+        string node
+    )
     {
-        if (arguments.IsDefaultOrEmpty) throw new CannotStartException("the job has neither a command nor arguments");
-        return new(Programs.Find(arguments[0], directory, environment, node), arguments[1..], null, directory, environment, null);
+        if (arguments.IsDefaultOrEmpty)
+            throw new CannotStartException("the job has neither a command nor arguments");
+        return new(
+            Programs.Find(arguments[0], directory, environment, node),
+            arguments[1..],
+            null,
+            directory,
+            environment,
+            null
+        );
     }
 
     internal static Account FindAccount(string user, Unix unix, string node)
     {
         if (OperatingSystem.IsWindows())
-            throw new CannotStartException($"node {node} runs on Windows, where a job cannot run as another user; leave out 'user' and run the node as '{user}'");
-        var account = Account.Find(user) ?? throw new CannotStartException($"the user '{user}' does not exist on node {node}");
+            throw new CannotStartException(
+                $"node {node} runs on Windows, where a job cannot run as another user; leave out 'user' and run the node as '{user}'"
+            );
+        var account = Account.Find(user)
+            ?? throw new CannotStartException($"the user '{user}' does not exist on node {node}");
         if (!account.IsNodeUser && !unix.HasSetpriv)
-            throw new CannotStartException($"node {node} runs on macOS, where a job cannot run as another user; run a node as '{user}', or target another");
+            throw new CannotStartException(
+                $"node {node} runs on macOS, where a job cannot run as another user; run a node as '{user}', or target another"
+            );
         if (!account.IsNodeUser && !Account.NodeIsRoot)
             throw new CannotStartException(
-                $"node {node} does not run as root, so it cannot run a job as '{user}'; start it as root, run it as '{user}', or target another node");
+                $"node {node} does not run as root, so it cannot run a job as '{user}'; start it as root, run it as '{user}', or target another node"
+            );
         return account;
     }
 
@@ -175,7 +276,8 @@ public sealed record Launch(
     private static void AddMissingUserVariables(ShellWork work, Dictionary<string, string> environment)
     {
         environment.TryAdd("SHELL", work.Shell ?? "/bin/sh");
-        if (new[] { "HOME", "USER", "LOGNAME" }.All(environment.ContainsKey) || Account.FindNodeUser() is not { } own) return;
+        if (new[] { "HOME", "USER", "LOGNAME" }.All(environment.ContainsKey) || Account.FindNodeUser() is not { } own)
+            return;
         environment.TryAdd("HOME", own.Home);
         environment.TryAdd("USER", own.Name);
         environment.TryAdd("LOGNAME", own.Name);
@@ -195,20 +297,25 @@ public sealed record Launch(
             Trigger.Manual => "manual",
             Trigger.After => "after",
             Trigger.Backfill => "backfill",
-            var other => throw new CannotStartException($"this node does not know the trigger {(int)other}; it is older than its scheduler"),
+            var other => throw new CannotStartException(
+                $"this node does not know the trigger {(int)other}; it is older than its scheduler"
+            ),
         };
         environment[NodeVariable] = run.Node;
     }
 
     /// <summary>RFC 3339 in UTC, as <c>2026-11-24T07:00:00Z</c>.</summary>
-    public static string FormatDueTime(ExecutionId execution) =>
-        Instants.Text(execution.Due);
+    public static string FormatDueTime(ExecutionId execution) => Instants.Text(execution.Due);
 
     private static void RejectNulCharacters(Launch launch)
     {
         if (launch.Arguments.Any(a => a.Contains('\0')) || launch.RawArguments?.Contains('\0') is true)
-            throw new CannotStartException("the command or an argument contains a NUL character, which no process can be given");
+            throw new CannotStartException(
+                "the command or an argument contains a NUL character, which no process can be given"
+            );
         if (launch.Environment.FirstOrDefault(e => e.Key.Contains('\0') || e.Value.Contains('\0')) is { Key: { } name })
-            throw new CannotStartException($"the environment variable '{name.Replace("\0", "\\0", StringComparison.Ordinal)}' contains a NUL character, which no process can be given");
+            throw new CannotStartException(
+                $"the environment variable '{name.Replace("\0", "\\0", StringComparison.Ordinal)}' contains a NUL character, which no process can be given"
+            );
     }
 }

@@ -4,35 +4,61 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>The part of the node's environment that jobs can inherit. The node's own configuration is excluded, because it may hold secrets such as a database password. So are the service manager's variables, because a job must not notify it on the node's behalf.</summary>
+/// <summary>
+/// The part of the node's environment that jobs can inherit. The node's own configuration is excluded, because it may
+/// hold secrets such as a database password. So are the service manager's variables, because a job must not notify it
+/// on the node's behalf.
+/// </summary>
 public sealed class NodeEnvironment
 {
     private static readonly string[] ServiceManagerVariables =
     [
-        "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC", "LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES", "LISTEN_PIDFDID", "INVOCATION_ID", "JOURNAL_STREAM",
-        "SYSTEMD_EXEC_PID", "MEMORY_PRESSURE_WATCH", "MEMORY_PRESSURE_WRITE", "CREDENTIALS_DIRECTORY", "STATE_DIRECTORY", "RUNTIME_DIRECTORY",
-        "CACHE_DIRECTORY", "LOGS_DIRECTORY", "CONFIGURATION_DIRECTORY",
+        "NOTIFY_SOCKET",
+        "WATCHDOG_PID",
+        "WATCHDOG_USEC",
+        "LISTEN_PID",
+        "LISTEN_FDS",
+        "LISTEN_FDNAMES",
+        "LISTEN_PIDFDID",
+        "INVOCATION_ID",
+        "JOURNAL_STREAM",
+        "SYSTEMD_EXEC_PID",
+        "MEMORY_PRESSURE_WATCH",
+        "MEMORY_PRESSURE_WRITE",
+        "CREDENTIALS_DIRECTORY",
+        "STATE_DIRECTORY",
+        "RUNTIME_DIRECTORY",
+        "CACHE_DIRECTORY",
+        "LOGS_DIRECTORY",
+        "CONFIGURATION_DIRECTORY",
     ];
 
-    private static readonly StringComparer NameComparer = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+    private static readonly StringComparer NameComparer = OperatingSystem.IsWindows()
+        ? StringComparer.OrdinalIgnoreCase
+        : StringComparer.Ordinal;
 
     private readonly Dictionary<string, string> variables = new(NameComparer);
-    private Selection? jobSelection, containerSelection;
+    private Selection? jobSelection,
+        containerSelection;
 
     public NodeEnvironment(IDictionary variables)
     {
         foreach (DictionaryEntry entry in variables)
         {
             var name = (string)entry.Key;
-            if (!ConfiguresTheNode(name)) this.variables[name] = (string?)entry.Value ?? "";
+            if (!ConfiguresTheNode(name))
+                this.variables[name] = (string?)entry.Value ?? "";
         }
     }
 
-    /// <param name="isContainer">True for <c>dcrond --crontab</c>, whose commands get the whole environment except the node's credentials.</param>
-    public Dictionary<string, string> Copy(InheritedVariables inherited, bool isContainer = false) => new(Select(inherited, isContainer).Variables, NameComparer);
+    /// <param name="isContainer">True for <c>dcrond --crontab</c>, whose commands get the whole environment except the
+    /// node's credentials.</param>
+    public Dictionary<string, string> Copy(InheritedVariables inherited, bool isContainer = false) =>
+        new(Select(inherited, isContainer).Variables, NameComparer);
 
     /// <summary>The <see cref="SecretForms"/> of the sensitive variables that <see cref="Copy"/> returns.</summary>
-    internal byte[][] GetSecretForms(InheritedVariables inherited, bool isContainer) => Select(inherited, isContainer).Secrets;
+    internal byte[][] GetSecretForms(InheritedVariables inherited, bool isContainer) =>
+        Select(inherited, isContainer).Secrets;
 
     /// <summary>For a shim, which may need any variable that the runtime reads.</summary>
     public Dictionary<string, string> CopyAll() => new(variables, NameComparer);
@@ -41,8 +67,12 @@ public sealed class NodeEnvironment
     private Selection Select(InheritedVariables rule, bool isContainer)
     {
         ref var cached = ref isContainer ? ref containerSelection : ref jobSelection;
-        if (cached is { } known && known.Rule == rule) return known;
-        var chosen = new Dictionary<string, string>(variables.Where(one => isContainer ? !rule.IsCredential(one.Key) : rule.Includes(one.Key)), NameComparer);
+        if (cached is { } known && known.Rule == rule)
+            return known;
+        var chosen = new Dictionary<string, string>(
+            variables.Where(one => isContainer ? !rule.IsCredential(one.Key) : rule.Includes(one.Key)),
+            NameComparer
+        );
         return cached = new Selection(rule, chosen, SecretForms.Generate(SecretForms.GetSensitiveValues(chosen)));
     }
 

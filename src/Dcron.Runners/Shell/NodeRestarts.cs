@@ -2,7 +2,10 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Decides whether process 1 of a container starts its node again. It follows the shipped systemd unit, but gives up on a crash loop.</summary>
+/// <summary>
+/// Decides whether process 1 of a container starts its node again. It follows the shipped systemd unit, but gives up on
+/// a crash loop.
+/// </summary>
 internal sealed class NodeRestarts
 {
     public const int MaxFailures = 5;
@@ -18,7 +21,8 @@ internal sealed class NodeRestarts
     /// <returns>The delay before the restart, or null if the container should exit.</returns>
     public TimeSpan? GetRestartDelay(int exitCode, TimeSpan uptime, bool wasRequested)
     {
-        if (uptime >= StableAfter) failures = 0;
+        if (uptime >= StableAfter)
+            failures = 0;
         return (NodeExitCode)exitCode switch
         {
             NodeExitCode.Ok => wasRequested ? TimeSpan.Zero : null,

@@ -2,7 +2,10 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Reads a process tree's output asynchronously until the last writer closes the pipe. Closing it earlier would kill a job's background processes with SIGPIPE.</summary>
+/// <summary>
+/// Reads a process tree's output asynchronously until the last writer closes the pipe. Closing it earlier would kill a
+/// job's background processes with SIGPIPE.
+/// </summary>
 internal sealed class OutputPipe
 {
     // Most jobs write little, so start with the small buffer and switch once it fills.
@@ -23,13 +26,20 @@ internal sealed class OutputPipe
     /// <param name="files">Files that also receive the output. They apply backpressure to reading.</param>
     /// <param name="own">The backlog of this pipe, if another one waits for it.</param>
     /// <param name="ahead">The backlog of another pipe, which goes into the output first.</param>
-    public OutputPipe(Stream from, EncodedOutput output, OutputFiles? files, TimeProvider clock, PipeBacklog? own = null, PipeBacklog? ahead = null)
+    public OutputPipe(
+        Stream from,
+        EncodedOutput output,
+        OutputFiles? files,
+        TimeProvider clock,
+        PipeBacklog? own = null,
+        PipeBacklog? ahead = null
+    )
     {
         this.output = output;
-this.files = files;
-this.clock = clock;
-this.own = own;
-this.ahead = ahead;
+        this.files = files;
+        this.clock = clock;
+        this.own = own;
+        this.ahead = ahead;
         Closed = ReadAsync(from);
     }
 
@@ -63,18 +73,29 @@ this.ahead = ahead;
     private async Task CaptureAsync(Stream from)
     {
         var buffer = new byte[SmallBufferSize];
-var count = 0;
+        var count = 0;
         try
         {
-            while ((count = await from.ReadAsync(buffer.AsMemory(0, own?.GetNextReadSize(count, buffer.Length) ?? buffer.Length))) > 0)
+            while (
+                (
+                    count = await from.ReadAsync(
+                        buffer.AsMemory(0, own?.GetNextReadSize(count, buffer.Length) ?? buffer.Length)
+                    )
+                ) > 0
+            )
             {
-                if (ahead is not null) await ahead.WaitUntilDrainedAsync();
-                if (!TryCapture(buffer.AsSpan(0, count))) return;
-                if (files is not null) await files.WaitForSpaceAsync();
-                if (count < buffer.Length || count == LargeBufferSize) continue;
+                if (ahead is not null)
+                    await ahead.WaitUntilDrainedAsync();
+                if (!TryCapture(buffer.AsSpan(0, count)))
+                    return;
+                if (files is not null)
+                    await files.WaitForSpaceAsync();
+                if (count < buffer.Length || count == LargeBufferSize)
+                    continue;
 
                 buffer = new byte[LargeBufferSize];
-                // Reads of a pipe that is never empty complete synchronously. Without a yield the constructor would never return, blocking the other pipe and the timeout.
+                // Reads of a pipe that is never empty complete synchronously. Without a yield the constructor would
+                // never return, blocking the other pipe and the timeout.
                 await Task.Yield();
             }
         }
@@ -91,7 +112,8 @@ var count = 0;
         while (await from.ReadAsync(buffer) is var count and > 0)
         {
             sincePause += count;
-            if (sincePause < DiscardBatchBytes) continue;
+            if (sincePause < DiscardBatchBytes)
+                continue;
             sincePause = 0;
             await Task.Delay(DiscardDelay, clock);
         }

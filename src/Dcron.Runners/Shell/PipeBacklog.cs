@@ -3,10 +3,14 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Makes the stderr reader wait until the stdout reader has caught up. Otherwise a final error would overtake thousands of buffered lines and be missing from the output's tail, which alerts quote. Unix only, with a single waiter.</summary>
+/// <summary>
+/// Makes the stderr reader wait until the stdout reader has caught up. Otherwise a final error would overtake thousands
+/// of buffered lines and be missing from the output's tail, which alerts quote. Unix only, with a single waiter.
+/// </summary>
 internal sealed class PipeBacklog(Stream stdout)
 {
-    // One full pipe plus one read. Anything more was written after the wait began, and endless output must not block stderr.
+    // One full pipe plus one read. Anything more was written after the wait began, and endless output must not block
+    // stderr.
     private const int MaxBacklog = 2 * 64 * 1024;
 
     private readonly Lock gate = new();
@@ -16,7 +20,8 @@ internal sealed class PipeBacklog(Stream stdout)
     private bool isClosed;
 
     // Any other stream holds the whole output of a command that has ended.
-    private bool IsReadable => stdout is not PipeStream pipe || LibC.IsReadable((int)pipe.SafePipeHandle.DangerousGetHandle());
+    private bool IsReadable =>
+        stdout is not PipeStream pipe || LibC.IsReadable((int)pipe.SafePipeHandle.DangerousGetHandle());
 
     /// <summary>Returns how many bytes the stdout reader may request next.</summary>
     /// <param name="added">Bytes that the reader has appended to the output since its previous call.</param>
@@ -26,8 +31,10 @@ internal sealed class PipeBacklog(Stream stdout)
         {
             isReading = IsReadable;
             remaining -= added;
-            if (!isReading || (waiter is not null && remaining <= 0)) Release();
-            // A blocking read takes only one byte. The rest stays in the pipe, where a waiter can see it before that read returns.
+            if (!isReading || (waiter is not null && remaining <= 0))
+                Release();
+            // A blocking read takes only one byte. The rest stays in the pipe, where a waiter can see it before that
+            // read returns.
             return isReading ? bufferSize : 1;
         }
     }
@@ -47,10 +54,11 @@ internal sealed class PipeBacklog(Stream stdout)
     {
         lock (gate)
         {
-            if (isClosed || !(isReading || IsReadable)) return Task.CompletedTask;
+            if (isClosed || !(isReading || IsReadable))
+                return Task.CompletedTask;
 
             waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-remaining = MaxBacklog;
+            remaining = MaxBacklog;
             return waiter.Task;
         }
     }

@@ -2,7 +2,10 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>A shell that prepares a job's process and then execs its program, because posix_spawn cannot run custom code before exec.</summary>
+/// <summary>
+/// A shell that prepares a job's process and then execs its program, because posix_spawn cannot run custom code before
+/// exec.
+/// </summary>
 internal static class Prelude
 {
     /// <summary>The shell's $0, which prefixes its error messages.</summary>
@@ -11,25 +14,40 @@ internal static class Prelude
     private const string Sh = "/bin/sh";
     private const string DeferredPrefix = "DCRON_HELD_";
 
-    /// <param name="steps">Shell commands, which must not contain job-supplied text. If one fails, the job does not start.</param>
+    /// <param name="steps">Shell commands, which must not contain job-supplied text. If one fails, the job does not
+    /// start.</param>
     public static Launch Wrap(Launch launch, IEnumerable<string> steps)
     {
         var script = steps.ToList();
-var environment = launch.Environment.ToDictionary();
-        // Set variables such as LD_PRELOAD last. Otherwise a job's code would run inside setpriv, as root and before any limit applies.
-        foreach (var (name, value) in launch.Environment.Where(variable => IsShellIdentifier(variable.Key) && CodeVariables.AffectsAllPrograms(variable.Key)))
+        var environment = launch.Environment.ToDictionary();
+        // Set variables such as LD_PRELOAD last. Otherwise a job's code would run inside setpriv, as root and before
+        // any limit applies.
+        foreach (
+            var (name, value) in launch.Environment.Where(variable =>
+                IsShellIdentifier(variable.Key) && CodeVariables.AffectsAllPrograms(variable.Key)
+            )
+        )
         {
             environment.Remove(name);
             environment[DeferredPrefix + name] = value;
             script.Add($"export {name}=\"${DeferredPrefix}{name}\" && unset {DeferredPrefix}{name}");
         }
 
-        return script.Count == 0 && launch.Program == Sh ? launch : launch with
-        {
-            Program = Sh,
-            Arguments = ["-c", string.Join(" && ", [.. script, "exec \"$@\""]), Name, launch.Program, .. launch.Arguments],
-            Environment = environment,
-        };
+        return script.Count == 0 && launch.Program == Sh
+            ? launch
+            : launch with
+            {
+                Program = Sh,
+                Arguments =
+                [
+                    "-c",
+                    string.Join(" && ", [.. script, "exec \"$@\""]),
+                    Name,
+                    launch.Program,
+                    .. launch.Arguments,
+                ],
+                Environment = environment,
+            };
     }
 
     private static bool IsShellIdentifier(string name) => name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_');

@@ -5,7 +5,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Reaps exited children on SIGCHLD and samples their memory every second. It is static because children and signals are process-wide. It reaps only registered children, so that processes started by other code keep their exit codes.</summary>
+/// <summary>
+/// Reaps exited children on SIGCHLD and samples their memory every second. It is static because children and signals
+/// are process-wide. It reaps only registered children, so that processes started by other code keep their exit codes.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal static class Reaper
 {
@@ -15,10 +18,13 @@ internal static class Reaper
     /// <summary>Call this before starting the first child.</summary>
     public static void Prepare()
     {
-        if (Volatile.Read(ref signal) is not null) return;
+        if (Volatile.Read(ref signal) is not null)
+            return;
         var mine = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, static _ => CollectEnded());
-        if (Interlocked.CompareExchange(ref signal, mine, null) is not null) mine.Dispose();
-        else if (Session.CanListProcesses) _ = SampleMemoryAsync();
+        if (Interlocked.CompareExchange(ref signal, mine, null) is not null)
+            mine.Dispose();
+        else if (Session.CanListProcesses)
+            _ = SampleMemoryAsync();
     }
 
     public static void Watch(UnixChild child)
@@ -33,10 +39,12 @@ internal static class Reaper
         using var timer = new PeriodicTimer(Supervisor.MemoryInterval, TimeProvider.System);
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
         {
-            if (!Children.Any(child => child.Value.SamplesMemory)) continue;
+            if (!Children.Any(child => child.Value.SamplesMemory))
+                continue;
             try
             {
-                foreach (var (session, bytes) in Session.MeasureMemory(Children.ContainsKey)) Children.GetValueOrDefault(session)?.RecordMemory(bytes);
+                foreach (var (session, bytes) in Session.MeasureMemory(Children.ContainsKey))
+                    Children.GetValueOrDefault(session)?.RecordMemory(bytes);
             }
             catch (IOException)
             {
@@ -50,9 +58,11 @@ internal static class Reaper
     {
         while (LibC.FindExitedChild() is var pid and not 0)
         {
-            if (Children.TryGetValue(pid, out var child) && Collect(child)) continue;
+            if (Children.TryGetValue(pid, out var child) && Collect(child))
+                continue;
             // An unregistered child hides the others from waitid, so check each registered one.
-            foreach (var other in Children.Values) Collect(other);
+            foreach (var other in Children.Values)
+                Collect(other);
             return;
         }
     }
@@ -60,7 +70,8 @@ internal static class Reaper
     /// <summary>Reaps and unregisters the child if it has exited.</summary>
     public static bool Collect(UnixChild child)
     {
-        if (!child.TryReap()) return false;
+        if (!child.TryReap())
+            return false;
         // Remove only this exact entry, because the pid may already belong to a new child.
         Children.TryRemove(KeyValuePair.Create(child.Pid, child));
         return true;

@@ -3,13 +3,23 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Runs a program as another user through util-linux's <c>setpriv</c>. It sets the user and groups and then execs the program, so the process id and exit code are the job's.</summary>
+/// <summary>
+/// Runs a program as another user through util-linux's <c>setpriv</c>. It sets the user and groups and then execs the
+/// program, so the process id and exit code are the job's.
+/// </summary>
 internal static class RunAs
 {
     /// <summary>Prefixes of the errors that setpriv and the prelude shell print before the job starts.</summary>
     private static readonly string[] ErrorPrefixes = ["setpriv: ", $"{Prelude.Name}: "];
 
-    private static readonly string[] SetprivPaths = ["/usr/bin/setpriv", "/bin/setpriv", "/usr/sbin/setpriv", "/sbin/setpriv", "/usr/local/bin/setpriv"];
+    private static readonly string[] SetprivPaths =
+    [
+        "/usr/bin/setpriv",
+        "/bin/setpriv",
+        "/usr/sbin/setpriv",
+        "/sbin/setpriv",
+        "/usr/local/bin/setpriv",
+    ];
 
     /// <param name="steps">For the <see cref="Prelude"/>, which runs as that user.</param>
     /// <exception cref="CannotStartException"/>
@@ -17,27 +27,40 @@ internal static class RunAs
     {
         var setpriv = SetprivPaths.FirstOrDefault(place => File.Exists(place) && !IsBusyBoxLink(place))
             ?? throw new CannotStartException(
-                $"node {node} has no setpriv of util-linux, which is needed to run a job as '{account.Name}'; install util-linux (2.31 or later), or run a node as '{account.Name}'");
+                $"node {node} has no setpriv of util-linux, which is needed to run a job as '{account.Name}'; install util-linux (2.31 or later), or run a node as '{account.Name}'"
+            );
 
-        // setpriv still has root's capabilities when it execs. The shell does not, so the user's execute permissions apply to the program.
+        // setpriv still has root's capabilities when it execs. The shell does not, so the user's execute permissions
+        // apply to the program.
         launch = Prelude.Wrap(launch, steps);
         return launch with
         {
             RunAsUser = account.Name,
             StreamOwner = (account.Uid, account.Gid),
             Program = setpriv,
-            Arguments = [$"--reuid={account.Uid}", $"--regid={account.Gid}", "--init-groups", "--inh-caps=-all", "--", launch.Program, .. launch.Arguments],
+            Arguments =
+            [
+                $"--reuid={account.Uid}",
+                $"--regid={account.Gid}",
+                "--init-groups",
+                "--inh-caps=-all",
+                "--",
+                launch.Program,
+                .. launch.Arguments,
+            ],
         };
     }
 
     /// <summary>Whether it is a link to BusyBox, whose setpriv cannot change the user.</summary>
     internal static bool IsBusyBoxLink(string program) =>
-        File.ResolveLinkTarget(program, returnFinalTarget: true) is { } target && target.Name.StartsWith("busybox", StringComparison.Ordinal);
+        File.ResolveLinkTarget(program, returnFinalTarget: true) is { } target
+        && target.Name.StartsWith("busybox", StringComparison.Ordinal);
 
     /// <summary>Returns the error message if setpriv or the prelude failed, or null if the job itself did.</summary>
     public static string? FindLaunchError(ChildExit exit, OutputBuffer output)
     {
-        if (exit.Code is not (1 or 2 or 126 or 127) || output.Written > 4096) return null;
+        if (exit.Code is not (1 or 2 or 126 or 127) || output.Written > 4096)
+            return null;
         var text = output.ToText().Replace(ShellWork.StderrMark, "", StringComparison.Ordinal);
         var complaint = ErrorPrefixes.FirstOrDefault(c => text.StartsWith(c, StringComparison.Ordinal));
         return complaint is null ? null : text[complaint.Length..].Trim();

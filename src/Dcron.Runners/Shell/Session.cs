@@ -3,7 +3,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>The processes of a Unix session: everything that a shell job has started, except processes that created their own session.</summary>
+/// <summary>
+/// The processes of a Unix session: everything that a shell job has started, except processes that created their own
+/// session.
+/// </summary>
 public static class Session
 {
     private const int MaxPasses = 20;
@@ -17,31 +20,45 @@ public static class Session
     public static bool CanListProcesses => Unix.Current.HasProc;
 
     /// <summary>The session's recent memory use in bytes. Shared pages count once per process.</summary>
-    public static long GetCachedMemory(int session) => GetCachedPages().GetValueOrDefault(session) * Environment.SystemPageSize;
+    public static long GetCachedMemory(int session) =>
+        GetCachedPages().GetValueOrDefault(session) * Environment.SystemPageSize;
 
     /// <summary>The current memory use in bytes of the selected sessions.</summary>
     public static IEnumerable<KeyValuePair<int, long>> MeasureMemory(Func<int, bool> isWanted) =>
-        EnumerateProcesses(isWanted).AggregateBy(p => p.Session, 0L, (bytes, p) => bytes + (p.Pages * Environment.SystemPageSize));
+        EnumerateProcesses(isWanted)
+            .AggregateBy(p => p.Session, 0L, (bytes, p) => bytes + (p.Pages * Environment.SystemPageSize));
 
     public static bool HasProcesses(int session) => Processes(session).Any(p => p.IsRunning);
 
-    /// <summary>Whether the leader or any other process of its session still runs. The leader's pid cannot be reused while this is true.</summary>
+    /// <summary>
+    /// Whether the leader or any other process of its session still runs. The leader's pid cannot be reused while this
+    /// is true.
+    /// </summary>
     public static bool HasSurvivors(ProcessIdentity first, Unix unix) =>
         ProcessIdentity.Find(first.Pid, unix) == first || (unix.HasProc && OutlivesLeader(first.Pid, unix));
 
-    /// <summary>Whether a session still has processes after its leader has exited. A new process with the leader's pid proves that it has none.</summary>
+    /// <summary>
+    /// Whether a session still has processes after its leader has exited. A new process with the leader's pid proves
+    /// that it has none.
+    /// </summary>
     public static bool OutlivesLeader(int session, Unix unix) =>
-        unix.HasProc ? ProcessStat.Find(session) is not { IsRunning: true } && HasProcesses(session) : LibC.kill(session, 0) != 0 && LibC.kill(-session, 0) == 0;
+        unix.HasProc
+            ? ProcessStat.Find(session) is not { IsRunning: true } && HasProcesses(session)
+            : LibC.kill(session, 0) != 0 && LibC.kill(-session, 0) == 0;
 
-    /// <summary>All running session leaders on this machine. Empty if <see cref="CanListProcesses"/> is false.</summary>
-    public static IEnumerable<ProcessStat> Leaders() => CanListProcesses ? EnumerateProcesses().Where(p => p.Pid == p.Session && p.IsRunning) : [];
+    /// <summary>
+    /// All running session leaders on this machine. Empty if <see cref="CanListProcesses"/> is false.
+    /// </summary>
+    public static IEnumerable<ProcessStat> Leaders() =>
+        CanListProcesses ? EnumerateProcesses().Where(p => p.Pid == p.Session && p.IsRunning) : [];
 
     /// <summary>Signals all processes of the session. The caller must ensure that the id has not been reused.</summary>
     /// <param name="session">The session leader's pid.</param>
     public static void Signal(int session, int signal, Unix unix)
     {
         _ = LibC.kill(-session, signal);
-        if (unix.HasProc) SignalOtherGroups(session, signal);
+        if (unix.HasProc)
+            SignalOtherGroups(session, signal);
     }
 
     private static void SignalOtherGroups(int session, int signal)
@@ -50,21 +67,28 @@ public static class Session
         for (var pass = 0; pass < (signal == LibC.SigKill ? MaxPasses : 1); pass++)
         {
             var others = Processes(session).Where(p => p.Group != session && p.IsRunning).ToList();
-            if (others.Count == 0) return;
-            foreach (var process in others) _ = LibC.kill(process.Pid, signal);
+            if (others.Count == 0)
+                return;
+            foreach (var process in others)
+                _ = LibC.kill(process.Pid, signal);
         }
     }
 
-    private static IEnumerable<ProcessStat> Processes(int session) => EnumerateProcesses(its => its == session).Where(p => p.Session == session);
+    private static IEnumerable<ProcessStat> Processes(int session) =>
+        EnumerateProcesses(its => its == session).Where(p => p.Session == session);
 
-    // Filter with getsid first. It is much cheaper than reading a /proc file per process, and a replacing run waits for this scan.
+    // Filter with getsid first. It is much cheaper than reading a /proc file per process, and a replacing run waits for
+    // this scan.
     private static IEnumerable<ProcessStat> EnumerateProcesses(Func<int, bool>? isWanted = null)
     {
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
-            if (!int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var pid)) continue;
-            if (isWanted is not null && LibC.getsid(pid) is >= 0 and var its && !isWanted(its)) continue;
-            if (ProcessStat.Find(pid) is { } process) yield return process;
+            if (!int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var pid))
+                continue;
+            if (isWanted is not null && LibC.getsid(pid) is >= 0 and var its && !isWanted(its))
+                continue;
+            if (ProcessStat.Find(pid) is { } process)
+                yield return process;
         }
     }
 
@@ -73,7 +97,8 @@ public static class Session
     {
         lock (Gate)
         {
-            if (pages is not null && TimeProvider.System.GetElapsedTime(pagesReadAt) < CacheLifetime) return pages;
+            if (pages is not null && TimeProvider.System.GetElapsedTime(pagesReadAt) < CacheLifetime)
+                return pages;
             pages = EnumerateProcesses().GroupBy(p => p.Session).ToDictionary(g => g.Key, g => g.Sum(p => p.Pages));
             pagesReadAt = TimeProvider.System.GetTimestamp();
             return pages;

@@ -6,7 +6,9 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Checks a shell job against the node, and hands the resulting command to a <see cref="Supervisor"/>.</summary>
+/// <summary>
+/// Checks a shell job against the node, and hands the resulting command to a <see cref="Supervisor"/>.
+/// </summary>
 /// <param name="shims">The shims that host the supervisor, or null to run it in this process.</param>
 public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 {
@@ -18,16 +20,24 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 
     /// <summary>The shim's command line with the PAM verb, or empty if this node cannot open PAM sessions.</summary>
     internal ImmutableArray<string> PamWrapper { get; init; } =
-        OperatingSystem.IsLinux() && Account.NodeIsRoot && shims?.Program is [.. var program, ShimProgram.Verb] ? program.Add(PamProgram.Verb) : [];
+        OperatingSystem.IsLinux() && Account.NodeIsRoot && shims?.Program is [.. var program, ShimProgram.Verb]
+            ? program.Add(PamProgram.Verb)
+            : [];
 
     public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
-        if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
+        if (stop.IsCancellationRequested)
+            return RunEnd.Failed("stopped before it was started");
         try
         {
             var command = await SetUpStep.RunAsync(run, () => CreateCommand(run), stop);
-            if (shims is not null) return await shims.RunAsync(command, run, stop);
-            var supervisor = new Supervisor(command, run.Output, run.Clock) { OnProcessStarted = run.OnProcessStarted, OnResourceUsage = run.OnResourceUsage };
+            if (shims is not null)
+                return await shims.RunAsync(command, run, stop);
+            var supervisor = new Supervisor(command, run.Output, run.Clock)
+            {
+                OnProcessStarted = run.OnProcessStarted,
+                OnResourceUsage = run.OnResourceUsage,
+            };
             var end = await supervisor.RunAsync(stop, run.Kill);
             await supervisor.MailAsync(end, run.Kill);
             return end;
@@ -38,12 +48,20 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
         }
     }
 
-    /// <summary>The secrets that this run inherits from the node, for masking. A run with cron's environment inherits none.</summary>
+    /// <summary>
+    /// The secrets that this run inherits from the node, for masking. A run with cron's environment inherits none.
+    /// </summary>
     internal byte[][] InheritedSecrets(Run run) =>
-        run.Cron is { InheritsEnvironment: false } ? [] : Variables.GetSecretForms(run.Rules.Inherited, isContainer: run.Cron is not null);
+        run.Cron is { InheritsEnvironment: false }
+            ? []
+            : Variables.GetSecretForms(run.Rules.Inherited, isContainer: run.Cron is not null);
 
     private Command CreateCommand(Run run) =>
-        new(Launch.Create((ShellWork)run.Attempt.Work, run, Variables, Unix, PamWrapper), run.Rules.Limits, run.Attempt.KillGrace)
+        new(
+            Launch.Create((ShellWork)run.Attempt.Work, run, Variables, Unix, PamWrapper),
+            run.Rules.Limits,
+            run.Attempt.KillGrace
+        )
         {
             Masking = run.Masking,
             OutputFiles = run.OutputFiles,

@@ -9,10 +9,16 @@ using Dcron.Runners.Shell.Pam;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Runs one command in its own session, inside a shim or, on Windows, inside the node. The attempt ends with the main process. As under cron, background processes keep running unless the attempt was stopped.</summary>
+/// <summary>
+/// Runs one command in its own session, inside a shim or, on Windows, inside the node. The attempt ends with the main
+/// process. As under cron, background processes keep running unless the attempt was stopped.
+/// </summary>
 internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvider clock)
 {
-    /// <summary>How long to capture output after the main process exits, if a background process keeps the pipe open. Later output is read and discarded, so that the background process does not get SIGPIPE.</summary>
+    /// <summary>
+    /// How long to capture output after the main process exits, if a background process keeps the pipe open. Later
+    /// output is read and discarded, so that the background process does not get SIGPIPE.
+    /// </summary>
     public static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
 
     /// <summary>Interval between memory samples.</summary>
@@ -22,7 +28,9 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     private static readonly TimeSpan MaxKillGrace = TimeSpan.FromDays(40);
 
     // Without a sendmail, it only matters whether there is any output.
-    private readonly OutputSpool? mailBody = command.Mail is { } mail ? new(mail.Sendmail is null ? 1 : mail.Limit) : null;
+    private readonly OutputSpool? mailBody = command.Mail is { } mail
+        ? new(mail.Sendmail is null ? 1 : mail.Limit)
+        : null;
 
     /// <inheritdoc cref="Run.OnProcessStarted"/>
     public Action<int>? OnProcessStarted { get; init; }
@@ -30,60 +38,86 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// <inheritdoc cref="Run.OnResourceUsage"/>
     public Action<ResourceUsage>? OnResourceUsage { get; init; }
 
-    /// <summary>After the run, completes when leftover processes have closed the output and sendmail has exited.</summary>
+    /// <summary>
+    /// After the run, completes when leftover processes have closed the output and sendmail has exited.
+    /// </summary>
     public Task OutputClosed { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Runs the command. Leaves <see cref="OutputBuffer.Files"/> open, so that a slow disk affects neither the outcome nor the end time.</summary>
+    /// <summary>
+    /// Runs the command. Leaves <see cref="OutputBuffer.Files"/> open, so that a slow disk affects neither the outcome
+    /// nor the end time.
+    /// </summary>
     /// <param name="kill">Ends the grace period of a stopped command.</param>
     public async Task<RunEnd> RunAsync(CancellationToken stop, CancellationToken kill)
     {
         output.StreamTo(command.OutputFiles, clock);
         output.Spool = mailBody;
-        if (command.Masking is not null) output.BeginMasking(new SecretMask(command.Masking.Forms));
+        if (command.Masking is not null)
+            output.BeginMasking(new SecretMask(command.Masking.Forms));
         var end = await StartAsync(stop, kill);
         output.EndMasking();
         output.Spool = null;
-        if (command.Masking is not { } masking) return end;
+        if (command.Masking is not { } masking)
+            return end;
         output.Append(masking.Notice);
         return end with { Reason = MaskSecrets(end.Reason) };
     }
 
-    /// <summary>Mails the output. It is separate from the run, so that sendmail affects neither the outcome nor the end time.</summary>
+    /// <summary>
+    /// Mails the output. It is separate from the run, so that sendmail affects neither the outcome nor the end time.
+    /// </summary>
     /// <param name="hurry">Ends the wait, but not the delivery.</param>
     public async Task MailAsync(RunEnd end, CancellationToken hurry)
     {
-        if (mailBody is not { IsEmpty: false }) return;
+        if (mailBody is not { IsEmpty: false })
+            return;
         // Starting a process blocks its thread.
         var sending = Task.Run(() => SendAsync(command.Mail!, end), CancellationToken.None);
         OutputClosed = Task.WhenAll(OutputClosed, sending);
-        await ((Task)sending).WaitAsync(MailDelivery.ResultWait, clock, hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!sending.IsCompleted) output.Append($"\n{OutputNotes.MailPending}sendmail is still running; check the mail log]\n");
-        else if (await sending is { } problem) output.Append($"\n{OutputNotes.NotMailed}{MaskSecrets(problem)}]\n");
+        await ((Task)sending)
+            .WaitAsync(MailDelivery.ResultWait, clock, hurry)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!sending.IsCompleted)
+            output.Append($"\n{OutputNotes.MailPending}sendmail is still running; check the mail log]\n");
+        else if (await sending is { } problem)
+            output.Append($"\n{OutputNotes.NotMailed}{MaskSecrets(problem)}]\n");
     }
 
     private async Task<string?> SendAsync(CronMail mail, RunEnd end)
     {
         using var body = mailBody!;
-        if (mail.OnlyFailures && end.Outcome == Outcome.Succeeded) return null;
-        return mail.Sendmail is { } sendmail ? await MailDelivery.SendAsync(sendmail, MaskSecrets(mail.Headers), body, clock) : mail.Problem;
+        if (mail.OnlyFailures && end.Outcome == Outcome.Succeeded)
+            return null;
+        return mail.Sendmail is { } sendmail
+            ? await MailDelivery.SendAsync(sendmail, MaskSecrets(mail.Headers), body, clock)
+            : mail.Problem;
     }
 
-    private string MaskSecrets(string text) => command.Masking is { } masking ? SecretMask.Hide(masking.Forms, text) : text;
+    private string MaskSecrets(string text) =>
+        command.Masking is { } masking ? SecretMask.Hide(masking.Forms, text) : text;
 
     private async Task<RunEnd> StartAsync(CancellationToken stop, CancellationToken kill)
     {
-        if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
+        if (stop.IsCancellationRequested)
+            return RunEnd.Failed("stopped before it was started");
         try
         {
-            using var child = command.Launch.Pam is { } pam && !OperatingSystem.IsWindows()
-                ? await PamWrapper.StartAsync(command.Launch, pam, stop)
-                : ChildProcess.Start(command.Launch);
+            using var child =
+                command.Launch.Pam is { } pam && !OperatingSystem.IsWindows()
+                    ? await PamWrapper.StartAsync(command.Launch, pam, stop)
+                    : ChildProcess.Start(command.Launch);
             OnProcessStarted?.Invoke(child.Pid);
             using var cgroup = Confine(child, command.Limits);
             var end = await SuperviseAsync(child, stop, kill);
-            if (stop.IsCancellationRequested && end.Outcome != Outcome.Succeeded) cgroup?.Kill();
-            return end.Outcome == Outcome.Failed && (cgroup?.ExceededLimit ?? DescribeExceededCpuTime(await child.Exited, command.Limits)) is { } limit
-                ? end with { Reason = $"{end.Reason}: {limit}" }
+            if (stop.IsCancellationRequested && end.Outcome != Outcome.Succeeded)
+                cgroup?.Kill();
+            return
+                end.Outcome == Outcome.Failed
+                && (cgroup?.ExceededLimit ?? DescribeExceededCpuTime(await child.Exited, command.Limits)) is { } limit
+                ? end with
+                {
+                    Reason = $"{end.Reason}: {limit}",
+                }
                 : end;
         }
         catch (CannotStartException fault)
@@ -100,7 +134,8 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         }
         catch (CannotStartException)
         {
-            foreach (var unread in child.Output) unread.Dispose();
+            foreach (var unread in child.Output)
+                unread.Dispose();
             throw;
         }
     }
@@ -118,23 +153,32 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         var pipes = StartReading(child, launch);
         OutputClosed = pipes is [var only] ? only.Closed : Task.WhenAll(pipes.Select(pipe => pipe.Closed));
         var watching = WatchMemoryAsync(child, launch.MemoryLimit, clock, ended.Token);
-        var feeding = child.Input is { } input ? WriteInputAsync(input, launch.Stdin!, ended.Token) : Task.CompletedTask;
+        var feeding = child.Input is { } input
+            ? WriteInputAsync(input, launch.Stdin!, ended.Token)
+            : Task.CompletedTask;
 
         var stopped = await WaitAsync(child, stop, kill);
         var exit = await child.Exited;
-        if (exit.Usage is { } usage) OnResourceUsage?.Invoke(usage);
+        if (exit.Usage is { } usage)
+            OnResourceUsage?.Invoke(usage);
         await FinishReadingAsync(pipes);
         await ended.CancelAsync();
         await feeding;
         // A command that succeeded just before the memory kill still counts as successful.
-        return await watching is { } overuse && exit.Code is not 0 ? RunEnd.Failed(overuse, exit.Code) : ToResult(exit, stopped, launch, output);
+        return await watching is { } overuse && exit.Code is not 0
+            ? RunEnd.Failed(overuse, exit.Code)
+            : ToResult(exit, stopped, launch, output);
     }
 
     private List<OutputPipe> StartReading(ChildProcess child, Launch launch)
     {
         var backlog = child.Output.Count > 1 && !OperatingSystem.IsWindows() ? new PipeBacklog(child.Output[0]) : null;
-        List<OutputPipe> pipes = [new(child.Output[0], CreateStreamOutput(launch, isStderr: false), output.Files, clock, own: backlog)];
-        if (child.Output is [_, var stderr]) pipes.Add(new(stderr, CreateStreamOutput(launch, isStderr: true), output.Files, clock, ahead: backlog));
+        List<OutputPipe> pipes =
+        [
+            new(child.Output[0], CreateStreamOutput(launch, isStderr: false), output.Files, clock, own: backlog),
+        ];
+        if (child.Output is [_, var stderr])
+            pipes.Add(new(stderr, CreateStreamOutput(launch, isStderr: true), output.Files, clock, ahead: backlog));
         return pipes;
     }
 
@@ -146,16 +190,26 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
             Console = launch.CodePage is { } codePage ? new ConsoleText(codePage) : null,
         };
 
-    /// <summary>Kills the process tree if it exceeds the memory limit. Returns the reason, or null if it stayed within the limit.</summary>
-    private static async Task<string?> WatchMemoryAsync(ChildProcess child, long? limit, TimeProvider clock, CancellationToken ended)
+    /// <summary>
+    /// Kills the process tree if it exceeds the memory limit. Returns the reason, or null if it stayed within the
+    /// limit.
+    /// </summary>
+    private static async Task<string?> WatchMemoryAsync(
+        ChildProcess child,
+        long? limit,
+        TimeProvider clock,
+        CancellationToken ended
+    )
     {
-        if (limit is not { } most) return null;
+        if (limit is not { } most)
+            return null;
         using var timer = new PeriodicTimer(MemoryInterval, clock);
         try
         {
             while (await timer.WaitForNextTickAsync(ended))
             {
-                if (child.Memory is not { } held || held <= most) continue;
+                if (child.Memory is not { } held || held <= most)
+                    continue;
                 child.Kill();
                 return $"killed: it held {held / (1 << 20)} MiB of memory, and its limit is {ByteSizeText.Format(most)}";
             }
@@ -168,12 +222,16 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         return null;
     }
 
-    /// <summary>Waits for the main process or, after a stop request, for the whole tree. Returns how it was stopped, or null if it exited on its own.</summary>
+    /// <summary>
+    /// Waits for the main process or, after a stop request, for the whole tree. Returns how it was stopped, or null if
+    /// it exited on its own.
+    /// </summary>
     private async Task<string?> WaitAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
     {
         await Task.WhenAny(child.Exited, WhenCanceled(stop, out var registration));
         await registration.DisposeAsync();
-        if (child.Exited.IsCompleted || !child.Terminate()) return null;
+        if (child.Exited.IsCompleted || !child.Terminate())
+            return null;
 
         var grace = command.KillGrace < MaxKillGrace ? command.KillGrace : MaxKillGrace;
         try
@@ -186,7 +244,9 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
             child.Kill();
             await child.Exited;
             if (isMainLeft)
-                return late is TimeoutException ? $"{grace.TotalSeconds:0.###} s after it was told to stop" : "since its node could not wait any longer";
+                return late is TimeoutException
+                    ? $"{grace.TotalSeconds:0.###} s after it was told to stop"
+                    : "since its node could not wait any longer";
         }
 
         return "when it was stopped";
@@ -204,7 +264,8 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         output.Files?.PrepareForFinalOutput();
         // A background process may keep the pipe open, but the attempt has ended.
         await OutputClosed.WaitCountedAsync(OutputGrace, clock);
-        foreach (var pipe in pipes) pipe.StopCapturing();
+        foreach (var pipe in pipes)
+            pipe.StopCapturing();
     }
 
     private static async Task WriteInputAsync(Stream to, string text, CancellationToken ended)
@@ -225,11 +286,19 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
 
     private static RunEnd ToResult(ChildExit exit, string? stopped, Launch launch, OutputBuffer output)
     {
-        if (exit.StartFailure is { } why) return RunEnd.Failed($"not started: {why}");
-        if (stopped is not null) return RunEnd.Failed($"{(exit.Code is 0 ? "ended" : exit.Reason)} {stopped}", exit.Code);
-        if (exit.Code is 0) return RunEnd.Succeeded(0);
+        if (exit.StartFailure is { } why)
+            return RunEnd.Failed($"not started: {why}");
+        if (stopped is not null)
+            return RunEnd.Failed($"{(exit.Code is 0 ? "ended" : exit.Reason)} {stopped}", exit.Code);
+        if (exit.Code is 0)
+            return RunEnd.Succeeded(0);
         // A wrapper that fails before the command starts may exit with a code that the job lists as a success.
-        if (exit.Code is { } code && launch.SuccessExitCodes.Contains(code) && RunAs.FindLaunchError(exit, output) is null) return RunEnd.Succeeded(code);
+        if (
+            exit.Code is { } code
+            && launch.SuccessExitCodes.Contains(code)
+            && RunAs.FindLaunchError(exit, output) is null
+        )
+            return RunEnd.Succeeded(code);
         return launch.RunAsUser is { } user && RunAs.FindLaunchError(exit, output) is { } failure
             ? RunEnd.Failed($"not started as '{user}': {failure}")
             : RunEnd.Failed(exit.Reason, exit.Code);

@@ -4,7 +4,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>A process in its own session and process group, so that the whole group can be signaled. Standard output and error share one pipe, which preserves their order, unless stderr lines must be marked.</summary>
+/// <summary>
+/// A process in its own session and process group, so that the whole group can be signaled. Standard output and error
+/// share one pipe, which preserves their order, unless stderr lines must be marked.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class UnixChild : ChildProcess
 {
@@ -22,13 +25,13 @@ internal sealed class UnixChild : ChildProcess
     private bool isStopping;
     private bool isGrandchild;
 
-    private UnixChild(int pid, Stream output, AnonymousPipeServerStream? input, Unix unix) 
-{
-Pid = pid;
-this.output = output;
-this.input = input;
-this.unix = unix;
-}
+    private UnixChild(int pid, Stream output, AnonymousPipeServerStream? input, Unix unix)
+    {
+        Pid = pid;
+        this.output = output;
+        this.input = input;
+        this.unix = unix;
+    }
 
     /// <inheritdoc cref="Launch.SamplesMemory"/>
     public bool SamplesMemory { get; private init; }
@@ -43,19 +46,26 @@ this.unix = unix;
     public static new UnixChild Start(Launch launch)
     {
         Reaper.Prepare();
-        AnonymousPipeServerStream? output = null, errors = null, input = null;
+        AnonymousPipeServerStream? output = null,
+            errors = null,
+            input = null;
         try
         {
             output = new AnonymousPipeServerStream(PipeDirection.In);
             errors = launch.MarkStderr ? new AnonymousPipeServerStream(PipeDirection.In) : null;
             input = launch.Stdin is null ? null : new AnonymousPipeServerStream(PipeDirection.Out);
             var pid = Spawn(launch, output, errors, input);
-            var child = new UnixChild(pid, output, input, launch.Unix) { errors = errors, SamplesMemory = launch.SamplesMemory };
+            var child = new UnixChild(pid, output, input, launch.Unix)
+            {
+                errors = errors,
+                SamplesMemory = launch.SamplesMemory,
+            };
             Reaper.Watch(child);
-            if (child.Exited.IsCompleted) child.output = DrainIfClosed(output);
+            if (child.Exited.IsCompleted)
+                child.output = DrainIfClosed(output);
             output = null;
-errors = null;
-input = null;
+            errors = null;
+            input = null;
             return child;
         }
         catch (IOException fault)
@@ -71,7 +81,12 @@ input = null;
     }
 
     // Closes the child's ends of the pipes immediately. Otherwise the reader would never see end of stream.
-    private static int Spawn(Launch launch, AnonymousPipeServerStream output, AnonymousPipeServerStream? errors, AnonymousPipeServerStream? input)
+    private static int Spawn(
+        Launch launch,
+        AnonymousPipeServerStream output,
+        AnonymousPipeServerStream? errors,
+        AnonymousPipeServerStream? input
+    )
     {
         using var outputEnd = output.ClientSafePipeHandle;
         using var errorsEnd = errors?.ClientSafePipeHandle;
@@ -79,30 +94,42 @@ input = null;
         return PosixSpawn.Start(launch, outputEnd, errorsEnd, inputEnd);
     }
 
-    // On a busy machine, most short commands have already exited. Reading synchronously avoids wrapping the pipe in a socket, which costs a sixth of the runner's CPU.
+    // On a busy machine, most short commands have already exited. Reading synchronously avoids wrapping the pipe in a
+    // socket, which costs a sixth of the runner's CPU.
     private static Stream DrainIfClosed(AnonymousPipeServerStream pipe)
     {
         var handle = (int)pipe.SafePipeHandle.DangerousGetHandle();
-        if (!LibC.HasNoWriter(handle)) return pipe;
+        if (!LibC.HasNoWriter(handle))
+            return pipe;
         var all = new MemoryStream();
         Span<byte> some = stackalloc byte[1024];
-        while (LibC.read(handle, some, some.Length) is > 0 and var count) all.Write(some[..(int)count]);
+        while (LibC.read(handle, some, some.Length) is > 0 and var count)
+            all.Write(some[..(int)count]);
         pipe.Dispose();
         all.Position = 0;
         return all;
     }
 
-    /// <summary>Transfers the streams to a child of this process that leads its own session. Its exit must be reported through <see cref="ReportEnd"/>.</summary>
+    /// <summary>
+    /// Transfers the streams to a child of this process that leads its own session. Its exit must be reported through
+    /// <see cref="ReportEnd"/>.
+    /// </summary>
     public UnixChild TrackGrandchild(int pid)
     {
-        var child = new UnixChild(pid, output, input, unix) { errors = errors, SamplesMemory = true, isGrandchild = true };
+        var child = new UnixChild(pid, output, input, unix)
+        {
+            errors = errors,
+            SamplesMemory = true,
+            isGrandchild = true,
+        };
         Reaper.Watch(child);
         return child;
     }
 
     public void ReportEnd(ChildExit exit, Rusage? used)
     {
-        lock (gate) (reaped, exit) = (true, exit with { Usage = used is { } known ? ToResourceUsage(known) : null });
+        lock (gate)
+            (reaped, exit) = (true, exit with { Usage = used is { } known ? ToResourceUsage(known) : null });
         Reaper.Collect(this);
         exited.TrySetResult(exit);
     }
@@ -110,14 +137,16 @@ input = null;
     /// <summary>Records a memory sample of the process tree.</summary>
     public void RecordMemory(long bytes)
     {
-        lock (gate) peakMemory = Math.Max(peakMemory, bytes);
+        lock (gate)
+            peakMemory = Math.Max(peakMemory, bytes);
     }
 
     public override bool Terminate()
     {
         lock (gate)
         {
-            if (reaped || (isGrandchild ? ProcessStat.Find(Pid) is null : LibC.HasEnded(Pid))) return false;
+            if (reaped || (isGrandchild ? ProcessStat.Find(Pid) is null : LibC.HasEnded(Pid)))
+                return false;
             isStopping = true;
             Session.Signal(Pid, LibC.SigTerm, unix);
             Session.Signal(Pid, unix.SigCont, unix); // a suspended process would not handle SIGTERM
@@ -125,11 +154,16 @@ input = null;
         }
     }
 
-    // Polls, because no signal reports a grandchild's exit. A shell dies of SIGTERM immediately while its script may still be cleaning up.
+    // Polls, because no signal reports a grandchild's exit. A shell dies of SIGTERM immediately while its script may
+    // still be cleaning up.
     public override async Task AllEndedAsync()
     {
         await Exited;
-        for (var pause = MinPollInterval; IsStillStopping(); pause = pause * 2 < MaxPollInterval ? pause * 2 : MaxPollInterval)
+        for (
+            var pause = MinPollInterval;
+            IsStillStopping();
+            pause = pause * 2 < MaxPollInterval ? pause * 2 : MaxPollInterval
+        )
             await Task.Delay(pause, TimeProvider.System);
     }
 
@@ -138,34 +172,47 @@ input = null;
         lock (gate)
         {
             // The session id cannot be reused while its leader is unreaped or any of its processes is alive.
-            if (!reaped || IsStillStopping()) Session.Signal(Pid, LibC.SigKill, unix);
+            if (!reaped || IsStillStopping())
+                Session.Signal(Pid, LibC.SigKill, unix);
             isStopping = false;
         }
     }
 
     private bool IsStillStopping()
     {
-        lock (gate) return isStopping && Session.OutlivesLeader(Pid, unix);
+        lock (gate)
+            return isStopping && Session.OutlivesLeader(Pid, unix);
     }
 
-    /// <summary>Reaps the process if it has exited. Until then its group id cannot be reused, so signaling it is safe.</summary>
+    /// <summary>
+    /// Reaps the process if it has exited. Until then its group id cannot be reused, so signaling it is safe.
+    /// </summary>
     public bool TryReap()
     {
         ChildExit exit;
         lock (gate)
         {
-            if (reaped || isGrandchild) return reaped;
+            if (reaped || isGrandchild)
+                return reaped;
             var answer = LibC.wait4(Pid, out var status, LibC.NoHang, out var used);
-            if (answer == 0) return false;
+            if (answer == 0)
+                return false;
             reaped = true;
-            exit = answer == Pid ? ChildExit.FromWaitStatus(status) with { Usage = ToResourceUsage(used) } : ChildExit.Unknown;
+            exit =
+                answer == Pid
+                    ? ChildExit.FromWaitStatus(status) with
+                    {
+                        Usage = ToResourceUsage(used),
+                    }
+                    : ChildExit.Unknown;
         }
 
         exited.TrySetResult(exit);
         return true;
     }
 
-    private ResourceUsage ToResourceUsage(Rusage used) => new(used.Cpu, Math.Max(peakMemory, used.GetChildPeakMemory(unix)) is > 0 and var peak ? peak : null);
+    private ResourceUsage ToResourceUsage(Rusage used) =>
+        new(used.Cpu, Math.Max(peakMemory, used.GetChildPeakMemory(unix)) is > 0 and var peak ? peak : null);
 
     public override void Dispose()
     {

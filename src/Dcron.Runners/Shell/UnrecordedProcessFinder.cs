@@ -3,12 +3,17 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Finds a command by its environment if the node or its shim died before recording the pid. It scans all processes once and caches the result, so use a new instance for each recovery.</summary>
+/// <summary>
+/// Finds a command by its environment if the node or its shim died before recording the pid. It scans all processes
+/// once and caches the result, so use a new instance for each recovery.
+/// </summary>
 public sealed class UnrecordedProcessFinder
 {
     private readonly Lazy<Dictionary<AttemptId, ProcessIdentity>> sessions = new(ScanProcesses);
 
-    /// <summary>Returns the attempt's session leader, or null if it never started, has exited or cannot be found on this system.</summary>
+    /// <summary>
+    /// Returns the attempt's session leader, or null if it never started, has exited or cannot be found on this system.
+    /// </summary>
     public ProcessIdentity? Find(AttemptId id) => sessions.Value.TryGetValue(id, out var process) ? process : null;
 
     // The oldest process wins, because a daemon that the job started in its own session has the same environment.
@@ -16,18 +21,22 @@ public sealed class UnrecordedProcessFinder
     {
         var found = new Dictionary<AttemptId, ProcessIdentity>();
         foreach (var process in Session.Leaders().OrderByDescending(p => p.Started))
-            if (ReadAttemptId(process.Pid) is { } id) found[id] = new ProcessIdentity(process.Pid, process.Started);
+            if (ReadAttemptId(process.Pid) is { } id)
+                found[id] = new ProcessIdentity(process.Pid, process.Started);
         return found;
     }
 
     private static AttemptId? ReadAttemptId(int pid)
     {
         var environment = ReadEnvironment(pid);
-        if (Value(Launch.ExecutionVariable) is not { } execution || Value(Launch.NodeVariable) is not { } node) return null;
-        if (Value(Launch.AttemptVariable) is not { } number) return null;
+        if (Value(Launch.ExecutionVariable) is not { } execution || Value(Launch.NodeVariable) is not { } node)
+            return null;
+        if (Value(Launch.AttemptVariable) is not { } number)
+            return null;
         return AttemptId.TryParse($"{execution}/{node}/{number}", out var id) ? id : null;
 
-        string? Value(string name) => environment.FirstOrDefault(v => v.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
+        string? Value(string name) =>
+            environment.FirstOrDefault(v => v.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
     }
 
     private static string[] ReadEnvironment(int pid)

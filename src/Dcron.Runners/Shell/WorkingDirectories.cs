@@ -7,33 +7,48 @@ namespace Dcron.Runners.Shell;
 internal static class WorkingDirectories
 {
     /// <summary>Computes the directory without accessing it.</summary>
-    /// <returns>The directory, and a fallback in case it cannot be entered. With a null fallback, the command then fails to start.</returns>
+    /// <returns>The directory, and a fallback in case it cannot be entered. With a null fallback, the command then
+    /// fails to start.</returns>
     public static (string Directory, string? Fallback) Resolve(ShellWork work, Account? account, bool isLikeCron)
     {
         var asked = work.WorkingDirectory ?? (account is null ? Environment.CurrentDirectory : ShellWork.HomeDirectory);
         // Like login, fall back to the root directory if the home directory does not exist, as for the user "nobody".
-        var fallback = isLikeCron ? CronEnvironment.FallbackDirectory : asked == ShellWork.HomeDirectory ? "/" : null;
-        if (asked == ShellWork.HomeDirectory) return (HomeOf(account) is var home && Path.IsPathFullyQualified(home) ? home : "/", fallback);
+        var fallback =
+            isLikeCron ? CronEnvironment.FallbackDirectory
+            : asked == ShellWork.HomeDirectory ? "/"
+            : null;
+        if (asked == ShellWork.HomeDirectory)
+            return (HomeOf(account) is var home && Path.IsPathFullyQualified(home) ? home : "/", fallback);
 
-        if (asked is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar)) asked = HomeOf(account) + asked[1..];
-        return (isLikeCron ? Path.GetFullPath(asked, CronEnvironment.FallbackDirectory) : Path.GetFullPath(asked), fallback);
+        if (asked is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar))
+            asked = HomeOf(account) + asked[1..];
+        return (
+            isLikeCron ? Path.GetFullPath(asked, CronEnvironment.FallbackDirectory) : Path.GetFullPath(asked),
+            fallback
+        );
     }
 
     /// <summary>Checks the directory with the node's permissions, and returns the one to use.</summary>
     /// <exception cref="CannotStartException"/>
     public static string Check(string directory, string? fallback, string node)
     {
-        if (fallback is not null) return Array.Find([directory, fallback], Directory.Exists) ?? "/";
-        if (File.Exists(directory)) throw new CannotStartException($"the working directory '{directory}' on node {node} is a file");
-        if (!Directory.Exists(directory)) throw new CannotStartException($"the working directory '{directory}' does not exist on node {node}");
+        if (fallback is not null)
+            return Array.Find([directory, fallback], Directory.Exists) ?? "/";
+        if (File.Exists(directory))
+            throw new CannotStartException($"the working directory '{directory}' on node {node} is a file");
+        if (!Directory.Exists(directory))
+            throw new CannotStartException($"the working directory '{directory}' does not exist on node {node}");
         if (!OperatingSystem.IsWindows() && LibC.access(directory, LibC.CanExecute) != 0)
-            throw new CannotStartException($"the working directory '{directory}' on node {node} cannot be entered: permission denied");
+            throw new CannotStartException(
+                $"the working directory '{directory}' on node {node} cannot be entered: permission denied"
+            );
         return directory;
     }
 
     private static string HomeOf(Account? account)
     {
-        if (OperatingSystem.IsWindows()) return Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+        if (OperatingSystem.IsWindows())
+            return Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         return (account ?? Account.FindNodeUser())?.Home ?? "/";
     }
 }

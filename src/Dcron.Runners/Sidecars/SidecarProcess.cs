@@ -5,7 +5,11 @@ using Dcron.Runners.Shell;
 
 namespace Dcron.Runners.Sidecars;
 
-/// <summary>A server that runs alongside the node. It has its own session, so that Ctrl-C reaches only the node, which needs it during shutdown. It logs to a file, so that it survives a node crash, and the node's next process finds it through a pid file.</summary>
+/// <summary>
+/// A server that runs alongside the node. It has its own session, so that Ctrl-C reaches only the node, which needs it
+/// during shutdown. It logs to a file, so that it survives a node crash, and the node's next process finds it through a
+/// pid file.
+/// </summary>
 public sealed class SidecarProcess
 {
     // Waits until the pid file is written, so that a crash in between cannot leave an untracked server.
@@ -16,18 +20,21 @@ public sealed class SidecarProcess
     private readonly ProcessIdentity identity;
     private readonly string pidFile;
 
-    private SidecarProcess(ProcessIdentity identity, string pidFile, string mark) 
-{
-this.identity = identity;
-this.pidFile = pidFile;
-Mark = mark;
-}
+    private SidecarProcess(ProcessIdentity identity, string pidFile, string mark)
+    {
+        this.identity = identity;
+        this.pidFile = pidFile;
+        Mark = mark;
+    }
 
     public int Pid => identity.Pid;
 
     public bool IsAlive => identity.IsAlive;
 
-    /// <summary>A caller-defined marker, by which a later node process checks whether the server is still configured as required.</summary>
+    /// <summary>
+    /// A caller-defined marker, by which a later node process checks whether the server is still configured as
+    /// required.
+    /// </summary>
     public string Mark { get; }
 
     private static string Boot => BootId.Current(TimeProvider.System, new BootClock());
@@ -35,9 +42,12 @@ Mark = mark;
     /// <summary>Returns the server that an earlier process left running, or null.</summary>
     public static SidecarProcess? Find(string pidFile)
     {
-        if (!File.Exists(pidFile)) return null;
-        if (File.ReadAllText(pidFile).Split(' ', 4) is not [var number, var time, var boot, var mark]) return null;
-        if (!int.TryParse(number, out var pid) || !long.TryParse(time, out var started) || !BootId.AreSame(boot, Boot)) return null;
+        if (!File.Exists(pidFile))
+            return null;
+        if (File.ReadAllText(pidFile).Split(' ', 4) is not [var number, var time, var boot, var mark])
+            return null;
+        if (!int.TryParse(number, out var pid) || !long.TryParse(time, out var started) || !BootId.AreSame(boot, Boot))
+            return null;
         var identity = new ProcessIdentity(pid, started);
         return identity.IsAlive ? new SidecarProcess(identity, pidFile, mark) : null;
     }
@@ -57,7 +67,15 @@ Mark = mark;
 
             var environment = start.Environment.ToDictionary(e => e.Key, e => e.Value ?? "");
             var child = ChildProcess.Start(
-                new Launch("/bin/sh", ["-c", GatedStartScript, logFile, start.FileName, .. start.ArgumentList], null, start.WorkingDirectory, environment, ""));
+                new Launch(
+                    "/bin/sh",
+                    ["-c", GatedStartScript, logFile, start.FileName, .. start.ArgumentList],
+                    null,
+                    start.WorkingDirectory,
+                    environment,
+                    ""
+                )
+            );
             using var output = child.Output[0];
             using var input = child.Input!;
             var sidecar = WritePidFile(child.Pid, pidFile, mark);
@@ -75,9 +93,11 @@ Mark = mark;
     {
         var began = clock.GetTimestamp();
         Signal(LibC.SigTerm);
-        while (IsAlive && clock.GetElapsedTime(began) < grace) await Task.Delay(PollInterval, clock);
+        while (IsAlive && clock.GetElapsedTime(began) < grace)
+            await Task.Delay(PollInterval, clock);
         Signal(LibC.SigKill);
-        while (IsAlive) await Task.Delay(PollInterval, clock);
+        while (IsAlive)
+            await Task.Delay(PollInterval, clock);
         File.Delete(pidFile);
     }
 
@@ -90,10 +110,12 @@ Mark = mark;
 
     private void Signal(int signal)
     {
-        if (!IsAlive) return;
+        if (!IsAlive)
+            return;
         if (!OperatingSystem.IsWindows())
         {
-            if (LibC.kill(Pid, signal) != 0 && IsAlive) throw new IOException($"Process {Pid} of {pidFile} belongs to another user. Stop it as that user.");
+            if (LibC.kill(Pid, signal) != 0 && IsAlive)
+                throw new IOException($"Process {Pid} of {pidFile} belongs to another user. Stop it as that user.");
             return;
         }
 

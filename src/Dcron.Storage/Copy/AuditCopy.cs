@@ -17,17 +17,26 @@ internal sealed class AuditCopy(StorageOptions to) : ICopyPart
 
     public async Task WriteAsync(CancellationToken cancel)
     {
-        for (string? last = null; await source.ReadAsync(null, last, PageSize, cancel) is { Count: > 0 } page; last = page[^1].Id)
+        for (
+            string? last = null;
+            await source.ReadAsync(null, last, PageSize, cancel) is { Count: > 0 } page;
+            last = page[^1].Id
+        )
             await target.WriteAsync(page, cancel);
     }
 
     public async Task<string> CheckAsync(CancellationToken cancel)
     {
         var count = 0L;
-        for (string? last = null; await source.ReadAsync(null, last, PageSize, cancel) is { Count: > 0 } page; last = page[^1].Id)
+        for (
+            string? last = null;
+            await source.ReadAsync(null, last, PageSize, cancel) is { Count: > 0 } page;
+            last = page[^1].Id
+        )
         {
             var found = await target.ReadAsync(null, last, PageSize, cancel);
-            if (JsonSerializer.Serialize(found) != JsonSerializer.Serialize(page)) throw ICopyPart.VerificationFailed($"the audit log from {page[^1].Id} to {page[0].Id}");
+            if (JsonSerializer.Serialize(found) != JsonSerializer.Serialize(page))
+                throw ICopyPart.VerificationFailed($"the audit log from {page[^1].Id} to {page[0].Id}");
             count += page.Count;
         }
 

@@ -7,7 +7,10 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>The destination server of a store copy. From before the first write until verification ends, it carries a marker that names the source. The marker keeps nodes from starting on it, and shows that its data belongs to that copy.</summary>
+/// <summary>
+/// The destination server of a store copy. From before the first write until verification ends, it carries a marker
+/// that names the source. The marker keeps nodes from starting on it, and shows that its data belongs to that copy.
+/// </summary>
 internal abstract class CopyTarget
 {
     /// <summary>The server's location for messages, without a password.</summary>
@@ -20,7 +23,12 @@ internal abstract class CopyTarget
     {
         SqlStore?[] stores = withHistory ? [config.Journal, config.History] : [config.Journal];
         var servers = stores.Where(s => s is not { IsSqlite: true }).Select(s => s?.ConnectionString).Distinct();
-        return [.. servers.Select(s => s is null ? (CopyTarget)new EtcdTarget(config.Etcd!.Settings) : new PostgreSqlTarget(s))];
+        return
+        [
+            .. servers.Select(s =>
+                s is null ? (CopyTarget)new EtcdTarget(config.Etcd!.Settings) : new PostgreSqlTarget(s)
+            ),
+        ];
     }
 
     /// <summary>Returns null if there is no marker.</summary>
@@ -46,27 +54,44 @@ internal abstract class CopyTarget
         public override string HowToEmpty => $"Use a different {EtcdStore.Section}.key-prefix";
 
         public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
-            (await RunTransactionAsync(r => r.Read(new RangeRequest { Key = mark }), cancel)).Responses[0].ResponseRange.Kvs.SingleOrDefault()?.Value.ToStringUtf8();
+            (await RunTransactionAsync(r => r.Read(new RangeRequest { Key = mark }), cancel))
+                .Responses[0]
+                .ResponseRange.Kvs.SingleOrDefault()
+                ?.Value.ToStringUtf8();
 
         public override async Task<bool> IsEmptyAsync(CancellationToken cancel)
         {
-            var count = new RangeRequest { Key = all, RangeEnd = EtcdHistoryKeys.PrefixEnd(all), CountOnly = true };
+            var count = new RangeRequest
+            {
+                Key = all,
+                RangeEnd = EtcdHistoryKeys.PrefixEnd(all),
+                CountOnly = true,
+            };
             return (await RunTransactionAsync(r => r.Read(count), cancel)).Responses[0].ResponseRange.Count == 0;
         }
 
-        public override Task MarkAsync(string source, CancellationToken cancel) => RunTransactionAsync(request =>
-        {
-            request.RequireRevision(mark, 0);
-            request.Put(mark, ByteString.CopyFromUtf8(source));
-        }, cancel);
+        public override Task MarkAsync(string source, CancellationToken cancel) =>
+            RunTransactionAsync(
+                request =>
+                {
+                    request.RequireRevision(mark, 0);
+                    request.Put(mark, ByteString.CopyFromUtf8(source));
+                },
+                cancel
+            );
 
-        public override Task ClearAsync(CancellationToken cancel) => RunTransactionAsync(request =>
-        {
-            request.Delete(all, mark);
-            request.Delete(EtcdHistoryKeys.After(mark), EtcdHistoryKeys.PrefixEnd(all));
-        }, cancel);
+        public override Task ClearAsync(CancellationToken cancel) =>
+            RunTransactionAsync(
+                request =>
+                {
+                    request.Delete(all, mark);
+                    request.Delete(EtcdHistoryKeys.After(mark), EtcdHistoryKeys.PrefixEnd(all));
+                },
+                cancel
+            );
 
-        public override Task UnmarkAsync(CancellationToken cancel) => RunTransactionAsync(request => request.Delete(mark), cancel);
+        public override Task UnmarkAsync(CancellationToken cancel) =>
+            RunTransactionAsync(request => request.Delete(mark), cancel);
 
         private async Task<TxnResponse> RunTransactionAsync(Action<TxnRequest> fill, CancellationToken cancel)
         {
@@ -89,25 +114,40 @@ internal abstract class CopyTarget
         public override string HowToEmpty => "Use a new database ('createdb -E UTF8 -T template0 NAME')";
 
         public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
-            await QueryAsync("SELECT 'there' WHERE to_regclass('dcron_copy') IS NOT NULL", cancel) is [] ? null
-            : (await QueryAsync("SELECT source FROM dcron_copy", cancel)).FirstOrDefault();
+            await QueryAsync("SELECT 'there' WHERE to_regclass('dcron_copy') IS NOT NULL", cancel) is []
+                ? null
+                : (await QueryAsync("SELECT source FROM dcron_copy", cancel)).FirstOrDefault();
 
-        public override async Task<bool> IsEmptyAsync(CancellationToken cancel) => await QueryAsync(Tables, cancel) is [];
+        public override async Task<bool> IsEmptyAsync(CancellationToken cancel) =>
+            await QueryAsync(Tables, cancel) is [];
 
         public override Task MarkAsync(string source, CancellationToken cancel) =>
-            QueryAsync("CREATE TABLE IF NOT EXISTS dcron_copy AS SELECT @source::text AS source", cancel, ("source", source));
+            QueryAsync(
+                "CREATE TABLE IF NOT EXISTS dcron_copy AS SELECT @source::text AS source",
+                cancel,
+                ("source", source)
+            );
 
         public override async Task ClearAsync(CancellationToken cancel)
         {
-            if (await QueryAsync(Tables, cancel) is { Count: > 0 } tables) await QueryAsync($"DROP TABLE {string.Join(", ", tables)}", cancel);
+            if (await QueryAsync(Tables, cancel) is { Count: > 0 } tables)
+                await QueryAsync($"DROP TABLE {string.Join(", ", tables)}", cancel);
         }
 
-        public override Task UnmarkAsync(CancellationToken cancel) => QueryAsync("DROP TABLE IF EXISTS dcron_copy", cancel);
+        public override Task UnmarkAsync(CancellationToken cancel) =>
+            QueryAsync("DROP TABLE IF EXISTS dcron_copy", cancel);
 
-        private async Task<List<string>> QueryAsync(string sql, CancellationToken cancel, params (string Name, object Value)[] parameters)
+        private async Task<List<string>> QueryAsync(
+            string sql,
+            CancellationToken cancel,
+            params (string Name, object Value)[] parameters
+        )
         {
             await using var database = new PostgreSqlHistory(connectionString);
-            return await database.WriteAsync(transaction => transaction.QueryAsync(sql, row => row.GetString(0), cancel, parameters), cancel);
+            return await database.WriteAsync(
+                transaction => transaction.QueryAsync(sql, row => row.GetString(0), cancel, parameters),
+                cancel
+            );
         }
     }
 }

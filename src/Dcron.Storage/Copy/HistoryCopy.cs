@@ -10,7 +10,10 @@ using LinqToDB;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>Copies attempts with their output, skips and each job's trim point. Without the trim point, old due times would look unaccounted for.</summary>
+/// <summary>
+/// Copies attempts with their output, skips and each job's trim point. Without the trim point, old due times would look
+/// unaccounted for.
+/// </summary>
 internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
 {
     private const int PageSize = 100;
@@ -22,29 +25,37 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
     public string Name => "history";
 
     /// <summary>False if the history stays in SQLite or was never there.</summary>
-    public static bool IsNeeded(StorageOptions to) => to.History is not { IsSqlite: true } && File.Exists(Path.Combine(to.DataDir, SqliteHistory.FileName));
+    public static bool IsNeeded(StorageOptions to) =>
+        to.History is not { IsSqlite: true } && File.Exists(Path.Combine(to.DataDir, SqliteHistory.FileName));
 
     /// <summary>Upgrades the source to the current schema, as a node start would.</summary>
-    /// <exception cref="StartException">The history exceeds the etcd size limit, so its oldest entries would be lost.</exception>
+    /// <exception cref="StartException">The history exceeds the etcd size limit, so its oldest entries would be
+    /// lost.</exception>
     public static async Task PrepareAsync(StorageOptions to, CancellationToken cancel)
     {
-        // The constants are upper bounds for each row's names, numbers and JSON. Packs count double because they get half of the space.
+        // The constants are upper bounds for each row's names, numbers and JSON. Packs count double because they get
+        // half of the space.
         const string size = """
             SELECT (SELECT total(500 + length(CAST(output || reason || coalesce(request, '') AS BLOB))) FROM dcron_attempts)
                  + (SELECT total(500 + length(reason)) FROM dcron_skips)
                  + (SELECT 2 * total(200 + length(data)) FROM dcron_packs)
             """;
         await using var source = new SqliteHistory(to.DataDir);
-        var bytes = await source.WriteAsync(async transaction =>
-        {
-            await HistorySchema.UpgradeAsync(transaction, source, cancel);
-            return to.History is null ? Convert.ToInt64(await transaction.ScalarAsync(size, cancel)) : 0;
-        }, cancel);
-        if (to.History is not null || bytes <= to.Etcd!.HistoryMaxBytes) return;
+        var bytes = await source.WriteAsync(
+            async transaction =>
+            {
+                await HistorySchema.UpgradeAsync(transaction, source, cancel);
+                return to.History is null ? Convert.ToInt64(await transaction.ScalarAsync(size, cancel)) : 0;
+            },
+            cancel
+        );
+        if (to.History is not null || bytes <= to.Etcd!.HistoryMaxBytes)
+            return;
         throw new StartException(
             NodeExitCode.Configuration,
             $"The history is about {(bytes >> 20) + 1} MiB, but the limit in etcd is {to.Etcd.HistoryMaxBytes >> 20} MiB, so the oldest entries would be lost. "
-            + "Raise dcron.history.etcd.max-size (to at most a quarter of etcd's quota), or keep the history in PostgreSQL (dcron.history.store = sql).");
+                + "Raise dcron.history.etcd.max-size (to at most a quarter of etcd's quota), or keep the history in PostgreSQL (dcron.history.store = sql)."
+        );
     }
 
     public async Task WriteAsync(CancellationToken cancel)
@@ -52,26 +63,43 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
         await target.InitializeAsync(cancel);
         await target.RaiseFormatAsync(await HistorySchema.ReadFormatAsync(source, cancel), cancel);
         await ForEachPageAsync<AttemptRow>(page => target.WriteAsync([.. page.Select(ToRecord)], [], cancel), cancel);
-        await ForEachPageAsync<SkipRow>(page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Of(s.Job)))], cancel), cancel);
+        await ForEachPageAsync<SkipRow>(
+            page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Of(s.Job)))], cancel),
+            cancel
+        );
         await ForEachPageAsync<TrimmedRow>(
-            page => target is EtcdExecutionStore etcd ? etcd.MarkTrimmedAsync(page, cancel) : ((SqlExecutionStore)target).MarkTrimmedAsync(page, cancel),
-            cancel);
+            page =>
+                target is EtcdExecutionStore etcd
+                    ? etcd.MarkTrimmedAsync(page, cancel)
+                    : ((SqlExecutionStore)target).MarkTrimmedAsync(page, cancel),
+            cancel
+        );
         var packs = new SqlPackStore(source);
-        if (await packs.HorizonAsync(cancel) is { } horizon) await target.Packs.ExtendHorizonAsync(horizon, cancel);
-        await foreach (var some in ReadAllPacksAsync(packs, cancel).Chunk(PageSize).WithCancellation(cancel)) await target.Packs.ReplaceAsync([], some, cancel);
+        if (await packs.HorizonAsync(cancel) is { } horizon)
+            await target.Packs.ExtendHorizonAsync(horizon, cancel);
+        await foreach (var some in ReadAllPacksAsync(packs, cancel).Chunk(PageSize).WithCancellation(cancel))
+            await target.Packs.ReplaceAsync([], some, cancel);
     }
 
     public async Task<string> CheckAsync(CancellationToken cancel)
     {
         var several = new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancel };
-        var attempts = await ForEachPageAsync<AttemptRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
+        var attempts = await ForEachPageAsync<AttemptRow>(
+            page => Parallel.ForEachAsync(page, several, CheckAsync),
+            cancel
+        );
         var skips = await ForEachPageAsync<SkipRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
         await ForEachPageAsync<TrimmedRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
         var packs = await GetFingerprintsAsync(new SqlPackStore(source), cancel);
-        if (!packs.SetEquals(await GetFingerprintsAsync(target.Packs, cancel))) throw ICopyPart.VerificationFailed("an execution pack");
+        if (!packs.SetEquals(await GetFingerprintsAsync(target.Packs, cancel)))
+            throw ICopyPart.VerificationFailed("an execution pack");
         return $"attempts with output {attempts}, skips {skips}"
             + (packs.Count > 0 ? $", execution packs {packs.Count}" : "")
-            + (shortened > 0 ? $"; manual runs copied without their arguments and environment (too large for etcd): {shortened}" : "");
+            + (
+                shortened > 0
+                    ? $"; manual runs copied without their arguments and environment (too large for etcd): {shortened}"
+                    : ""
+            );
     }
 
     public async ValueTask DisposeAsync()
@@ -80,17 +108,23 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
         await target.DisposeAsync();
     }
 
-    private static async IAsyncEnumerable<Pack> ReadAllPacksAsync(IPackStore packs, [EnumeratorCancellation] CancellationToken cancel)
+    private static async IAsyncEnumerable<Pack> ReadAllPacksAsync(
+        IPackStore packs,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
-        if (await packs.HorizonAsync(cancel) is not { } horizon) yield break;
+        if (await packs.HorizonAsync(cancel) is not { } horizon)
+            yield break;
         for (var shelf = 0; shelf < Shelves.Count; shelf++)
-            await foreach (var pack in packs.ReadAsync(shelf, Pack.Earliest, horizon, cancel)) yield return pack;
+            await foreach (var pack in packs.ReadAsync(shelf, Pack.Earliest, horizon, cancel))
+                yield return pack;
     }
 
     private static async Task<HashSet<string>> GetFingerprintsAsync(IPackStore packs, CancellationToken cancel)
     {
         var prints = new HashSet<string>();
-        await foreach (var p in ReadAllPacksAsync(packs, cancel)) prints.Add($"{p.Shelf} {p.First} {p.Last} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}");
+        await foreach (var p in ReadAllPacksAsync(packs, cancel))
+            prints.Add($"{p.Shelf} {p.First} {p.Last} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}");
         return prints;
     }
 
@@ -100,8 +134,12 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
     {
         var record = ToRecord(row);
         var wanted = AttemptRow.From(record);
-        var found = (await target.FindAsync(record.Id.Execution, cancel))?.Attempts.Where(a => a.Id == record.Id).Select(AttemptRow.From).FirstOrDefault();
-        if (found == wanted) return;
+        var found = (await target.FindAsync(record.Id.Execution, cancel))
+            ?.Attempts.Where(a => a.Id == record.Id)
+            .Select(AttemptRow.From)
+            .FirstOrDefault();
+        if (found == wanted)
+            return;
         if (wanted.Request is null || found != wanted with { Request = StoredRequest.Shorten(wanted.Request) })
             throw ICopyPart.VerificationFailed($"the execution {record.Id.Execution}");
         Interlocked.Increment(ref shortened);
@@ -109,28 +147,41 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
 
     private async ValueTask CheckAsync(SkipRow row, CancellationToken cancel)
     {
-        if (!(await ReadTargetAroundAsync(row.Job, row.Through, cancel)).Skips.Select(SkipRow.From).Contains(row)) throw ICopyPart.VerificationFailed($"a skip of {row.Job}");
+        if (!(await ReadTargetAroundAsync(row.Job, row.Through, cancel)).Skips.Select(SkipRow.From).Contains(row))
+            throw ICopyPart.VerificationFailed($"a skip of {row.Job}");
     }
 
     private async ValueTask CheckAsync(TrimmedRow row, CancellationToken cancel)
     {
-        if ((await ReadTargetAroundAsync(row.Job, row.Through, cancel)).TrimmedThrough?.ToUnixTimeMilliseconds() != row.Through)
+        if (
+            (await ReadTargetAroundAsync(row.Job, row.Through, cancel)).TrimmedThrough?.ToUnixTimeMilliseconds()
+            != row.Through
+        )
             throw ICopyPart.VerificationFailed($"the start of the history of {row.Job}");
     }
 
     private Task<RecordedRange> ReadTargetAroundAsync(string job, long millis, CancellationToken cancel) =>
-        target.ReadRangeAsync(JobId.Of(job), DateTimeOffset.FromUnixTimeMilliseconds(millis - 1), DateTimeOffset.FromUnixTimeMilliseconds(millis + 1), cancel);
+        target.ReadRangeAsync(
+            JobId.Of(job),
+            DateTimeOffset.FromUnixTimeMilliseconds(millis - 1),
+            DateTimeOffset.FromUnixTimeMilliseconds(millis + 1),
+            cancel
+        );
 
     private Task<long> ForEachPageAsync<T>(Func<T[], Task> take, CancellationToken cancel)
-        where T : class => source.ReadAsync(async db =>
-        {
-            var count = 0L;
-            foreach (var page in db.GetTable<T>().AsEnumerable().Chunk(PageSize))
+        where T : class =>
+        source.ReadAsync(
+            async db =>
             {
-                await take(page);
-                count += page.Length;
-            }
+                var count = 0L;
+                foreach (var page in db.GetTable<T>().AsEnumerable().Chunk(PageSize))
+                {
+                    await take(page);
+                    count += page.Length;
+                }
 
-            return count;
-        }, cancel);
+                return count;
+            },
+            cancel
+        );
 }

@@ -14,5 +14,6 @@ internal interface ICopyPart : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">The copy differs from the source.</exception>
     Task<string> CheckAsync(CancellationToken cancel);
 
-    static StoreUnavailableException VerificationFailed(string what) => new($"Verification failed: {what} differs between SQLite and the new store.");
+    static StoreUnavailableException VerificationFailed(string what) =>
+        new($"Verification failed: {what} differs between SQLite and the new store.");
 }

@@ -19,33 +19,42 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
     {
         foreach (var (id, first, deleted, _) in ReadStreams())
         {
-            // The etcd plugin requires a stream to start at event 1. This placeholder is deleted below, like the original.
-            if (first > 1) await target.WriteAsync([new Persistent(new RawPayload("", []), 1, id, writerGuid: "copy")], cancel);
+            // The etcd plugin requires a stream to start at event 1. This placeholder is deleted below, like the
+            // original.
+            if (first > 1)
+                await target.WriteAsync([new Persistent(new RawPayload("", []), 1, id, writerGuid: "copy")], cancel);
             // Includes the last deleted event, which preserves the sequence number of an otherwise empty stream.
-            foreach (var page in ReadEvents(id, after: 0).Chunk(PageSize)) await target.WriteAsync(page, cancel);
-            if (deleted > 0) await target.DeleteAsync(id, deleted, cancel);
+            foreach (var page in ReadEvents(id, after: 0).Chunk(PageSize))
+                await target.WriteAsync(page, cancel);
+            if (deleted > 0)
+                await target.DeleteAsync(id, deleted, cancel);
         }
 
-        foreach (var snapshot in ReadSnapshots()) await target.SaveAsync(snapshot, cancel);
+        foreach (var snapshot in ReadSnapshots())
+            await target.SaveAsync(snapshot, cancel);
     }
 
     public async Task<string> CheckAsync(CancellationToken cancel)
     {
         var streams = 0;
-var events = 0L;
-var snapshots = 0;
+        var events = 0L;
+        var snapshots = 0;
         foreach (var (id, _, deleted, highest) in ReadStreams())
         {
             var from = 1L;
             foreach (var page in ReadEvents(id, deleted).Chunk(PageSize))
             {
                 var (found, _) = await target.ReadAsync(id, from, page[^1].SequenceNr, cancel);
-                if (found.Count != page.Length || page.Zip(found, AreSame).Contains(false)) throw ICopyPart.VerificationFailed($"the stream '{id}' from event {from}");
+                if (found.Count != page.Length || page.Zip(found, AreSame).Contains(false))
+                    throw ICopyPart.VerificationFailed($"the stream '{id}' from event {from}");
                 from = page[^1].SequenceNr + 1;
-events = events + page.Length;
+                events = events + page.Length;
             }
 
-            if ((await target.ReadAsync(id, from, long.MaxValue, cancel)).Events.Count > 0 || (await target.ReadAsync(id, 0, 0, cancel)).Highest != highest)
+            if (
+                (await target.ReadAsync(id, from, long.MaxValue, cancel)).Events.Count > 0
+                || (await target.ReadAsync(id, 0, 0, cancel)).Highest != highest
+            )
                 throw ICopyPart.VerificationFailed($"the end of the stream '{id}'");
             streams++;
         }
@@ -53,7 +62,7 @@ events = events + page.Length;
         foreach (var snapshot in ReadSnapshots())
         {
             var id = snapshot.Metadata.PersistenceId;
-var number = snapshot.Metadata.SequenceNr;
+            var number = snapshot.Metadata.SequenceNr;
             var found = await target.LoadAsync(id, number, cancel);
             if (found?.Metadata.SequenceNr != number || !((RawPayload)snapshot.Snapshot).IsSameAs(found.Snapshot))
                 throw ICopyPart.VerificationFailed($"snapshot {number} of '{id}'");
@@ -66,35 +75,60 @@ var number = snapshot.Metadata.SequenceNr;
     public ValueTask DisposeAsync() => target.DisposeAsync();
 
     private static bool AreSame(IPersistentRepresentation a, IPersistentRepresentation b) =>
-        a.SequenceNr == b.SequenceNr && a.WriterGuid == (b.WriterGuid ?? "") && ((RawPayload)a.Payload).IsSameAs(b.Payload);
+        a.SequenceNr == b.SequenceNr
+        && a.WriterGuid == (b.WriterGuid ?? "")
+        && ((RawPayload)a.Payload).IsSameAs(b.Payload);
 
     // Expects serializer, manifest and bytes as the first three columns.
-    private static RawPayload ReadPayload(SqliteDataReader row) => row.GetInt32(0) == DcronSerializer.Number
-        ? new RawPayload(row.GetString(1), row.GetFieldValue<byte[]>(2))
-        : throw new StoreUnavailableException(
-            $"The SQLite journal contains an entry that Dcron did not write: '{row.GetValue(1)}' (serializer {row.GetInt32(0)}).");
+    private static RawPayload ReadPayload(SqliteDataReader row) =>
+        row.GetInt32(0) == DcronSerializer.Number
+            ? new RawPayload(row.GetString(1), row.GetFieldValue<byte[]>(2))
+            : throw new StoreUnavailableException(
+                $"The SQLite journal contains an entry that Dcron did not write: '{row.GetValue(1)}' (serializer {row.GetInt32(0)})."
+            );
 
-    private IEnumerable<(string Id, long First, long Deleted, long Highest)> ReadStreams() => Query(
-        "SELECT persistence_id, min(sequence_number), max(sequence_number * deleted), max(sequence_number) FROM journal GROUP BY 1",
-        row => (row.GetString(0), row.GetInt64(1), Math.Max(row.GetInt64(1) - 1, row.GetInt64(2)), row.GetInt64(3)));
+    private IEnumerable<(string Id, long First, long Deleted, long Highest)> ReadStreams() =>
+        Query(
+            "SELECT persistence_id, min(sequence_number), max(sequence_number * deleted), max(sequence_number) FROM journal GROUP BY 1",
+            row => (row.GetString(0), row.GetInt64(1), Math.Max(row.GetInt64(1) - 1, row.GetInt64(2)), row.GetInt64(3))
+        );
 
-    private IEnumerable<IPersistentRepresentation> ReadEvents(string id, long after) => Query(
-        """
-        SELECT identifier, manifest, message, sequence_number, coalesce(writer_uuid, ''), created FROM journal
-        WHERE persistence_id = @id AND sequence_number > @after ORDER BY sequence_number
-        """,
-        row => new Persistent(ReadPayload(row), row.GetInt64(3), id, writerGuid: row.GetString(4), timestamp: row.GetInt64(5)),
-        new SqliteParameter("id", id), new SqliteParameter("after", after));
+    private IEnumerable<IPersistentRepresentation> ReadEvents(string id, long after) =>
+        Query(
+            """
+            SELECT identifier, manifest, message, sequence_number, coalesce(writer_uuid, ''), created FROM journal
+            WHERE persistence_id = @id AND sequence_number > @after ORDER BY sequence_number
+            """,
+            row => new Persistent(
+                ReadPayload(row),
+                row.GetInt64(3),
+                id,
+                writerGuid: row.GetString(4),
+                timestamp: row.GetInt64(5)
+            ),
+            new SqliteParameter("id", id),
+            new SqliteParameter("after", after)
+        );
 
-    private IEnumerable<SelectedSnapshot> ReadSnapshots() => Query(
-        "SELECT serializer_id, manifest, snapshot, persistence_id, sequence_number, created FROM snapshot ORDER BY persistence_id, sequence_number",
-        row => new SelectedSnapshot(new SnapshotMetadata(row.GetString(3), row.GetInt64(4), new DateTime(row.GetInt64(5), DateTimeKind.Utc)), ReadPayload(row)));
+    private IEnumerable<SelectedSnapshot> ReadSnapshots() =>
+        Query(
+            "SELECT serializer_id, manifest, snapshot, persistence_id, sequence_number, created FROM snapshot ORDER BY persistence_id, sequence_number",
+            row => new SelectedSnapshot(
+                new SnapshotMetadata(
+                    row.GetString(3),
+                    row.GetInt64(4),
+                    new DateTime(row.GetInt64(5), DateTimeKind.Utc)
+                ),
+                ReadPayload(row)
+            )
+        );
 
     private IEnumerable<T> Query<T>(string sql, Func<SqliteDataReader, T> read, params SqliteParameter[] parameters)
     {
         using var command = new SqliteCommand(sql, source);
         command.Parameters.AddRange(parameters);
         using var rows = command.ExecuteReader();
-        while (rows.Read()) yield return read(rows);
+        while (rows.Read())
+            yield return read(rows);
     }
 }

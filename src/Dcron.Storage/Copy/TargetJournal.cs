@@ -13,10 +13,14 @@ using Npgsql;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>A serialized event or snapshot. It is never deserialized, so a copy also preserves types that this release does not know.</summary>
+/// <summary>
+/// A serialized event or snapshot. It is never deserialized, so a copy also preserves types that this release does not
+/// know.
+/// </summary>
 internal sealed record RawPayload(string Manifest, byte[] Bytes)
 {
-    public bool IsSameAs(object? other) => other is RawPayload that && that.Manifest == Manifest && that.Bytes.AsSpan().SequenceEqual(Bytes);
+    public bool IsSameAs(object? other) =>
+        other is RawPayload that && that.Manifest == Manifest && that.Bytes.AsSpan().SequenceEqual(Bytes);
 }
 
 /// <summary>Replaces <see cref="DcronSerializer"/> during a copy, and passes the bytes through unchanged.</summary>
@@ -31,7 +35,10 @@ internal sealed class RawPayloadSerializer(ExtendedActorSystem system) : Seriali
     public override object FromBinary(byte[] bytes, string manifest) => new RawPayload(manifest, bytes);
 }
 
-/// <summary>Accesses the target journal and snapshot store through the plugins that the node will use. Supports one call at a time.</summary>
+/// <summary>
+/// Accesses the target journal and snapshot store through the plugins that the node will use. Supports one call at a
+/// time.
+/// </summary>
 internal sealed class TargetJournal : IAsyncDisposable
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(3);
@@ -49,18 +56,22 @@ internal sealed class TargetJournal : IAsyncDisposable
 
     private readonly Channel<object> answers = Channel.CreateUnbounded<object>();
     private readonly ActorSystem system;
-    private readonly IActorRef journal, snapshots, listener;
+    private readonly IActorRef journal,
+        snapshots,
+        listener;
     private readonly NpgsqlDataSource? database;
 
     public TargetJournal(StorageOptions config)
     {
-        var hocon = PersistenceOnlyConfig.WithFallback(config.Hocon)
-            .WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(EtcdPersistence.DefaultConfiguration);
+        var hocon = PersistenceOnlyConfig
+            .WithFallback(config.Hocon)
+            .WithFallback(SqlPersistence.DefaultConfiguration)
+            .WithFallback(EtcdPersistence.DefaultConfiguration);
         var client = new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new());
         system = ActorSystem.Create("copy", BootstrapSetup.Create().WithConfig(hocon).And(client));
         var plugins = Persistence.Instance.Apply(system);
         journal = plugins.JournalFor("");
-snapshots = plugins.SnapshotStoreFor("");
+        snapshots = plugins.SnapshotStoreFor("");
         listener = system.ActorOf(Props.Create(() => new Listener(answers.Writer)));
         database = config.Journal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
     }
@@ -69,27 +80,42 @@ snapshots = plugins.SnapshotStoreFor("");
     public async Task WriteAsync(IReadOnlyList<IPersistentRepresentation> events, CancellationToken cancel)
     {
         journal.Tell(new WriteMessages([.. events.Select(e => new AtomicWrite(e))], listener, 1), listener);
-        for (var written = 0; written < events.Count;)
-            if (await ReceiveReplyAsync(cancel) is WriteMessageSuccess) written++;
-        if (database is null) return;
+        for (var written = 0; written < events.Count; )
+            if (await ReceiveReplyAsync(cancel) is WriteMessageSuccess)
+                written++;
+        if (database is null)
+            return;
 
-        // The SQL plugin overwrites the writer id. Restore it, because replay uses it to discard events from a stale writer.
+        // The SQL plugin overwrites the writer id. Restore it, because replay uses it to discard events from a stale
+        // writer.
         foreach (var byWriter in events.GroupBy(e => e.WriterGuid))
         {
-            await using var update = database.CreateCommand("UPDATE journal SET writer_uuid = $1 WHERE persistence_id = $2 AND sequence_number = ANY ($3)");
-            foreach (var value in (object[])[byWriter.Key, events[0].PersistenceId, byWriter.Select(e => e.SequenceNr).ToArray()])
+            await using var update = database.CreateCommand(
+                "UPDATE journal SET writer_uuid = $1 WHERE persistence_id = $2 AND sequence_number = ANY ($3)"
+            );
+            foreach (
+                var value in (object[])
+                    [byWriter.Key, events[0].PersistenceId, byWriter.Select(e => e.SequenceNr).ToArray()]
+            )
                 update.Parameters.AddWithValue(value);
             await update.ExecuteNonQueryAsync(cancel);
         }
     }
 
-    public Task DeleteAsync(string id, long through, CancellationToken cancel) => AskAsync(journal, new DeleteMessagesTo(id, through, listener), cancel);
+    public Task DeleteAsync(string id, long through, CancellationToken cancel) =>
+        AskAsync(journal, new DeleteMessagesTo(id, through, listener), cancel);
 
-    public async Task<(List<IPersistentRepresentation> Events, long Highest)> ReadAsync(string id, long from, long through, CancellationToken cancel)
+    public async Task<(List<IPersistentRepresentation> Events, long Highest)> ReadAsync(
+        string id,
+        long from,
+        long through,
+        CancellationToken cancel
+    )
     {
         var events = new List<IPersistentRepresentation>();
         var answer = await AskAsync(journal, new ReplayMessages(from, through, long.MaxValue, id, listener), cancel);
-        for (; answer is ReplayedMessage replayed; answer = await ReceiveReplyAsync(cancel)) events.Add(replayed.Persistent);
+        for (; answer is ReplayedMessage replayed; answer = await ReceiveReplyAsync(cancel))
+            events.Add(replayed.Persistent);
         return (events, ((RecoverySuccess)answer).HighestSequenceNr);
     }
 
@@ -97,12 +123,16 @@ snapshots = plugins.SnapshotStoreFor("");
         AskAsync(snapshots, new SaveSnapshot(snapshot.Metadata, snapshot.Snapshot), cancel);
 
     public async Task<SelectedSnapshot?> LoadAsync(string id, long number, CancellationToken cancel) =>
-        ((LoadSnapshotResult)await AskAsync(snapshots, new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, number), cancel)).Snapshot;
+        (
+            (LoadSnapshotResult)
+                await AskAsync(snapshots, new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, number), cancel)
+        ).Snapshot;
 
     public async ValueTask DisposeAsync()
     {
         await system.Terminate();
-        if (database is not null) await database.DisposeAsync();
+        if (database is not null)
+            await database.DisposeAsync();
     }
 
     private Task<object> AskAsync(IActorRef plugin, object question, CancellationToken cancel)
@@ -113,7 +143,10 @@ snapshots = plugins.SnapshotStoreFor("");
 
     private async Task<object> ReceiveReplyAsync(CancellationToken cancel)
     {
-        var answer = await answers.Reader.ReadAsync(cancel).AsTask().WaitAsync(ReplyTimeout, TimeProvider.System, cancel);
+        var answer = await answers
+            .Reader.ReadAsync(cancel)
+            .AsTask()
+            .WaitAsync(ReplyTimeout, TimeProvider.System, cancel);
         var fault = answer switch
         {
             WriteMessagesFailed m => m.Cause,
@@ -125,7 +158,9 @@ snapshots = plugins.SnapshotStoreFor("");
             LoadSnapshotFailed m => m.Cause,
             _ => null,
         };
-        return fault is null ? answer : throw new StoreUnavailableException($"The target journal failed: {fault.Message}", fault);
+        return fault is null
+            ? answer
+            : throw new StoreUnavailableException($"The target journal failed: {fault.Message}", fault);
     }
 
     private sealed class Listener(ChannelWriter<object> answers) : UntypedActor

@@ -9,7 +9,11 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>The history in etcd, under <c>h/</c> of the key prefix, ordered by job and due time. Several nodes can use it concurrently. A batch spans several transactions, but each attempt is atomic with its output. The sender repeats a partly failed batch.</summary>
+/// <summary>
+/// The history in etcd, under <c>h/</c> of the key prefix, ordered by job and due time. Several nodes can use it
+/// concurrently. A batch spans several transactions, but each attempt is atomic with its output. The sender repeats a
+/// partly failed batch.
+/// </summary>
 public sealed partial class EtcdExecutionStore : IRowStore
 {
     private const int MaxParallelRequests = 4;
@@ -31,12 +35,13 @@ public sealed partial class EtcdExecutionStore : IRowStore
     private long packedWhenMeasured;
 
     /// <param name="settings">The section <c>akka.persistence.etcd</c>.</param>
-    /// <param name="maxBytes">The size limit, above which the largest job histories are trimmed. Packs may use half of it.</param>
+    /// <param name="maxBytes">The size limit, above which the largest job histories are trimmed. Packs may use half of
+    /// it.</param>
     public EtcdExecutionStore(EtcdSettings settings, long maxBytes, TimeProvider clock)
     {
         this.settings = settings;
-sizeLimit = HistoryLimit.ForEtcd(maxBytes);
-this.clock = clock;
+        sizeLimit = HistoryLimit.ForEtcd(maxBytes);
+        this.clock = clock;
         connection = new EtcdConnection(settings, clock);
         keys = new EtcdHistoryKeys(settings.KeyPrefix + "h/");
         schema = new EtcdSchema(connection, keys);
@@ -52,21 +57,31 @@ this.clock = clock;
 
     public HistoryEviction? LastEviction { get; private set; }
 
-    /// <exception cref="StoreUnavailableException">etcd is unavailable, or a newer release wrote the history. The message gives the remedy.</exception>
-    public Task InitializeAsync(CancellationToken cancel) => WrapErrorsAsync(async () =>
-    {
-        var found = await schema.OpenAsync(cancel);
-        return EtcdSchema.FormatOf(found) ?? throw new StoreUnavailableException(
-            $"The history in {settings} has schema version {found}, written by a newer dcrond. "
-            + $"This release supports version {EtcdSchema.VersionOf(StoreFormat.V3)}. "
-            + "Run the newer release, or use a different akka.persistence.etcd.key-prefix.");
-    });
+    /// <exception cref="StoreUnavailableException">etcd is unavailable, or a newer release wrote the history. The
+    /// message gives the remedy.</exception>
+    public Task InitializeAsync(CancellationToken cancel) =>
+        WrapErrorsAsync(async () =>
+        {
+            var found = await schema.OpenAsync(cancel);
+            return EtcdSchema.FormatOf(found)
+                ?? throw new StoreUnavailableException(
+                    $"The history in {settings} has schema version {found}, written by a newer dcrond. "
+                        + $"This release supports version {EtcdSchema.VersionOf(StoreFormat.V3)}. "
+                        + "Run the newer release, or use a different akka.persistence.etcd.key-prefix."
+                );
+        });
 
-    public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => WrapErrorsAsync(() => schema.ReadFormatAsync(cancel));
+    public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) =>
+        WrapErrorsAsync(() => schema.ReadFormatAsync(cancel));
 
-    public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => WrapErrorsAsync(() => schema.RaiseAsync(format, cancel));
+    public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) =>
+        WrapErrorsAsync(() => schema.RaiseAsync(format, cancel));
 
-    public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
+    public async Task WriteAsync(
+        IReadOnlyCollection<AttemptRecord> attempts,
+        IReadOnlyCollection<SkipRecord> skips,
+        CancellationToken cancel
+    )
     {
         try
         {
@@ -78,14 +93,25 @@ this.clock = clock;
         }
     }
 
-    private Task<bool> WriteRowsAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel) => WrapErrorsAsync(async () =>
-    {
-        var attemptRows = attempts.GroupBy(a => a.Id).Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter)));
-        var skipRows = skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.From(g.Last())).ToList();
-        bytesSinceMeasurement += await writer.WriteAsync(attemptRows, skipRows, cancel);
-        if (bytesSinceMeasurement + packs.Bytes - packedWhenMeasured > sizeLimit.Slack) await EnforceSizeLimitAsync(cancel);
-        return true;
-    });
+    private Task<bool> WriteRowsAsync(
+        IReadOnlyCollection<AttemptRecord> attempts,
+        IReadOnlyCollection<SkipRecord> skips,
+        CancellationToken cancel
+    ) =>
+        WrapErrorsAsync(async () =>
+        {
+            var attemptRows = attempts
+                .GroupBy(a => a.Id)
+                .Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter)));
+            var skipRows = skips
+                .GroupBy(s => (s.Job, s.After, s.Through, s.Suffix))
+                .Select(g => SkipRow.From(g.Last()))
+                .ToList();
+            bytesSinceMeasurement += await writer.WriteAsync(attemptRows, skipRows, cancel);
+            if (bytesSinceMeasurement + packs.Bytes - packedWhenMeasured > sizeLimit.Slack)
+                await EnforceSizeLimitAsync(cancel);
+            return true;
+        });
 
     /// <exception cref="FormatException">The cursor is invalid.</exception>
     public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
@@ -102,22 +128,40 @@ this.clock = clock;
     }
 
     /// <exception cref="FormatException">The cursor is invalid.</exception>
-    public Task<Page<RecordedExecution>> SearchAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)
+    public Task<Page<RecordedExecution>> SearchAsync(
+        ExecutionQuery query,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    )
     {
         var behind = cursor is null ? (ExecutionId?)null : ExecutionId.Parse(cursor);
         return WrapErrorsAsync(() => search.FindAsync(query, query.Matches, behind, limit, cancel));
     }
 
     public async Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel) =>
-        (await WrapErrorsAsync(() => search.CountAsync(new ChartBuilder(asked.From, asked.To, asked.Step), asked, cancel))).Build();
+        (
+            await WrapErrorsAsync(() =>
+                search.CountAsync(new ChartBuilder(asked.From, asked.To, asked.Step), asked, cancel)
+            )
+        ).Build();
 
-    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => WrapErrorsAsync(() => reader.FindAsync(id, cancel));
+    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) =>
+        WrapErrorsAsync(() => reader.FindAsync(id, cancel));
 
-    public Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
-        WrapErrorsAsync(() => reader.ReadRangeAsync(job, after, through, cancel));
+    public Task<RecordedRange> ReadRangeAsync(
+        JobId job,
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    ) => WrapErrorsAsync(() => reader.ReadRangeAsync(job, after, through, cancel));
 
-    public Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel) =>
-        WrapErrorsAsync(() => trimming.TrimAsync(jobs, now, most, cancel));
+    public Task<IReadOnlyCollection<JobId>> TrimAsync(
+        IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
+        DateTimeOffset now,
+        int most,
+        CancellationToken cancel
+    ) => WrapErrorsAsync(() => trimming.TrimAsync(jobs, now, most, cancel));
 
     public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
         WrapErrorsAsync(() => trimming.TrimOlderAsync(before, most, cancel));
@@ -129,7 +173,8 @@ this.clock = clock;
     }
 
     /// <summary>Imports another store's trim points. They must fit into one transaction.</summary>
-    internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) => trimming.AdvanceTrimPointsAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
+    internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) =>
+        trimming.AdvanceTrimPointsAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
 
     private async Task EnforceSizeLimitAsync(CancellationToken cancel)
     {
@@ -137,7 +182,7 @@ this.clock = clock;
         if (await eviction.EvictAsync(room, room - sizeLimit.Slack, cancel) is [_, ..] jobs)
             LastEviction = HistoryEviction.ForJobs(clock.GetUtcNow(), sizeLimit, jobs);
         bytesSinceMeasurement = 0;
-packedWhenMeasured = sizeLimit.Bytes - room;
+        packedWhenMeasured = sizeLimit.Bytes - room;
     }
 
     internal static async Task<T> WrapErrorsAsync<T>(Func<Task<T>> work)
@@ -148,7 +193,10 @@ packedWhenMeasured = sizeLimit.Bytes - room;
         }
         catch (EtcdException e)
         {
-            throw new StoreUnavailableException(string.Create(CultureInfo.InvariantCulture, $"Cannot access the history in etcd: {e.Message}"), e);
+            throw new StoreUnavailableException(
+                string.Create(CultureInfo.InvariantCulture, $"Cannot access the history in etcd: {e.Message}"),
+                e
+            );
         }
     }
 }

@@ -4,45 +4,70 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Keeps the attempts and skips in etcd within a size limit, as planned by <see cref="HistoryShares"/>.</summary>
+/// <summary>
+/// Keeps the attempts and skips in etcd within a size limit, as planned by <see cref="HistoryShares"/>.
+/// </summary>
 internal sealed class EtcdHistoryEviction(
-    EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryScan scan, EtcdHistoryTrimming trimming, HistoryLimit limit)
+    EtcdConnection connection,
+    EtcdHistoryKeys keys,
+    EtcdHistoryScan scan,
+    EtcdHistoryTrimming trimming,
+    HistoryLimit limit
+)
 {
     private const string Operation = "Trimming the history";
 
-    // An index entry has only the total size. Until the record is read, a large entry is assumed to be a typical record plus output.
-    private const int LargeEntry = 1_500, UsualRecord = 500;
+    // An index entry has only the total size. Until the record is read, a large entry is assumed to be a typical record
+    // plus output.
+    private const int LargeEntry = 1_500,
+        UsualRecord = 500;
 
     // Each row takes three operations and may be 128 KiB, so transactions are also limited by size.
-    private const int RowsPerTransaction = 40, BytesPerTransaction = 1_000_000;
+    private const int RowsPerTransaction = 40,
+        BytesPerTransaction = 1_000_000;
     private const int RowsPerStep = 2_000;
 
-    /// <summary>Reduces the history to <paramref name="targetBytes"/> bytes if it exceeds <paramref name="maxBytes"/> bytes.</summary>
+    /// <summary>
+    /// Reduces the history to <paramref name="targetBytes"/> bytes if it exceeds <paramref name="maxBytes"/> bytes.
+    /// </summary>
     /// <returns>The trimmed jobs, ordered by bytes removed, largest first.</returns>
     public async Task<IReadOnlyList<string>> EvictAsync(long maxBytes, long targetBytes, CancellationToken cancel)
     {
         var jobs = await MeasureAsync(cancel);
-        if (jobs.Sum(job => job.Bytes) <= maxBytes) return [];
+        if (jobs.Sum(job => job.Bytes) <= maxBytes)
+            return [];
         var before = jobs.ToDictionary(job => job.Name, job => job.Bytes, StringComparer.Ordinal);
 
         // Repeat if removing output freed less than estimated.
         while (jobs.Sum(job => job.Bytes) > targetBytes)
         {
             var toDelete = new List<ByteString>();
-var withOutput = new List<(JobHistory Job, int Index)>();
+            var withOutput = new List<(JobHistory Job, int Index)>();
             foreach (var (job, cut) in jobs.Zip(HistoryShares.Plan([.. jobs.Select(job => job.Entries)], targetBytes)))
             {
                 toDelete.AddRange(job.Keys.Skip(cut.Records).Reverse());
                 job.Keys.RemoveRange(cut.Records, job.Keys.Count - cut.Records);
                 job.Entries.RemoveRange(cut.Records, job.Entries.Count - cut.Records);
-                withOutput.AddRange(Enumerable.Range(cut.Outputs, cut.Records - cut.Outputs).Where(i => job.Entries[i].OutputBytes > 0).Select(i => (job, i)));
+                withOutput.AddRange(
+                    Enumerable
+                        .Range(cut.Outputs, cut.Records - cut.Outputs)
+                        .Where(i => job.Entries[i].OutputBytes > 0)
+                        .Select(i => (job, i))
+                );
             }
 
-            foreach (var some in toDelete.Chunk(RowsPerStep)) await trimming.DeleteEntriesAsync(some, cancel);
-            foreach (var some in withOutput.Chunk(RowsPerTransaction)) await RemoveOutputAsync(some, cancel);
+            foreach (var some in toDelete.Chunk(RowsPerStep))
+                await trimming.DeleteEntriesAsync(some, cancel);
+            foreach (var some in withOutput.Chunk(RowsPerTransaction))
+                await RemoveOutputAsync(some, cancel);
         }
 
-        return [.. jobs.Where(job => job.Bytes < before[job.Name]).OrderByDescending(job => before[job.Name] - job.Bytes).Select(job => job.Name)];
+        return
+        [
+            .. jobs.Where(job => job.Bytes < before[job.Name])
+                .OrderByDescending(job => before[job.Name] - job.Bytes)
+                .Select(job => job.Name),
+        ];
     }
 
     private async Task<List<JobHistory>> MeasureAsync(CancellationToken cancel)
@@ -52,8 +77,9 @@ var withOutput = new List<(JobHistory Job, int Index)>();
         {
             var (isSkip, path) = keys.ParseIndexKey(kv.Key);
             var (name, due) = EtcdHistoryKeys.ParseJobAndDueTime(isSkip, path);
-var size = EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Size;
-            if (!jobs.TryGetValue(name, out var job)) jobs[name] = job = new JobHistory(name);
+            var size = EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Size;
+            if (!jobs.TryGetValue(name, out var job))
+                jobs[name] = job = new JobHistory(name);
             var output = !isSkip && size > LargeEntry ? size - UsualRecord : 0;
             job.Keys.Add(kv.Key);
             job.Entries.Add(new HistoryEntry(due / 1000, !isSkip, size - output + KeyBytes(kv.Key), output));
@@ -66,25 +92,30 @@ var size = EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Size;
     private async Task RemoveOutputAsync((JobHistory Job, int Index)[] entries, CancellationToken cancel)
     {
         var read = new TxnRequest();
-var write = new TxnRequest();
-        foreach (var (job, index) in entries) read.Read(new RangeRequest { Key = keys.Attempt(keys.ParseIndexKey(job.Keys[index]).Path) });
+        var write = new TxnRequest();
+        foreach (var (job, index) in entries)
+            read.Read(new RangeRequest { Key = keys.Attempt(keys.ParseIndexKey(job.Keys[index]).Path) });
         var found = await connection.TxnAsync(Operation, read, cancel);
         foreach (var ((job, index), response) in entries.Zip(found.Responses))
         {
             var key = job.Keys[index];
-var entry = job.Entries[index];
+            var entry = job.Entries[index];
             job.Entries[index] = entry with { OutputBytes = 0 };
-            if (response.ResponseRange.Kvs is not [var kv]) continue;
+            if (response.ResponseRange.Kvs is not [var kv])
+                continue;
 
             var size = entry.RecordBytes + entry.OutputBytes - KeyBytes(key);
-            if (size > kv.Value.Length) size = AddRemoval(write, key, kv, size - kv.Value.Length);
+            if (size > kv.Value.Length)
+                size = AddRemoval(write, key, kv, size - kv.Value.Length);
             job.Entries[index] = entry with { RecordBytes = size + KeyBytes(key), OutputBytes = 0 };
-            if (write.CalculateSize() <= BytesPerTransaction) continue;
+            if (write.CalculateSize() <= BytesPerTransaction)
+                continue;
             await connection.TxnAsync(Operation, write, cancel);
             write = new TxnRequest();
         }
 
-        if (write.Success.Count > 0) await connection.TxnAsync(Operation, write, cancel);
+        if (write.Success.Count > 0)
+            await connection.TxnAsync(Operation, write, cancel);
     }
 
     /// <returns>The size of the remaining record.</returns>
@@ -93,7 +124,7 @@ var entry = job.Entries[index];
         var row = EtcdHistoryValues.ParseAttempt(record.Value);
         row = row with { Output = limit.OutputRemovedNote, OutputCut = row.OutputCut + outputBytes };
         var value = EtcdHistoryValues.Serialize(row).Value;
-var outputs = keys.Outputs(EtcdHistoryKeys.Path(row) + "/");
+        var outputs = keys.Outputs(EtcdHistoryKeys.Path(row) + "/");
         request.RequireRevision(record.Key, record.ModRevision);
         request.Put(record.Key, value);
         request.Put(entry, EtcdHistoryValues.FormatIndexEntry(row, value.Length));

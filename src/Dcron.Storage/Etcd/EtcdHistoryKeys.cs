@@ -6,7 +6,12 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>The keys of the history in etcd. An attempt is at <c>a/PATH</c> and its output at <c>o/PATH/N</c>, where PATH is <c>job/due.suffix/node/number</c>. A skip is at <c>s/job/through/after</c>, optionally followed by <c>/suffix</c>. <c>n/TIME/...</c> indexes both, newest first. <c>t/job</c> is the trim point. A pack is at <c>d/shelf/TIME/id</c> and its header at <c>p/...</c>, newest first. Numbers are zero-padded so that keys sort numerically.</summary>
+/// <summary>
+/// The keys of the history in etcd. An attempt is at <c>a/PATH</c> and its output at <c>o/PATH/N</c>, where PATH is
+/// <c>job/due.suffix/node/number</c>. A skip is at <c>s/job/through/after</c>, optionally followed by <c>/suffix</c>.
+/// <c>n/TIME/...</c> indexes both, newest first. <c>t/job</c> is the trim point. A pack is at <c>d/shelf/TIME/id</c>
+/// and its header at <c>p/...</c>, newest first. Numbers are zero-padded so that keys sort numerically.
+/// </summary>
 internal sealed class EtcdHistoryKeys(string prefix)
 {
     // Offset that makes all timestamps non-negative.
@@ -22,7 +27,8 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public ByteString PackData(Pack pack) => Key($"d/{pack.Shelf:D3}/{EncodeDescending(pack.Last)}/{pack.Id:x}");
 
     /// <summary>The first pack header key of a shelf whose packs are due at or before this time.</summary>
-    public ByteString PackHeadsFrom(int shelf, long due) => Key($"p/{shelf:D3}/{EncodeDescending(Math.Max(due, Pack.Earliest))}");
+    public ByteString PackHeadsFrom(int shelf, long due) =>
+        Key($"p/{shelf:D3}/{EncodeDescending(Math.Max(due, Pack.Earliest))}");
 
     public string PathOfAttempt(ByteString key) => key.ToStringUtf8()[(prefix.Length + "a/".Length)..];
 
@@ -30,17 +36,28 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public static ExecutionId ParseExecutionId(string path)
     {
         var (job, due) = ParseJobAndDueTime(isSkip: false, path);
-        return new ExecutionId(JobId.Of(job), DateTimeOffset.FromUnixTimeMilliseconds(due), path.Split('/')[1].Split('.')[1]);
+        return new ExecutionId(
+            JobId.Of(job),
+            DateTimeOffset.FromUnixTimeMilliseconds(due),
+            path.Split('/')[1].Split('.')[1]
+        );
     }
 
     public static string Path(AttemptRow row) =>
-        string.Create(CultureInfo.InvariantCulture, $"{ExecutionPrefix(row.Job, row.Due, row.Suffix)}{row.Node}/{row.Number:D6}");
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{ExecutionPrefix(row.Job, row.Due, row.Suffix)}{row.Node}/{row.Number:D6}"
+        );
 
     /// <summary>The common path prefix of an execution's attempts.</summary>
-    public static string ExecutionPrefix(string job, long due, string suffix) => string.Create(CultureInfo.InvariantCulture, $"{job}/{EncodeSeconds(due)}.{suffix}/");
+    public static string ExecutionPrefix(string job, long due, string suffix) =>
+        string.Create(CultureInfo.InvariantCulture, $"{job}/{EncodeSeconds(due)}.{suffix}/");
 
     public static string Path(SkipRow skip) =>
-        string.Create(CultureInfo.InvariantCulture, $"{skip.Job}/{EncodeMillis(skip.Through)}/{EncodeMillis(skip.After)}{(skip.Suffix.Length > 0 ? "/" : "")}{skip.Suffix}");
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{skip.Job}/{EncodeMillis(skip.Through)}/{EncodeMillis(skip.After)}{(skip.Suffix.Length > 0 ? "/" : "")}{skip.Suffix}"
+        );
 
     public ByteString Attempt(string path) => Key("a/" + path);
 
@@ -49,7 +66,8 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString Attempts(string job) => Key($"a/{job}/");
 
-    public ByteString Output(string path, int chunk) => Key(string.Create(CultureInfo.InvariantCulture, $"o/{path}/{chunk:D3}"));
+    public ByteString Output(string path, int chunk) =>
+        Key(string.Create(CultureInfo.InvariantCulture, $"o/{path}/{chunk:D3}"));
 
     public ByteString Outputs(string path) => Key($"o/{path}");
 
@@ -63,14 +81,18 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString Trimmed(string job) => Key("t/" + job);
 
-    /// <summary>Prefix of the index of all attempts and skips, newest first, because etcd loads a whole range to read it backwards.</summary>
+    /// <summary>
+    /// Prefix of the index of all attempts and skips, newest first, because etcd loads a whole range to read it
+    /// backwards.
+    /// </summary>
     public ByteString IndexPrefix => field ??= Key("n/");
 
     /// <summary>The first index key at or before this due time.</summary>
     public ByteString IndexFrom(long due) => Key($"n/{EncodeDescending(due)}");
 
     /// <summary>The index key of an attempt or a skip. A skip is indexed by its end time.</summary>
-    public ByteString IndexKey(bool isSkip, string path) => Key($"n/{EncodeDescending(ParseJobAndDueTime(isSkip, path).Due / 1000)}/{(isSkip ? 's' : 'a')}/{path}");
+    public ByteString IndexKey(bool isSkip, string path) =>
+        Key($"n/{EncodeDescending(ParseJobAndDueTime(isSkip, path).Due / 1000)}/{(isSkip ? 's' : 'a')}/{path}");
 
     /// <summary>Returns the attempt or skip that an index key refers to.</summary>
     public (bool IsSkip, string Path) ParseIndexKey(ByteString key)
@@ -94,7 +116,11 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public static (string Job, long Due) ParseJobAndDueTime(bool isSkip, string path)
     {
         var parts = path.Split('/');
-        var number = long.Parse(isSkip ? parts[1] : parts[1].Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture);
+        var number = long.Parse(
+            isSkip ? parts[1] : parts[1].Split('.')[0],
+            NumberStyles.None,
+            CultureInfo.InvariantCulture
+        );
         return (parts[0], isSkip ? number - (SecondsToEpoch * 1000) : (number - SecondsToEpoch) * 1000);
     }
 
@@ -116,11 +142,14 @@ internal sealed class EtcdHistoryKeys(string prefix)
     /// <summary>The smallest key after this one.</summary>
     public static ByteString After(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
 
-    private static string EncodeSeconds(long seconds) => (seconds + SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
+    private static string EncodeSeconds(long seconds) =>
+        (seconds + SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
 
-    private static string EncodeDescending(long seconds) => (MaxEncodedDue - seconds - SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
+    private static string EncodeDescending(long seconds) =>
+        (MaxEncodedDue - seconds - SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
 
-    private static string EncodeMillis(long millis) => (millis + (SecondsToEpoch * 1000)).ToString("D15", CultureInfo.InvariantCulture);
+    private static string EncodeMillis(long millis) =>
+        (millis + (SecondsToEpoch * 1000)).ToString("D15", CultureInfo.InvariantCulture);
 
     private ByteString Key(string rest) => ByteString.CopyFrom(prefix + rest, Encoding.UTF8);
 }

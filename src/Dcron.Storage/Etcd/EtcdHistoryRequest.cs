@@ -7,21 +7,40 @@ namespace Dcron.Storage.Etcd;
 internal static class EtcdHistoryRequest
 {
     public static void Put(this TxnRequest request, ByteString key, ByteString value) =>
-        request.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = key, Value = value } });
+        request.Success.Add(
+            new RequestOp
+            {
+                RequestPut = new PutRequest { Key = key, Value = value },
+            }
+        );
 
-    public static void Read(this TxnRequest request, RangeRequest range) => request.Success.Add(new RequestOp { RequestRange = range });
+    public static void Read(this TxnRequest request, RangeRequest range) =>
+        request.Success.Add(new RequestOp { RequestRange = range });
 
     public static void Delete(this TxnRequest request, ByteString key) =>
         request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key } });
 
     public static void Delete(this TxnRequest request, ByteString from, ByteString end) =>
-        request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end } });
+        request.Success.Add(
+            new RequestOp
+            {
+                RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end },
+            }
+        );
 
-    /// <summary>Makes the transaction conditional on the key's last revision. Revision 0 means that the key must not exist.</summary>
-    public static void RequireRevision(this TxnRequest request, ByteString key, long modRevision) => request.Compare.Add(new Compare
-    {
-        Key = key, Target = Compare.Types.CompareTarget.Mod, Result = Compare.Types.CompareResult.Equal, ModRevision = modRevision,
-    });
+    /// <summary>
+    /// Makes the transaction conditional on the key's last revision. Revision 0 means that the key must not exist.
+    /// </summary>
+    public static void RequireRevision(this TxnRequest request, ByteString key, long modRevision) =>
+        request.Compare.Add(
+            new Compare
+            {
+                Key = key,
+                Target = Compare.Types.CompareTarget.Mod,
+                Result = Compare.Types.CompareResult.Equal,
+                ModRevision = modRevision,
+            }
+        );
 
     /// <summary>Reads the key if the transaction's conditions fail.</summary>
     public static void ReadOnFailure(this TxnRequest request, ByteString key) =>

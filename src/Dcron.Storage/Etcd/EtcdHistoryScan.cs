@@ -10,7 +10,9 @@ using Mvccpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Scans the index (<see cref="EtcdHistoryKeys.IndexPrefix"/>) over a time range, for charts, summaries and job sizes.</summary>
+/// <summary>
+/// Scans the index (<see cref="EtcdHistoryKeys.IndexPrefix"/>) over a time range, for charts, summaries and job sizes.
+/// </summary>
 internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
     private const int PageSize = EtcdHistoryReader.LargePageSize;
@@ -18,20 +20,32 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     public async Task SummarizeAsync(SummaryBuilder summary, CancellationToken cancel)
     {
         var name = new char[JobId.MaxLength];
-        await foreach (var page in ReadPagesAsync(summary.After.ToUnixTimeSeconds() + 1, summary.Through.ToUnixTimeSeconds(), cancel))
-            foreach (var kv in page)
-            {
-                if (!Entry.TryRead(kv, keys.IndexPrefix.Length, out var entry)) continue;
-                var job = name.AsSpan(0, Encoding.UTF8.GetChars(entry.Job, name));
-                if (entry is { Outcome: Outcome.Succeeded, HasSuffix: false }) summary.RecordSuccess(job, entry.Due);
-                else summary.RecordOther(job, entry.Due);
-            }
+        await foreach (
+            var page in ReadPagesAsync(
+                summary.After.ToUnixTimeSeconds() + 1,
+                summary.Through.ToUnixTimeSeconds(),
+                cancel
+            )
+        )
+        foreach (var kv in page)
+        {
+            if (!Entry.TryRead(kv, keys.IndexPrefix.Length, out var entry))
+                continue;
+            var job = name.AsSpan(0, Encoding.UTF8.GetChars(entry.Job, name));
+            if (entry is { Outcome: Outcome.Succeeded, HasSuffix: false })
+                summary.RecordSuccess(job, entry.Due);
+            else
+                summary.RecordOther(job, entry.Due);
+        }
 
         await foreach (var kv in ScanPrefixAsync(keys.AllSkips, EtcdHistoryReader.PageSize * 4, cancel))
-            if (EtcdHistoryValues.ParseSkip(kv.Value) is var skip) summary.Add(skip.ToRecord(JobId.Of(skip.Job)));
+            if (EtcdHistoryValues.ParseSkip(kv.Value) is var skip)
+                summary.Add(skip.ToRecord(JobId.Of(skip.Job)));
         await foreach (var kv in ScanPrefixAsync(keys.Trimmed(""), PageSize, cancel))
         {
-            var through = DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(kv.Value.Span, CultureInfo.InvariantCulture));
+            var through = DateTimeOffset.FromUnixTimeMilliseconds(
+                long.Parse(kv.Value.Span, CultureInfo.InvariantCulture)
+            );
             summary.RecordTrimmedThrough(Encoding.UTF8.GetString(kv.Key.Span[keys.Trimmed("").Length..]), through);
         }
     }
@@ -39,59 +53,81 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     public async Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
     {
         var from = asked.From.ToUnixTimeSeconds();
-var step = (long)asked.Step.TotalSeconds;
-var prefix = keys.IndexPrefix.Length;
+        var step = (long)asked.Step.TotalSeconds;
+        var prefix = keys.IndexPrefix.Length;
         var except = asked.Except.ToHashSet();
-var exceptDue = asked.Except.Select(id => id.Due.ToUnixTimeSeconds()).ToHashSet();
+        var exceptDue = asked.Except.Select(id => id.Due.ToUnixTimeSeconds()).ToHashSet();
 
         // An execution's attempts are adjacent in key order.
         var attempts = new List<KeyValue>();
         var length = 0;
         await foreach (var page in ReadPagesAsync(from, chart.End.ToUnixTimeSeconds() - 1, cancel))
-            foreach (var kv in page)
+        foreach (var kv in page)
+        {
+            if (attempts.Count == 0 || !kv.Key.Span.StartsWith(attempts[0].Key.Span[..length]))
             {
-                if (attempts.Count == 0 || !kv.Key.Span.StartsWith(attempts[0].Key.Span[..length]))
-                {
-                    if (attempts.Count > 0) Count();
-                    attempts.Clear();
-                    if ((length = Entry.LengthOfExecution(kv.Key.Span, prefix)) == 0) continue;
-                }
-
-                attempts.Add(kv);
+                if (attempts.Count > 0)
+                    Count();
+                attempts.Clear();
+                if ((length = Entry.LengthOfExecution(kv.Key.Span, prefix)) == 0)
+                    continue;
             }
 
-        if (attempts.Count > 0) Count();
+            attempts.Add(kv);
+        }
+
+        if (attempts.Count > 0)
+            Count();
 
         void Count()
         {
-            if (attempts.Count == 1 && Entry.TryRead(attempts[0], prefix, out var only) && !exceptDue.Contains(only.Due))
+            if (
+                attempts.Count == 1
+                && Entry.TryRead(attempts[0], prefix, out var only)
+                && !exceptDue.Contains(only.Due)
+            )
             {
                 chart.Add((int)((only.Due - from) / step), only.Outcome, only.Lateness, 1);
                 return;
             }
 
-            var execution = AttemptRow.GroupUnsorted(attempts.ConvertAll(kv => EtcdHistoryValues.ParseIndexEntry(keys.ParseIndexKey(kv.Key).Path, kv.Value)))[0];
-            if (!except.Contains(execution.Id)) chart.Add(execution);
+            var execution = AttemptRow.GroupUnsorted(
+                attempts.ConvertAll(kv => EtcdHistoryValues.ParseIndexEntry(keys.ParseIndexKey(kv.Key).Path, kv.Value))
+            )[0];
+            if (!except.Contains(execution.Id))
+                chart.Add(execution);
         }
     }
 
     /// <summary>Enumerates all index entries, newest first.</summary>
     public IAsyncEnumerable<KeyValue> ReadAllEntriesAsync(CancellationToken cancel) =>
-        ReadPagesAsync(DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel).SelectMany(page => page);
+        ReadPagesAsync(
+                DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1,
+                DateTimeOffset.MaxValue.ToUnixTimeSeconds(),
+                cancel
+            )
+            .SelectMany(page => page);
 
     private IAsyncEnumerable<KeyValue> ScanPrefixAsync(ByteString start, int page, CancellationToken cancel) =>
         reader.ScanAsync(start, EtcdHistoryKeys.PrefixEnd(start), descending: false, cancel, page);
 
-    // For each page, etcd walks its index to the end of the requested range, so requesting the whole remainder would take quadratic time. Each request therefore spans only as many seconds as the previous page did. The next page is prefetched.
-    private async IAsyncEnumerable<IReadOnlyList<KeyValue>> ReadPagesAsync(long from, long through, [EnumeratorCancellation] CancellationToken cancel)
+    // For each page, etcd walks its index to the end of the requested range, so requesting the whole remainder would
+    // take quadratic time. Each request therefore spans only as many seconds as the previous page did. The next page is
+    // prefetched.
+    private async IAsyncEnumerable<IReadOnlyList<KeyValue>> ReadPagesAsync(
+        long from,
+        long through,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
-        if (from > through) yield break;
+        if (from > through)
+            yield break;
         var newest = through;
-var seconds = 1L;
-        for (var next = FetchAsync(keys.IndexFrom(through)); next is not null;)
+        var seconds = 1L;
+        for (var next = FetchAsync(keys.IndexFrom(through)); next is not null; )
         {
             var found = await next;
-var oldest = Oldest();
+            var oldest = Oldest();
             if (found.More)
             {
                 var reached = EtcdHistoryKeys.ParseIndexDueTime(found.Kvs[^1].Key.Span[keys.IndexPrefix.Length..]);
@@ -101,7 +137,7 @@ var oldest = Oldest();
             else
             {
                 newest = oldest - 1;
-seconds = found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds;
+                seconds = found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds;
                 next = newest < from ? null : FetchAsync(keys.IndexFrom(newest));
             }
 
@@ -111,15 +147,30 @@ seconds = found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds;
         long Oldest() => Math.Max(from, newest - seconds + 1);
 
         Task<RangeResponse> FetchAsync(ByteString start) =>
-            connection.RangeAsync("Reading the history", new RangeRequest { Key = start, RangeEnd = keys.IndexFrom(Oldest() - 1), Limit = PageSize }, cancel);
+            connection.RangeAsync(
+                "Reading the history",
+                new RangeRequest
+                {
+                    Key = start,
+                    RangeEnd = keys.IndexFrom(Oldest() - 1),
+                    Limit = PageSize,
+                },
+                cancel
+            );
     }
 
-    /// <summary>An allocation-free equivalent of <see cref="EtcdHistoryValues.ParseIndexEntry"/>. The key is <c>TIME/a/job/due.suffix/node/number</c>.</summary>
+    /// <summary>
+    /// An allocation-free equivalent of <see cref="EtcdHistoryValues.ParseIndexEntry"/>. The key is
+    /// <c>TIME/a/job/due.suffix/node/number</c>.
+    /// </summary>
     private readonly ref struct Entry
     {
-        private const int KindOffset = 13, JobStart = 15, DueLength = 13;
+        private const int KindOffset = 13,
+            JobStart = 15,
+            DueLength = 13;
 
-        private readonly ReadOnlySpan<byte> key, value;
+        private readonly ReadOnlySpan<byte> key,
+            value;
 
         private Entry(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
         {
@@ -150,7 +201,8 @@ seconds = found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds;
         /// <returns>The length of the key prefix that all attempts of the execution share, or 0 for a skip.</returns>
         public static int LengthOfExecution(ReadOnlySpan<byte> key, int prefix)
         {
-            if (key[prefix + KindOffset] != 'a') return 0;
+            if (key[prefix + KindOffset] != 'a')
+                return 0;
             var due = prefix + JobStart + key[(prefix + JobStart)..].IndexOf((byte)'/') + 1;
             return due + key[due..].IndexOf((byte)'/') + 1;
         }
@@ -158,7 +210,10 @@ seconds = found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds;
         private long? Field(int number)
         {
             foreach (var range in value.Split((byte)' '))
-                if (number-- == 0) return value[range].IsEmpty ? null : long.Parse(value[range], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+                if (number-- == 0)
+                    return value[range].IsEmpty
+                        ? null
+                        : long.Parse(value[range], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
             return null;
         }
     }

@@ -8,7 +8,9 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Deletes old history from etcd in small batches, oldest first. Each job's trim point is recorded before deleting.</summary>
+/// <summary>
+/// Deletes old history from etcd in small batches, oldest first. Each job's trim point is recorded before deleting.
+/// </summary>
 internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
     private const string Operation = "Trimming the history";
@@ -18,9 +20,15 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     private const int MaxParallelRequests = 4;
     private const int MaxTries = 10;
 
-    /// <summary>Deletes at most <paramref name="most"/> rows per job, and returns the jobs that may have more to delete.</summary>
+    /// <summary>
+    /// Deletes at most <paramref name="most"/> rows per job, and returns the jobs that may have more to delete.
+    /// </summary>
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
-        IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
+        IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
+        DateTimeOffset now,
+        int most,
+        CancellationToken cancel
+    )
     {
         var more = new List<JobId>();
 
@@ -28,10 +36,15 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         foreach (var some in jobs.Chunk(JobsPerTransaction))
         {
             var toDelete = new List<TrimCandidate>();
-            foreach (var ((job, keep), contents) in some.Zip(await ReadContentsAsync(some.Select(job => job.Key.Value), cancel)))
+            foreach (
+                var ((job, keep), contents) in some.Zip(
+                    await ReadContentsAsync(some.Select(job => job.Key.Value), cancel)
+                )
+            )
             {
                 var ofJob = await FindExpiredAsync(contents, keep, now, most, cancel);
-                if (ofJob.Count >= most) more.Add(job);
+                if (ofJob.Count >= most)
+                    more.Add(job);
                 toDelete.AddRange(ofJob);
             }
 
@@ -43,15 +56,22 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
 
     /// <summary>Deletes each given execution and its job's older ones.</summary>
     /// <returns>The jobs that may have more to delete.</returns>
-    public async Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IEnumerable<ExecutionId> newest, int most, CancellationToken cancel)
+    public async Task<IReadOnlyCollection<JobId>> TrimThroughAsync(
+        IEnumerable<ExecutionId> newest,
+        int most,
+        CancellationToken cancel
+    )
     {
         var toDelete = new List<TrimCandidate>();
-var more = new List<JobId>();
+        var more = new List<JobId>();
         foreach (var id in newest)
         {
-            var end = EtcdHistoryKeys.PrefixEnd(keys.Attempt(EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix)));
+            var end = EtcdHistoryKeys.PrefixEnd(
+                keys.Attempt(EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix))
+            );
             var ofJob = await FindAttemptsAsync(keys.Attempts(id.Job.Value), end, _ => true, most, cancel);
-            if (ofJob.Count >= most) more.Add(id.Job);
+            if (ofJob.Count >= most)
+                more.Add(id.Job);
             toDelete.AddRange(ofJob);
         }
 
@@ -64,10 +84,19 @@ var more = new List<JobId>();
     public async Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
     {
         var toDelete = new List<TrimCandidate>();
-        await foreach (var kv in reader.ScanAsync(keys.IndexFrom(before.ToUnixTimeSeconds()), EtcdHistoryKeys.PrefixEnd(keys.IndexPrefix), descending: false, cancel))
+        await foreach (
+            var kv in reader.ScanAsync(
+                keys.IndexFrom(before.ToUnixTimeSeconds()),
+                EtcdHistoryKeys.PrefixEnd(keys.IndexPrefix),
+                descending: false,
+                cancel
+            )
+        )
         {
-            if (toDelete.Count == most) break;
-            if (EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Ended < before.ToUnixTimeMilliseconds()) toDelete.Add(ToCandidate(kv.Key));
+            if (toDelete.Count == most)
+                break;
+            if (EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Ended < before.ToUnixTimeMilliseconds())
+                toDelete.Add(ToCandidate(kv.Key));
         }
 
         await DeleteAsync(toDelete, cancel);
@@ -75,12 +104,13 @@ var more = new List<JobId>();
     }
 
     /// <summary>Deletes the attempts and skips that these index keys refer to.</summary>
-    public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) => DeleteAsync([.. entries.Select(entry => ToCandidate(entry))], cancel);
+    public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) =>
+        DeleteAsync([.. entries.Select(entry => ToCandidate(entry))], cancel);
 
     private async Task<IEnumerable<Contents>> ReadContentsAsync(IEnumerable<string> jobs, CancellationToken cancel)
     {
         var names = jobs.ToList();
-var request = new TxnRequest();
+        var request = new TxnRequest();
         foreach (var job in names)
         {
             request.Read(FirstKeys(keys.Attempts(job), EtcdHistoryReader.PageSize));
@@ -88,76 +118,157 @@ var request = new TxnRequest();
         }
 
         var found = (await connection.TxnAsync(Operation, request, cancel)).Responses;
-        return names.Select((job, i) => new Contents(job, found[2 * i].ResponseRange, HasSkips: found[(2 * i) + 1].ResponseRange.Kvs.Count > 0));
+        return names.Select(
+            (job, i) =>
+                new Contents(job, found[2 * i].ResponseRange, HasSkips: found[(2 * i) + 1].ResponseRange.Kvs.Count > 0)
+        );
 
         static RangeRequest FirstKeys(ByteString start, int limit) =>
-            new() { Key = start, RangeEnd = EtcdHistoryKeys.PrefixEnd(start), Limit = limit, KeysOnly = true };
+            new()
+            {
+                Key = start,
+                RangeEnd = EtcdHistoryKeys.PrefixEnd(start),
+                Limit = limit,
+                KeysOnly = true,
+            };
     }
 
-    private async Task<List<TrimCandidate>> FindExpiredAsync(Contents contents, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindExpiredAsync(
+        Contents contents,
+        HistoryPolicy keep,
+        DateTimeOffset now,
+        int most,
+        CancellationToken cancel
+    )
     {
         var toDelete = await FindExcessAttemptsAsync(contents, keep.Keep, most, cancel);
-        if (toDelete.Count < most && contents.HasSkips) toDelete.AddRange(await FindExcessSkipsAsync(contents.Job, keep.Keep, most - toDelete.Count, cancel));
-        if (toDelete.Count >= most || keep.MaxAge is not { } age || now - DateTimeOffset.UnixEpoch <= age) return toDelete;
+        if (toDelete.Count < most && contents.HasSkips)
+            toDelete.AddRange(await FindExcessSkipsAsync(contents.Job, keep.Keep, most - toDelete.Count, cancel));
+        if (toDelete.Count >= most || keep.MaxAge is not { } age || now - DateTimeOffset.UnixEpoch <= age)
+            return toDelete;
 
-        var hasOldAttempts = contents.FirstAttempts.Kvs is [var oldest, ..] && EtcdHistoryKeys.ParseExecutionId(keys.PathOfAttempt(oldest.Key)).Due < now - age;
-        if (hasOldAttempts || contents.HasSkips) toDelete.AddRange(await FindTooOldAsync(contents.Job, now - age, toDelete, most - toDelete.Count, cancel));
+        var hasOldAttempts =
+            contents.FirstAttempts.Kvs is [var oldest, ..]
+            && EtcdHistoryKeys.ParseExecutionId(keys.PathOfAttempt(oldest.Key)).Due < now - age;
+        if (hasOldAttempts || contents.HasSkips)
+            toDelete.AddRange(await FindTooOldAsync(contents.Job, now - age, toDelete, most - toDelete.Count, cancel));
         return toDelete;
     }
 
     // Selects the attempts of all but the newest executions that the policy keeps.
-    private async Task<List<TrimCandidate>> FindExcessAttemptsAsync(Contents contents, int keep, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindExcessAttemptsAsync(
+        Contents contents,
+        int keep,
+        int most,
+        CancellationToken cancel
+    )
     {
         var attempts = contents.FirstAttempts.Kvs.Select(kv => kv.Key).ToList();
         if (contents.FirstAttempts.More)
         {
             var start = EtcdHistoryKeys.After(attempts[^1]);
-var end = EtcdHistoryKeys.PrefixEnd(keys.Attempts(contents.Job));
-            await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize, keysOnly: true)) attempts.Add(kv.Key);
+            var end = EtcdHistoryKeys.PrefixEnd(keys.Attempts(contents.Job));
+            await foreach (
+                var kv in reader.ScanAsync(
+                    start,
+                    end,
+                    descending: false,
+                    cancel,
+                    EtcdHistoryReader.LargePageSize,
+                    keysOnly: true
+                )
+            )
+                attempts.Add(kv.Key);
         }
 
-        var excess = attempts.GroupBy(EtcdHistoryKeys.GetExecutionKey).SkipLast(keep).SelectMany(execution => execution).Take(most);
-        return [.. excess.Select(keys.PathOfAttempt).Select(path => new TrimCandidate(false, path, keys.IndexKey(false, path)))];
+        var excess = attempts
+            .GroupBy(EtcdHistoryKeys.GetExecutionKey)
+            .SkipLast(keep)
+            .SelectMany(execution => execution)
+            .Take(most);
+        return
+        [
+            .. excess
+                .Select(keys.PathOfAttempt)
+                .Select(path => new TrimCandidate(false, path, keys.IndexKey(false, path))),
+        ];
     }
 
-    private async Task<List<TrimCandidate>> FindExcessSkipsAsync(string job, int keep, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindExcessSkipsAsync(
+        string job,
+        int keep,
+        int most,
+        CancellationToken cancel
+    )
     {
         var start = keys.Skips(job);
         var skips = new List<TrimCandidate>();
-        await foreach (var kv in reader.ScanAsync(start, EtcdHistoryKeys.PrefixEnd(start), descending: false, cancel)) skips.Add(ToCandidate(EtcdHistoryValues.ParseSkip(kv.Value)));
+        await foreach (var kv in reader.ScanAsync(start, EtcdHistoryKeys.PrefixEnd(start), descending: false, cancel))
+            skips.Add(ToCandidate(EtcdHistoryValues.ParseSkip(kv.Value)));
         return [.. skips.Take(Math.Min(most, skips.Count - keep))];
     }
 
-    private async Task<List<TrimCandidate>> FindTooOldAsync(string job, DateTimeOffset before, List<TrimCandidate> already, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindTooOldAsync(
+        string job,
+        DateTimeOffset before,
+        List<TrimCandidate> already,
+        int most,
+        CancellationToken cancel
+    )
     {
         var millis = before.ToUnixTimeMilliseconds();
         var paths = already.Select(d => d.Path).ToHashSet(StringComparer.Ordinal);
         var toDelete = await FindAttemptsAsync(
-            keys.Attempts(job), keys.AttemptsFrom(job, before.ToUnixTimeSeconds()), r => r.Finished < millis && !paths.Contains(EtcdHistoryKeys.Path(r)), most, cancel);
-        await foreach (var kv in reader.ScanAsync(keys.Skips(job), EtcdHistoryKeys.PrefixEnd(keys.Skips(job)), descending: false, cancel))
+            keys.Attempts(job),
+            keys.AttemptsFrom(job, before.ToUnixTimeSeconds()),
+            r => r.Finished < millis && !paths.Contains(EtcdHistoryKeys.Path(r)),
+            most,
+            cancel
+        );
+        await foreach (
+            var kv in reader.ScanAsync(
+                keys.Skips(job),
+                EtcdHistoryKeys.PrefixEnd(keys.Skips(job)),
+                descending: false,
+                cancel
+            )
+        )
         {
-            if (toDelete.Count >= most) break;
+            if (toDelete.Count >= most)
+                break;
             var skip = EtcdHistoryValues.ParseSkip(kv.Value);
-            if (skip.At < millis && !paths.Contains(EtcdHistoryKeys.Path(skip))) toDelete.Add(ToCandidate(skip));
+            if (skip.At < millis && !paths.Contains(EtcdHistoryKeys.Path(skip)))
+                toDelete.Add(ToCandidate(skip));
         }
 
         return toDelete;
     }
 
-    private async Task<List<TrimCandidate>> FindAttemptsAsync(ByteString start, ByteString end, Func<AttemptRow, bool> which, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindAttemptsAsync(
+        ByteString start,
+        ByteString end,
+        Func<AttemptRow, bool> which,
+        int most,
+        CancellationToken cancel
+    )
     {
         var toDelete = new List<TrimCandidate>();
         await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel))
         {
-            if (toDelete.Count == most) break;
+            if (toDelete.Count == most)
+                break;
             var row = EtcdHistoryValues.ParseAttempt(kv.Value);
-            if (which(row)) toDelete.Add(new TrimCandidate(false, EtcdHistoryKeys.Path(row), keys.IndexKey(false, EtcdHistoryKeys.Path(row))));
+            if (which(row))
+                toDelete.Add(
+                    new TrimCandidate(false, EtcdHistoryKeys.Path(row), keys.IndexKey(false, EtcdHistoryKeys.Path(row)))
+                );
         }
 
         return toDelete;
     }
 
-    private TrimCandidate ToCandidate(SkipRow skip) => new(true, EtcdHistoryKeys.Path(skip), keys.IndexKey(true, EtcdHistoryKeys.Path(skip)));
+    private TrimCandidate ToCandidate(SkipRow skip) =>
+        new(true, EtcdHistoryKeys.Path(skip), keys.IndexKey(true, EtcdHistoryKeys.Path(skip)));
 
     private TrimCandidate ToCandidate(ByteString entry)
     {
@@ -167,9 +278,14 @@ var end = EtcdHistoryKeys.PrefixEnd(keys.Attempts(contents.Job));
 
     private async Task DeleteAsync(IReadOnlyCollection<TrimCandidate> toDelete, CancellationToken cancel)
     {
-        var marks = toDelete.Select(d => EtcdHistoryKeys.ParseJobAndDueTime(d.IsSkip, d.Path)).GroupBy(d => d.Job, d => d.Due, StringComparer.Ordinal).Select(g => (Job: g.Key, Through: g.Max()));
+        var marks = toDelete
+            .Select(d => EtcdHistoryKeys.ParseJobAndDueTime(d.IsSkip, d.Path))
+            .GroupBy(d => d.Job, d => d.Due, StringComparer.Ordinal)
+            .Select(g => (Job: g.Key, Through: g.Max()));
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelRequests, CancellationToken = cancel };
-        await Parallel.ForEachAsync(marks.Chunk(MarksPerTransaction), options, async (some, c) => await AdvanceTrimPointsAsync(some, c));
+        await Parallel.ForEachAsync(marks.Chunk(MarksPerTransaction), options, async (some, c) =>
+            await AdvanceTrimPointsAsync(some, c)
+        );
         await Parallel.ForEachAsync(toDelete.Chunk(RowsPerTransaction), options, async (some, c) =>
         {
             var request = new TxnRequest();
@@ -177,7 +293,11 @@ var end = EtcdHistoryKeys.PrefixEnd(keys.Attempts(contents.Job));
             {
                 request.Delete(row.Entry);
                 request.Delete(row.IsSkip ? keys.Skip(row.Path) : keys.Attempt(row.Path));
-                if (!row.IsSkip) request.Delete(keys.Outputs(row.Path + "/"), EtcdHistoryKeys.PrefixEnd(keys.Outputs(row.Path + "/")));
+                if (!row.IsSkip)
+                    request.Delete(
+                        keys.Outputs(row.Path + "/"),
+                        EtcdHistoryKeys.PrefixEnd(keys.Outputs(row.Path + "/"))
+                    );
             }
 
             await connection.TxnAsync(Operation, request, c);
@@ -193,17 +313,20 @@ var end = EtcdHistoryKeys.PrefixEnd(keys.Attempts(contents.Job));
             var before = await reader.ReadTrimPointsAsync(marks.Select(m => m.Job), cancel);
             for (var i = 0; i < marks.Length; i++)
             {
-                if (before[i]?.Through >= marks[i].Through) continue;
+                if (before[i]?.Through >= marks[i].Through)
+                    continue;
                 var key = keys.Trimmed(marks[i].Job);
                 request.RequireRevision(key, before[i]?.Revision ?? 0);
                 request.Put(key, ByteString.CopyFromUtf8(marks[i].Through.ToString(CultureInfo.InvariantCulture)));
             }
 
-            if (request.Success.Count == 0 || (await connection.TxnAsync(Operation, request, cancel)).Succeeded) return;
+            if (request.Success.Count == 0 || (await connection.TxnAsync(Operation, request, cancel)).Succeeded)
+                return;
         }
 
         throw new StoreUnavailableException(
-            $"Several nodes are trimming the etcd history of {marks[0].Job} and other jobs concurrently. Retrying in a minute.");
+            $"Several nodes are trimming the etcd history of {marks[0].Job} and other jobs concurrently. Retrying in a minute."
+        );
     }
 
     /// <param name="FirstAttempts">The first page of the job's attempt keys.</param>

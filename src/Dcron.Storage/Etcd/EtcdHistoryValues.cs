@@ -7,7 +7,10 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Encodes history values for etcd: rows as JSON and output as plain text. Only optional fields may be added to the JSON.</summary>
+/// <summary>
+/// Encodes history values for etcd: rows as JSON and output as plain text. Only optional fields may be added to the
+/// JSON.
+/// </summary>
 internal static class EtcdHistoryValues
 {
     /// <summary>Well below etcd's request limit of 1.5 MiB.</summary>
@@ -16,13 +19,20 @@ internal static class EtcdHistoryValues
     // Output up to this size is stored in the row instead of in separate keys.
     private const int MaxInlineOutputBytes = 512;
 
-    /// <summary>Serializes the row with a short output inline. A longer output is returned as chunks for separate keys.</summary>
+    /// <summary>
+    /// Serializes the row with a short output inline. A longer output is returned as chunks for separate keys.
+    /// </summary>
     public static (ByteString Value, List<ByteString> Chunks) Serialize(AttemptRow row)
     {
         // A manual run's request may exceed the value size limit, which would block the whole batch.
-        if (row.Request is { Length: > ChunkSize / 4 } request) row = row with { Request = StoredRequest.Shorten(request) };
-        if (Encoding.UTF8.GetByteCount(row.Output) <= MaxInlineOutputBytes) return (ToJson(row), []);
-        return (ToJson(row with { Output = "" }), [.. Encoding.UTF8.GetBytes(row.Output).Chunk(ChunkSize).Select(c => UnsafeByteOperations.UnsafeWrap(c))]);
+        if (row.Request is { Length: > ChunkSize / 4 } request)
+            row = row with { Request = StoredRequest.Shorten(request) };
+        if (Encoding.UTF8.GetByteCount(row.Output) <= MaxInlineOutputBytes)
+            return (ToJson(row), []);
+        return (
+            ToJson(row with { Output = "" }),
+            [.. Encoding.UTF8.GetBytes(row.Output).Chunk(ChunkSize).Select(c => UnsafeByteOperations.UnsafeWrap(c))]
+        );
     }
 
     public static ByteString Serialize(SkipRow row) => ToJson(row);
@@ -33,10 +43,16 @@ internal static class EtcdHistoryValues
 
     /// <summary>An attempt's index value: its size and the fields needed for searching and counting.</summary>
     public static ByteString FormatIndexEntry(AttemptRow row, int size) =>
-        ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"{size} {row.Finished} {row.Outcome} {row.Trigger} {row.Started} {row.ToStart}"));
+        ByteString.CopyFromUtf8(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{size} {row.Finished} {row.Outcome} {row.Trigger} {row.Started} {row.ToStart}"
+            )
+        );
 
     /// <summary>A skip's index value: its size and decision time.</summary>
-    public static ByteString FormatIndexEntry(SkipRow row, int size) => ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"{size} {row.At}"));
+    public static ByteString FormatIndexEntry(SkipRow row, int size) =>
+        ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"{size} {row.At}"));
 
     /// <summary>Returns an indexed record's size in bytes and its end time in Unix milliseconds.</summary>
     public static (long Size, long Ended) ParseSizeAndEndTime(ByteString entry)
@@ -49,7 +65,7 @@ internal static class EtcdHistoryValues
     public static AttemptRow ParseIndexEntry(string path, ByteString entry)
     {
         var names = path.Split('/');
-var fields = entry.ToStringUtf8().Split(' ');
+        var fields = entry.ToStringUtf8().Split(' ');
         return new AttemptRow
         {
             Job = names[0],
@@ -70,11 +86,15 @@ var fields = entry.ToStringUtf8().Split(' ');
         };
     }
 
-    public static string JoinOutput(IEnumerable<ByteString> chunks) => Encoding.UTF8.GetString([.. chunks.SelectMany(c => c)]);
+    public static string JoinOutput(IEnumerable<ByteString> chunks) =>
+        Encoding.UTF8.GetString([.. chunks.SelectMany(c => c)]);
 
-    private static long ParseNumber(string text) => long.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+    private static long ParseNumber(string text) =>
+        long.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
 
-    private static ByteString ToJson<T>(T row) => UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(row));
+    private static ByteString ToJson<T>(T row) =>
+        UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(row));
 
-    private static T FromJson<T>(ByteString value) => JsonSerializer.Deserialize<T>(value.Span) ?? throw new JsonException("A history row is null.");
+    private static T FromJson<T>(ByteString value) =>
+        JsonSerializer.Deserialize<T>(value.Span) ?? throw new JsonException("A history row is null.");
 }

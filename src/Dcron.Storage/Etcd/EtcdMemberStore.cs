@@ -6,7 +6,10 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>The membership table in etcd, under <c>cluster/</c> of the key prefix: one key for the table and one per node heartbeat.</summary>
+/// <summary>
+/// The membership table in etcd, under <c>cluster/</c> of the key prefix: one key for the table and one per node
+/// heartbeat.
+/// </summary>
 internal sealed class EtcdMemberStore : IMemberStore
 {
     // Short, so that an isolated etcd member cannot delay the liveness check and the next member is tried in time.
@@ -25,7 +28,11 @@ internal sealed class EtcdMemberStore : IMemberStore
     {
         this.settings = settings;
         connection = new EtcdConnection(settings with { AttemptTimeout = AttemptTimeout, Deadline = Deadline }, clock);
-        (tableKey, heartbeatsStart, heartbeatsEnd) = (Key("cluster/list"), Key("cluster/beats/"), Key("cluster/beats0"));
+        (tableKey, heartbeatsStart, heartbeatsEnd) = (
+            Key("cluster/list"),
+            Key("cluster/beats/"),
+            Key("cluster/beats0")
+        );
         // Written with the scheduler's first event, and never deleted.
         schedulerStreamKey = Key("p/scheduler");
     }
@@ -35,27 +42,37 @@ internal sealed class EtcdMemberStore : IMemberStore
     public async Task<StoredMembers> HeartbeatAndReadAsync(StoreHeartbeat? own, CancellationToken cancel)
     {
         var look = new TxnRequest();
-        if (own is not null) look.Put(HeartbeatKey(own.Node.Name), ByteString.CopyFromUtf8(StoredList.WriteHeartbeat(own)));
+        if (own is not null)
+            look.Put(HeartbeatKey(own.Node.Name), ByteString.CopyFromUtf8(StoredList.WriteHeartbeat(own)));
         look.Read(new RangeRequest { Key = tableKey });
         look.Read(new RangeRequest { Key = heartbeatsStart, RangeEnd = heartbeatsEnd });
         look.Read(new RangeRequest { Key = schedulerStreamKey, CountOnly = true });
-        var answers = (await connection.TxnAsync(
-            "Reading the membership table", look, cancel)).Responses.Where(r => r.ResponseRange is not null).Select(r => r.ResponseRange).ToList();
+        var answers = (await connection.TxnAsync("Reading the membership table", look, cancel))
+            .Responses.Where(r => r.ResponseRange is not null)
+            .Select(r => r.ResponseRange)
+            .ToList();
         var found = answers[0].Kvs.SingleOrDefault();
         var read = found is null ? null : StoredList.Read(found.Value.ToStringUtf8());
         lastRead = new TableVersion(read?.Number ?? 0, found?.ModRevision ?? 0);
         var taken = own is null ? 0 : answers[1].Kvs.Single(b => b.Key == HeartbeatKey(own.Node.Name)).Version;
         var isNew = read is null && answers[2].Count == 0;
-        return new StoredMembers(read, [.. answers[1].Kvs.Select(b => StoredList.ReadHeartbeat(b.Value.ToStringUtf8()))], isNew, taken);
+        return new StoredMembers(
+            read,
+            [.. answers[1].Kvs.Select(b => StoredList.ReadHeartbeat(b.Value.ToStringUtf8()))],
+            isNew,
+            taken
+        );
     }
 
     public async Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel)
     {
-        if (lastRead is not { } before || before.Number != next.Number - 1) return false;
+        if (lastRead is not { } before || before.Number != next.Number - 1)
+            return false;
         var write = new TxnRequest();
         write.RequireRevision(tableKey, before.Revision);
         write.Put(tableKey, ByteString.CopyFromUtf8(StoredList.Write(next)));
-        foreach (var name in forgotten) write.Delete(HeartbeatKey(name));
+        foreach (var name in forgotten)
+            write.Delete(HeartbeatKey(name));
         return (await connection.TxnAsync("Writing the membership table", write, cancel)).Succeeded;
     }
 

@@ -9,11 +9,19 @@ using static Dcron.Storage.Etcd.EtcdExecutionStore;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Packs in etcd. Each has a small separate header, so that it can be found and sized without reading its data.</summary>
-internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdSchema schema, HistoryLimit limit)
-    : IPackStore
+/// <summary>
+/// Packs in etcd. Each has a small separate header, so that it can be found and sized without reading its data.
+/// </summary>
+internal sealed class EtcdPackStore(
+    EtcdConnection connection,
+    EtcdHistoryKeys keys,
+    EtcdHistoryReader reader,
+    EtcdSchema schema,
+    HistoryLimit limit
+) : IPackStore
 {
-    private const string WriteOperation = "Writing the history", ReadOperation = "Reading the history";
+    private const string WriteOperation = "Writing the history",
+        ReadOperation = "Reading the history";
     private const int FirstPage = 4;
     private const int PacksPerTransaction = 60;
     private const int BytesPerTransaction = 1_000_000;
@@ -32,67 +40,101 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
             var request = new TxnRequest();
             request.RequireRevision(keys.Horizon, revision);
             request.Put(keys.Horizon, ByteString.CopyFromUtf8($"{horizon}"));
-            if (due is null) await WrapErrorsAsync(() => schema.RaiseAsync(StoreFormat.V2, cancel));
-            if ((await WrapErrorsAsync(() => connection.TxnAsync(WriteOperation, request, cancel))).Succeeded) return;
+            if (due is null)
+                await WrapErrorsAsync(() => schema.RaiseAsync(StoreFormat.V2, cancel));
+            if ((await WrapErrorsAsync(() => connection.TxnAsync(WriteOperation, request, cancel))).Succeeded)
+                return;
         }
     }
 
-    public async IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<Pack> ReadAsync(
+        int shelf,
+        long from,
+        long through,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
-        var range = reader.ScanAsync(keys.PackHeadsFrom(shelf, Pack.SliceEnd(through)), keys.PackHeadsFrom(shelf, from - 1), descending: false, cancel);
+        var range = reader.ScanAsync(
+            keys.PackHeadsFrom(shelf, Pack.SliceEnd(through)),
+            keys.PackHeadsFrom(shelf, from - 1),
+            descending: false,
+            cancel
+        );
         await using var heads = range.GetAsyncEnumerator(cancel);
-        for (var most = shelf == Shelves.Log ? PacksPerTransaction : FirstPage; ; most = Math.Min(4 * most, PacksPerTransaction))
+        for (
+            var most = shelf == Shelves.Log ? PacksPerTransaction : FirstPage;
+            ;
+            most = Math.Min(4 * most, PacksPerTransaction)
+        )
         {
             var page = new List<Pack>();
-var request = new TxnRequest();
+            var request = new TxnRequest();
             while (page.Count < most && await WrapErrorsAsync(() => heads.MoveNextAsync().AsTask()))
-                if (ParseHeader(heads.Current).Pack is var head && head.First <= through) page.Add(head);
-            if (page.Count == 0) yield break;
-            foreach (var pack in page) request.Read(new RangeRequest { Key = keys.PackData(pack) });
+                if (ParseHeader(heads.Current).Pack is var head && head.First <= through)
+                    page.Add(head);
+            if (page.Count == 0)
+                yield break;
+            foreach (var pack in page)
+                request.Read(new RangeRequest { Key = keys.PackData(pack) });
             var answer = await WrapErrorsAsync(() => connection.TxnAsync(ReadOperation, request, cancel));
 
             // A missing pack was folded or trimmed concurrently.
             foreach (var (pack, found) in page.Zip(answer.Responses))
-                if (found.ResponseRange.Kvs is [var kv]) yield return pack with { Data = kv.Value.Memory, Version = kv.ModRevision };
+                if (found.ResponseRange.Kvs is [var kv])
+                    yield return pack with
+                    {
+                        Data = kv.Value.Memory,
+                        Version = kv.ModRevision,
+                    };
         }
     }
 
     // Each transaction commits only if all old packs that it or a later one touches are unchanged.
-    public Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel) => WrapErrorsAsync(async () =>
-    {
-        var untouched = old.ToDictionary(pack => pack.Id);
-        var steps = new Queue<Pack>([.. fresh, .. old.ExceptBy(fresh.Select(p => p.Id), p => p.Id).Select(p => p with { Data = default })]);
-        while (steps.Count > 0)
+    public Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel) =>
+        WrapErrorsAsync(async () =>
         {
-            var request = new TxnRequest();
-            foreach (var pack in untouched.Values) request.RequireRevision(keys.PackHead(pack), pack.Version);
-            for (var (count, bytes) = (0, 0); count < PacksPerTransaction && steps.TryPeek(out var pack); count++)
+            var untouched = old.ToDictionary(pack => pack.Id);
+            var steps = new Queue<Pack>([
+                .. fresh,
+                .. old.ExceptBy(fresh.Select(p => p.Id), p => p.Id).Select(p => p with { Data = default }),
+            ]);
+            while (steps.Count > 0)
             {
-                if ((bytes += pack.Data.Length) > BytesPerTransaction && count > 0) break;
-                Add(request, steps.Dequeue());
-                untouched.Remove(pack.Id);
+                var request = new TxnRequest();
+                foreach (var pack in untouched.Values)
+                    request.RequireRevision(keys.PackHead(pack), pack.Version);
+                for (var (count, bytes) = (0, 0); count < PacksPerTransaction && steps.TryPeek(out var pack); count++)
+                {
+                    if ((bytes += pack.Data.Length) > BytesPerTransaction && count > 0)
+                        break;
+                    Add(request, steps.Dequeue());
+                    untouched.Remove(pack.Id);
+                }
+
+                if (!(await connection.TxnAsync(WriteOperation, request, cancel)).Succeeded)
+                    return false;
             }
 
-            if (!(await connection.TxnAsync(WriteOperation, request, cancel)).Succeeded) return false;
-        }
+            return true;
+        });
 
-        return true;
-    });
-
-    public Task<long?> FindEvictionCutoffAsync(CancellationToken cancel) => WrapErrorsAsync<long?>(async () =>
-    {
-        var sizes = new Dictionary<long, long>();
-        var start = keys.PackHeadsFrom(0, Pack.Latest);
-var end = keys.PackHeadsFrom(Shelves.Log, Pack.Latest);
-        await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize))
+    public Task<long?> FindEvictionCutoffAsync(CancellationToken cancel) =>
+        WrapErrorsAsync<long?>(async () =>
         {
-            var (pack, size) = ParseHeader(kv);
-            sizes[pack.Last] = sizes.GetValueOrDefault(pack.Last) + size + (2 * kv.Key.Length);
-        }
+            var sizes = new Dictionary<long, long>();
+            var start = keys.PackHeadsFrom(0, Pack.Latest);
+            var end = keys.PackHeadsFrom(Shelves.Log, Pack.Latest);
+            await foreach (
+                var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize)
+            )
+            {
+                var (pack, size) = ParseHeader(kv);
+                sizes[pack.Last] = sizes.GetValueOrDefault(pack.Last) + size + (2 * kv.Key.Length);
+            }
 
-        Bytes = Math.Min(limit.MaxPackBytes, sizes.Values.Sum());
-        return limit.FindPackEvictionCutoff(sizes);
-    });
+            Bytes = Math.Min(limit.MaxPackBytes, sizes.Values.Sum());
+            return limit.FindPackEvictionCutoff(sizes);
+        });
 
     private void Add(TxnRequest request, Pack pack)
     {
@@ -103,7 +145,10 @@ var end = keys.PackHeadsFrom(Shelves.Log, Pack.Latest);
             return;
         }
 
-        request.Put(keys.PackHead(pack), ByteString.CopyFromUtf8($"{pack.Shelf} {pack.First} {pack.Last} {pack.Id} {pack.Data.Length}"));
+        request.Put(
+            keys.PackHead(pack),
+            ByteString.CopyFromUtf8($"{pack.Shelf} {pack.First} {pack.Last} {pack.Id} {pack.Data.Length}")
+        );
         request.Put(keys.PackData(pack), UnsafeByteOperations.UnsafeWrap(pack.Data));
     }
 
@@ -114,7 +159,12 @@ var end = keys.PackHeadsFrom(Shelves.Log, Pack.Latest);
     }
 
     private async Task<(long? Due, long Revision)> ReadHorizonAsync(CancellationToken cancel) =>
-        (await WrapErrorsAsync(() => connection.RangeAsync(ReadOperation, new RangeRequest { Key = keys.Horizon }, cancel))).Kvs is [var kv]
+        (
+            await WrapErrorsAsync(() =>
+                connection.RangeAsync(ReadOperation, new RangeRequest { Key = keys.Horizon }, cancel)
+            )
+        ).Kvs
+            is [var kv]
             ? (long.Parse(kv.Value.Span), kv.ModRevision)
             : (null, 0);
 }

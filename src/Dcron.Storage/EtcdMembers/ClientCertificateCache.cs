@@ -23,8 +23,10 @@ public sealed class ClientCertificateCache
     private static X509Certificate2 Load(string pem)
     {
         var certificate = X509Certificate2.CreateFromPem(pem, pem);
-        if (!OperatingSystem.IsWindows()) return certificate;
+        if (!OperatingSystem.IsWindows())
+            return certificate;
         // Windows cannot use an ephemeral key for TLS.
-        using (certificate) return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
+        using (certificate)
+            return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
     }
 }

@@ -7,7 +7,10 @@ namespace Dcron.Storage.EtcdMembers;
 /// <param name="Version">The oldest etcd version among the members, or null if unknown.</param>
 public sealed record SavedMembership(string[] Voters, int Members, Version? Version)
 {
-    /// <summary>This node must bootstrap the store. Set only once, so that a node that lost its data does not create an empty store.</summary>
+    /// <summary>
+    /// This node must bootstrap the store. Set only once, so that a node that lost its data does not create an empty
+    /// store.
+    /// </summary>
     public bool Founds { get; init; }
 
     /// <summary>This node's member was last seen as a voter.</summary>
@@ -29,7 +32,8 @@ public sealed class KnownMembers(StoreFolder folder)
     public void Save(SavedMembership next)
     {
         var text = JsonSerializer.Serialize(next);
-        if (text == cached?.Text) return;
+        if (text == cached?.Text)
+            return;
         StoreFolder.Write(folder.Members, text);
         cached = Parse(text);
     }
@@ -48,7 +52,9 @@ public sealed class KnownMembers(StoreFolder folder)
         {
             throw new StartException(
                 NodeExitCode.Store,
-                $$"""{{folder.Members}} is corrupt. List one member in it, as in {"Voters":["https://host1:2379"]}; the others are discovered.""", e);
+                $$"""{{folder.Members}} is corrupt. List one member in it, as in {"Voters":["https://host1:2379"]}; the others are discovered.""",
+                e
+            );
         }
     }
 

@@ -31,32 +31,51 @@ internal abstract record MemberStep
     public sealed record Wait(string Why) : MemberStep;
 }
 
-/// <summary>Pure rules for etcd membership. An even number of voters tolerates no more failures than one fewer, so the newest member stays a learner until another joins. Unreachable members are never removed automatically. etcd itself rejects changes that would lose quorum.</summary>
+/// <summary>
+/// Pure rules for etcd membership. An even number of voters tolerates no more failures than one fewer, so the newest
+/// member stays a learner until another joins. Unreachable members are never removed automatically. etcd itself rejects
+/// changes that would lose quorum.
+/// </summary>
 internal static class MemberRules
 {
     /// <summary>The next membership change that any node may make, or null if none is needed.</summary>
     public static MemberStep? NextMaintenanceStep(IReadOnlyList<StoreMember> members)
     {
         var voters = members.Count(m => m.IsVoter);
-        if (members.FirstOrDefault(m => m.IsRevoked && (!m.IsVoter || voters > 1)) is { } revoked) return new MemberStep.Remove(revoked, "its node was revoked");
+        if (members.FirstOrDefault(m => m.IsRevoked && (!m.IsVoter || voters > 1)) is { } revoked)
+            return new MemberStep.Remove(revoked, "its node was revoked");
         // A revoked sole voter can be removed only after a learner is promoted.
         var wanted = voters % 2 == 0 || members.Any(m => m.IsRevoked);
-        return wanted && members.FirstOrDefault(m => m is { IsVoter: false, IsHealthy: true }) is { } learner ? new MemberStep.Promote(learner) : null;
+        return wanted && members.FirstOrDefault(m => m is { IsVoter: false, IsHealthy: true }) is { } learner
+            ? new MemberStep.Promote(learner)
+            : null;
     }
 
-    /// <summary>Why the node must not be revoked yet, or null if it may be. Revocation stops its member, even if etcd has not removed it.</summary>
+    /// <summary>
+    /// Why the node must not be revoked yet, or null if it may be. Revocation stops its member, even if etcd has not
+    /// removed it.
+    /// </summary>
     public static string? WhyNotRevocable(IReadOnlyList<StoreMember> members, string name)
     {
-        if (!members.Any(m => m.Name == name && m is { IsVoter: true, IsHealthy: true })) return null;
+        if (!members.Any(m => m.Name == name && m is { IsVoter: true, IsHealthy: true }))
+            return null;
         var isOnlyVoter = members.Count(m => m.IsVoter) == 1;
         var left = members.Where(m => m.Name != name && (m.IsVoter || isOnlyVoter)).ToList();
-        if (left.Count(m => m.IsHealthy) > left.Count / 2) return null;
+        if (left.Count(m => m.IsHealthy) > left.Count / 2)
+            return null;
         var away = string.Join(", ", left.Where(m => !m.IsHealthy).Select(m => m.Name));
         return $"Without {name} the store would lose quorum and scheduling would stop. "
-            + (isOnlyVoter ? "Start another scheduler node first so that it can take over the store." : $"Start or revoke {away} first.");
+            + (
+                isOnlyVoter
+                    ? "Start another scheduler node first so that it can take over the store."
+                    : $"Start or revoke {away} first."
+            );
     }
 
-    /// <summary>The next step if the node's learner has an outdated peer address, otherwise null. Before etcd 3.5.31 and 3.6.12, an updated learner is listed as a voter although it cannot vote, so the learner is removed and added again.</summary>
+    /// <summary>
+    /// The next step if the node's learner has an outdated peer address, otherwise null. Before etcd 3.5.31 and 3.6.12,
+    /// an updated learner is listed as a voter although it cannot vote, so the learner is removed and added again.
+    /// </summary>
     public static MemberStep? NextRelocationStep(IReadOnlyList<StoreMember> members, string name, string peerUrl) =>
         members.FirstOrDefault(m => m.Name == name && !m.IsVoter && m.PeerUrl != peerUrl) is { } learner
             ? new MemberStep.Remove(learner, "its address changed, so it will be added again")
@@ -67,19 +86,27 @@ internal static class MemberRules
     {
         if (members.FirstOrDefault(m => m.Name == name) is { } former)
         {
-            if (former is { ClientUrl: null, IsVoter: false, IsRevoked: false } && former.PeerUrl == peerUrl) return new MemberStep.Start();
+            if (former is { ClientUrl: null, IsVoter: false, IsRevoked: false } && former.PeerUrl == peerUrl)
+                return new MemberStep.Start();
             if (former is { IsHealthy: true, IsRevoked: false })
-                return new MemberStep.Wait($"another member named {name} is running at {former.PeerUrl}. Stop that node");
+                return new MemberStep.Wait(
+                    $"another member named {name} is running at {former.PeerUrl}. Stop that node"
+                );
             // A member that has run before lost its Raft state with its data, so it must be replaced.
             return new MemberStep.Remove(former, "this node replaces it");
         }
 
         if (members.FirstOrDefault(m => m.PeerUrl == peerUrl) is { } other)
             return new MemberStep.Wait(
-                $"{peerUrl} is already used by {other.Name}. Set {ManagedEtcdKeys.PeerPortKey}, or run 'dcron node revoke {other.Name}'");
+                $"{peerUrl} is already used by {other.Name}. Set {ManagedEtcdKeys.PeerPortKey}, or run 'dcron node revoke {other.Name}'"
+            );
         if (members.FirstOrDefault(m => !m.IsHealthy) is { } away)
-            return new MemberStep.Wait($"etcd cannot add a member while {away.Name} is unreachable. Start it, or run 'dcron node revoke {away.Name}'");
+            return new MemberStep.Wait(
+                $"etcd cannot add a member while {away.Name} is unreachable. Start it, or run 'dcron node revoke {away.Name}'"
+            );
         // etcd allows only one learner at a time.
-        return members.FirstOrDefault(m => !m.IsVoter) is { } learner ? new MemberStep.Promote(learner) : new MemberStep.AddSelf();
+        return members.FirstOrDefault(m => !m.IsVoter) is { } learner
+            ? new MemberStep.Promote(learner)
+            : new MemberStep.AddSelf();
     }
 }

@@ -5,11 +5,16 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Storage.EtcdMembers;
 
-/// <summary>The store's CA. It is separate from the cluster's, because etcd accepts any certificate from it and executors must not have access. Each scheduler node holds the key and signs its own certificate, so it can return unaided after any downtime.</summary>
+/// <summary>
+/// The store's CA. It is separate from the cluster's, because etcd accepts any certificate from it and executors must
+/// not have access. Each scheduler node holds the key and signs its own certificate, so it can return unaided after any
+/// downtime.
+/// </summary>
 public static class StoreCertificates
 {
     private const int AuthorityYears = 50;
-    private const string ServerUse = "1.3.6.1.5.5.7.3.1", ClientUse = "1.3.6.1.5.5.7.3.2";
+    private const string ServerUse = "1.3.6.1.5.5.7.3.1",
+        ClientUse = "1.3.6.1.5.5.7.3.2";
 
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
     private static readonly TimeSpan RenewAhead = TimeSpan.FromDays(30);
@@ -18,7 +23,11 @@ public static class StoreCertificates
     public static string NewAuthority(DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN=Dcron store {RandomNumberGenerator.GetHexString(16)}", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(
+            $"CN=Dcron store {RandomNumberGenerator.GetHexString(16)}",
+            key,
+            HashAlgorithmName.SHA256
+        );
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
@@ -26,17 +35,26 @@ public static class StoreCertificates
         return Pem(authority, key);
     }
 
-    /// <summary>Renews the certificate if it is missing, expires soon, or is for another address or CA. etcd reloads it on every handshake.</summary>
+    /// <summary>
+    /// Renews the certificate if it is missing, expires soon, or is for another address or CA. etcd reloads it on every
+    /// handshake.
+    /// </summary>
     /// <returns>The CA's subject name. etcd loads the CA only at startup.</returns>
     public static string Renew(StoreFolder folder, string host, DateTimeOffset now)
     {
-        using var authority = TryRead(folder.Authority) ?? throw new StartException(
-            NodeExitCode.Store,
-            $"{folder.Authority} does not contain a certificate and its private key. "
-                + "Copy it from another scheduler node, or see 'dcrond store new-authority'.");
+        using var authority = TryRead(folder.Authority)
+            ?? throw new StartException(
+                NodeExitCode.Store,
+                $"{folder.Authority} does not contain a certificate and its private key. "
+                    + "Copy it from another scheduler node, or see 'dcrond store new-authority'."
+            );
         using var present = TryRead(folder.Certificate);
-        var isValid = present?.Issuer == authority.Subject && present.NotAfter.ToUniversalTime() - RenewAhead > now.UtcDateTime && present.MatchesHostname(host);
-        if (isValid && File.Exists(folder.Trusted)) return authority.Subject;
+        var isValid =
+            present?.Issuer == authority.Subject
+            && present.NotAfter.ToUniversalTime() - RenewAhead > now.UtcDateTime
+            && present.MatchesHostname(host);
+        if (isValid && File.Exists(folder.Trusted))
+            return authority.Subject;
 
         StoreFolder.Write(folder.Trusted, authority.ExportCertificatePem() + "\n");
         StoreFolder.Write(folder.Certificate, Issue(authority, host, now));
@@ -45,29 +63,47 @@ public static class StoreCertificates
 
     public static SslClientAuthenticationOptions CreateClientOptions(StoreFolder folder)
     {
-        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
         policy.DisableCertificateDownloads = true;
         policy.CustomTrustStore.ImportFromPemFile(folder.Trusted);
-        return new SslClientAuthenticationOptions { CertificateChainPolicy = policy, LocalCertificateSelectionCallback = (_, _, _, _, _) => GetClientCertificate(folder) };
+        return new SslClientAuthenticationOptions
+        {
+            CertificateChainPolicy = policy,
+            LocalCertificateSelectionCallback = (_, _, _, _, _) => GetClientCertificate(folder),
+        };
     }
 
-    private static X509Certificate2 GetClientCertificate(StoreFolder folder) => folder.ClientCertificate.Get(folder.Certificate);
+    private static X509Certificate2 GetClientCertificate(StoreFolder folder) =>
+        folder.ClientCertificate.Get(folder.Certificate);
 
     private static string Issue(X509Certificate2 authority, string host, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var names = new SubjectAlternativeNameBuilder();
-        if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
-        else names.AddDnsName(host);
+        if (IPAddress.TryParse(host, out var address))
+            names.AddIpAddress(address);
+        else
+            names.AddDnsName(host);
         var request = new CertificateRequest("CN=Dcron store member", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(names.Build());
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], critical: false));
+        request.CertificateExtensions.Add(
+            new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true)
+        );
+        request.CertificateExtensions.Add(
+            new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], critical: false)
+        );
 
         // Valid from the CA's start date, so that peers accept a certificate signed while this clock was ahead.
         var from = new DateTimeOffset(authority.NotBefore);
-var last = new DateTimeOffset(authority.NotAfter);
-        var until = new DateTimeOffset(Math.Clamp((now + Lifetime).UtcTicks, (from + Lifetime).UtcTicks, last.UtcTicks), TimeSpan.Zero);
+        var last = new DateTimeOffset(authority.NotAfter);
+        var until = new DateTimeOffset(
+            Math.Clamp((now + Lifetime).UtcTicks, (from + Lifetime).UtcTicks, last.UtcTicks),
+            TimeSpan.Zero
+        );
         using var certificate = request.Create(authority, from, until, RandomNumberGenerator.GetBytes(16));
         return Pem(certificate, key);
     }
@@ -84,5 +120,6 @@ var last = new DateTimeOffset(authority.NotAfter);
         }
     }
 
-    private static string Pem(X509Certificate2 certificate, ECDsa key) => $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+    private static string Pem(X509Certificate2 certificate, ECDsa key) =>
+        $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
 }

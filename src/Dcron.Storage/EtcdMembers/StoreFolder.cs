@@ -38,14 +38,17 @@ public sealed class StoreFolder(string dataDir)
 
     public static void Create(string folder)
     {
-        if (OperatingSystem.IsWindows()) PrivateAccess.CreateFolder(folder);
-        else Directory.CreateDirectory(folder, OwnerReadWrite | UnixFileMode.UserExecute);
+        if (OperatingSystem.IsWindows())
+            PrivateAccess.CreateFolder(folder);
+        else
+            Directory.CreateDirectory(folder, OwnerReadWrite | UnixFileMode.UserExecute);
     }
 
     public static FileStream CreateFile(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = OwnerReadWrite;
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = OwnerReadWrite;
         return new FileStream(path, options);
     }
 
@@ -65,21 +68,26 @@ public sealed class StoreFolder(string dataDir)
     public void DiscardData()
     {
         var discarded = Data + ".discarded";
-        if (Directory.Exists(discarded)) Directory.Delete(discarded, recursive: true);
-        if (!Directory.Exists(Data)) return;
+        if (Directory.Exists(discarded))
+            Directory.Delete(discarded, recursive: true);
+        if (!Directory.Exists(Data))
+            return;
         Directory.Move(Data, discarded);
         Directory.Delete(discarded, recursive: true);
     }
 
-    /// <exception cref="StartException">The directory was not created by init or join, or belongs to another user.</exception>
+    /// <exception cref="StartException">The directory was not created by init or join, or belongs to another
+    /// user.</exception>
     public void EnsureInitialized()
     {
-        if (File.Exists(Authority) && File.Exists(Members)) return;
+        if (File.Exists(Authority) && File.Exists(Members))
+            return;
         throw new StartException(
             NodeExitCode.Configuration,
             $"{ManagedEtcdKeys.RunKey} is on, but authority.pem or members.json in {Root} is missing or not readable by user '{Environment.UserName}'. "
-            + "These files are created by 'dcrond init --store etcd', 'dcrond join' and 'dcron store copy'. "
-            + "To restore a lost cluster, run 'dcrond store recover --snapshot FILE'.");
+                + "These files are created by 'dcrond init --store etcd', 'dcrond join' and 'dcron store copy'. "
+                + "To restore a lost cluster, run 'dcrond store recover --snapshot FILE'."
+        );
     }
 
     /// <summary>Prevents another dcrond from using this member.</summary>
@@ -94,7 +102,11 @@ public sealed class StoreFolder(string dataDir)
         }
         catch (IOException e)
         {
-            throw new StartException(NodeExitCode.Store, $"Cannot lock {Root}: {e.Message} If the node is running, stop it first.", e);
+            throw new StartException(
+                NodeExitCode.Store,
+                $"Cannot lock {Root}: {e.Message} If the node is running, stop it first.",
+                e
+            );
         }
     }
 

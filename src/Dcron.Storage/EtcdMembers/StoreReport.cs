@@ -13,45 +13,71 @@ public sealed record StoreReport(string Text, bool IsWarning)
         var voters = members.Where(m => m.IsVoter).ToList();
         var away = members.Where(m => !m.IsHealthy && m.ClientUrl is not null).ToList();
         var tolerableFailures = voters.Count(m => m.IsHealthy) - (voters.Count / 2) - 1;
-        var survives = tolerableFailures > 0 ? $"can tolerate {tolerableFailures} {(tolerableFailures == 1 ? "failure" : "failures")}"
+        var survives =
+            tolerableFailures > 0
+                ? $"can tolerate {tolerableFailures} {(tolerableFailures == 1 ? "failure" : "failures")}"
             : members.Count < 3 ? "cannot tolerate a failure yet: that requires three scheduler nodes"
             : "cannot tolerate another failure";
         var names = string.Join(", ", voters.Select(m => m.Name));
         string[] sentences =
         [
             $"The store has {voters.Count} voting {(voters.Count == 1 ? "member" : "members")} ({names}) and {survives}.",
-            .. members.Where(m => !m.IsVoter).Select(m => m.ClientUrl is null
-                ? $"{m.Name} is joining; the others must reach it at {m.PeerUrl}."
-                : $"{m.Name} is a learner: it replicates the data and is promoted when that gives an odd number of voters."),
-            .. away.Select(m => $"{m.Name} is unreachable at {m.ClientUrl}. Start dcrond there, or check its disk space and log if it is running. "
-                + $"If it is permanently gone, run 'dcron node revoke {m.Name}', then 'dcron node invite' to add a replacement."),
+            .. members
+                .Where(m => !m.IsVoter)
+                .Select(m =>
+                    m.ClientUrl is null
+                        ? $"{m.Name} is joining; the others must reach it at {m.PeerUrl}."
+                        : $"{m.Name} is a learner: it replicates the data and is promoted when that gives an odd number of voters."
+                ),
+            .. away.Select(m =>
+                $"{m.Name} is unreachable at {m.ClientUrl}. Start dcrond there, or check its disk space and log if it is running. "
+                + $"If it is permanently gone, run 'dcron node revoke {m.Name}', then 'dcron node invite' to add a replacement."
+            ),
         ];
         return new StoreReport(string.Join(' ', sentences), away.Count > 0);
     }
 
-    public static StoreReport NoQuorum(SavedMembership known) => new(
-        $"The store has no quorum: it needs {(known.Voters.Length / 2) + 1} of {string.Join(", ", known.Voters)}. Start dcrond on these nodes and check that "
-        + "they can reach each other. If their addresses have changed, restore the old ones and change one node at a time. "
-        + "If too many are permanently gone, stop dcrond and run 'dcrond store recover' on one surviving scheduler node.",
-        IsWarning: true) { IsDown = true };
+    public static StoreReport NoQuorum(SavedMembership known) =>
+        new(
+            $"The store has no quorum: it needs {(known.Voters.Length / 2) + 1} of {string.Join(", ", known.Voters)}. Start dcrond on these nodes and check that "
+                + "they can reach each other. If their addresses have changed, restore the old ones and change one node at a time. "
+                + "If too many are permanently gone, stop dcrond and run 'dcrond store recover' on one surviving scheduler node.",
+            IsWarning: true
+        )
+        {
+            IsDown = true,
+        };
 
-    /// <summary>What to do about a member that keeps crashing. On a full disk etcd cannot log the reason, and its data is intact.</summary>
+    /// <summary>
+    /// What to do about a member that keeps crashing. On a full disk etcd cannot log the reason, and its data is
+    /// intact.
+    /// </summary>
     /// <param name="diskWarning">Null if the disk has enough free space.</param>
     public static string CrashAdvice(string crash, string? diskWarning, StoreFolder folder)
     {
-        if (diskWarning is not null) return $"{diskWarning} {crash}";
-        var isDiskFull = Array.Exists(["no space left", "disk quota"], sign => crash.Contains(sign, StringComparison.OrdinalIgnoreCase));
-        if (isDiskFull) return $"{crash} Free up space on the disk of {folder.Root}.";
+        if (diskWarning is not null)
+            return $"{diskWarning} {crash}";
+        var isDiskFull = Array.Exists(["no space left", "disk quota"], sign =>
+            crash.Contains(sign, StringComparison.OrdinalIgnoreCase)
+        );
+        if (isDiskFull)
+            return $"{crash} Free up space on the disk of {folder.Root}.";
         return $"{crash} Unless this node was revoked, stop dcrond, delete {folder.Data} and start it again to resync from the other members.";
     }
 
-    public StoreReport WithWarning(string? warning) => warning is null ? this : this with { Text = $"{warning} {Text}", IsWarning = true };
+    public StoreReport WithWarning(string? warning) =>
+        warning is null ? this : this with { Text = $"{warning} {Text}", IsWarning = true };
 
-    /// <summary>Adds the plugin's report of sizes and alarms. It is omitted without a quorum, when it only lists an error per endpoint.</summary>
+    /// <summary>
+    /// Adds the plugin's report of sizes and alarms. It is omitted without a quorum, when it only lists an error per
+    /// endpoint.
+    /// </summary>
     public EtcdHealth CombineWith(EtcdHealth? plugin)
     {
-        if (IsDown) return new EtcdHealth(EtcdCondition.Unhealthy, Text, plugin?.Members ?? []);
-        if (plugin is { Condition: not EtcdCondition.Healthy }) return plugin with { Description = $"{Text} {plugin.Description}" };
+        if (IsDown)
+            return new EtcdHealth(EtcdCondition.Unhealthy, Text, plugin?.Members ?? []);
+        if (plugin is { Condition: not EtcdCondition.Healthy })
+            return plugin with { Description = $"{Text} {plugin.Description}" };
         return new EtcdHealth(IsWarning ? EtcdCondition.Degraded : EtcdCondition.Healthy, Text, plugin?.Members ?? []);
     }
 }

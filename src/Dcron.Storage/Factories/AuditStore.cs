@@ -5,13 +5,17 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Factories;
 
-/// <summary>Opens the audit log in the journal's database. A change waits for both writes, so auditing adds no dependency on another server.</summary>
+/// <summary>
+/// Opens the audit log in the journal's database. A change waits for both writes, so auditing adds no dependency on
+/// another server.
+/// </summary>
 public static class AuditStore
 {
-    public static IAuditStore Create(StorageOptions config) => config.Journal switch
-    {
-        null => new EtcdAuditStore(config.Etcd!.Settings, TimeProvider.System),
-        { IsSqlite: true } => SqlAuditStore.OnSqlite(config.DataDir),
-        { } sql => SqlAuditStore.OnPostgreSql(sql.ConnectionString),
-    };
+    public static IAuditStore Create(StorageOptions config) =>
+        config.Journal switch
+        {
+            null => new EtcdAuditStore(config.Etcd!.Settings, TimeProvider.System),
+            { IsSqlite: true } => SqlAuditStore.OnSqlite(config.DataDir),
+            { } sql => SqlAuditStore.OnPostgreSql(sql.ConnectionString),
+        };
 }

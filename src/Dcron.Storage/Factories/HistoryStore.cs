@@ -15,30 +15,38 @@ public static class HistoryStore
 {
     public static PackedHistory Create(StorageOptions config) => new(CreateRowStore(config), TimeProvider.System);
 
-    /// <summary>Registers a scheduler node's history store, whose schema version marks the format of the whole store.</summary>
+    /// <summary>
+    /// Registers a scheduler node's history store, whose schema version marks the format of the whole store.
+    /// </summary>
     public static IServiceCollection AddHistoryStore(this IServiceCollection services, StorageOptions config)
     {
-        if (!config.IsScheduler) return services;
+        if (!config.IsScheduler)
+            return services;
         var history = Create(config);
-        return services.AddSingleton(history).AddSingleton(s => new FormatGate(
-            new FormatMark(history.Rows),
-            () => GetMemberRoles(Cluster.Get(s.GetRequiredService<ActorSystem>())),
-            s.GetRequiredService<ILogger<FormatGate>>(),
-            TimeProvider.System));
+        return services
+            .AddSingleton(history)
+            .AddSingleton(s => new FormatGate(
+                new FormatMark(history.Rows),
+                () => GetMemberRoles(Cluster.Get(s.GetRequiredService<ActorSystem>())),
+                s.GetRequiredService<ILogger<FormatGate>>(),
+                TimeProvider.System
+            ));
     }
 
     // A node that has left drops the other members one by one, which must not count as their support for a new format.
     private static IEnumerable<IReadOnlySet<string>> GetMemberRoles(Cluster cluster) =>
         cluster.SelfMember.Status == MemberStatus.Up ? cluster.State.Members.Select(member => member.Roles) : [];
 
-    private static IRowStore CreateRowStore(StorageOptions config) => config.History switch
-    {
-        null => new EtcdExecutionStore(config.Etcd!.Settings, config.Etcd.HistoryMaxBytes, TimeProvider.System),
-        { IsSqlite: true } sql => SqlExecutionStore.OnSqlite(config.DataDir, sql.HistoryMaxBytes),
-        { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
-    };
+    private static IRowStore CreateRowStore(StorageOptions config) =>
+        config.History switch
+        {
+            null => new EtcdExecutionStore(config.Etcd!.Settings, config.Etcd.HistoryMaxBytes, TimeProvider.System),
+            { IsSqlite: true } sql => SqlExecutionStore.OnSqlite(config.DataDir, sql.HistoryMaxBytes),
+            { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
+        };
 
-    // Treats a corrupt history as upgraded, so that watched crontabs do not wait for it. The mark only locks out earlier releases, which refuse a corrupt history anyway.
+    // Treats a corrupt history as upgraded, so that watched crontabs do not wait for it. The mark only locks out
+    // earlier releases, which refuse a corrupt history anyway.
     private sealed class FormatMark(IFormatMark history) : IFormatMark
     {
         public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel)
@@ -53,6 +61,7 @@ public static class HistoryStore
             }
         }
 
-        public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => history.RaiseFormatAsync(format, cancel);
+        public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) =>
+            history.RaiseFormatAsync(format, cancel);
     }
 }

@@ -11,8 +11,10 @@ public static class MemberStore
     /// <summary>Null if the node has no store, or one that other nodes cannot read.</summary>
     public static IMemberStore? Create(StorageOptions config)
     {
-        if (!config.HasMembershipTable) return null;
-        if (config.Journal is { } sql) return new PostgreSqlMemberStore(sql.ConnectionString);
+        if (!config.HasMembershipTable)
+            return null;
+        if (config.Journal is { } sql)
+            return new PostgreSqlMemberStore(sql.ConnectionString);
         return new EtcdMemberStore(config.Etcd!.Settings, TimeProvider.System);
     }
 }

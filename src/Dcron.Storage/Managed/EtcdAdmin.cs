@@ -9,15 +9,23 @@ using Grpc.Net.Client;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>Queries and changes etcd's membership. It never retries, because a caller must reread the members after a rejection.</summary>
-/// <param name="timeout">Timeout per request, including the TLS handshake. The default suits a running node, which polls every second.</param>
+/// <summary>
+/// Queries and changes etcd's membership. It never retries, because a caller must reread the members after a rejection.
+/// </summary>
+/// <param name="timeout">Timeout per request, including the TLS handshake. The default suits a running node, which
+/// polls every second.</param>
 public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = null) : IDisposable
 {
-    /// <summary>Longer than the default, because a CLI command asks only once, from a cold process, and its result may prompt a recovery.</summary>
+    /// <summary>
+    /// Longer than the default, because a CLI command asks only once, from a cold process, and its result may prompt a
+    /// recovery.
+    /// </summary>
     public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
 
-    // Maps a peer URL to its node, as "name key". These keys are outside the cluster's prefix, which holds only cluster data.
-    private const string RegistrationPrefix = "dcron-store/nodes/", RegistrationRangeEnd = "dcron-store/nodes0";
+    // Maps a peer URL to its node, as "name key". These keys are outside the cluster's prefix, which holds only cluster
+    // data.
+    private const string RegistrationPrefix = "dcron-store/nodes/",
+        RegistrationRangeEnd = "dcron-store/nodes0";
 
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ReconnectBackoff = TimeSpan.FromMilliseconds(200);
@@ -40,19 +48,24 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
         {
             try
             {
-                // A lagging member still returns its member list, but fails a linearizable read, so read first. Read the registrations again after the list, or a new member could be mistaken for a revoked one that had its address.
+                // A lagging member still returns its member list, but fails a linearizable read, so read first. Read
+                // the registrations again after the list, or a new member could be mistaken for a revoked one that had
+                // its address.
                 await ReadRegistrationsAsync(url, cancel);
                 currentUrl = url;
                 var listed = await Cluster.MemberListAsync(new MemberListRequest(), DefaultCallOptions(cancel));
                 var notes = await ReadRegistrationsAsync(url, cancel);
-                var members = await Task.WhenAll(listed.Members.Select(m => ProbeMemberAsync(m, notes.GetValueOrDefault(m.PeerURLs[0]), cancel)));
+                var members = await Task.WhenAll(
+                    listed.Members.Select(m => ProbeMemberAsync(m, notes.GetValueOrDefault(m.PeerURLs[0]), cancel))
+                );
                 return [.. members.OrderBy(m => m.Name, StringComparer.Ordinal)];
             }
             catch (RpcException e)
             {
                 cancel.ThrowIfCancellationRequested();
                 if (e.GetBaseException() is AuthenticationException)
-                    CertificateError = $"The certificate of {url} was rejected. Check that both nodes have the same store/authority.pem and that their clocks agree.";
+                    CertificateError =
+                        $"The certificate of {url} was rejected. Check that both nodes have the same store/authority.pem and that their clocks agree.";
             }
         }
 
@@ -76,13 +89,22 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     public Maintenance.MaintenanceClient GetMaintenanceClient(string url) => new(GetChannel(url));
 
     public async Task RegisterSelfAsync(string name, string key, CancellationToken cancel) =>
-        await new KV.KVClient(GetChannel(currentUrl)).PutAsync(new PutRequest { Key = Bytes(RegistrationPrefix + settings.PeerUrl), Value = Bytes($"{name} {key}") }, DefaultCallOptions(cancel));
+        await new KV.KVClient(GetChannel(currentUrl)).PutAsync(
+            new PutRequest { Key = Bytes(RegistrationPrefix + settings.PeerUrl), Value = Bytes($"{name} {key}") },
+            DefaultCallOptions(cancel)
+        );
 
     public async Task AddSelfAsync(CancellationToken cancel) =>
-        await Cluster.MemberAddAsync(new MemberAddRequest { PeerURLs = { settings.PeerUrl }, IsLearner = true }, DefaultCallOptions(cancel));
+        await Cluster.MemberAddAsync(
+            new MemberAddRequest { PeerURLs = { settings.PeerUrl }, IsLearner = true },
+            DefaultCallOptions(cancel)
+        );
 
     public async Task UpdatePeerUrlAsync(StoreMember member, CancellationToken cancel) =>
-        await Cluster.MemberUpdateAsync(new MemberUpdateRequest { ID = member.Id, PeerURLs = { settings.PeerUrl } }, DefaultCallOptions(cancel));
+        await Cluster.MemberUpdateAsync(
+            new MemberUpdateRequest { ID = member.Id, PeerURLs = { settings.PeerUrl } },
+            DefaultCallOptions(cancel)
+        );
 
     public async Task PromoteAsync(StoreMember member, CancellationToken cancel) =>
         await Cluster.MemberPromoteAsync(new MemberPromoteRequest { ID = member.Id }, DefaultCallOptions(cancel));
@@ -92,21 +114,29 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
 
     public void Dispose()
     {
-        foreach (var channel in channels.Values) channel.Dispose();
+        foreach (var channel in channels.Values)
+            channel.Dispose();
     }
 
     // gRPC compares deadlines with the system clock.
     public static CallOptions CreateCallOptions(TimeSpan time, CancellationToken cancel) =>
         new(deadline: (TimeProvider.System.GetUtcNow() + time).UtcDateTime, cancellationToken: cancel);
 
-    private CallOptions DefaultCallOptions(CancellationToken cancel) => CreateCallOptions(timeout ?? DefaultTimeout, cancel);
+    private CallOptions DefaultCallOptions(CancellationToken cancel) =>
+        CreateCallOptions(timeout ?? DefaultTimeout, cancel);
 
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 
     private async Task<Dictionary<string, string[]>> ReadRegistrationsAsync(string url, CancellationToken cancel)
     {
-        var read = await new KV.KVClient(GetChannel(url)).RangeAsync(new RangeRequest { Key = Bytes(RegistrationPrefix), RangeEnd = Bytes(RegistrationRangeEnd) }, DefaultCallOptions(cancel));
-        return read.Kvs.ToDictionary(n => n.Key.ToStringUtf8()[RegistrationPrefix.Length..], n => n.Value.ToStringUtf8().Split(' ', 2));
+        var read = await new KV.KVClient(GetChannel(url)).RangeAsync(
+            new RangeRequest { Key = Bytes(RegistrationPrefix), RangeEnd = Bytes(RegistrationRangeEnd) },
+            DefaultCallOptions(cancel)
+        );
+        return read.Kvs.ToDictionary(
+            n => n.Key.ToStringUtf8()[RegistrationPrefix.Length..],
+            n => n.Value.ToStringUtf8().Split(' ', 2)
+        );
     }
 
     private async Task<StoreMember> ProbeMemberAsync(Member member, string[]? note, CancellationToken cancel)
@@ -124,18 +154,23 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
 
     private GrpcChannel GetChannel(string url) => channels.GetOrAdd(url, Open);
 
-    private GrpcChannel Open(string url) => GrpcChannel.ForAddress(url, new GrpcChannelOptions
-    {
-        HttpHandler = new SocketsHttpHandler
-        {
-            SslOptions = StoreCertificates.CreateClientOptions(settings.Folder),
-            ConnectTimeout = timeout ?? DefaultTimeout,
-            // A connection to a machine that lost power stays open, and would keep failing long after the machine is back.
-            PooledConnectionLifetime = TimeSpan.FromSeconds(30),
-            UseProxy = false,
-        },
-        DisposeHttpClient = true,
-        InitialReconnectBackoff = ReconnectBackoff,
-        MaxReconnectBackoff = ReconnectBackoff * 5,
-    });
+    private GrpcChannel Open(string url) =>
+        GrpcChannel.ForAddress(
+            url,
+            new GrpcChannelOptions
+            {
+                HttpHandler = new SocketsHttpHandler
+                {
+                    SslOptions = StoreCertificates.CreateClientOptions(settings.Folder),
+                    ConnectTimeout = timeout ?? DefaultTimeout,
+                    // A connection to a machine that lost power stays open, and would keep failing long after the
+                    // machine is back.
+                    PooledConnectionLifetime = TimeSpan.FromSeconds(30),
+                    UseProxy = false,
+                },
+                DisposeHttpClient = true,
+                InitialReconnectBackoff = ReconnectBackoff,
+                MaxReconnectBackoff = ReconnectBackoff * 5,
+            }
+        );
 }

@@ -14,9 +14,14 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
 
     /// <summary>Oldest first.</summary>
     public static string[] ListSnapshots(StoreFolder folder) =>
-        Directory.Exists(folder.Snapshots) ? [.. Directory.GetFiles(folder.Snapshots, "????-??-??.db").Order(StringComparer.Ordinal)] : [];
+        Directory.Exists(folder.Snapshots)
+            ? [.. Directory.GetFiles(folder.Snapshots, "????-??-??.db").Order(StringComparer.Ordinal)]
+            : [];
 
-    /// <summary>Defragmentation blocks a member, so members take turns in ten-minute windows. A lock would not work, because a full store rejects writes.</summary>
+    /// <summary>
+    /// Defragmentation blocks a member, so members take turns in ten-minute windows. A lock would not work, because a
+    /// full store rejects writes.
+    /// </summary>
     public static bool IsDefragmentationWindow(int member, int members, DateTimeOffset now)
     {
         var minute = now.ToUnixTimeSeconds() / 60;
@@ -32,16 +37,22 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
             : null;
     }
 
-    /// <summary>Takes today's snapshot unless it exists. Learners cannot serve snapshots, so their nodes fetch one from a voter.</summary>
+    /// <summary>
+    /// Takes today's snapshot unless it exists. Learners cannot serve snapshots, so their nodes fetch one from a voter.
+    /// </summary>
     public async Task SnapshotAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
     {
         var file = Path.Combine(settings.Folder.Snapshots, $"{now.UtcDateTime:yyyy-MM-dd}.db");
-        var source = members.Where(m => m is { IsVoter: true, IsHealthy: true }).MaxBy(m => m.ClientUrl == settings.ClientUrl);
-        if (settings.Snapshots == 0 || source is null || File.Exists(file)) return;
+        var source = members
+            .Where(m => m is { IsVoter: true, IsHealthy: true })
+            .MaxBy(m => m.ClientUrl == settings.ClientUrl);
+        if (settings.Snapshots == 0 || source is null || File.Exists(file))
+            return;
 
         StoreFolder.Create(settings.Folder.Snapshots);
         var size = (await admin.StatusAsync(source.ClientUrl!, cancel))?.DbSize;
-        if (new DriveInfo(settings.Folder.Snapshots).AvailableFreeSpace < 2 * size) throw new IOException("not enough free disk space for a snapshot");
+        if (new DriveInfo(settings.Folder.Snapshots).AvailableFreeSpace < 2 * size)
+            throw new IOException("not enough free disk space for a snapshot");
         var part = Path.Combine(settings.Folder.Snapshots, "part");
         try
         {
@@ -53,22 +64,30 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
             File.Delete(part);
         }
 
-        foreach (var old in ListSnapshots(settings.Folder).Where(f => f != file).SkipLast(settings.Snapshots - 1)) File.Delete(old);
+        foreach (var old in ListSnapshots(settings.Folder).Where(f => f != file).SkipLast(settings.Snapshots - 1))
+            File.Delete(old);
         log.Information("Saved a store snapshot to {File:l}", file);
     }
 
-    /// <summary>etcd's quota applies to the file size, which only defragmentation reduces. The NOSPACE alarm must also be cleared explicitly.</summary>
+    /// <summary>
+    /// etcd's quota applies to the file size, which only defragmentation reduces. The NOSPACE alarm must also be
+    /// cleared explicitly.
+    /// </summary>
     public async Task DefragmentAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
     {
         var voters = members.Where(m => m.IsVoter).ToList();
         var place = voters.FindIndex(m => m.ClientUrl == settings.ClientUrl);
-        if (place < 0 || await admin.StatusAsync(settings.ClientUrl, cancel) is not { } status) return;
+        if (place < 0 || await admin.StatusAsync(settings.ClientUrl, cancel) is not { } status)
+            return;
 
         var own = admin.GetMaintenanceClient(settings.ClientUrl);
-var options = EtcdAdmin.CreateCallOptions(OperationTimeout, cancel);
+        var options = EtcdAdmin.CreateCallOptions(OperationTimeout, cancel);
         var alarmed = status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal));
         var size = status.DbSize;
-        var isDue = status.DbSizeInUse < size / 2 && voters.TrueForAll(m => m.IsHealthy) && IsDefragmentationWindow(place, voters.Count, now);
+        var isDue =
+            status.DbSizeInUse < size / 2
+            && voters.TrueForAll(m => m.IsHealthy)
+            && IsDefragmentationWindow(place, voters.Count, now);
         // etcd updates the in-use size only on writes, which the alarm blocks.
         if (size > quota / 2 && (alarmed || isDue))
         {
@@ -77,11 +96,23 @@ var options = EtcdAdmin.CreateCallOptions(OperationTimeout, cancel);
             log.Information("Defragmented the store's database; reclaimed {Free} MiB", (status.DbSize - size) >> 20);
         }
 
-        if (!alarmed || size > quota * 0.8) return;
+        if (!alarmed || size > quota * 0.8)
+            return;
         // Clear other members' alarms too, since they may be gone. A member that is still full raises its alarm again.
-        foreach (var alarm in (await own.AlarmAsync(new AlarmRequest(), options)).Alarms.Where(a => a.Alarm == AlarmType.Nospace))
+        foreach (
+            var alarm in (await own.AlarmAsync(new AlarmRequest(), options)).Alarms.Where(a =>
+                a.Alarm == AlarmType.Nospace
+            )
+        )
             await own.AlarmAsync(
-                new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm }, options);
+                new AlarmRequest
+                {
+                    Action = AlarmRequest.Types.AlarmAction.Deactivate,
+                    MemberID = alarm.MemberID,
+                    Alarm = alarm.Alarm,
+                },
+                options
+            );
     }
 
     // The stream's last message is the SHA-256 hash of the preceding data.
@@ -89,7 +120,9 @@ var options = EtcdAdmin.CreateCallOptions(OperationTimeout, cancel);
     {
         await using var file = StoreFolder.CreateFile(path);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        using var call = admin.GetMaintenanceClient(url).Snapshot(new SnapshotRequest(), EtcdAdmin.CreateCallOptions(OperationTimeout, cancel));
+        using var call = admin
+            .GetMaintenanceClient(url)
+            .Snapshot(new SnapshotRequest(), EtcdAdmin.CreateCallOptions(OperationTimeout, cancel));
         var last = ReadOnlyMemory<byte>.Empty;
         await foreach (var part in call.ResponseStream.ReadAllAsync(cancel))
         {
@@ -97,7 +130,8 @@ var options = EtcdAdmin.CreateCallOptions(OperationTimeout, cancel);
             await file.WriteAsync(last = part.Blob.Memory, cancel);
         }
 
-        if (!last.Span.SequenceEqual(hash.GetCurrentHash())) throw new IOException($"the snapshot from {url} failed its checksum");
+        if (!last.Span.SequenceEqual(hash.GetCurrentHash()))
+            throw new IOException($"the snapshot from {url} failed its checksum");
         file.Flush(flushToDisk: true);
     }
 }

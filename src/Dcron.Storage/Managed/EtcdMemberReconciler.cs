@@ -10,14 +10,21 @@ namespace Dcron.Storage.Managed;
 /// <param name="OwnKey">Returns this node's key fingerprint, or an empty string if it has none.</param>
 public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevoked)
 {
-    public static Revocations From(StorageOptions config) => config.Trust is { } trust
-        ? new(() => NodeKeys.ExportPublicKey(trust.Certificate), key => trust.Current.Cluster.FindByKey(key)?.RevokedAt is not null)
-        : new(() => "", _ => false);
+    public static Revocations From(StorageOptions config) =>
+        config.Trust is { } trust
+            ? new(
+                () => NodeKeys.ExportPublicKey(trust.Certificate),
+                key => trust.Current.Cluster.FindByKey(key)?.RevokedAt is not null
+            )
+            : new(() => "", _ => false);
 
-    /// <summary>Why the store cannot lose the node yet. Null if it can, or if the local node runs no etcd member.</summary>
+    /// <summary>
+    /// Why the store cannot lose the node yet. Null if it can, or if the local node runs no etcd member.
+    /// </summary>
     public static async Task<string?> WhyNotRevocableAsync(StorageOptions asked, string name, CancellationToken cancel)
     {
-        if (asked.Etcd?.Managed is not { } settings) return null;
+        if (asked.Etcd?.Managed is not { } settings)
+            return null;
         using var admin = new EtcdAdmin(settings);
         return await admin.ListMembersAsync(cancel) is { } members
             ? MemberRules.WhyNotRevocable(members, name)
@@ -25,10 +32,21 @@ public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevok
     }
 }
 
-/// <summary>Polls the members and applies the step that <see cref="MemberRules"/> returns. It runs statelessly on every scheduler node, so any node's next poll completes a change that a crash interrupted.</summary>
-internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings settings, EtcdAdmin admin, Revocations revocations, ILogger log)
+/// <summary>
+/// Polls the members and applies the step that <see cref="MemberRules"/> returns. It runs statelessly on every
+/// scheduler node, so any node's next poll completes a change that a crash interrupted.
+/// </summary>
+internal sealed class EtcdMemberReconciler(
+    string name,
+    ManagedEtcdSettings settings,
+    EtcdAdmin admin,
+    Revocations revocations,
+    ILogger log
+)
 {
-    /// <summary>This node has asked to remove its own learner. Its data is obsolete once the member list no longer has it.</summary>
+    /// <summary>
+    /// This node has asked to remove its own learner. Its data is obsolete once the member list no longer has it.
+    /// </summary>
     public bool IsRelocating { get; set; }
 
     public bool IsRevoked => revocations.OwnKey() is { Length: > 0 } key && revocations.IsRevoked(key);
@@ -36,24 +54,38 @@ internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings sett
     /// <summary>Null if there is no quorum.</summary>
     public async Task<IReadOnlyList<StoreMember>?> RefreshMembersAsync(CancellationToken cancel)
     {
-        if (await admin.ListMembersAsync(cancel) is not { } members) return null;
+        if (await admin.ListMembersAsync(cancel) is not { } members)
+            return null;
         string[] voters = [.. members.Where(m => m.IsVoter).Select(m => m.ClientUrl).OfType<string>()];
-        settings.Known.Save(new SavedMembership(voters, members.Count, members.Min(m => m.Version)) { Votes = FindOwnMember(members)?.IsVoter ?? settings.Known.Last.Votes });
+        settings.Known.Save(
+            new SavedMembership(voters, members.Count, members.Min(m => m.Version))
+            {
+                Votes = FindOwnMember(members)?.IsVoter ?? settings.Known.Last.Votes,
+            }
+        );
         return [.. members.Select(m => m with { IsRevoked = m.Key.Length > 0 && revocations.IsRevoked(m.Key) })];
     }
 
     /// <param name="isJoining">True if this node has no etcd data and must join.</param>
     /// <returns>The step taken or the reason to wait. Null if there is nothing to do.</returns>
-    public async Task<MemberStep?> StepAsync(IReadOnlyList<StoreMember> members, bool isJoining, CancellationToken cancel)
+    public async Task<MemberStep?> StepAsync(
+        IReadOnlyList<StoreMember> members,
+        bool isJoining,
+        CancellationToken cancel
+    )
     {
         var key = revocations.OwnKey();
-var belongs = !IsRevoked;
-        var relocation = belongs && settings.Folder.HasData ? MemberRules.NextRelocationStep(members, name, settings.PeerUrl) : null;
+        var belongs = !IsRevoked;
+        var relocation =
+            belongs && settings.Folder.HasData ? MemberRules.NextRelocationStep(members, name, settings.PeerUrl) : null;
         IsRelocating |= relocation is not null;
-        var step = relocation ?? MemberRules.NextMaintenanceStep(members) ?? (isJoining && belongs ? MemberRules.NextJoinStep(members, name, settings.PeerUrl) : null);
+        var step = relocation
+            ?? MemberRules.NextMaintenanceStep(members)
+            ?? (isJoining && belongs ? MemberRules.NextJoinStep(members, name, settings.PeerUrl) : null);
         try
         {
-            if (belongs && FindOwnMember(members) is { IsHealthy: true } own) await UpdateOwnMemberAsync(own, key, cancel);
+            if (belongs && FindOwnMember(members) is { IsHealthy: true } own)
+                await UpdateOwnMemberAsync(own, key, cancel);
             await ApplyStepAsync(step, key, cancel);
             return step;
         }
@@ -63,13 +95,16 @@ var belongs = !IsRevoked;
         }
     }
 
-    public StoreMember? FindOwnMember(IReadOnlyList<StoreMember> members) => members.FirstOrDefault(m => m.Name == name && m.ClientUrl == settings.ClientUrl);
+    public StoreMember? FindOwnMember(IReadOnlyList<StoreMember> members) =>
+        members.FirstOrDefault(m => m.Name == name && m.ClientUrl == settings.ClientUrl);
 
     private async Task UpdateOwnMemberAsync(StoreMember own, string key, CancellationToken cancel)
     {
         var moved = own.IsVoter && own.PeerUrl != settings.PeerUrl;
-        if (moved || own.Key != key) await admin.RegisterSelfAsync(name, key, cancel);
-        if (moved) await admin.UpdatePeerUrlAsync(own, cancel);
+        if (moved || own.Key != key)
+            await admin.RegisterSelfAsync(name, key, cancel);
+        if (moved)
+            await admin.UpdatePeerUrlAsync(own, cancel);
     }
 
     private async Task ApplyStepAsync(MemberStep? step, string key, CancellationToken cancel)
@@ -85,7 +120,12 @@ var belongs = !IsRevoked;
                 break;
             case MemberStep.Remove(var member, var why):
                 await admin.RemoveAsync(member, cancel);
-                log.Information("Removed member {Member:l} at {Peer:l} from the store: {Why:l}", member.Name, member.PeerUrl, why);
+                log.Information(
+                    "Removed member {Member:l} at {Peer:l} from the store: {Why:l}",
+                    member.Name,
+                    member.PeerUrl,
+                    why
+                );
                 break;
         }
     }

@@ -14,7 +14,8 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
 {
     private const int MaxLogBytes = 8 * 1024 * 1024;
 
-    // A stopping leader waits to transfer leadership, which hangs if all members stop together. Acknowledged writes are already on disk.
+    // A stopping leader waits to transfer leadership, which hangs if all members stop together. Acknowledged writes are
+    // already on disk.
     private static readonly TimeSpan StopGracePeriod = TimeSpan.FromSeconds(3);
 
     private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.From(config);
@@ -29,33 +30,52 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     public static void CheckPorts(StorageOptions config)
     {
         var settings = ManagedEtcdSettings.From(config);
-var address = PortCheck.ResolveRemotingAddress(config.RemotingHost);
+        var address = PortCheck.ResolveRemotingAddress(config.RemotingHost);
         try
         {
             const string hostKey = "akka.remote.dot-netty.tcp.hostname";
-            PortCheck.EnsureBindable(new IPEndPoint(address, settings.ClientPort), "etcd client", ManagedEtcdKeys.ClientPortKey, hostKey);
-            PortCheck.EnsureBindable(new IPEndPoint(address, settings.PeerPort), "etcd peer", ManagedEtcdKeys.PeerPortKey, hostKey);
+            PortCheck.EnsureBindable(
+                new IPEndPoint(address, settings.ClientPort),
+                "etcd client",
+                ManagedEtcdKeys.ClientPortKey,
+                hostKey
+            );
+            PortCheck.EnsureBindable(
+                new IPEndPoint(address, settings.PeerPort),
+                "etcd peer",
+                ManagedEtcdKeys.PeerPortKey,
+                hostKey
+            );
         }
-        catch (StartException e) when (e.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
+        catch (StartException e)
+            when (e.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
         {
-            throw new StartException(e.Code,
-                $"{e.Message} If an unused etcd service from a system package holds the port, run 'systemctl disable --now etcd'.", e);
+            throw new StartException(
+                e.Code,
+                $"{e.Message} If an unused etcd service from a system package holds the port, run 'systemctl disable --now etcd'.",
+                e
+            );
         }
     }
 
     /// <summary>Stops an etcd process that a crashed dcrond left running.</summary>
-    public static Task StopOrphanAsync(StoreFolder folder) => SidecarProcess.Find(folder.Pid)?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
+    public static Task StopOrphanAsync(StoreFolder folder) =>
+        SidecarProcess.Find(folder.Pid)?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
 
-    /// <summary>Adopts the etcd process of a crashed dcrond if its arguments are still current. Otherwise stops it.</summary>
+    /// <summary>
+    /// Adopts the etcd process of a crashed dcrond if its arguments are still current. Otherwise stops it.
+    /// </summary>
     public async Task<bool> AdoptAsync()
     {
         running = SidecarProcess.Find(Folder.Pid);
-        if (running?.Mark == LaunchFingerprint(Arguments(Folder.Data)) && Folder.HasData) return true;
+        if (running?.Mark == LaunchFingerprint(Arguments(Folder.Data)) && Folder.HasData)
+            return true;
         await StopAsync();
         return false;
     }
 
-    /// <param name="extraArguments">Bootstrap arguments, for when the data directory does not identify the cluster.</param>
+    /// <param name="extraArguments">Bootstrap arguments, for when the data directory does not identify the
+    /// cluster.</param>
     public void Start(string data, params string[] extraArguments)
     {
         var arguments = Arguments(data);
@@ -73,13 +93,27 @@ var address = PortCheck.ResolveRemotingAddress(config.RemotingHost);
         using var file = OpenLog();
         file.Position = Math.Min(logStartOffset, file.Length);
         using var reader = new StreamReader(file);
-        string[] signs = ["\"level\":\"fatal\"", "panic: ", "fatal error: ", "permanently removed", "flag provided but"];
-        var line = reader.ReadToEnd().Split('\n').FirstOrDefault(l => signs.Any(s => l.Contains(s, StringComparison.Ordinal)));
-        if (line is null) return "no reason given";
+        string[] signs =
+        [
+            "\"level\":\"fatal\"",
+            "panic: ",
+            "fatal error: ",
+            "permanently removed",
+            "flag provided but",
+        ];
+        var line = reader
+            .ReadToEnd()
+            .Split('\n')
+            .FirstOrDefault(l => signs.Any(s => l.Contains(s, StringComparison.Ordinal)));
+        if (line is null)
+            return "no reason given";
         try
         {
             using var entry = JsonDocument.Parse(line);
-            return string.Join(": ", entry.RootElement.EnumerateObject().Where(p => p.Name is "msg" or "error").Select(p => p.Value));
+            return string.Join(
+                ": ",
+                entry.RootElement.EnumerateObject().Where(p => p.Name is "msg" or "error").Select(p => p.Value)
+            );
         }
         catch (JsonException)
         {
@@ -91,8 +125,10 @@ var address = PortCheck.ResolveRemotingAddress(config.RemotingHost);
     public void RotateLog()
     {
         using var file = OpenLog();
-        if (file.Length < MaxLogBytes) return;
-        using (var before = StoreFolder.CreateFile(Folder.Log + ".1")) file.CopyTo(before);
+        if (file.Length < MaxLogBytes)
+            return;
+        using (var before = StoreFolder.CreateFile(Folder.Log + ".1"))
+            file.CopyTo(before);
         file.SetLength(logStartOffset = 0);
     }
 
@@ -105,20 +141,31 @@ var address = PortCheck.ResolveRemotingAddress(config.RemotingHost);
         var bound = PortCheck.ResolveRemotingAddress(config.RemotingHost).ToString();
         return
         [
-            $"--name={config.Name}", $"--data-dir={data}",
-            $"--listen-client-urls={ManagedEtcdSettings.Url(bound, settings.ClientPort)}", $"--advertise-client-urls={settings.ClientUrl}",
-            $"--listen-peer-urls={ManagedEtcdSettings.Url(bound, settings.PeerPort)}", $"--initial-advertise-peer-urls={settings.PeerUrl}",
-            "--client-cert-auth", $"--trusted-ca-file={Folder.Trusted}", $"--cert-file={Folder.Certificate}", $"--key-file={Folder.Certificate}",
-            "--peer-client-cert-auth", $"--peer-trusted-ca-file={Folder.Trusted}",
-            $"--peer-cert-file={Folder.Certificate}", $"--peer-key-file={Folder.Certificate}",
+            $"--name={config.Name}",
+            $"--data-dir={data}",
+            $"--listen-client-urls={ManagedEtcdSettings.Url(bound, settings.ClientPort)}",
+            $"--advertise-client-urls={settings.ClientUrl}",
+            $"--listen-peer-urls={ManagedEtcdSettings.Url(bound, settings.PeerPort)}",
+            $"--initial-advertise-peer-urls={settings.PeerUrl}",
+            "--client-cert-auth",
+            $"--trusted-ca-file={Folder.Trusted}",
+            $"--cert-file={Folder.Certificate}",
+            $"--key-file={Folder.Certificate}",
+            "--peer-client-cert-auth",
+            $"--peer-trusted-ca-file={Folder.Trusted}",
+            $"--peer-cert-file={Folder.Certificate}",
+            $"--peer-key-file={Folder.Certificate}",
             // Behind NAT or on a multi-homed host, a peer's source address differs from the one in its certificate.
             $"--{(program.Version < new Version(3, 6) ? "experimental-" : "")}peer-skip-client-san-verification",
             // Prevents a member that returns from a partition from forcing an election.
             "--pre-vote",
-            // Limits the writes held in memory, which include job output. etcd 3.4 and 3.5 default to ten times as many.
+            // Limits the writes held in memory, which include job output. etcd 3.4 and 3.5 default to ten times as
+            // many.
             "--snapshot-count=10000",
-            $"--quota-backend-bytes={config.Etcd!.Settings.Quota}", "--enable-grpc-gateway=false",
-            "--logger=zap", $"--log-outputs={(OperatingSystem.IsWindows() ? Path.GetFileName(Folder.Log) : "stderr")}",
+            $"--quota-backend-bytes={config.Etcd!.Settings.Quota}",
+            "--enable-grpc-gateway=false",
+            "--logger=zap",
+            $"--log-outputs={(OperatingSystem.IsWindows() ? Path.GetFileName(Folder.Log) : "stderr")}",
         ];
     }
 }

@@ -8,7 +8,8 @@ namespace Dcron.Storage.Managed;
 /// <summary>The etcd that is installed on this machine.</summary>
 public sealed partial record EtcdProgram(string File, Version Version)
 {
-    private const string InstallHint = "Install it (Debian, Ubuntu: 'apt install etcd-server etcd-client && systemctl disable --now etcd'; Fedora: "
+    private const string InstallHint =
+        "Install it (Debian, Ubuntu: 'apt install etcd-server etcd-client && systemctl disable --now etcd'; Fedora: "
         + $"'dnf install etcd'; macOS: 'brew install etcd'; otherwise https://etcd.io), or set its path in {ManagedEtcdKeys.ProgramKey}.";
 
     // The first version that supports learners.
@@ -20,23 +21,37 @@ public sealed partial record EtcdProgram(string File, Version Version)
     /// <exception cref="StartException">No suitable etcd was found.</exception>
     public static async Task<EtcdProgram> FindAsync(string name)
     {
-        var file = Locate(name) ?? throw ConfigurationError($"This node uses etcd as its store, but the executable '{name}' was not found. {InstallHint}");
+        var file = Locate(name)
+            ?? throw ConfigurationError(
+                $"This node uses etcd as its store, but the executable '{name}' was not found. {InstallHint}"
+            );
         var (_, said) = await RunAsync(file, ["--version"]);
-        if (VersionLine().Match(said) is not { Success: true } line) throw ConfigurationError($"{file} does not appear to be etcd: --version printed '{said}'. {InstallHint}");
+        if (VersionLine().Match(said) is not { Success: true } line)
+            throw ConfigurationError($"{file} does not appear to be etcd: --version printed '{said}'. {InstallHint}");
         var version = Version.Parse(line.Groups["version"].Value);
         return version >= MinimumVersion
             ? new EtcdProgram(file, version)
-            : throw ConfigurationError($"{file} is etcd {version.ToString(2)}; Dcron needs {MinimumVersion} or later. {InstallHint}");
+            : throw ConfigurationError(
+                $"{file} is etcd {version.ToString(2)}; Dcron needs {MinimumVersion} or later. {InstallHint}"
+            );
     }
 
     /// <summary>The version that a member reports, without a pre-release suffix.</summary>
-    public static Version? ParseVersion(string text) => Version.TryParse(text.Split('-', '+')[0], out var version) ? version : null;
+    public static Version? ParseVersion(string text) =>
+        Version.TryParse(text.Split('-', '+')[0], out var version) ? version : null;
 
-    /// <summary>Removes etcd, Dcron, systemd and proxy variables from the environment. Members connect to each other directly.</summary>
+    /// <summary>
+    /// Removes etcd, Dcron, systemd and proxy variables from the environment. Members connect to each other directly.
+    /// </summary>
     public static ProcessStartInfo CreateStartInfo(string file, IEnumerable<string> arguments)
     {
         var call = new ProcessStartInfo(file, arguments) { UseShellExecute = false };
-        foreach (var name in call.Environment.Keys.Where(n => n != "ETCD_UNSUPPORTED_ARCH" && ExcludedVariable().IsMatch(n)).ToList()) call.Environment.Remove(name);
+        foreach (
+            var name in call
+                .Environment.Keys.Where(n => n != "ETCD_UNSUPPORTED_ARCH" && ExcludedVariable().IsMatch(n))
+                .ToList()
+        )
+            call.Environment.Remove(name);
         return call;
     }
 
@@ -44,17 +59,21 @@ public sealed partial record EtcdProgram(string File, Version Version)
     /// <exception cref="StartException">The versions are incompatible.</exception>
     public void EnsureCompatible(Version? store)
     {
-        if (store is null || (Version.Major == store.Major && Version.Minor - store.Minor is 0 or 1)) return;
-        throw ConfigurationError($"{File} is etcd {Version.ToString(2)}, but the cluster's store runs etcd {store.ToString(2)}: "
-            + $"a new member needs that version or the next minor release. Install it from https://etcd.io and set its path in {ManagedEtcdKeys.ProgramKey}.");
+        if (store is null || (Version.Major == store.Major && Version.Minor - store.Minor is 0 or 1))
+            return;
+        throw ConfigurationError(
+            $"{File} is etcd {Version.ToString(2)}, but the cluster's store runs etcd {store.ToString(2)}: "
+                + $"a new member needs that version or the next minor release. Install it from https://etcd.io and set its path in {ManagedEtcdKeys.ProgramKey}."
+        );
     }
 
     /// <param name="oldest">The oldest etcd version among the members, or null if unknown.</param>
     /// <returns>Null if the upgrade is safe.</returns>
-    public string? UpgradeWarning(Version? oldest) => Version >= new Version(3, 6) && oldest is { Major: 3, Minor: 5 } && oldest < SafeBefore36
-        ? $"{File} is etcd {Version}, but a member was last seen with etcd {oldest}. Upgrade every member to {SafeBefore36} or a later 3.5 release "
-            + "before 3.6, or removed members can reappear and break the quorum."
-        : null;
+    public string? UpgradeWarning(Version? oldest) =>
+        Version >= new Version(3, 6) && oldest is { Major: 3, Minor: 5 } && oldest < SafeBefore36
+            ? $"{File} is etcd {Version}, but a member was last seen with etcd {oldest}. Upgrade every member to {SafeBefore36} or a later 3.5 release "
+                + "before 3.6, or removed members can reappear and break the quorum."
+            : null;
 
     /// <summary>Restores a snapshot into a new data directory with etcdutl or etcdctl.</summary>
     /// <exception cref="StartException">Neither tool is installed, or the snapshot was rejected.</exception>
@@ -62,19 +81,35 @@ public sealed partial record EtcdProgram(string File, Version Version)
     {
         // From etcd 3.6, only etcdutl can restore.
         string[] names = ["etcdutl", "etcdctl"];
-        var tool = names.Select(n => Path.Combine(Path.GetDirectoryName(File)!, n)).Concat(names).Select(Locate).FirstOrDefault(f => f is not null)
-            ?? throw ConfigurationError("This command requires etcdutl or etcdctl, but neither was found. They ship with etcd (Debian, Ubuntu: 'apt install etcd-client').");
+        var tool = names
+            .Select(n => Path.Combine(Path.GetDirectoryName(File)!, n))
+            .Concat(names)
+            .Select(Locate)
+            .FirstOrDefault(f => f is not null)
+            ?? throw ConfigurationError(
+                "This command requires etcdutl or etcdctl, but neither was found. They ship with etcd (Debian, Ubuntu: 'apt install etcd-client')."
+            );
         var (succeeded, said) = await RunAsync(tool, ["snapshot", "restore", snapshot, .. arguments]);
-        if (!succeeded) throw new StartException(NodeExitCode.Store, $"{tool} cannot restore {snapshot}: {said.Split('\n')[^1]}. Try another snapshot.");
+        if (!succeeded)
+            throw new StartException(
+                NodeExitCode.Store,
+                $"{tool} cannot restore {snapshot}: {said.Split('\n')[^1]}. Try another snapshot."
+            );
     }
 
     private static string? Locate(string name)
     {
         var file = OperatingSystem.IsWindows() && !Path.HasExtension(name) ? name + ".exe" : name;
-        var folders = Path.GetFileName(name) != name
-            ? ["."]
-            : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
-        return folders.Select(folder => Path.GetFullPath(Path.Combine(folder, file))).FirstOrDefault(System.IO.File.Exists);
+        var folders =
+            Path.GetFileName(name) != name
+                ? ["."]
+                : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(
+                    Path.PathSeparator,
+                    StringSplitOptions.RemoveEmptyEntries
+                );
+        return folders
+            .Select(folder => Path.GetFullPath(Path.Combine(folder, file)))
+            .FirstOrDefault(System.IO.File.Exists);
     }
 
     private static async Task<(bool Succeeded, string Said)> RunAsync(string file, string[] arguments)
@@ -85,13 +120,18 @@ public sealed partial record EtcdProgram(string File, Version Version)
         {
             using var process = Process.Start(call)!;
             process.StandardInput.Close();
-            var said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+            var said = await Task.WhenAll(
+                process.StandardOutput.ReadToEndAsync(),
+                process.StandardError.ReadToEndAsync()
+            );
             await process.WaitForExitAsync();
             return (process.ExitCode == 0, string.Concat(said).Trim());
         }
         catch (Win32Exception e)
         {
-            throw ConfigurationError($"Cannot run {file}: {new Win32Exception(e.NativeErrorCode).Message}. {InstallHint}");
+            throw ConfigurationError(
+                $"Cannot run {file}: {new Win32Exception(e.NativeErrorCode).Message}. {InstallHint}"
+            );
         }
     }
 

@@ -7,7 +7,10 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>Supervises this node's etcd member. It starts before the actor system and outlives it, including rejoins. The node needs only a quorum, so it uses the other members while its own is joining or broken.</summary>
+/// <summary>
+/// Supervises this node's etcd member. It starts before the actor system and outlives it, including rejoins. The node
+/// needs only a quorum, so it uses the other members while its own is joining or broken.
+/// </summary>
 public sealed class ManagedEtcd : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -15,7 +18,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
     private static readonly TimeSpan MaxRestartDelay = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromMinutes(1);
 
-    // Long enough to ignore elections, and the five seconds of full connectivity that etcd requires before it adds a member.
+    // Long enough to ignore elections, and the five seconds of full connectivity that etcd requires before it adds a
+    // member.
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(8);
 
     private readonly StorageOptions config;
@@ -33,62 +37,96 @@ public sealed class ManagedEtcd : IAsyncDisposable
     private volatile IReadOnlyList<StoreMember>? members;
     private volatile string[]? joinArguments;
     private volatile bool discardsData;
-    private volatile string? processError, maintenanceError;
-    private long startedAt, lastUnblockedAt;
+    private volatile string? processError,
+        maintenanceError;
+    private long startedAt,
+        lastUnblockedAt;
     private TimeSpan restartDelay;
     private bool wasRunning;
     private DateTimeOffset lastMaintenanceAt;
 
-    private ManagedEtcd(StorageOptions config, IDisposable folderLock, EtcdProcess process, Revocations revocations, ILogger log, TimeProvider clock)
+    private ManagedEtcd(
+        StorageOptions config,
+        IDisposable folderLock,
+        EtcdProcess process,
+        Revocations revocations,
+        ILogger log,
+        TimeProvider clock
+    )
     {
         this.config = config;
-this.folderLock = folderLock;
-this.process = process;
-this.log = log;
-this.clock = clock;
+        this.folderLock = folderLock;
+        this.process = process;
+        this.log = log;
+        this.clock = clock;
         settings = ManagedEtcdSettings.From(config);
         admin = new EtcdAdmin(settings);
         reconciler = new EtcdMemberReconciler(config.Name, settings, admin, revocations, log);
         maintenance = new EtcdMaintenance(settings, config.Etcd!.Settings.Quota, admin, log);
         startedAt = lastUnblockedAt = clock.GetTimestamp();
         wasRunning = process.Pid is not null;
-        loops = Task.WhenAll(RepeatAsync(SuperviseProcessAsync), RepeatAsync(WatchMembersAsync), RepeatAsync(RunMaintenanceAsync));
+        loops = Task.WhenAll(
+            RepeatAsync(SuperviseProcessAsync),
+            RepeatAsync(WatchMembersAsync),
+            RepeatAsync(RunMaintenanceAsync)
+        );
     }
 
     /// <summary>Returns null if this node runs no etcd.</summary>
     /// <exception cref="StartException">etcd cannot start. The message gives the remedy.</exception>
-    public static async Task<ManagedEtcd?> StartAsync(StorageOptions config, Revocations revocations, ILogger log, TimeProvider clock)
+    public static async Task<ManagedEtcd?> StartAsync(
+        StorageOptions config,
+        Revocations revocations,
+        ILogger log,
+        TimeProvider clock
+    )
     {
-        if (config.Etcd?.Managed is not { } settings) return null;
+        if (config.Etcd?.Managed is not { } settings)
+            return null;
         IDisposable? folderLock = null;
         try
         {
             folderLock = settings.Folder.Lock();
             var program = await EtcdProgram.FindAsync(settings.Program);
             CheckData(settings, program);
-            if (program.UpgradeWarning(settings.Known.Last.Version) is { } warning) log.Warning("{Warning:l}", warning);
-            var process = new EtcdProcess(config, program, StoreCertificates.Renew(settings.Folder, settings.Host, clock.GetUtcNow()));
-            if (await process.AdoptAsync()) log.Information("Adopted the running etcd process {Pid}", process.Pid);
-            else EtcdProcess.CheckPorts(config);
+            if (program.UpgradeWarning(settings.Known.Last.Version) is { } warning)
+                log.Warning("{Warning:l}", warning);
+            var process = new EtcdProcess(
+                config,
+                program,
+                StoreCertificates.Renew(settings.Folder, settings.Host, clock.GetUtcNow())
+            );
+            if (await process.AdoptAsync())
+                log.Information("Adopted the running etcd process {Pid}", process.Pid);
+            else
+                EtcdProcess.CheckPorts(config);
             return new ManagedEtcd(config, folderLock, process, revocations, log, clock);
         }
         catch (Exception e)
         {
             folderLock?.Dispose();
-            if (e is not (IOException or UnauthorizedAccessException)) throw;
+            if (e is not (IOException or UnauthorizedAccessException))
+                throw;
             throw new StartException(
-                NodeExitCode.Store, $"{e.Message} User '{Environment.UserName}' must own {settings.Folder.Root}, and its disk must have free space.", e);
+                NodeExitCode.Store,
+                $"{e.Message} User '{Environment.UserName}' must own {settings.Folder.Root}, and its disk must have free space.",
+                e
+            );
         }
     }
 
-    /// <summary>Runs the work once the store is available, with no timeout. A node that gave up would stop its member, so after a power outage a quorum might never form.</summary>
+    /// <summary>
+    /// Runs the work once the store is available, with no timeout. A node that gave up would stop its member, so after
+    /// a power outage a quorum might never form.
+    /// </summary>
     public async Task<T> RunWhenAvailableAsync<T>(Func<Task<T>> work, CancellationToken cancel)
     {
         while (true)
         {
             try
             {
-                if (members is not null) return await work();
+                if (members is not null)
+                    return await work();
             }
             catch (StartException e) when (IsTransient(e))
             {
@@ -111,18 +149,22 @@ this.clock = clock;
     }
 
     private static bool IsTransient(Exception? e) =>
-        e is not null && (e is EtcdException { Fault: EtcdFault.Unavailable or EtcdFault.TimedOut } || IsTransient(e.InnerException));
+        e is not null
+        && (e is EtcdException { Fault: EtcdFault.Unavailable or EtcdFault.TimedOut } || IsTransient(e.InnerException));
 
     private static void CheckData(ManagedEtcdSettings settings, EtcdProgram program)
     {
         var known = settings.Known.Last;
-        if (settings.Folder.HasData) return;
+        if (settings.Folder.HasData)
+            return;
         program.EnsureCompatible(known.Version);
-        if (known.Founds || known.Voters.Any(v => v != settings.ClientUrl)) return;
+        if (known.Founds || known.Voters.Any(v => v != settings.ClientUrl))
+            return;
         throw new StartException(
             NodeExitCode.Store,
             $"{settings.Folder.Data} is missing, and this node was the store's only voting member. Restore the directory, run 'dcrond store recover' on the "
-            + $"second scheduler node if there is one, or run 'dcrond store recover --snapshot FILE' with a snapshot from {settings.Folder.Snapshots}.");
+                + $"second scheduler node if there is one, or run 'dcrond store recover --snapshot FILE' with a snapshot from {settings.Folder.Snapshots}."
+        );
     }
 
     /// <param name="round">Returns the delay until the next round.</param>
@@ -150,82 +192,123 @@ this.clock = clock;
 
     private async Task<TimeSpan> SuperviseProcessAsync()
     {
-        if (!discardsData) return WatchProcess();
+        if (!discardsData)
+            return WatchProcess();
         await process.StopAsync();
         settings.Folder.DiscardData();
         wasRunning = false;
-joinArguments = null;
-processError = null;
-discardsData = false;
+        joinArguments = null;
+        processError = null;
+        discardsData = false;
         return FastPollInterval;
     }
 
     private TimeSpan WatchProcess()
     {
-        if (process.Pid is not null) return FastPollInterval;
+        if (process.Pid is not null)
+            return FastPollInterval;
         if (wasRunning)
         {
             wasRunning = false;
             joinArguments = null;
             var again = clock.GetElapsedTime(startedAt) < MaxRestartDelay && restartDelay > TimeSpan.Zero;
-            restartDelay = again ? TimeSpan.FromTicks(Math.Min(restartDelay.Ticks * 2, MaxRestartDelay.Ticks)) : FastPollInterval;
+            restartDelay = again
+                ? TimeSpan.FromTicks(Math.Min(restartDelay.Ticks * 2, MaxRestartDelay.Ticks))
+                : FastPollInterval;
             var why = process.ReadExitReason();
-            log.Warning("etcd exited ({Why:l}); restarting it in {Seconds} s. See {Log:l}", why, restartDelay.TotalSeconds, settings.Folder.Log);
-            if (again) processError = $"etcd on {config.Name} keeps crashing ({why}).";
+            log.Warning(
+                "etcd exited ({Why:l}); restarting it in {Seconds} s. See {Log:l}",
+                why,
+                restartDelay.TotalSeconds,
+                settings.Folder.Log
+            );
+            if (again)
+                processError = $"etcd on {config.Name} keeps crashing ({why}).";
             return restartDelay;
         }
 
-        var how = settings.Folder.HasData ? ["--initial-cluster-state=existing"]
-            : settings.Known.Last.Founds ? [$"--initial-cluster={config.Name}={settings.PeerUrl}", $"--initial-cluster-token={Guid.NewGuid():N}"]
+        var how =
+            settings.Folder.HasData ? ["--initial-cluster-state=existing"]
+            : settings.Known.Last.Founds
+                ? [$"--initial-cluster={config.Name}={settings.PeerUrl}", $"--initial-cluster-token={Guid.NewGuid():N}"]
             : joinArguments;
-        if (how is null) return FastPollInterval;
+        if (how is null)
+            return FastPollInterval;
         process.Start(settings.Folder.Data, how);
         wasRunning = true;
-startedAt = clock.GetTimestamp();
-        log.Information("Started etcd as process {Pid} (client {Client:l}, peer {Peer:l})", process.Pid, settings.ClientUrl, settings.PeerUrl);
+        startedAt = clock.GetTimestamp();
+        log.Information(
+            "Started etcd as process {Pid} (client {Client:l}, peer {Peer:l})",
+            process.Pid,
+            settings.ClientUrl,
+            settings.PeerUrl
+        );
         return FastPollInterval;
     }
 
     private async Task<TimeSpan> WatchMembersAsync()
     {
         // Evaluate before polling, so that a member that starts meanwhile is not mistaken for one that lost its data.
-        var enters = joinArguments is null && process.Pid is null && !settings.Folder.HasData && !settings.Known.Last.Founds;
+        var enters =
+            joinArguments is null && process.Pid is null && !settings.Folder.HasData && !settings.Known.Last.Founds;
         if ((members = await reconciler.RefreshMembersAsync(stopping.Token)) is not { } seen)
         {
-            if (clock.GetElapsedTime(lastUnblockedAt) < WarningDelay) return FastPollInterval;
-            PublishReport(StoreReport.NoQuorum(settings.Known.Last).WithWarning(admin.CertificateError).WithWarning(processError));
+            if (clock.GetElapsedTime(lastUnblockedAt) < WarningDelay)
+                return FastPollInterval;
+            PublishReport(
+                StoreReport.NoQuorum(settings.Known.Last).WithWarning(admin.CertificateError).WithWarning(processError)
+            );
             return PollInterval;
         }
 
-        if (reconciler.IsRelocating && seen.All(m => m.Name != config.Name)) {
-reconciler.IsRelocating = false;
-discardsData = true;
-}
+        if (reconciler.IsRelocating && seen.All(m => m.Name != config.Name))
+        {
+            reconciler.IsRelocating = false;
+            discardsData = true;
+        }
         var step = await reconciler.StepAsync(seen, enters, stopping.Token);
         if (step is MemberStep.Start)
-            joinArguments = ["--initial-cluster-state=existing", $"--initial-cluster={string.Join(',', seen.Select(m => $"{m.Name}={m.PeerUrl}"))}"];
-        if (step is not MemberStep.Wait) lastUnblockedAt = clock.GetTimestamp();
-        if (reconciler.FindOwnMember(seen) is { IsHealthy: true }) processError = null;
+            joinArguments =
+            [
+                "--initial-cluster-state=existing",
+                $"--initial-cluster={string.Join(',', seen.Select(m => $"{m.Name}={m.PeerUrl}"))}",
+            ];
+        if (step is not MemberStep.Wait)
+            lastUnblockedAt = clock.GetTimestamp();
+        if (reconciler.FindOwnMember(seen) is { IsHealthy: true })
+            processError = null;
 
-        var hindrance = step is MemberStep.Wait wait && clock.GetElapsedTime(lastUnblockedAt) > WarningDelay ? $"A store membership change is blocked: {wait.Why}." : null;
+        var hindrance =
+            step is MemberStep.Wait wait && clock.GetElapsedTime(lastUnblockedAt) > WarningDelay
+                ? $"A store membership change is blocked: {wait.Why}."
+                : null;
         // Suggest deleting the data only here, where the other members have quorum and therefore all the data.
-        var broken = processError is { } trouble && settings.Folder.HasData && reconciler.FindOwnMember(seen) is not { IsRevoked: true }
-            ? StoreReport.CrashAdvice(trouble, maintenance.GetDiskWarning(), settings.Folder)
-            : processError;
-        PublishReport(StoreReport.FromMembers(seen).WithWarning(maintenanceError).WithWarning(hindrance).WithWarning(broken));
-        return step is null ? 2 * PollInterval : step is MemberStep.Wait ? PollInterval : FastPollInterval;
+        var broken =
+            processError is { } trouble
+            && settings.Folder.HasData
+            && reconciler.FindOwnMember(seen) is not { IsRevoked: true }
+                ? StoreReport.CrashAdvice(trouble, maintenance.GetDiskWarning(), settings.Folder)
+                : processError;
+        PublishReport(
+            StoreReport.FromMembers(seen).WithWarning(maintenanceError).WithWarning(hindrance).WithWarning(broken)
+        );
+        return step is null ? 2 * PollInterval
+            : step is MemberStep.Wait ? PollInterval
+            : FastPollInterval;
     }
 
     private async Task<TimeSpan> RunMaintenanceAsync()
     {
         var now = clock.GetUtcNow();
-        if ((now - lastMaintenanceAt).Duration() < MaintenanceInterval) return PollInterval;
+        if ((now - lastMaintenanceAt).Duration() < MaintenanceInterval)
+            return PollInterval;
         lastMaintenanceAt = now;
         try
         {
             StoreCertificates.Renew(settings.Folder, settings.Host, now);
             process.RotateLog();
-            if (members is not { } seen) return PollInterval;
+            if (members is not { } seen)
+                return PollInterval;
             await maintenance.DefragmentAsync(seen, now, stopping.Token);
             await maintenance.SnapshotAsync(seen, now, stopping.Token);
             maintenanceError = maintenance.GetDiskWarning();
@@ -239,7 +322,8 @@ discardsData = true;
         return PollInterval;
     }
 
-    // A revoked node stops immediately. It must leave first, because the others may have no quorum to remove it afterwards.
+    // A revoked node stops immediately. It must leave first, because the others may have no quorum to remove it
+    // afterwards.
     private async Task LeaveIfRevokedAsync()
     {
         using var timeout = new CancellationTokenSource(2 * WarningDelay, clock);
@@ -247,19 +331,26 @@ discardsData = true;
         {
             while (reconciler.IsRevoked && process.Pid is not null)
             {
-                if (await reconciler.RefreshMembersAsync(timeout.Token) is { } seen && await reconciler.StepAsync(seen, isJoining: false, timeout.Token) is null) return;
+                if (
+                    await reconciler.RefreshMembersAsync(timeout.Token) is { } seen
+                    && await reconciler.StepAsync(seen, isJoining: false, timeout.Token) is null
+                )
+                    return;
                 await Task.Delay(FastPollInterval, clock, timeout.Token);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException or IOException)
         {
-            log.Warning("This node could not leave the store. If the other members have no quorum without it, run 'dcrond store recover' on one of them");
+            log.Warning(
+                "This node could not leave the store. If the other members have no quorum without it, run 'dcrond store recover' on one of them"
+            );
         }
     }
 
     private void PublishReport(StoreReport report)
     {
-        if (report != settings.Known.Report) log.Write(report.IsWarning ? LogEventLevel.Warning : LogEventLevel.Information, "{Report:l}", report.Text);
+        if (report != settings.Known.Report)
+            log.Write(report.IsWarning ? LogEventLevel.Warning : LogEventLevel.Information, "{Report:l}", report.Text);
         settings.Known.Report = report;
     }
 }

@@ -5,7 +5,10 @@ using Grpc.Core;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>Makes a stopped node the store's only member after a permanent loss of quorum. It works on a copy and keeps the original data.</summary>
+/// <summary>
+/// Makes a stopped node the store's only member after a permanent loss of quorum. It works on a copy and keeps the
+/// original data.
+/// </summary>
 public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvider clock)
 {
     private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(5);
@@ -24,21 +27,33 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     /// <exception cref="StartException">The recovery failed, and nothing was changed.</exception>
     public async Task RunAsync(string? snapshot, Func<string, bool> confirm, CancellationToken cancel)
     {
-        if (snapshot is not null && !File.Exists(snapshot)) throw Missing(snapshot);
-        if (snapshot is not null) CreateMissingFiles();
+        if (snapshot is not null && !File.Exists(snapshot))
+            throw Missing(snapshot);
+        if (snapshot is not null)
+            CreateMissingFiles();
         using var held = Folder.Lock();
         var program = await EtcdProgram.FindAsync(settings.Program);
-        var process = new EtcdProcess(config, program, StoreCertificates.Renew(Folder, settings.Host, clock.GetUtcNow()));
+        var process = new EtcdProcess(
+            config,
+            program,
+            StoreCertificates.Renew(Folder, settings.Host, clock.GetUtcNow())
+        );
         var source = snapshot ?? Folder.Database;
-        if (!File.Exists(source)) throw Missing(source);
+        if (!File.Exists(source))
+            throw Missing(source);
         await EnsureQuorumIsLostAsync(cancel);
         var question = $"""
-            {config.Name} will become the only member of the store, using {snapshot ?? "its data as of its last contact with the other members"}.
+            {config.Name} will become the only member of the store, using {snapshot
+                ?? "its data as of its last contact with the other members"}.
             Later writes will be lost, and tokens revoked since then will be valid again.
             {Options.Description}
             All other scheduler nodes must be stopped or permanently gone. If they are only unreachable from this node, every job will run twice.
             """;
-        if (!confirm(question)) throw new StartException(NodeExitCode.Usage, "Nothing was changed. To continue, answer 'yes' or add --yes.");
+        if (!confirm(question))
+            throw new StartException(
+                NodeExitCode.Usage,
+                "Nothing was changed. To continue, answer 'yes' or add --yes."
+            );
 
         await EtcdProcess.StopOrphanAsync(Folder);
         EtcdProcess.CheckPorts(config);
@@ -47,11 +62,15 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         try
         {
             DeleteWorkDirectory();
-            if (restores) await program.RestoreAsync(source, RestoreArguments(hasHash: snapshot is not null));
-            else CopyData();
+            if (restores)
+                await program.RestoreAsync(source, RestoreArguments(hasHash: snapshot is not null));
+            else
+                CopyData();
             await VerifyStartupAsync(process, restores ? [] : ["--force-new-cluster"], cancel);
-            // A restore creates a new etcd cluster. A new CA stops a returning former member from writing to both clusters.
-            if (restores) StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
+            // A restore creates a new etcd cluster. A new CA stops a returning former member from writing to both
+            // clusters.
+            if (restores)
+                StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
             // Record the restore first, so that a crash cannot leave the older data in place without the notice.
             Options.Record(config, clock.GetUtcNow());
             ActivateRecoveredData(program);
@@ -63,32 +82,45 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     }
 
     private StartException Missing(string source) =>
-        new(NodeExitCode.Store, $"{source} does not exist. Specify a snapshot with --snapshot; this node keeps snapshots in {Folder.Snapshots}.");
+        new(
+            NodeExitCode.Store,
+            $"{source} does not exist. Specify a snapshot with --snapshot; this node keeps snapshots in {Folder.Snapshots}."
+        );
 
-    // A replacement machine has only the snapshot. The bootstrap flag stays off, so the node cannot start empty if the recovery fails.
+    // A replacement machine has only the snapshot. The bootstrap flag stays off, so the node cannot start empty if the
+    // recovery fails.
     private void CreateMissingFiles()
     {
         StoreFolder.Create(Folder.Root);
-        if (!File.Exists(Folder.Authority)) StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
-        if (!File.Exists(Folder.Members)) settings.Known.Save(new SavedMembership([settings.ClientUrl], 1, null));
+        if (!File.Exists(Folder.Authority))
+            StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
+        if (!File.Exists(Folder.Members))
+            settings.Known.Save(new SavedMembership([settings.ClientUrl], 1, null));
     }
 
     private async Task EnsureQuorumIsLostAsync(CancellationToken cancel)
     {
         using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
-        var serves = await admin.ListMembersAsync(cancel) is { } members ? members.Any(m => m.Name != config.Name) : await IsMajorityListeningAsync(cancel);
-        if (!serves) return;
+        var serves = await admin.ListMembersAsync(cancel) is { } members
+            ? members.Any(m => m.Name != config.Name)
+            : await IsMajorityListeningAsync(cancel);
+        if (!serves)
+            return;
         throw new StartException(
             NodeExitCode.Store,
             $"The store has quorum and does not need recovery. If this node's data is corrupt, delete {Folder.Data} and start dcrond to resync it. "
-            + "To restore a snapshot, stop all scheduler nodes first.");
+                + "To restore a snapshot, stop all scheduler nodes first."
+        );
     }
 
-    // A slow store, or one in an election, also fails the poll. A recovery would then remove its healthy members permanently.
+    // A slow store, or one in an election, also fails the poll. A recovery would then remove its healthy members
+    // permanently.
     private async Task<bool> IsMajorityListeningAsync(CancellationToken cancel)
     {
         var voters = settings.Known.Voters;
-        var listening = await Task.WhenAll(voters.Where(voter => voter != new Uri(settings.ClientUrl)).Select(ListensAsync));
+        var listening = await Task.WhenAll(
+            voters.Where(voter => voter != new Uri(settings.ClientUrl)).Select(ListensAsync)
+        );
         return 2 * listening.Count(listens => listens) > voters.Count;
 
         async Task<bool> ListensAsync(Uri voter)
@@ -96,7 +128,10 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             using var client = new TcpClient();
             try
             {
-                await client.ConnectAsync(voter.DnsSafeHost, voter.Port, cancel).AsTask().WaitAsync(ConnectTimeout, clock, cancel);
+                await client
+                    .ConnectAsync(voter.DnsSafeHost, voter.Port, cancel)
+                    .AsTask()
+                    .WaitAsync(ConnectTimeout, clock, cancel);
                 return true;
             }
             catch (Exception e) when (e is SocketException or TimeoutException)
@@ -107,10 +142,14 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     }
 
     private string[] RestoreArguments(bool hasHash) =>
-    [
-        $"--data-dir={WorkDirectory}", $"--name={config.Name}", $"--initial-cluster={config.Name}={settings.PeerUrl}", $"--initial-cluster-token={Guid.NewGuid():N}",
-        $"--initial-advertise-peer-urls={settings.PeerUrl}", $"--skip-hash-check={!hasHash}",
-    ];
+        [
+            $"--data-dir={WorkDirectory}",
+            $"--name={config.Name}",
+            $"--initial-cluster={config.Name}={settings.PeerUrl}",
+            $"--initial-cluster-token={Guid.NewGuid():N}",
+            $"--initial-advertise-peer-urls={settings.PeerUrl}",
+            $"--skip-hash-check={!hasHash}",
+        ];
 
     private void CopyData()
     {
@@ -138,7 +177,8 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
                 {
                     throw new StartException(
                         NodeExitCode.Store,
-                        $"etcd failed to start with this data ({process.ReadExitReason()}). Nothing was changed. Try another node, or use --snapshot.");
+                        $"etcd failed to start with this data ({process.ReadExitReason()}). Nothing was changed. Try another node, or use --snapshot."
+                    );
                 }
 
                 await Task.Delay(TimeSpan.FromMilliseconds(200), clock, cancel);
@@ -152,12 +192,18 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
 
     private async Task<bool> TryBecomeOnlyMemberAsync(EtcdAdmin admin, CancellationToken cancel)
     {
-        if (await admin.StatusAsync(settings.ClientUrl, cancel) is not { } own || await admin.ListMembersAsync(cancel) is not { } members) return false;
-        if (members.Any(m => m.IsVoter && m.Id != own.Header.MemberId)) return false;
+        if (
+            await admin.StatusAsync(settings.ClientUrl, cancel) is not { } own
+            || await admin.ListMembersAsync(cancel) is not { } members
+        )
+            return false;
+        if (members.Any(m => m.IsVoter && m.Id != own.Header.MemberId))
+            return false;
         try
         {
             // --force-new-cluster removes the other voters, but not a long-standing learner.
-            foreach (var learner in members.Where(m => !m.IsVoter)) await admin.RemoveAsync(learner, cancel);
+            foreach (var learner in members.Where(m => !m.IsVoter))
+                await admin.RemoveAsync(learner, cancel);
             return members is [{ IsHealthy: true }];
         }
         catch (RpcException)
@@ -172,22 +218,27 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         {
             var before = $"{Folder.Data}.before-{clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
             Directory.Move(Folder.Data, before);
-            output.WriteLine($"This member's previous data was moved to {before}. Delete it once you have verified the recovery.");
+            output.WriteLine(
+                $"This member's previous data was moved to {before}. Delete it once you have verified the recovery."
+            );
         }
 
         Directory.Move(WorkDirectory, Folder.Data);
         settings.Known.Save(new SavedMembership([settings.ClientUrl], 1, program.Version) { Votes = true });
-        output.WriteLine($"""
+        output.WriteLine(
+            $"""
             {config.Name} is now the store's only member. Next steps:
               1. Start dcrond on this node and review 'dcron token list'.
               2. For each other scheduler node and each lost executor, run 'dcron node invite'.
                  Then run 'dcrond join ... --replace' on that node, with an empty data directory.
               3. For each node that will not return, run 'dcron node revoke NAME'.
-            """);
+            """
+        );
     }
 
     private void DeleteWorkDirectory()
     {
-        if (Directory.Exists(WorkDirectory)) Directory.Delete(WorkDirectory, recursive: true);
+        if (Directory.Exists(WorkDirectory))
+            Directory.Delete(WorkDirectory, recursive: true);
     }
 }

@@ -5,19 +5,36 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>Sets up the store for <c>init</c> and <c>join</c>. Neither contacts etcd: they save a grant, with which the node adds itself as a member at startup. A node that joins but never starts therefore does not affect the store.</summary>
+/// <summary>
+/// Sets up the store for <c>init</c> and <c>join</c>. Neither contacts etcd: they save a grant, with which the node
+/// adds itself as a member at startup. A node that joins but never starts therefore does not affect the store.
+/// </summary>
 public static class StoreSetup
 {
     /// <summary>Creates the grant for a cluster's first node.</summary>
-    public static string CreateInitialGrant() => JsonSerializer.Serialize(new Grant(StoreCertificates.NewAuthority(TimeProvider.System.GetUtcNow()), null));
+    public static string CreateInitialGrant() =>
+        JsonSerializer.Serialize(new Grant(StoreCertificates.NewAuthority(TimeProvider.System.GetUtcNow()), null));
 
-    /// <summary>Creates the secret grant for a joining scheduler node. Null if the cluster does not manage its own etcd.</summary>
-    public static string? CreateJoinGrant(StorageOptions own) => own.Etcd?.Managed is { } settings
-        ? JsonSerializer.Serialize(new Grant(File.ReadAllText(settings.Folder.Authority), settings.Known.Last with { Founds = false, Votes = false }))
-        : null;
+    /// <summary>
+    /// Creates the secret grant for a joining scheduler node. Null if the cluster does not manage its own etcd.
+    /// </summary>
+    public static string? CreateJoinGrant(StorageOptions own) =>
+        own.Etcd?.Managed is { } settings
+            ? JsonSerializer.Serialize(
+                new Grant(
+                    File.ReadAllText(settings.Folder.Authority),
+                    settings.Known.Last with
+                    {
+                        Founds = false,
+                        Votes = false,
+                    }
+                )
+            )
+            : null;
 
     /// <exception cref="StartException">This machine cannot run the member.</exception>
-    public static Task CheckAsync(StorageOptions options, string grant) => CheckAsync(options, joins: Read(grant).Store is not null, Read(grant).Store?.Version);
+    public static Task CheckAsync(StorageOptions options, string grant) =>
+        CheckAsync(options, joins: Read(grant).Store is not null, Read(grant).Store?.Version);
 
     /// <summary>Runs the checks without a grant, before the invitation is used up.</summary>
     /// <param name="store">The etcd version of the store to join, or null if unknown.</param>
@@ -26,8 +43,10 @@ public static class StoreSetup
         var settings = ManagedEtcdSettings.From(options);
         (await EtcdProgram.FindAsync(settings.Program)).EnsureCompatible(store);
         if (settings.Folder.HasData && joins)
-            throw new StartException(NodeExitCode.Store,
-                $"{settings.Folder.Root} contains data from a previous member. Move that directory away and join again.");
+            throw new StartException(
+                NodeExitCode.Store,
+                $"{settings.Folder.Root} contains data from a previous member. Move that directory away and join again."
+            );
         EtcdProcess.CheckPorts(options);
     }
 
@@ -35,15 +54,18 @@ public static class StoreSetup
     public static string Write(StorageOptions options, string grant)
     {
         var settings = ManagedEtcdSettings.From(options);
-var (authority, store) = Read(grant);
-        if (settings.Folder.HasData) return $"Keeping the existing store in {settings.Folder.Root} and all its data.";
+        var (authority, store) = Read(grant);
+        if (settings.Folder.HasData)
+            return $"Keeping the existing store in {settings.Folder.Root} and all its data.";
         StoreFolder.Create(settings.Folder.Root);
         StoreFolder.Write(settings.Folder.Authority, authority);
         settings.Known.Save(store ?? new SavedMembership([settings.ClientUrl], 1, null) { Founds = true });
         string?[] lines =
         [
             $"dcrond runs an etcd member on this node. Other scheduler nodes must be able to reach ports {settings.ClientPort} and {settings.PeerPort}.",
-            store?.Members >= 2 ? null : "The store cannot tolerate a failure yet: that requires three running scheduler nodes.",
+            store?.Members >= 2
+                ? null
+                : "The store cannot tolerate a failure yet: that requires three running scheduler nodes.",
             new SqliteFolder(options.DataDir).UnmigratedJournalWarning,
         ];
         return string.Join('\n', lines.OfType<string>());

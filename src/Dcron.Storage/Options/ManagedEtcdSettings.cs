@@ -5,7 +5,14 @@ namespace Dcron.Storage.Options;
 
 /// <summary>The <c>dcron.store.etcd</c> settings of this node's managed etcd member.</summary>
 /// <param name="Host">The address at which other nodes reach this one.</param>
-public sealed record ManagedEtcdSettings(StoreFolder Folder, string Program, string Host, int ClientPort, int PeerPort, int Snapshots)
+public sealed record ManagedEtcdSettings(
+    StoreFolder Folder,
+    string Program,
+    string Host,
+    int ClientPort,
+    int PeerPort,
+    int Snapshots
+)
 {
     public KnownMembers Known { get; } = new(Folder);
 
@@ -13,16 +20,25 @@ public sealed record ManagedEtcdSettings(StoreFolder Folder, string Program, str
 
     public string PeerUrl => Url(Host, PeerPort);
 
-    public static string Url(string host, int port) => host.Contains(':') ? $"https://[{host}]:{port}" : $"https://{host}:{port}";
+    public static string Url(string host, int port) =>
+        host.Contains(':') ? $"https://[{host}]:{port}" : $"https://{host}:{port}";
 
     /// <exception cref="StartException">The node runs no etcd.</exception>
-    public static ManagedEtcdSettings From(StorageOptions config) => config.Etcd?.Managed ?? throw new StartException(
-        NodeExitCode.Configuration,
-        $"The node in {config.DataDir} does not run etcd: that requires the scheduler role and {ManagedEtcdKeys.RunKey} = on. Check --data-dir.");
+    public static ManagedEtcdSettings From(StorageOptions config) =>
+        config.Etcd?.Managed
+        ?? throw new StartException(
+            NodeExitCode.Configuration,
+            $"The node in {config.DataDir} does not run etcd: that requires the scheduler role and {ManagedEtcdKeys.RunKey} = on. Check --data-dir."
+        );
 
     /// <summary>Configures a client to always use the current voters and the current certificate.</summary>
-    public EtcdSettings ConfigureClient(EtcdSettings client) => client with
-    {
-        Client = new() { Endpoints = () => Known.Voters, ConfigureHandler = handler => handler.SslOptions = StoreCertificates.CreateClientOptions(Folder) },
-    };
+    public EtcdSettings ConfigureClient(EtcdSettings client) =>
+        client with
+        {
+            Client = new()
+            {
+                Endpoints = () => Known.Voters,
+                ConfigureHandler = handler => handler.SslOptions = StoreCertificates.CreateClientOptions(Folder),
+            },
+        };
 }

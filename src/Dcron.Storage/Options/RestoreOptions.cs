@@ -23,8 +23,15 @@ public sealed record RestoreOptions(bool CatchUp = false, bool Paused = false)
     /// <exception cref="StartException">This is not a scheduler node.</exception>
     public void Record(StorageOptions config, DateTimeOffset now)
     {
-        if (!config.IsScheduler || !Directory.Exists(config.DataDir) || RollbackFile.ForNode(config.DataDir, config.Name) is not { } file)
-            throw new StartException(NodeExitCode.Configuration, $"{config.DataDir} is not the data directory of a scheduler node. Check --data-dir.");
+        if (
+            !config.IsScheduler
+            || !Directory.Exists(config.DataDir)
+            || RollbackFile.ForNode(config.DataDir, config.Name) is not { } file
+        )
+            throw new StartException(
+                NodeExitCode.Configuration,
+                $"{config.DataDir} is not the data directory of a scheduler node. Check --data-dir."
+            );
         file.Write(new RollbackNotice(now, CatchUp, Paused));
     }
 }

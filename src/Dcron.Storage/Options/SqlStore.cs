@@ -1,7 +1,8 @@
 namespace Dcron.Storage.Options;
 
 /// <summary>The connection settings of a SQL database.</summary>
-/// <param name="Provider">The versioned linq2db provider name, such as <c>SQLite.MS</c> or <c>PostgreSQL.13</c>.</param>
+/// <param name="Provider">The versioned linq2db provider name, such as <c>SQLite.MS</c> or
+/// <c>PostgreSQL.13</c>.</param>
 /// <param name="ConnectionString">May hold a password: never log it.</param>
 public sealed record SqlStore(string Provider, string ConnectionString)
 {

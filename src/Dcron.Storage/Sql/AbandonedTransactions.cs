@@ -5,7 +5,11 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Terminates idle Dcron sessions that block other Dcron sessions. A node that dies or freezes in a transaction otherwise holds its locks for two hours by default, which delays failover. PostgreSQL's idle transaction timeout is not enough: it misses partly sent statements, and connection poolers reject the option.</summary>
+/// <summary>
+/// Terminates idle Dcron sessions that block other Dcron sessions. A node that dies or freezes in a transaction
+/// otherwise holds its locks for two hours by default, which delays failover. PostgreSQL's idle transaction timeout is
+/// not enough: it misses partly sent statements, and connection poolers reject the option.
+/// </summary>
 public sealed class AbandonedTransactions : IAsyncDisposable
 {
     private const string Statement = """
@@ -27,8 +31,13 @@ public sealed class AbandonedTransactions : IAsyncDisposable
     public AbandonedTransactions(StorageOptions config, ILogger log, TimeSpan? idleTimeout = null)
     {
         SqlStore?[] stores = config.IsScheduler ? [config.Journal, config.History] : [];
-        var databases = stores.Where(store => store is { IsPostgreSql: true }).Select(store => store!.ConnectionString).Distinct();
-        watching = Task.WhenAll(databases.Select(database => WatchAsync(database, idleTimeout ?? TimeSpan.FromSeconds(5), log)));
+        var databases = stores
+            .Where(store => store is { IsPostgreSql: true })
+            .Select(store => store!.ConnectionString)
+            .Distinct();
+        watching = Task.WhenAll(
+            databases.Select(database => WatchAsync(database, idleTimeout ?? TimeSpan.FromSeconds(5), log))
+        );
     }
 
     public async ValueTask DisposeAsync()
@@ -41,10 +50,16 @@ public sealed class AbandonedTransactions : IAsyncDisposable
     private async Task WatchAsync(string connectionString, TimeSpan idleTimeout, ILogger log)
     {
         // Use a separate pool, because all connections of a shared pool may be waiting for the lock.
-        await using var database = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(connectionString)
-        {
-            MinPoolSize = 0, MaxPoolSize = 1, Timeout = 2, CommandTimeout = 2, CancellationTimeout = -1,
-        });
+        await using var database = NpgsqlDataSource.Create(
+            new NpgsqlConnectionStringBuilder(connectionString)
+            {
+                MinPoolSize = 0,
+                MaxPoolSize = 1,
+                Timeout = 2,
+                CommandTimeout = 2,
+                CancellationTimeout = -1,
+            }
+        );
         using var timer = new PeriodicTimer(CheckInterval, TimeProvider.System);
         var hasComplained = false;
         while (await timer.WaitForNextTickAsync(stop.Token))
@@ -53,12 +68,17 @@ public sealed class AbandonedTransactions : IAsyncDisposable
             {
                 await TerminateSessionsAsync(database, idleTimeout, log);
             }
-            catch (Exception e) when (e is DbException or TimeoutException or IOException or System.Net.Sockets.SocketException)
+            catch (Exception e)
+                when (e is DbException or TimeoutException or IOException or System.Net.Sockets.SocketException)
             {
                 // Store outages are reported by the components that use the store.
-                if (hasComplained || e is not PostgresException { IsTransient: false }) continue;
+                if (hasComplained || e is not PostgresException { IsTransient: false })
+                    continue;
                 hasComplained = true;
-                log.Warning("Cannot terminate PostgreSQL transactions left open by dead nodes, which may delay a failover: {Reason:l}", e.Message);
+                log.Warning(
+                    "Cannot terminate PostgreSQL transactions left open by dead nodes, which may delay a failover: {Reason:l}",
+                    e.Message
+                );
             }
         }
     }
@@ -70,6 +90,9 @@ public sealed class AbandonedTransactions : IAsyncDisposable
         command.Parameters.Add(new NpgsqlParameter { Value = idleTimeout });
         await using var ended = await command.ExecuteReaderAsync(stop.Token);
         while (await ended.ReadAsync(stop.Token))
-            log.Warning("Rolled back a PostgreSQL transaction that the node at {Address:l} left open; it was blocking other nodes.", ended.GetString(0));
+            log.Warning(
+                "Rolled back a PostgreSQL transaction that the node at {Address:l} left open; it was blocking other nodes.",
+                ended.GetString(0)
+            );
     }
 }

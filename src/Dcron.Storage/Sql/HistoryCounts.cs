@@ -3,12 +3,14 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Counts executions by due time. The database only lists each second's attempts from its index, because grouping by execution in SQL is eight times slower. The few executions with mixed outcomes are read in full.</summary>
+/// <summary>
+/// Counts executions by due time. The database only lists each second's attempts from its index, because grouping by
+/// execution in SQL is eight times slower. The few executions with mixed outcomes are read in full.
+/// </summary>
 internal sealed class HistoryCounts
 {
     // Two lists in the same order: executions, and the values that Attempt.Parse reads.
-    private const string AttemptsPerSecondSql =
-        """
+    private const string AttemptsPerSecondSql = """
         SELECT due, string_agg(CASE WHEN suffix = '' THEN job ELSE job || ' ' || suffix END, ','), string_agg(CASE
           WHEN started IS NULL OR to_start IS NULL OR trigger = 5
             THEN outcome || ':' || COALESCE(CAST(started AS text), '') || ':' || COALESCE(CAST(to_start AS text), '') || ':' || trigger
@@ -18,7 +20,8 @@ internal sealed class HistoryCounts
         """;
 
     private readonly ChartBuilder chart;
-    private readonly long from, step;
+    private readonly long from,
+        step;
     private readonly Dictionary<long, HashSet<string>> excluded;
     private readonly HashSet<ExecutionId> mixedOutcomes = [];
     private readonly List<Attempt> attempts = [];
@@ -27,28 +30,43 @@ internal sealed class HistoryCounts
     private HistoryCounts(ChartBuilder chart, ReadChart asked)
     {
         this.chart = chart;
-from = asked.From.ToUnixTimeSeconds();
-step = (long)asked.Step.TotalSeconds;
-        excluded = asked.Except.GroupBy(id => id.Due.ToUnixTimeSeconds(), id => $"{id.Job} {id.Suffix}".TrimEnd())
+        from = asked.From.ToUnixTimeSeconds();
+        step = (long)asked.Step.TotalSeconds;
+        excluded = asked
+            .Except.GroupBy(id => id.Due.ToUnixTimeSeconds(), id => $"{id.Job} {id.Suffix}".TrimEnd())
             .ToDictionary(second => second.Key, second => second.ToHashSet());
     }
 
-    public static async Task ReadAsync(HistoryDatabase database, ChartBuilder chart, ReadChart asked, CancellationToken cancel)
+    public static async Task ReadAsync(
+        HistoryDatabase database,
+        ChartBuilder chart,
+        ReadChart asked,
+        CancellationToken cancel
+    )
     {
         var counts = new HistoryCounts(chart, asked);
         var from = counts.from;
-var end = chart.End.ToUnixTimeSeconds();
-        if (asked.Job is { } job) await ScanAsync($"{AttemptsPerSecondSql} AND job = @job", ("from", from), ("end", end), ("job", job.Value));
-        else await Task.WhenAll((await HistorySummary.SplitAsync(database, from, end, cancel)).Select(ScanPartAsync));
+        var end = chart.End.ToUnixTimeSeconds();
+        if (asked.Job is { } job)
+            await ScanAsync($"{AttemptsPerSecondSql} AND job = @job", ("from", from), ("end", end), ("job", job.Value));
+        else
+            await Task.WhenAll((await HistorySummary.SplitAsync(database, from, end, cancel)).Select(ScanPartAsync));
 
         var dueTimes = counts.mixedOutcomes.Select(id => ExecutionId.Scheduled(id.Job, id.Due)).ToHashSet();
         foreach (var execution in await HistorySummary.ReadDueTimesAsync(database, dueTimes, cancel))
-            if (counts.mixedOutcomes.Contains(execution.Id)) chart.Add(execution);
+            if (counts.mixedOutcomes.Contains(execution.Id))
+                chart.Add(execution);
 
-        Task ScanPartAsync((long From, long End) part) => ScanAsync(AttemptsPerSecondSql, ("from", part.From), ("end", part.End));
+        Task ScanPartAsync((long From, long End) part) =>
+            ScanAsync(AttemptsPerSecondSql, ("from", part.From), ("end", part.End));
 
         Task ScanAsync(string sql, params (string, object)[] parameters) =>
-            database.ScanAsync($"{sql} GROUP BY due", row => counts.Add(row.GetInt64(0), row.GetString(1), row.GetString(2)), cancel, parameters);
+            database.ScanAsync(
+                $"{sql} GROUP BY due",
+                row => counts.Add(row.GetInt64(0), row.GetString(1), row.GetString(2)),
+                cancel,
+                parameters
+            );
     }
 
     private void Add(long due, string names, string values)
@@ -57,19 +75,29 @@ var end = chart.End.ToUnixTimeSeconds();
         {
             ParseAttempts(due, names, values);
             var number = (int)((due - from) / step);
-var leftOut = excluded.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<char>>();
-            for (var next = 0; next < attempts.Count;)
+            var leftOut = excluded.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<char>>();
+            for (var next = 0; next < attempts.Count; )
             {
                 var all = attempts[next++];
                 var name = names.AsSpan(all.Name);
-                for (; next < attempts.Count && name.SequenceEqual(names.AsSpan(attempts[next].Name)); next++) all = all.Merge(attempts[next]);
-                if (leftOut?.Contains(name) == true) continue;
-                if (all.Outcome is { } outcome) chart.Add(number, outcome, all.IsBackfill ? null : all.Started - (all.PlannedStart ?? due * 1000), 1);
-                else mixedOutcomes.Add(IdOf(name.ToString().Split(' '), due));
+                for (; next < attempts.Count && name.SequenceEqual(names.AsSpan(attempts[next].Name)); next++)
+                    all = all.Merge(attempts[next]);
+                if (leftOut?.Contains(name) == true)
+                    continue;
+                if (all.Outcome is { } outcome)
+                    chart.Add(
+                        number,
+                        outcome,
+                        all.IsBackfill ? null : all.Started - (all.PlannedStart ?? due * 1000),
+                        1
+                    );
+                else
+                    mixedOutcomes.Add(IdOf(name.ToString().Split(' '), due));
             }
         }
 
-        static ExecutionId IdOf(string[] name, long due) => new(JobId.Of(name[0]), DateTimeOffset.FromUnixTimeSeconds(due), name.ElementAtOrDefault(1) ?? "");
+        static ExecutionId IdOf(string[] name, long due) =>
+            new(JobId.Of(name[0]), DateTimeOffset.FromUnixTimeSeconds(due), name.ElementAtOrDefault(1) ?? "");
     }
 
     // An execution's attempts must be adjacent. An index scan returns them that way, but SQL does not guarantee it.
@@ -87,22 +115,30 @@ var leftOut = excluded.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<c
             previous = names.AsSpan(name);
         }
 
-        if (!isSorted) attempts.Sort((a, b) => names.AsSpan(a.Name).SequenceCompareTo(names.AsSpan(b.Name)));
+        if (!isSorted)
+            attempts.Sort((a, b) => names.AsSpan(a.Name).SequenceCompareTo(names.AsSpan(b.Name)));
     }
 
     /// <summary>One attempt, or several merged attempts of an execution. Times are Unix milliseconds.</summary>
     /// <param name="Outcome">Null if the outcomes differ.</param>
     /// <param name="PlannedStart">The planned start. Set only for attempts that started.</param>
-    private readonly record struct Attempt(Range Name, Outcome? Outcome, long? Started, long? PlannedStart, bool IsBackfill)
+    private readonly record struct Attempt(
+        Range Name,
+        Outcome? Outcome,
+        long? Started,
+        long? PlannedStart,
+        bool IsBackfill
+    )
     {
-        /// <param name="text">Usually <c>8 * lateness + outcome</c>, followed by <c>+delay</c> if a delay was planned. Otherwise <c>outcome:started:to_start:trigger</c>.</param>
+        /// <param name="text">Usually <c>8 * lateness + outcome</c>, followed by <c>+delay</c> if a delay was planned.
+        /// Otherwise <c>outcome:started:to_start:trigger</c>.</param>
         public static Attempt Parse(Range name, ReadOnlySpan<char> text, long due)
         {
             var mark = text.IndexOfAny('+', ':');
             if (mark < 0 || text[mark] == '+')
             {
                 var packed = Number(mark < 0 ? text : text[..mark]);
-var toStart = (due * 1000) + (mark < 0 ? 0 : Number(text[(mark + 1)..]));
+                var toStart = (due * 1000) + (mark < 0 ? 0 : Number(text[(mark + 1)..]));
                 return new Attempt(name, (Outcome)(packed & 7), toStart + (packed >> 3), toStart, IsBackfill: false);
             }
 
@@ -110,14 +146,27 @@ var toStart = (due * 1000) + (mark < 0 ? 0 : Number(text[(mark + 1)..]));
             text.Split(fields, ':');
             long? started = text[fields[1]].IsEmpty ? null : Number(text[fields[1]]);
             long? planned = started is null || text[fields[2]].IsEmpty ? null : Number(text[fields[2]]);
-            return new Attempt(name, (Outcome)Number(text[fields[0]]), started, planned, Number(text[fields[3]]) == (long)Trigger.Backfill);
+            return new Attempt(
+                name,
+                (Outcome)Number(text[fields[0]]),
+                started,
+                planned,
+                Number(text[fields[3]]) == (long)Trigger.Backfill
+            );
         }
 
-        public Attempt Merge(Attempt other) => new(
-            Name, Outcome == other.Outcome ? Outcome : null, Min(Started, other.Started), Min(PlannedStart, other.PlannedStart), IsBackfill || other.IsBackfill);
+        public Attempt Merge(Attempt other) =>
+            new(
+                Name,
+                Outcome == other.Outcome ? Outcome : null,
+                Min(Started, other.Started),
+                Min(PlannedStart, other.PlannedStart),
+                IsBackfill || other.IsBackfill
+            );
 
         private static long? Min(long? a, long? b) => a is null || b < a ? b : a;
 
-        private static long Number(ReadOnlySpan<char> text) => long.Parse(text, NumberStyles.AllowLeadingSign, NumberFormatInfo.InvariantInfo);
+        private static long Number(ReadOnlySpan<char> text) =>
+            long.Parse(text, NumberStyles.AllowLeadingSign, NumberFormatInfo.InvariantInfo);
     }
 }

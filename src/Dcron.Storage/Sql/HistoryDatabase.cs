@@ -5,20 +5,37 @@ using LinqToDB.Data;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Base class for the SQL history databases, which differ in connection handling, bulk upserts and error translation.</summary>
+/// <summary>
+/// Base class for the SQL history databases, which differ in connection handling, bulk upserts and error translation.
+/// </summary>
 internal abstract class HistoryDatabase : IAsyncDisposable
 {
     /// <summary>The non-key columns, which an upsert replaces.</summary>
     private static readonly string[] ReplacedColumns =
     [
-        "evidence", "trigger", "revision", "outcome", "exit_code", "reason", "started", "finished", "output_cut", "output", "planned", "request", "to_start",
-        "cpu", "peak_memory",
+        "evidence",
+        "trigger",
+        "revision",
+        "outcome",
+        "exit_code",
+        "reason",
+        "started",
+        "finished",
+        "output_cut",
+        "output",
+        "planned",
+        "request",
+        "to_start",
+        "cpu",
+        "peak_memory",
     ];
 
-    protected static readonly string AttemptColumns = "job, due, suffix, node, number, " + string.Join(", ", ReplacedColumns);
+    protected static readonly string AttemptColumns =
+        "job, due, suffix, node, number, " + string.Join(", ", ReplacedColumns);
 
     protected static readonly string OnAttemptConflict =
-        "ON CONFLICT (job, due, suffix, node, number) DO UPDATE SET " + string.Join(", ", ReplacedColumns.Select(c => $"{c} = excluded.{c}"))
+        "ON CONFLICT (job, due, suffix, node, number) DO UPDATE SET "
+        + string.Join(", ", ReplacedColumns.Select(c => $"{c} = excluded.{c}"))
         + " WHERE excluded.evidence >= dcron_attempts.evidence";
 
     protected const string SkipColumns = "job, through, after, suffix, reason, schedule, timezone, at";
@@ -29,7 +46,9 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>The database's location for messages, such as <c>/var/lib/dcron/history.db</c>.</summary>
     public abstract string Location { get; }
 
-    /// <summary>A text type that sorts by code point, which nearly matches <see cref="string.CompareOrdinal(string, string)"/>.</summary>
+    /// <summary>
+    /// A text type that sorts by code point, which nearly matches <see cref="string.CompareOrdinal(string, string)"/>.
+    /// </summary>
     public abstract string TextType { get; }
 
     /// <summary>True if output is stored inline, so that reading a later column also reads the whole output.</summary>
@@ -38,7 +57,9 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>A SQL table expression whose <c>value</c> column lists the strings of a JSON array parameter.</summary>
     public abstract string JsonArrayTableSql(string parameter);
 
-    /// <summary>SQL that replaces the output of matching attempts with <c>@output</c> and counts the old output as truncated.</summary>
+    /// <summary>
+    /// SQL that replaces the output of matching attempts with <c>@output</c> and counts the old output as truncated.
+    /// </summary>
     public abstract string ReplaceOutputSql(string condition);
 
     public abstract Task<DbConnection> OpenAsync(CancellationToken cancel);
@@ -47,7 +68,11 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     public abstract Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel);
 
     /// <summary>The rows must be sorted by key and have no duplicate keys.</summary>
-    public abstract Task UpsertAsync(DbTransaction transaction, IReadOnlyList<AttemptRow> attempts, CancellationToken cancel);
+    public abstract Task UpsertAsync(
+        DbTransaction transaction,
+        IReadOnlyList<AttemptRow> attempts,
+        CancellationToken cancel
+    );
 
     /// <summary>The rows must be sorted by key and have no duplicate keys.</summary>
     public abstract Task UpsertAsync(DbTransaction transaction, IReadOnlyList<SkipRow> skips, CancellationToken cancel);
@@ -69,22 +94,27 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     protected abstract DataConnection CreateDataConnection(DbConnection connection);
 
     /// <exception cref="StoreUnavailableException">The write failed, and nothing was changed.</exception>
-    public virtual Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel) => TranslateErrorsAsync(async () =>
-    {
-        await using var connection = await OpenAsync(cancel);
-        await using var transaction = await connection.BeginTransactionAsync(cancel);
-        var result = await write(transaction);
-        await transaction.CommitAsync(cancel);
-        return result;
-    });
+    public virtual Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel) =>
+        TranslateErrorsAsync(async () =>
+        {
+            await using var connection = await OpenAsync(cancel);
+            await using var transaction = await connection.BeginTransactionAsync(cancel);
+            var result = await write(transaction);
+            await transaction.CommitAsync(cancel);
+            return result;
+        });
 
     /// <summary>A transaction that runs the same statements for many jobs.</summary>
     /// <exception cref="StoreUnavailableException">The write failed, and nothing was changed.</exception>
-    public Task<T> WriteManyAsync<T>(Func<ReusedCommands, Task<T>> write, CancellationToken cancel) => WriteAsync(async transaction =>
-    {
-        using var commands = new ReusedCommands(transaction);
-        return await write(commands);
-    }, cancel);
+    public Task<T> WriteManyAsync<T>(Func<ReusedCommands, Task<T>> write, CancellationToken cancel) =>
+        WriteAsync(
+            async transaction =>
+            {
+                using var commands = new ReusedCommands(transaction);
+                return await write(commands);
+            },
+            cancel
+        );
 
     /// <exception cref="RecordRefusedException">The database rejected one of the rows. Nothing was changed.</exception>
     /// <exception cref="StoreUnavailableException">The write failed, and nothing was changed.</exception>
@@ -101,15 +131,21 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     }
 
     /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
-    public Task<T> ReadAsync<T>(Func<DataConnection, Task<T>> read, CancellationToken cancel) => TranslateErrorsAsync(async () =>
-    {
-        await using var connection = await OpenAsync(cancel);
-        await using var linq = CreateDataConnection(connection);
-        return await read(linq);
-    });
+    public Task<T> ReadAsync<T>(Func<DataConnection, Task<T>> read, CancellationToken cancel) =>
+        TranslateErrorsAsync(async () =>
+        {
+            await using var connection = await OpenAsync(cancel);
+            await using var linq = CreateDataConnection(connection);
+            return await read(linq);
+        });
 
     /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
-    public Task<List<T>> QueryAsync<T>(string sql, Func<DbDataReader, T> read, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
+    public Task<List<T>> QueryAsync<T>(
+        string sql,
+        Func<DbDataReader, T> read,
+        CancellationToken cancel,
+        params (string Name, object Value)[] parameters
+    ) =>
         TranslateErrorsAsync(async () =>
         {
             await using var connection = await OpenAsync(cancel);
@@ -119,7 +155,12 @@ internal abstract class HistoryDatabase : IAsyncDisposable
 
     /// <summary>Streams rows to a callback, for results that are too large for memory.</summary>
     /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
-    public Task ScanAsync(string sql, Action<DbDataReader> read, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
+    public Task ScanAsync(
+        string sql,
+        Action<DbDataReader> read,
+        CancellationToken cancel,
+        params (string Name, object Value)[] parameters
+    ) =>
         TranslateErrorsAsync(async () =>
         {
             await using var connection = await OpenAsync(cancel);
@@ -127,8 +168,11 @@ internal abstract class HistoryDatabase : IAsyncDisposable
 
             // Use a dedicated thread: SQLite always blocks, and the actors that start jobs share the thread pool.
             return await Task.Factory.StartNew(
-                () => Scan(command, read, cancel), cancel, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
-                TaskScheduler.Default);
+                () => Scan(command, read, cancel),
+                cancel,
+                TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+                TaskScheduler.Default
+            );
         });
 
     private static bool Scan(DbCommand command, Action<DbDataReader> read, CancellationToken cancel)

@@ -10,7 +10,10 @@ internal static class HistorySchema
     /// <summary>The schema version of the first release, and of the first migration.</summary>
     private const int First = 4;
 
-    /// <summary>The first release can use these tables, so a store that it created gets this version only when the journal format is raised.</summary>
+    /// <summary>
+    /// The first release can use these tables, so a store that it created gets this version only when the journal
+    /// format is raised.
+    /// </summary>
     private const int Compressed = 5;
 
     /// <summary>Version 5 tables with packed results, which older releases would silently miss.</summary>
@@ -19,90 +22,106 @@ internal static class HistorySchema
     /// <summary>The same tables, once the store may hold data that release 0.2.0 cannot read.</summary>
     private const int Format3 = 7;
 
-    // The primary key, read backwards, serves a job's pages newest first. List columns precede the output, so that listing never reads overflow pages. One covering index serves all cross-job queries and counts, because each extra index slows writes. Unsuccessful attempts are rare and have a partial index. "(text)" is a placeholder for the text type that sorts by code point.
+    // The primary key, read backwards, serves a job's pages newest first. List columns precede the output, so that
+    // listing never reads overflow pages. One covering index serves all cross-job queries and counts, because each
+    // extra index slows writes. Unsuccessful attempts are rare and have a partial index. "(text)" is a placeholder for
+    // the text type that sorts by code point.
     private static string[][] GetMigrations(HistoryDatabase database) =>
-    [
         [
-            """
-            CREATE TABLE dcron_attempts (
-              job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
-              evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
-              reason text NOT NULL, started bigint, finished bigint NOT NULL, planned bigint, request (text), output_cut bigint NOT NULL, output text NOT NULL,
-              PRIMARY KEY (job, due, suffix, node, number))
-            """,
-            "CREATE INDEX dcron_attempts_due ON dcron_attempts (due, job, suffix, node, outcome, trigger, started, finished)",
-            "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
-            """
-            CREATE TABLE dcron_skips (
-              job (text) NOT NULL, through bigint NOT NULL, after bigint NOT NULL, suffix (text) NOT NULL,
-              reason text NOT NULL, schedule text NOT NULL, timezone text, at bigint NOT NULL,
-              PRIMARY KEY (job, through, after, suffix))
-            """,
-            "CREATE INDEX dcron_skips_at ON dcron_skips (at)",
-            "CREATE TABLE dcron_trimmed (job (text) NOT NULL PRIMARY KEY, through bigint NOT NULL)",
-        ],
-        [.. database.StoresOutputInline ? RebuildWithStartColumn : ["ALTER TABLE dcron_attempts ADD COLUMN to_start bigint", "DROP INDEX dcron_attempts_due"], CreateDueIndex],
-    ];
+            [
+                """
+                    CREATE TABLE dcron_attempts (
+                      job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
+                      evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
+                      reason text NOT NULL, started bigint, finished bigint NOT NULL, planned bigint, request (text), output_cut bigint NOT NULL, output text NOT NULL,
+                      PRIMARY KEY (job, due, suffix, node, number))
+                    """,
+                "CREATE INDEX dcron_attempts_due ON dcron_attempts (due, job, suffix, node, outcome, trigger, started, finished)",
+                "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
+                """
+                    CREATE TABLE dcron_skips (
+                      job (text) NOT NULL, through bigint NOT NULL, after bigint NOT NULL, suffix (text) NOT NULL,
+                      reason text NOT NULL, schedule text NOT NULL, timezone text, at bigint NOT NULL,
+                      PRIMARY KEY (job, through, after, suffix))
+                    """,
+                "CREATE INDEX dcron_skips_at ON dcron_skips (at)",
+                "CREATE TABLE dcron_trimmed (job (text) NOT NULL PRIMARY KEY, through bigint NOT NULL)",
+            ],
+            [
+                .. database.StoresOutputInline
+                    ? RebuildWithStartColumn
+                    : ["ALTER TABLE dcron_attempts ADD COLUMN to_start bigint", "DROP INDEX dcron_attempts_due"],
+                CreateDueIndex,
+            ],
+        ];
 
     private const string CreateDueIndex =
         "CREATE INDEX dcron_attempts_due ON dcron_attempts (due, job, suffix, node, outcome, trigger, started, finished, to_start)";
 
-    // Rebuilds the table, because an added column would follow the output and make lists read it. Dropping the old table drops its indexes.
+    // Rebuilds the table, because an added column would follow the output and make lists read it. Dropping the old
+    // table drops its indexes.
     private static readonly string[] RebuildWithStartColumn =
     [
         "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_4",
         """
-        CREATE TABLE dcron_attempts (
-          job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
-          evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
-          reason text NOT NULL, started bigint, finished bigint NOT NULL, to_start bigint, planned bigint, request text, output_cut bigint NOT NULL, output text NOT NULL,
-          PRIMARY KEY (job, due, suffix, node, number))
-        """,
+            CREATE TABLE dcron_attempts (
+              job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
+              evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
+              reason text NOT NULL, started bigint, finished bigint NOT NULL, to_start bigint, planned bigint, request text, output_cut bigint NOT NULL, output text NOT NULL,
+              PRIMARY KEY (job, due, suffix, node, number))
+            """,
         """
-        INSERT INTO dcron_attempts (job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, planned, request, output_cut, output)
-        SELECT job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, planned, request, output_cut, output FROM dcron_attempts_4
-        """,
+            INSERT INTO dcron_attempts (job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, planned, request, output_cut, output)
+            SELECT job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, planned, request, output_cut, output FROM dcron_attempts_4
+            """,
         "DROP TABLE dcron_attempts_4",
         "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
     ];
 
-    // Backward-compatible changes have a separate version that the previous release ignores, so its nodes can still start.
+    // Backward-compatible changes have a separate version that the previous release ignores, so its nodes can still
+    // start.
     private static string[][] GetCompatibleMigrations(HistoryDatabase database) =>
-    [
         [
-            "CREATE TABLE dcron_horizon (id integer NOT NULL PRIMARY KEY, due bigint NOT NULL)",
-            """
-            CREATE TABLE dcron_packs (
-              shelf integer NOT NULL, last_due bigint NOT NULL, id bigint NOT NULL, first_due bigint NOT NULL, version bigint NOT NULL, data bytea NOT NULL,
-              PRIMARY KEY (shelf, last_due, id))
-            """,
-            .. database.StoresOutputInline ? RebuildWithUsageColumns : ["ALTER TABLE dcron_attempts ADD COLUMN cpu bigint, ADD COLUMN peak_memory bigint"],
-        ],
-    ];
+            [
+                "CREATE TABLE dcron_horizon (id integer NOT NULL PRIMARY KEY, due bigint NOT NULL)",
+                """
+                    CREATE TABLE dcron_packs (
+                      shelf integer NOT NULL, last_due bigint NOT NULL, id bigint NOT NULL, first_due bigint NOT NULL, version bigint NOT NULL, data bytea NOT NULL,
+                      PRIMARY KEY (shelf, last_due, id))
+                    """,
+                .. database.StoresOutputInline
+                    ? RebuildWithUsageColumns
+                    : ["ALTER TABLE dcron_attempts ADD COLUMN cpu bigint, ADD COLUMN peak_memory bigint"],
+            ],
+        ];
 
     private static readonly string[] RebuildWithUsageColumns =
     [
         "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_5",
         """
-        CREATE TABLE dcron_attempts (
-          job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
-          evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
-          reason text NOT NULL, started bigint, finished bigint NOT NULL, to_start bigint, planned bigint, cpu bigint, peak_memory bigint,
-          request text, output_cut bigint NOT NULL, output text NOT NULL,
-          PRIMARY KEY (job, due, suffix, node, number))
-        """,
+            CREATE TABLE dcron_attempts (
+              job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
+              evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
+              reason text NOT NULL, started bigint, finished bigint NOT NULL, to_start bigint, planned bigint, cpu bigint, peak_memory bigint,
+              request text, output_cut bigint NOT NULL, output text NOT NULL,
+              PRIMARY KEY (job, due, suffix, node, number))
+            """,
         """
-        INSERT INTO dcron_attempts
-        SELECT job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, to_start, planned, NULL, NULL,
-          request, output_cut, output FROM dcron_attempts_5
-        """,
+            INSERT INTO dcron_attempts
+            SELECT job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, to_start, planned, NULL, NULL,
+              request, output_cut, output FROM dcron_attempts_5
+            """,
         "DROP TABLE dcron_attempts_5",
         "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
         CreateDueIndex,
     ];
 
     public static async Task<StoreFormat> ReadFormatAsync(HistoryDatabase database, CancellationToken cancel) =>
-        await database.QueryAsync("SELECT version FROM dcron_schema WHERE part = 'history'", row => row.GetInt32(0), cancel) switch
+        await database.QueryAsync(
+            "SELECT version FROM dcron_schema WHERE part = 'history'",
+            row => row.GetInt32(0),
+            cancel
+        ) switch
         {
             [>= Format3] => StoreFormat.V3,
             [>= Compressed] => StoreFormat.V2,
@@ -110,42 +129,80 @@ internal static class HistorySchema
         };
 
     public static Task RaiseFormatAsync(DbTransaction transaction, StoreFormat format, CancellationToken cancel) =>
-        RaiseVersionAsync(transaction, format switch { StoreFormat.V1 => First, StoreFormat.V2 => Compressed, _ => Format3 }, cancel);
+        RaiseVersionAsync(
+            transaction,
+            format switch
+            {
+                StoreFormat.V1 => First,
+                StoreFormat.V2 => Compressed,
+                _ => Format3,
+            },
+            cancel
+        );
 
-    public static Task MarkPackedAsync(DbTransaction transaction, CancellationToken cancel) => RaiseVersionAsync(transaction, Packed, cancel);
+    public static Task MarkPackedAsync(DbTransaction transaction, CancellationToken cancel) =>
+        RaiseVersionAsync(transaction, Packed, cancel);
 
     private static Task RaiseVersionAsync(DbTransaction transaction, int version, CancellationToken cancel) =>
-        transaction.ExecuteAsync("UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version", cancel, ("version", version));
+        transaction.ExecuteAsync(
+            "UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version",
+            cancel,
+            ("version", version)
+        );
 
     /// <summary>Migrates the database to the current version within the given transaction.</summary>
     /// <exception cref="StoreUnavailableException">A newer release wrote the schema.</exception>
     public static async Task UpgradeAsync(DbTransaction transaction, HistoryDatabase database, CancellationToken cancel)
     {
-        await transaction.ExecuteAsync("CREATE TABLE IF NOT EXISTS dcron_schema (part varchar(40) NOT NULL PRIMARY KEY, version integer NOT NULL)", cancel);
+        await transaction.ExecuteAsync(
+            "CREATE TABLE IF NOT EXISTS dcron_schema (part varchar(40) NOT NULL PRIMARY KEY, version integer NOT NULL)",
+            cancel
+        );
         var found = await ReadVersionAsync(transaction, "history", cancel);
-var added = await ReadVersionAsync(transaction, "history-additions", cancel);
+        var added = await ReadVersionAsync(transaction, "history-additions", cancel);
         if (found > Format3)
         {
             throw new StoreUnavailableException(
                 $"The history in {database.Location} has schema version {found}, written by a newer dcrond. This release supports version {Format3}. "
-                + "Run the newer release, or use a different database.");
+                    + "Run the newer release, or use a different database."
+            );
         }
 
         // A store with compatible migrations has the version 5 tables, regardless of its recorded version.
         var tables = added > 0 ? Compressed : found;
-var additions = GetCompatibleMigrations(database);
-        foreach (var statement in GetMigrations(database).Skip(tables - First + 1).Concat(additions.Skip(added)).SelectMany(statements => statements))
+        var additions = GetCompatibleMigrations(database);
+        foreach (
+            var statement in GetMigrations(database)
+                .Skip(tables - First + 1)
+                .Concat(additions.Skip(added))
+                .SelectMany(statements => statements)
+        )
             await transaction.ExecuteWithoutTimeoutAsync(statement.Replace("(text)", database.TextType), cancel);
-        if (found < First) await WriteVersionAsync(transaction, "history", Compressed, cancel);
-        if (added < additions.Length) await WriteVersionAsync(transaction, "history-additions", additions.Length, cancel);
+        if (found < First)
+            await WriteVersionAsync(transaction, "history", Compressed, cancel);
+        if (added < additions.Length)
+            await WriteVersionAsync(transaction, "history-additions", additions.Length, cancel);
     }
 
     private static async Task<int> ReadVersionAsync(DbTransaction transaction, string part, CancellationToken cancel) =>
-        Convert.ToInt32(await transaction.ScalarAsync("SELECT version FROM dcron_schema WHERE part = @part", cancel, ("part", part)) ?? 0);
+        Convert.ToInt32(
+            await transaction.ScalarAsync("SELECT version FROM dcron_schema WHERE part = @part", cancel, ("part", part))
+                ?? 0
+        );
 
-    private static async Task WriteVersionAsync(DbTransaction transaction, string part, int version, CancellationToken cancel)
+    private static async Task WriteVersionAsync(
+        DbTransaction transaction,
+        string part,
+        int version,
+        CancellationToken cancel
+    )
     {
         await transaction.ExecuteAsync("DELETE FROM dcron_schema WHERE part = @part", cancel, ("part", part));
-        await transaction.ExecuteAsync("INSERT INTO dcron_schema (part, version) VALUES (@part, @version)", cancel, ("part", part), ("version", version));
+        await transaction.ExecuteAsync(
+            "INSERT INTO dcron_schema (part, version) VALUES (@part, @version)",
+            cancel,
+            ("part", part),
+            ("version", version)
+        );
     }
 }

@@ -12,9 +12,9 @@ internal static class HistorySummary
     private const string DueRangeSql =
         "SELECT (SELECT min(due) FROM dcron_attempts WHERE due >= @from), (SELECT max(due) FROM dcron_attempts WHERE due < @end)";
 
-    // An index-only scan that returns one row per second, because fetching a row costs several times more than appending a name.
-    private const string AttemptsSql =
-        """
+    // An index-only scan that returns one row per second, because fetching a row costs several times more than
+    // appending a name.
+    private const string AttemptsSql = """
         SELECT due, string_agg(CASE WHEN outcome = 1 AND suffix = '' THEN job ELSE '!' || job END, ',')
         FROM dcron_attempts WHERE due >= @from AND due < @end GROUP BY due
         """;
@@ -23,8 +23,7 @@ internal static class HistorySummary
         "SELECT job, through, after, suffix, reason, schedule, timezone, at FROM dcron_skips WHERE through > @after AND after < @through";
 
     // A key is a due time of 13 characters and a job. CROSS JOIN keeps SQLite from scanning the table for each key.
-    private const string AttemptsByDueTimeSql =
-        $"""
+    private const string AttemptsByDueTimeSql = $"""
         SELECT {AttemptRow.Columns}, '' FROM (SELECT value AS wanted FROM (texts)) AS keys CROSS JOIN dcron_attempts
         WHERE due = CAST(substr(wanted, 1, 13) AS bigint) AND job = substr(wanted, 14)
         """;
@@ -32,51 +31,105 @@ internal static class HistorySummary
     public static async Task ScanAsync(HistoryDatabase database, SummaryBuilder summary, CancellationToken cancel)
     {
         var after = summary.After;
-var through = summary.Through;
+        var through = summary.Through;
 
         // The builder is fastest with due times in order, so later ranges are buffered in memory.
-        var later = await Task.WhenAll((await SplitAsync(database, after.ToUnixTimeSeconds() + 1, through.ToUnixTimeSeconds() + 1, cancel))
-            .Select(async (part, number) =>
-            {
-                var seconds = new List<(long Due, string Jobs)>();
-                await database.ScanAsync(
-                    AttemptsSql, number == 0 ? row => AddToSummary(summary, row.GetInt64(0), row.GetString(1)) : row => seconds.Add((row.GetInt64(0), row.GetString(1))),
-                    cancel, ("from", part.From), ("end", part.End));
-                return seconds;
-            }));
-        foreach (var (due, jobs) in later.SelectMany(seconds => seconds)) AddToSummary(summary, due, jobs);
+        var later = await Task.WhenAll(
+            (await SplitAsync(database, after.ToUnixTimeSeconds() + 1, through.ToUnixTimeSeconds() + 1, cancel)).Select(
+                async (part, number) =>
+                {
+                    var seconds = new List<(long Due, string Jobs)>();
+                    await database.ScanAsync(
+                        AttemptsSql,
+                        number == 0
+                            ? row => AddToSummary(summary, row.GetInt64(0), row.GetString(1))
+                            : row => seconds.Add((row.GetInt64(0), row.GetString(1))),
+                        cancel,
+                        ("from", part.From),
+                        ("end", part.End)
+                    );
+                    return seconds;
+                }
+            )
+        );
+        foreach (var (due, jobs) in later.SelectMany(seconds => seconds))
+            AddToSummary(summary, due, jobs);
 
         await database.ScanAsync(
-            SkipsSql, row => summary.Add(ReadSkip(row)), cancel, ("after", after.ToUnixTimeMilliseconds()), ("through", through.ToUnixTimeMilliseconds()));
+            SkipsSql,
+            row => summary.Add(ReadSkip(row)),
+            cancel,
+            ("after", after.ToUnixTimeMilliseconds()),
+            ("through", through.ToUnixTimeMilliseconds())
+        );
         await database.ScanAsync(
             "SELECT job, through FROM dcron_trimmed WHERE through > @after",
-            row => summary.RecordTrimmedThrough(row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1))), cancel,
-            ("after", after.ToUnixTimeMilliseconds()));
+            row =>
+                summary.RecordTrimmedThrough(
+                    row.GetString(0),
+                    DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1))
+                ),
+            cancel,
+            ("after", after.ToUnixTimeMilliseconds())
+        );
     }
 
     /// <inheritdoc cref="Dcron.Actors.History.Packs.IRowStore.ReadDueTimesAsync"/>
     public static async Task<List<RecordedExecution>> ReadDueTimesAsync(
-        HistoryDatabase database, IReadOnlyCollection<ExecutionId> dueTimes, CancellationToken cancel)
+        HistoryDatabase database,
+        IReadOnlyCollection<ExecutionId> dueTimes,
+        CancellationToken cancel
+    )
     {
-        if (dueTimes.Count == 0) return [];
-        var keys = dueTimes.Select(id => id.Due.ToUnixTimeSeconds().ToString("0000000000000;-000000000000", CultureInfo.InvariantCulture) + id.Job.Value);
-        var query = AttemptsByDueTimeSql.Replace("(texts)", database.JsonArrayTableSql("@keys"), StringComparison.Ordinal);
-        var parts = await Task.WhenAll(keys.Chunk(Math.Max(1_000, (dueTimes.Count / Parallelism) + 1)).Select(async some =>
-        {
-            var rows = new List<AttemptRow>(some.Length);
-            await database.ScanAsync(query, row => rows.Add(AttemptRow.Read(row)), cancel, ("keys", JsonSerializer.Serialize(some)));
-            return AttemptRow.GroupUnsorted(rows);
-        }));
+        if (dueTimes.Count == 0)
+            return [];
+        var keys = dueTimes.Select(id =>
+            id.Due.ToUnixTimeSeconds().ToString("0000000000000;-000000000000", CultureInfo.InvariantCulture)
+            + id.Job.Value
+        );
+        var query = AttemptsByDueTimeSql.Replace(
+            "(texts)",
+            database.JsonArrayTableSql("@keys"),
+            StringComparison.Ordinal
+        );
+        var parts = await Task.WhenAll(
+            keys.Chunk(Math.Max(1_000, (dueTimes.Count / Parallelism) + 1))
+                .Select(async some =>
+                {
+                    var rows = new List<AttemptRow>(some.Length);
+                    await database.ScanAsync(
+                        query,
+                        row => rows.Add(AttemptRow.Read(row)),
+                        cancel,
+                        ("keys", JsonSerializer.Serialize(some))
+                    );
+                    return AttemptRow.GroupUnsorted(rows);
+                })
+        );
         return [.. parts.SelectMany(executions => executions)];
     }
 
     /// <summary>Splits the part of the range that has attempts into subranges for parallel scans.</summary>
-    public static async Task<IEnumerable<(long From, long End)>> SplitAsync(HistoryDatabase database, long from, long end, CancellationToken cancel)
+    public static async Task<IEnumerable<(long From, long End)>> SplitAsync(
+        HistoryDatabase database,
+        long from,
+        long end,
+        CancellationToken cancel
+    )
     {
-        var (first, last) = (await database.QueryAsync(
-            DueRangeSql, row => row.IsDBNull(0) || row.IsDBNull(1) ? (0, -1) : (row.GetInt64(0), row.GetInt64(1)), cancel, ("from", from), ("end", end)))[0];
+        var (first, last) = (
+            await database.QueryAsync(
+                DueRangeSql,
+                row => row.IsDBNull(0) || row.IsDBNull(1) ? (0, -1) : (row.GetInt64(0), row.GetInt64(1)),
+                cancel,
+                ("from", from),
+                ("end", end)
+            )
+        )[0];
         var length = last - first + 1;
-        return Enumerable.Range(0, Parallelism).Select(i => (From: first + (length * i / Parallelism), End: first + (length * (i + 1) / Parallelism)))
+        return Enumerable
+            .Range(0, Parallelism)
+            .Select(i => (From: first + (length * i / Parallelism), End: first + (length * (i + 1) / Parallelism)))
             .Where(part => part.From < part.End);
     }
 
@@ -85,20 +138,23 @@ var through = summary.Through;
         foreach (var range in jobs.Split(','))
         {
             var job = jobs[range];
-            if (job[0] == '!') summary.RecordOther(job[1..], due);
-            else summary.RecordSuccess(job, due);
+            if (job[0] == '!')
+                summary.RecordOther(job[1..], due);
+            else
+                summary.RecordSuccess(job, due);
         }
     }
 
-    private static SkipRecord ReadSkip(DbDataReader row) => new SkipRow
-    {
-        Job = row.GetString(0),
-        Through = row.GetInt64(1),
-        After = row.GetInt64(2),
-        Suffix = row.GetString(3),
-        Reason = row.GetString(4),
-        Schedule = row.GetString(5),
-        TimeZone = row.IsDBNull(6) ? null : row.GetString(6),
-        At = row.GetInt64(7),
-    }.ToRecord(JobId.Of(row.GetString(0)));
+    private static SkipRecord ReadSkip(DbDataReader row) =>
+        new SkipRow
+        {
+            Job = row.GetString(0),
+            Through = row.GetInt64(1),
+            After = row.GetInt64(2),
+            Suffix = row.GetString(3),
+            Reason = row.GetString(4),
+            Schedule = row.GetString(5),
+            TimeZone = row.IsDBNull(6) ? null : row.GetString(6),
+            At = row.GetInt64(7),
+        }.ToRecord(JobId.Of(row.GetString(0)));
 }

@@ -6,7 +6,10 @@ using LinqToDB.Mapping;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>A row of <c>dcron_attempts</c>. Due times are Unix seconds, and other times are Unix milliseconds. Key columns are marked non-nullable, or joins would also compare nulls and could not use an index.</summary>
+/// <summary>
+/// A row of <c>dcron_attempts</c>. Due times are Unix seconds, and other times are Unix milliseconds. Key columns are
+/// marked non-nullable, or joins would also compare nulls and could not use an index.
+/// </summary>
 [Table("dcron_attempts")]
 internal sealed record AttemptRow
 {
@@ -15,82 +18,129 @@ internal sealed record AttemptRow
         "job, due, suffix, node, number, trigger, revision, outcome, exit_code, reason, started, finished, to_start, planned, cpu, peak_memory, request, "
         + "output_cut";
 
-    [Column("job", CanBeNull = false)] public required string Job { get; init; }
-    [Column("due")] public required long Due { get; init; }
-    [Column("suffix", CanBeNull = false)] public required string Suffix { get; init; }
-    [Column("node", CanBeNull = false)] public required string Node { get; init; }
-    [Column("number")] public required int Number { get; init; }
-    [Column("trigger")] public required int Trigger { get; init; }
-    [Column("revision")] public required long Revision { get; init; }
-    [Column("outcome")] public required int Outcome { get; init; }
-    [Column("exit_code")] public required int? ExitCode { get; init; }
-    [Column("reason")] public required string Reason { get; init; }
-    [Column("started")] public required long? Started { get; init; }
-    [Column("finished")] public required long Finished { get; init; }
-    [Column("to_start")] public long? ToStart { get; init; }
-    [Column("planned")] public long? Planned { get; init; }
-    [Column("cpu")] public long? Cpu { get; init; }
-    [Column("peak_memory")] public long? PeakMemory { get; init; }
+    [Column("job", CanBeNull = false)]
+    public required string Job { get; init; }
+
+    [Column("due")]
+    public required long Due { get; init; }
+
+    [Column("suffix", CanBeNull = false)]
+    public required string Suffix { get; init; }
+
+    [Column("node", CanBeNull = false)]
+    public required string Node { get; init; }
+
+    [Column("number")]
+    public required int Number { get; init; }
+
+    [Column("trigger")]
+    public required int Trigger { get; init; }
+
+    [Column("revision")]
+    public required long Revision { get; init; }
+
+    [Column("outcome")]
+    public required int Outcome { get; init; }
+
+    [Column("exit_code")]
+    public required int? ExitCode { get; init; }
+
+    [Column("reason")]
+    public required string Reason { get; init; }
+
+    [Column("started")]
+    public required long? Started { get; init; }
+
+    [Column("finished")]
+    public required long Finished { get; init; }
+
+    [Column("to_start")]
+    public long? ToStart { get; init; }
+
+    [Column("planned")]
+    public long? Planned { get; init; }
+
+    [Column("cpu")]
+    public long? Cpu { get; init; }
+
+    [Column("peak_memory")]
+    public long? PeakMemory { get; init; }
 
     /// <summary>The request of a manual run, as JSON.</summary>
-    [Column("request")] public string? Request { get; init; }
-    [Column("output_cut")] public required long OutputCut { get; init; }
-    [Column("output")] public required string Output { get; init; }
+    [Column("request")]
+    public string? Request { get; init; }
 
-    /// <summary>Write-only: the upsert uses it to keep the more reliable record. See <see cref="History.Evidence"/>.</summary>
-    [NotColumn] public int Evidence { get; init; }
+    [Column("output_cut")]
+    public required long OutputCut { get; init; }
 
-    public static AttemptRow From(AttemptRecord record) => new()
-    {
-        Job = record.Id.Execution.Job.Value,
-        Due = record.Id.Execution.Due.ToUnixTimeSeconds(),
-        Suffix = record.Id.Execution.Suffix ?? "",
-        Node = StoredText.Sanitize(record.Id.Node),
-        Number = record.Id.Number,
-        Trigger = (int)record.Trigger,
-        Revision = record.Revision,
-        Outcome = (int)record.Result.Outcome,
-        ExitCode = record.Result.ExitCode,
-        Reason = StoredText.Sanitize(record.Result.Reason),
-        Started = record.Result.StartedAt?.ToUnixTimeMilliseconds(),
-        Finished = record.Result.FinishedAt.ToUnixTimeMilliseconds(),
-        ToStart = record.ToStartAt?.ToUnixTimeMilliseconds(),
-        Planned = record.PlannedAt?.ToUnixTimeMilliseconds(),
-        Cpu = (long?)record.Result.Usage?.Cpu.TotalMilliseconds,
-        PeakMemory = record.Result.Usage?.PeakMemory,
-        Request = record.Request is { } request ? StoredRequest.Write(request) : null,
-        OutputCut = record.OutputCut,
-        Output = StoredText.Sanitize(record.Output),
-        Evidence = Dcron.Actors.History.Evidence.Score(record),
-    };
+    [Column("output")]
+    public required string Output { get; init; }
 
-    public static AttemptRow Read(DbDataReader row) => new()
-    {
-        Job = row.GetString(0),
-        Due = row.GetInt64(1),
-        Suffix = row.GetString(2),
-        Node = row.GetString(3),
-        Number = row.GetInt32(4),
-        Trigger = row.GetInt32(5),
-        Revision = row.GetInt64(6),
-        Outcome = row.GetInt32(7),
-        ExitCode = row.IsDBNull(8) ? null : row.GetInt32(8),
-        Reason = row.GetString(9),
-        Started = row.IsDBNull(10) ? null : row.GetInt64(10),
-        Finished = row.GetInt64(11),
-        ToStart = row.IsDBNull(12) ? null : row.GetInt64(12),
-        Planned = row.IsDBNull(13) ? null : row.GetInt64(13),
-        Cpu = row.IsDBNull(14) ? null : row.GetInt64(14),
-        PeakMemory = row.IsDBNull(15) ? null : row.GetInt64(15),
-        Request = row.IsDBNull(16) ? null : row.GetString(16),
-        OutputCut = row.GetInt64(17),
-        Output = row.GetString(18),
-    };
+    /// <summary>
+    /// Write-only: the upsert uses it to keep the more reliable record. See <see cref="History.Evidence"/>.
+    /// </summary>
+    [NotColumn]
+    public int Evidence { get; init; }
+
+    public static AttemptRow From(AttemptRecord record) =>
+        new()
+        {
+            Job = record.Id.Execution.Job.Value,
+            Due = record.Id.Execution.Due.ToUnixTimeSeconds(),
+            Suffix = record.Id.Execution.Suffix ?? "",
+            Node = StoredText.Sanitize(record.Id.Node),
+            Number = record.Id.Number,
+            Trigger = (int)record.Trigger,
+            Revision = record.Revision,
+            Outcome = (int)record.Result.Outcome,
+            ExitCode = record.Result.ExitCode,
+            Reason = StoredText.Sanitize(record.Result.Reason),
+            Started = record.Result.StartedAt?.ToUnixTimeMilliseconds(),
+            Finished = record.Result.FinishedAt.ToUnixTimeMilliseconds(),
+            ToStart = record.ToStartAt?.ToUnixTimeMilliseconds(),
+            Planned = record.PlannedAt?.ToUnixTimeMilliseconds(),
+            Cpu = (long?)record.Result.Usage?.Cpu.TotalMilliseconds,
+            PeakMemory = record.Result.Usage?.PeakMemory,
+            Request = record.Request is { } request ? StoredRequest.Write(request) : null,
+            OutputCut = record.OutputCut,
+            Output = StoredText.Sanitize(record.Output),
+            Evidence = Dcron.Actors.History.Evidence.Score(record),
+        };
+
+    public static AttemptRow Read(DbDataReader row) =>
+        new()
+        {
+            Job = row.GetString(0),
+            Due = row.GetInt64(1),
+            Suffix = row.GetString(2),
+            Node = row.GetString(3),
+            Number = row.GetInt32(4),
+            Trigger = row.GetInt32(5),
+            Revision = row.GetInt64(6),
+            Outcome = row.GetInt32(7),
+            ExitCode = row.IsDBNull(8) ? null : row.GetInt32(8),
+            Reason = row.GetString(9),
+            Started = row.IsDBNull(10) ? null : row.GetInt64(10),
+            Finished = row.GetInt64(11),
+            ToStart = row.IsDBNull(12) ? null : row.GetInt64(12),
+            Planned = row.IsDBNull(13) ? null : row.GetInt64(13),
+            Cpu = row.IsDBNull(14) ? null : row.GetInt64(14),
+            PeakMemory = row.IsDBNull(15) ? null : row.GetInt64(15),
+            Request = row.IsDBNull(16) ? null : row.GetString(16),
+            OutputCut = row.GetInt64(17),
+            Output = row.GetString(18),
+        };
 
     public AttemptRecord ToRecord(ExecutionId execution)
     {
         var id = new AttemptId(execution, Node, Number);
-        var result = new AttemptResult((Outcome)Outcome, ExitCode, Reason, ToInstant(Started), DateTimeOffset.FromUnixTimeMilliseconds(Finished))
+        var result = new AttemptResult(
+            (Outcome)Outcome,
+            ExitCode,
+            Reason,
+            ToInstant(Started),
+            DateTimeOffset.FromUnixTimeMilliseconds(Finished)
+        )
         {
             Usage = Cpu is { } cpu ? new ResourceUsage(TimeSpan.FromMilliseconds(cpu), PeakMemory) : null,
         };
@@ -101,14 +151,19 @@ internal sealed record AttemptRow
             Request = Request is { } request ? StoredRequest.Read(request) : null,
         };
 
-        static DateTimeOffset? ToInstant(long? milliseconds) => milliseconds is { } value ? DateTimeOffset.FromUnixTimeMilliseconds(value) : null;
+        static DateTimeOffset? ToInstant(long? milliseconds) =>
+            milliseconds is { } value ? DateTimeOffset.FromUnixTimeMilliseconds(value) : null;
     }
 
     /// <summary>Groups rows that are sorted by key into executions, preserving the order.</summary>
     public static IEnumerable<RecordedExecution> Group(IEnumerable<AttemptRow> rows) =>
         from row in rows
         group row by (row.Job, row.Due, row.Suffix) into rowsOfOne
-        let id = new ExecutionId(JobId.Of(rowsOfOne.Key.Job), DateTimeOffset.FromUnixTimeSeconds(rowsOfOne.Key.Due), rowsOfOne.Key.Suffix)
+        let id = new ExecutionId(
+            JobId.Of(rowsOfOne.Key.Job),
+            DateTimeOffset.FromUnixTimeSeconds(rowsOfOne.Key.Due),
+            rowsOfOne.Key.Suffix
+        )
         select new RecordedExecution(id, rowsOfOne.Select(r => r.ToRecord(id)).ToImmutableArray());
 
     /// <summary>Sorts the rows by key and groups them into executions.</summary>
@@ -119,23 +174,36 @@ internal sealed record AttemptRow
         for (int from = 0, to = 0; from < rows.Count; from = to)
         {
             var first = rows[from];
-            while (to < rows.Count && rows[to].Due == first.Due && rows[to].Job == first.Job && rows[to].Suffix == first.Suffix) to++;
+            while (
+                to < rows.Count
+                && rows[to].Due == first.Due
+                && rows[to].Job == first.Job
+                && rows[to].Suffix == first.Suffix
+            )
+                to++;
             var id = new ExecutionId(JobId.Of(first.Job), DateTimeOffset.FromUnixTimeSeconds(first.Due), first.Suffix);
             var attempts = ImmutableArray.CreateBuilder<AttemptRecord>(to - from);
-            for (var i = from; i < to; i++) attempts.Add(rows[i].ToRecord(id));
+            for (var i = from; i < to; i++)
+                attempts.Add(rows[i].ToRecord(id));
             executions.Add(new RecordedExecution(id, attempts.MoveToImmutable()));
         }
 
         return executions;
     }
 
-    /// <summary>Primary key order, so that adjacent index entries are written together and concurrent writers lock rows in the same order.</summary>
+    /// <summary>
+    /// Primary key order, so that adjacent index entries are written together and concurrent writers lock rows in the
+    /// same order.
+    /// </summary>
     public static int CompareKeys(AttemptRow a, AttemptRow b)
     {
         var order = string.CompareOrdinal(a.Job, b.Job);
-        if (order == 0) order = a.Due.CompareTo(b.Due);
-        if (order == 0) order = string.CompareOrdinal(a.Suffix, b.Suffix);
-        if (order == 0) order = string.CompareOrdinal(a.Node, b.Node);
+        if (order == 0)
+            order = a.Due.CompareTo(b.Due);
+        if (order == 0)
+            order = string.CompareOrdinal(a.Suffix, b.Suffix);
+        if (order == 0)
+            order = string.CompareOrdinal(a.Node, b.Node);
         return order != 0 ? order : a.Number.CompareTo(b.Number);
     }
 }
@@ -144,52 +212,77 @@ internal sealed record AttemptRow
 [Table("dcron_skips")]
 internal sealed record SkipRow
 {
-    [Column("job")] public required string Job { get; init; }
-    [Column("through")] public required long Through { get; init; }
-    [Column("after")] public required long After { get; init; }
-    [Column("suffix")] public string Suffix { get; init; } = "";
-    [Column("reason")] public required string Reason { get; init; }
-    [Column("schedule")] public required string Schedule { get; init; }
-    [Column("timezone")] public required string? TimeZone { get; init; }
-    [Column("at")] public required long At { get; init; }
+    [Column("job")]
+    public required string Job { get; init; }
 
-    public static SkipRow From(SkipRecord skip) => new()
-    {
-        Job = skip.Job.Value,
-        Through = skip.Through.ToUnixTimeMilliseconds(),
-        After = skip.After.ToUnixTimeMilliseconds(),
-        Suffix = skip.Suffix,
-        Reason = StoredText.Sanitize(skip.Reason),
-        Schedule = StoredText.Sanitize(skip.Schedule),
-        TimeZone = skip.TimeZone is { } zone ? StoredText.Sanitize(zone) : null,
-        At = skip.At.ToUnixTimeMilliseconds(),
-    };
+    [Column("through")]
+    public required long Through { get; init; }
 
-    public SkipRecord ToRecord(JobId job) => new(
-        job,
-        DateTimeOffset.FromUnixTimeMilliseconds(After),
-        DateTimeOffset.FromUnixTimeMilliseconds(Through),
-        Reason,
-        Schedule,
-        TimeZone,
-        DateTimeOffset.FromUnixTimeMilliseconds(At))
-    {
-        Suffix = Suffix,
-    };
+    [Column("after")]
+    public required long After { get; init; }
+
+    [Column("suffix")]
+    public string Suffix { get; init; } = "";
+
+    [Column("reason")]
+    public required string Reason { get; init; }
+
+    [Column("schedule")]
+    public required string Schedule { get; init; }
+
+    [Column("timezone")]
+    public required string? TimeZone { get; init; }
+
+    [Column("at")]
+    public required long At { get; init; }
+
+    public static SkipRow From(SkipRecord skip) =>
+        new()
+        {
+            Job = skip.Job.Value,
+            Through = skip.Through.ToUnixTimeMilliseconds(),
+            After = skip.After.ToUnixTimeMilliseconds(),
+            Suffix = skip.Suffix,
+            Reason = StoredText.Sanitize(skip.Reason),
+            Schedule = StoredText.Sanitize(skip.Schedule),
+            TimeZone = skip.TimeZone is { } zone ? StoredText.Sanitize(zone) : null,
+            At = skip.At.ToUnixTimeMilliseconds(),
+        };
+
+    public SkipRecord ToRecord(JobId job) =>
+        new(
+            job,
+            DateTimeOffset.FromUnixTimeMilliseconds(After),
+            DateTimeOffset.FromUnixTimeMilliseconds(Through),
+            Reason,
+            Schedule,
+            TimeZone,
+            DateTimeOffset.FromUnixTimeMilliseconds(At)
+        )
+        {
+            Suffix = Suffix,
+        };
 
     public static int CompareKeys(SkipRow a, SkipRow b)
     {
         var order = string.CompareOrdinal(a.Job, b.Job);
-        if (order == 0) order = a.Through.CompareTo(b.Through);
-        if (order == 0) order = a.After.CompareTo(b.After);
+        if (order == 0)
+            order = a.Through.CompareTo(b.Through);
+        if (order == 0)
+            order = a.After.CompareTo(b.After);
         return order != 0 ? order : string.CompareOrdinal(a.Suffix, b.Suffix);
     }
 }
 
-/// <summary>A row of <c>dcron_trimmed</c>: the due time, in Unix milliseconds, up to which a job's records were deleted.</summary>
+/// <summary>
+/// A row of <c>dcron_trimmed</c>: the due time, in Unix milliseconds, up to which a job's records were deleted.
+/// </summary>
 [Table("dcron_trimmed")]
 internal sealed record TrimmedRow
 {
-    [Column("job")] public required string Job { get; init; }
-    [Column("through")] public required long Through { get; init; }
+    [Column("job")]
+    public required string Job { get; init; }
+
+    [Column("through")]
+    public required long Through { get; init; }
 }

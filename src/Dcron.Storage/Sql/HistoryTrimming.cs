@@ -11,8 +11,13 @@ internal static class HistoryTrimming
 
     /// <summary>Deletes a limited number of rows per job, and returns the jobs that may have more to delete.</summary>
     public static async Task<IReadOnlyCollection<JobId>> TrimAsync(
-        HistoryDatabase database, ReusedCommands sql, IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int maxRows,
-        CancellationToken cancel)
+        HistoryDatabase database,
+        ReusedCommands sql,
+        IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
+        DateTimeOffset now,
+        int maxRows,
+        CancellationToken cancel
+    )
     {
         // Most jobs have no skips and nothing too old. One query for all jobs saves three statements for each of those.
         var contents = await sql.QueryAsync(
@@ -21,29 +26,50 @@ internal static class HistoryTrimming
             FROM {database.JsonArrayTableSql("@jobs")}
             """,
             r => new Contents(JobId.Of(r.GetString(0)), r.IsDBNull(1) ? null : r.GetInt64(1), HasSkips: !r.IsDBNull(2)),
-            cancel, ("jobs", JsonSerializer.Serialize(jobs.Keys.Select(job => job.Value))));
+            cancel,
+            ("jobs", JsonSerializer.Serialize(jobs.Keys.Select(job => job.Value)))
+        );
 
         var more = new List<JobId>();
         foreach (var of in contents.OrderBy(of => of.Job))
-            if (await TrimAsync(sql, of, jobs[of.Job], now, maxRows, cancel) >= maxRows) more.Add(of.Job);
+            if (await TrimAsync(sql, of, jobs[of.Job], now, maxRows, cancel) >= maxRows)
+                more.Add(of.Job);
         return more;
     }
 
-    private static async Task<int> TrimAsync(ReusedCommands sql, Contents contents, HistoryPolicy keep, DateTimeOffset now, int maxRows, CancellationToken cancel)
+    private static async Task<int> TrimAsync(
+        ReusedCommands sql,
+        Contents contents,
+        HistoryPolicy keep,
+        DateTimeOffset now,
+        int maxRows,
+        CancellationToken cancel
+    )
     {
         var deleted = 0;
-var job = contents.Job;
+        var job = contents.Job;
         var name = ("job", (object)job.Value);
 
         // Find the newest execution beyond the retention count. It and all older ones are deleted.
         var excess = await sql.QueryAsync(
             "SELECT DISTINCT due, suffix FROM dcron_attempts WHERE job = @job ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
-            r => (Due: r.GetInt64(0), Suffix: r.GetString(1)), cancel, name, ("keep", keep.Keep));
+            r => (Due: r.GetInt64(0), Suffix: r.GetString(1)),
+            cancel,
+            name,
+            ("keep", keep.Keep)
+        );
         if (excess is [var (due, suffix)])
             deleted += await DeleteThroughExecutionAsync(sql, job, due, suffix, maxRows, cancel);
 
-        var excessSkips = !contents.HasSkips ? [] : await sql.QueryAsync(
-            "SELECT through FROM dcron_skips WHERE job = @job ORDER BY through DESC LIMIT 1 OFFSET @keep", r => r.GetInt64(0), cancel, name, ("keep", keep.Keep));
+        var excessSkips = !contents.HasSkips
+            ? []
+            : await sql.QueryAsync(
+                "SELECT through FROM dcron_skips WHERE job = @job ORDER BY through DESC LIMIT 1 OFFSET @keep",
+                r => r.GetInt64(0),
+                cancel,
+                name,
+                ("keep", keep.Keep)
+            );
         if (excessSkips is [var through])
             deleted += await DeleteSkipsThroughAsync(sql, job.Value, through, maxRows - deleted, cancel);
 
@@ -52,45 +78,143 @@ var job = contents.Job;
             var before = now - age;
             var instant = ("before", (object)before.ToUnixTimeMilliseconds());
             if (contents.OldestDue < before.ToUnixTimeSeconds())
-                deleted += await DeleteAttemptsAsync(sql, ByJobAndAge, maxRows - deleted, cancel, name, ("due", before.ToUnixTimeSeconds()), instant);
-            if (contents.HasSkips) deleted += await DeleteSkipsAsync(sql, "job = @job AND at < @before ORDER BY through", maxRows - deleted, cancel, name, instant);
+                deleted += await DeleteAttemptsAsync(
+                    sql,
+                    ByJobAndAge,
+                    maxRows - deleted,
+                    cancel,
+                    name,
+                    ("due", before.ToUnixTimeSeconds()),
+                    instant
+                );
+            if (contents.HasSkips)
+                deleted += await DeleteSkipsAsync(
+                    sql,
+                    "job = @job AND at < @before ORDER BY through",
+                    maxRows - deleted,
+                    cancel,
+                    name,
+                    instant
+                );
         }
 
         return deleted;
     }
 
-    public static Task<int> DeleteThroughExecutionAsync(ReusedCommands sql, JobId job, long due, string suffix, int most, CancellationToken cancel) =>
-        DeleteAttemptsAsync(sql, ByJobThroughExecution, most, cancel, ("job", job.Value), ("due", due), ("suffix", suffix));
+    public static Task<int> DeleteThroughExecutionAsync(
+        ReusedCommands sql,
+        JobId job,
+        long due,
+        string suffix,
+        int most,
+        CancellationToken cancel
+    ) =>
+        DeleteAttemptsAsync(
+            sql,
+            ByJobThroughExecution,
+            most,
+            cancel,
+            ("job", job.Value),
+            ("due", due),
+            ("suffix", suffix)
+        );
 
-    public static Task<int> DeleteAttemptsThroughAsync(ReusedCommands sql, string job, long due, int most, CancellationToken cancel) =>
-        DeleteAttemptsAsync(sql, "job = @job AND due <= @due ORDER BY due, suffix", most, cancel, ("job", job), ("due", due));
+    public static Task<int> DeleteAttemptsThroughAsync(
+        ReusedCommands sql,
+        string job,
+        long due,
+        int most,
+        CancellationToken cancel
+    ) =>
+        DeleteAttemptsAsync(
+            sql,
+            "job = @job AND due <= @due ORDER BY due, suffix",
+            most,
+            cancel,
+            ("job", job),
+            ("due", due)
+        );
 
-    public static Task<int> DeleteSkipsThroughAsync(ReusedCommands sql, string job, long through, int most, CancellationToken cancel) =>
-        DeleteSkipsAsync(sql, "job = @job AND through <= @through ORDER BY through", most, cancel, ("job", job), ("through", through));
+    public static Task<int> DeleteSkipsThroughAsync(
+        ReusedCommands sql,
+        string job,
+        long through,
+        int most,
+        CancellationToken cancel
+    ) =>
+        DeleteSkipsAsync(
+            sql,
+            "job = @job AND through <= @through ORDER BY through",
+            most,
+            cancel,
+            ("job", job),
+            ("through", through)
+        );
 
-    public static async Task<int> TrimOlderAsync(ReusedCommands sql, DateTimeOffset before, int most, CancellationToken cancel)
+    public static async Task<int> TrimOlderAsync(
+        ReusedCommands sql,
+        DateTimeOffset before,
+        int most,
+        CancellationToken cancel
+    )
     {
         var instant = ("before", (object)before.ToUnixTimeMilliseconds());
         var deleted = await DeleteAttemptsAsync(
-            sql, "due < @due AND finished < @before ORDER BY due", most, cancel, instant, ("due", before.ToUnixTimeSeconds() + 1));
+            sql,
+            "due < @due AND finished < @before ORDER BY due",
+            most,
+            cancel,
+            instant,
+            ("due", before.ToUnixTimeSeconds() + 1)
+        );
         return deleted + await DeleteSkipsAsync(sql, "at < @before ORDER BY at", most - deleted, cancel, instant);
     }
 
     private static Task<int> DeleteAttemptsAsync(
-        ReusedCommands sql, string which, int most, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
-        DeleteAsync(sql, "dcron_attempts", "job, due, suffix, node, number", "due * 1000", which, most, cancel, parameters);
+        ReusedCommands sql,
+        string which,
+        int most,
+        CancellationToken cancel,
+        params (string Name, object Value)[] parameters
+    ) =>
+        DeleteAsync(
+            sql,
+            "dcron_attempts",
+            "job, due, suffix, node, number",
+            "due * 1000",
+            which,
+            most,
+            cancel,
+            parameters
+        );
 
     private static Task<int> DeleteSkipsAsync(
-        ReusedCommands sql, string which, int most, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
-        DeleteAsync(sql, "dcron_skips", "job, through, after, suffix", "through", which, most, cancel, parameters);
+        ReusedCommands sql,
+        string which,
+        int most,
+        CancellationToken cancel,
+        params (string Name, object Value)[] parameters
+    ) => DeleteAsync(sql, "dcron_skips", "job, through, after, suffix", "through", which, most, cancel, parameters);
 
     private static async Task<int> DeleteAsync(
-        ReusedCommands sql, string table, string key, string due, string which, int most, CancellationToken cancel, (string Name, object Value)[] parameters)
+        ReusedCommands sql,
+        string table,
+        string key,
+        string due,
+        string which,
+        int most,
+        CancellationToken cancel,
+        (string Name, object Value)[] parameters
+    )
     {
-        if (most <= 0) return 0;
+        if (most <= 0)
+            return 0;
         var deleted = await sql.QueryAsync(
             $"DELETE FROM {table} WHERE ({key}) IN (SELECT {key} FROM {table} WHERE {which} LIMIT @most) RETURNING job, {due}",
-            r => (Job: r.GetString(0), Due: r.GetInt64(1)), cancel, [.. parameters, ("most", most)]);
+            r => (Job: r.GetString(0), Due: r.GetInt64(1)),
+            cancel,
+            [.. parameters, ("most", most)]
+        );
 
         // Update in key order, so that nodes that trim concurrently do not deadlock.
         foreach (var job in deleted.GroupBy(d => d.Job).OrderBy(g => g.Key, StringComparer.Ordinal))
@@ -100,12 +224,16 @@ var job = contents.Job;
                 INSERT INTO dcron_trimmed (job, through) VALUES (@job, @through)
                 ON CONFLICT (job) DO UPDATE SET through = excluded.through WHERE excluded.through > dcron_trimmed.through
                 """,
-                cancel, ("job", job.Key), ("through", job.Max(d => d.Due)));
+                cancel,
+                ("job", job.Key),
+                ("through", job.Max(d => d.Due))
+            );
         }
 
         return deleted.Count;
     }
 
-    /// <param name="OldestDue">The oldest attempt's due time in Unix seconds, or null if the job has no attempts.</param>
+    /// <param name="OldestDue">The oldest attempt's due time in Unix seconds, or null if the job has no
+    /// attempts.</param>
     private sealed record Contents(JobId Job, long? OldestDue, bool HasSkips);
 }

@@ -10,7 +10,10 @@ using NpgsqlTypes;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>The history in PostgreSQL, shared by all nodes. A batch is sent as one array per column and upserted in one statement.</summary>
+/// <summary>
+/// The history in PostgreSQL, shared by all nodes. A batch is sent as one array per column and upserted in one
+/// statement.
+/// </summary>
 internal sealed class PostgreSqlHistory : HistoryDatabase
 {
     // An arbitrary advisory lock key, which must be unique within the database.
@@ -18,8 +21,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 
     private static readonly IDataProvider Provider = PostgreSQLTools.GetDataProvider(PostgreSQLVersion.v13);
 
-    private static readonly string UpsertAttempts =
-        $"""
+    private static readonly string UpsertAttempts = $"""
         INSERT INTO dcron_attempts ({AttemptColumns})
         SELECT * FROM unnest(@job::text[], @due::bigint[], @suffix::text[], @node::text[], @number::int[], @evidence::int[], @trigger::int[],
           @revision::bigint[], @outcome::int[], @exit_code::int[], @reason::text[], @started::bigint[], @finished::bigint[], @output_cut::bigint[], @output::text[],
@@ -27,8 +29,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         {OnAttemptConflict}
         """;
 
-    private static readonly string UpsertSkips =
-        $"""
+    private static readonly string UpsertSkips = $"""
         INSERT INTO dcron_skips ({SkipColumns})
         SELECT * FROM unnest(@job::text[], @through::bigint[], @after::bigint[], @suffix::text[], @reason::text[], @schedule::text[], @timezone::text[], @at::bigint[])
         {OnSkipConflict}
@@ -37,20 +38,23 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
     private readonly NpgsqlDataSource source;
     private readonly NpgsqlConnectionStringBuilder settings;
 
-    /// <exception cref="StoreUnavailableException">The connection string is invalid. The message does not quote it, because any part may be the password.</exception>
+    /// <exception cref="StoreUnavailableException">The connection string is invalid. The message does not quote it,
+    /// because any part may be the password.</exception>
     public PostgreSqlHistory(string connectionString)
     {
         try
         {
             settings = new NpgsqlConnectionStringBuilder(connectionString);
-            if (string.IsNullOrEmpty(settings.Host)) throw new ArgumentException("no host", nameof(connectionString));
+            if (string.IsNullOrEmpty(settings.Host))
+                throw new ArgumentException("no host", nameof(connectionString));
             source = NpgsqlDataSource.Create(settings);
         }
         catch (Exception e) when (e is ArgumentException or FormatException or InvalidOperationException)
         {
             throw new StoreUnavailableException(
                 "dcron.postgresql.connection-string is not a valid PostgreSQL connection string. "
-                    + "Example: Host=db.example.org;Username=dcron;Password=...;Database=dcron.");
+                    + "Example: Host=db.example.org;Username=dcron;Password=...;Database=dcron."
+            );
         }
     }
 
@@ -60,19 +64,25 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 
     public override bool StoresOutputInline => false;
 
-    public override string JsonArrayTableSql(string parameter) => $"json_array_elements_text(CAST({parameter} AS json))";
+    public override string JsonArrayTableSql(string parameter) =>
+        $"json_array_elements_text(CAST({parameter} AS json))";
 
     public override string ReplaceOutputSql(string condition) =>
         $"UPDATE dcron_attempts SET output_cut = output_cut + octet_length(output), output = @output WHERE {condition}";
 
     private string Database => settings.Database ?? settings.Username ?? "";
 
-    public override async Task<DbConnection> OpenAsync(CancellationToken cancel) => await source.OpenConnectionAsync(cancel);
+    public override async Task<DbConnection> OpenAsync(CancellationToken cancel) =>
+        await source.OpenConnectionAsync(cancel);
 
     public override Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel) =>
         transaction.ExecuteAsync("SELECT pg_advisory_xact_lock(@key)", cancel, ("key", SchemaLock));
 
-    public override async Task UpsertAsync(DbTransaction transaction, IReadOnlyList<AttemptRow> attempts, CancellationToken cancel)
+    public override async Task UpsertAsync(
+        DbTransaction transaction,
+        IReadOnlyList<AttemptRow> attempts,
+        CancellationToken cancel
+    )
     {
         await using var command = Command(transaction, UpsertAttempts);
         AddArrayParameter(command, "job", NpgsqlDbType.Text, attempts, r => r.Job);
@@ -98,7 +108,11 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         await command.ExecuteNonQueryAsync(cancel);
     }
 
-    public override async Task UpsertAsync(DbTransaction transaction, IReadOnlyList<SkipRow> skips, CancellationToken cancel)
+    public override async Task UpsertAsync(
+        DbTransaction transaction,
+        IReadOnlyList<SkipRow> skips,
+        CancellationToken cancel
+    )
     {
         await using var command = Command(transaction, UpsertSkips);
         AddArrayParameter(command, "job", NpgsqlDbType.Text, skips, r => r.Job);
@@ -114,44 +128,57 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 
     public override ValueTask DisposeAsync() => source.DisposeAsync();
 
-    protected override DataConnection CreateDataConnection(DbConnection connection) => new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
+    protected override DataConnection CreateDataConnection(DbConnection connection) =>
+        new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
 
     // Classes of SQLSTATE: data exception, integrity constraint violation, program limit exceeded.
-    protected override bool IsRejectedValue(Exception fault) => fault is PostgresException { SqlState: ['2', '2' or '3', ..] or ['5', '4', ..] };
+    protected override bool IsRejectedValue(Exception fault) =>
+        fault is PostgresException { SqlState: ['2', '2' or '3', ..] or ['5', '4', ..] };
 
-    protected override string? Explain(Exception fault) => fault switch
-    {
-        PostgresException e => $"The history in {Location} {DescribeError(e)}",
-        NpgsqlException { InnerException: SocketException e } =>
-            $"The history in {Location} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
-        NpgsqlException { InnerException: TimeoutException } or TimeoutException =>
-            $"The history in {Location} timed out. Check the server's load and the network connection.",
-        NpgsqlException e => $"The history in {Location} failed: {e.Message}",
-        SocketException e => $"The history in {Location} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
-        _ => null,
-    };
+    protected override string? Explain(Exception fault) =>
+        fault switch
+        {
+            PostgresException e => $"The history in {Location} {DescribeError(e)}",
+            NpgsqlException { InnerException: SocketException e } =>
+                $"The history in {Location} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
+            NpgsqlException { InnerException: TimeoutException } or TimeoutException =>
+                $"The history in {Location} timed out. Check the server's load and the network connection.",
+            NpgsqlException e => $"The history in {Location} failed: {e.Message}",
+            SocketException e =>
+                $"The history in {Location} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
+            _ => null,
+        };
 
-    private string DescribeError(PostgresException fault) => fault.SqlState switch
-    {
-        PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
-            $"rejected user '{settings.Username}': {fault.MessageText}. Correct the user name or password in dcron.postgresql.connection-string.",
-        PostgresErrorCodes.InvalidCatalogName =>
-            $"cannot be opened: the database does not exist. Create it (createdb {Database}), or correct dcron.postgresql.connection-string.",
-        PostgresErrorCodes.InsufficientPrivilege =>
-            $"denied access: {fault.MessageText}. Grant user '{settings.Username}' permission to create and use tables in that database.",
-        PostgresErrorCodes.DiskFull => "cannot be written: the server's disk is full. Free up space; writes resume automatically.",
-        PostgresErrorCodes.TooManyConnections =>
-            "has run out of connections. Raise the server's max_connections, or lower 'Maximum Pool Size' in dcron.postgresql.connection-string.",
-        _ => $"failed: {fault.MessageText} (SQLSTATE {fault.SqlState}).",
-    };
+    private string DescribeError(PostgresException fault) =>
+        fault.SqlState switch
+        {
+            PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
+                $"rejected user '{settings.Username}': {fault.MessageText}. Correct the user name or password in dcron.postgresql.connection-string.",
+            PostgresErrorCodes.InvalidCatalogName =>
+                $"cannot be opened: the database does not exist. Create it (createdb {Database}), or correct dcron.postgresql.connection-string.",
+            PostgresErrorCodes.InsufficientPrivilege =>
+                $"denied access: {fault.MessageText}. Grant user '{settings.Username}' permission to create and use tables in that database.",
+            PostgresErrorCodes.DiskFull =>
+                "cannot be written: the server's disk is full. Free up space; writes resume automatically.",
+            PostgresErrorCodes.TooManyConnections =>
+                "has run out of connections. Raise the server's max_connections, or lower 'Maximum Pool Size' in dcron.postgresql.connection-string.",
+            _ => $"failed: {fault.MessageText} (SQLSTATE {fault.SqlState}).",
+        };
 
     private static NpgsqlCommand Command(DbTransaction transaction, string sql) =>
         new(sql, (NpgsqlConnection)transaction.Connection!, (NpgsqlTransaction)transaction);
 
-    private static void AddArrayParameter<TRow, TValue>(NpgsqlCommand command, string name, NpgsqlDbType type, IReadOnlyList<TRow> rows, Func<TRow, TValue> value)
+    private static void AddArrayParameter<TRow, TValue>(
+        NpgsqlCommand command,
+        string name,
+        NpgsqlDbType type,
+        IReadOnlyList<TRow> rows,
+        Func<TRow, TValue> value
+    )
     {
         var values = new TValue[rows.Count];
-        for (var i = 0; i < values.Length; i++) values[i] = value(rows[i]);
+        for (var i = 0; i < values.Length; i++)
+            values[i] = value(rows[i]);
         command.Parameters.Add(new NpgsqlParameter(name, NpgsqlDbType.Array | type) { Value = values });
     }
 }

@@ -4,21 +4,21 @@ using Npgsql;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>The membership table in PostgreSQL: one row for the member list, and one per node for its heartbeat.</summary>
+/// <summary>
+/// The membership table in PostgreSQL: one row for the member list, and one per node for its heartbeat.
+/// </summary>
 internal sealed class PostgreSqlMemberStore : IMemberStore
 {
     // An arbitrary advisory lock key, which must be unique within the database.
     private const long TablesLock = 0x6463726f6f;
 
-    private const string CreateTables =
-        """
+    private const string CreateTables = """
         CREATE TABLE IF NOT EXISTS dcron_cluster (id integer PRIMARY KEY CHECK (id = 1), cluster text NOT NULL, number bigint NOT NULL, list text NOT NULL);
         CREATE TABLE IF NOT EXISTS dcron_beats (node text PRIMARY KEY, beat text NOT NULL);
         ALTER TABLE dcron_beats ADD COLUMN IF NOT EXISTS taken bigint NOT NULL DEFAULT 1;
         """;
 
-    private const string UpsertHeartbeat =
-        """
+    private const string UpsertHeartbeat = """
         INSERT INTO dcron_beats (node, beat) VALUES ($1, $2)
         ON CONFLICT (node) DO UPDATE SET beat = excluded.beat, taken = dcron_beats.taken + 1 RETURNING taken
         """;
@@ -33,7 +33,13 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
 
     public PostgreSqlMemberStore(string connectionString)
     {
-        var settings = new NpgsqlConnectionStringBuilder(connectionString) { MinPoolSize = 0, MaxPoolSize = 3, Timeout = 2, CommandTimeout = 2 };
+        var settings = new NpgsqlConnectionStringBuilder(connectionString)
+        {
+            MinPoolSize = 0,
+            MaxPoolSize = 3,
+            Timeout = 2,
+            CommandTimeout = 2,
+        };
         source = NpgsqlDataSource.Create(settings);
         Description = PostgreSqlAddress.Describe(settings);
     }
@@ -46,7 +52,8 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         {
             return await ReadAsync(own, cancel);
         }
-        catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn)
+        catch (PostgresException e)
+            when (e.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn)
         {
             await CreateTablesAsync(cancel);
             return await ReadAsync(own, cancel);
@@ -55,10 +62,21 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
 
     public async Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel)
     {
-        const string first = "INSERT INTO dcron_cluster (id, cluster, number, list) VALUES (1, $1, $2, $3) ON CONFLICT DO NOTHING";
+        const string first =
+            "INSERT INTO dcron_cluster (id, cluster, number, list) VALUES (1, $1, $2, $3) ON CONFLICT DO NOTHING";
         const string further = "UPDATE dcron_cluster SET number = $2, list = $3 WHERE cluster = $1 AND number = $2 - 1";
-        if (await RunAsync(next.Number == 1 ? first : further, cancel, next.Cluster, next.Number, StoredList.Write(next)) != 1) return false;
-        if (!forgotten.IsEmpty) await RunAsync("DELETE FROM dcron_beats WHERE node = ANY ($1)", cancel, (object)forgotten.ToArray());
+        if (
+            await RunAsync(
+                next.Number == 1 ? first : further,
+                cancel,
+                next.Cluster,
+                next.Number,
+                StoredList.Write(next)
+            ) != 1
+        )
+            return false;
+        if (!forgotten.IsEmpty)
+            await RunAsync("DELETE FROM dcron_beats WHERE node = ANY ($1)", cancel, (object)forgotten.ToArray());
         return true;
     }
 
@@ -83,7 +101,12 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         var beats = await ReadStringsAsync(rows, cancel);
         await rows.ReadAsync(cancel);
         var isNew = lists.Count == 0 && rows.GetBoolean(0);
-        return new StoredMembers(lists is [var list] ? StoredList.Read(list) : null, [.. beats.Select(StoredList.ReadHeartbeat)], isNew, taken);
+        return new StoredMembers(
+            lists is [var list] ? StoredList.Read(list) : null,
+            [.. beats.Select(StoredList.ReadHeartbeat)],
+            isNew,
+            taken
+        );
     }
 
     private static async Task<long> ReadHeartbeatCountAsync(NpgsqlDataReader rows, CancellationToken cancel)
@@ -99,25 +122,30 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
     private static async Task<List<string>> ReadStringsAsync(NpgsqlDataReader rows, CancellationToken cancel)
     {
         var texts = new List<string>();
-        while (await rows.ReadAsync(cancel)) texts.Add(rows.GetString(0));
+        while (await rows.ReadAsync(cancel))
+            texts.Add(rows.GetString(0));
         await rows.NextResultAsync(cancel);
         return texts;
     }
 
-    // The lock prevents nodes that start together from creating the tables concurrently, which would fail for one of them.
-    private Task CreateTablesAsync(CancellationToken cancel) => RunAsync($"SELECT pg_advisory_xact_lock({TablesLock}); {CreateTables}", cancel);
+    // The lock prevents nodes that start together from creating the tables concurrently, which would fail for one of
+    // them.
+    private Task CreateTablesAsync(CancellationToken cancel) =>
+        RunAsync($"SELECT pg_advisory_xact_lock({TablesLock}); {CreateTables}", cancel);
 
     private async Task<int> RunAsync(string sql, CancellationToken cancel, params object[] values)
     {
         await using var command = source.CreateCommand(sql);
-        foreach (var value in values) command.Parameters.Add(new NpgsqlParameter { Value = value });
+        foreach (var value in values)
+            command.Parameters.Add(new NpgsqlParameter { Value = value });
         return await command.ExecuteNonQueryAsync(cancel);
     }
 
     private static NpgsqlBatchCommand Command(string sql, params object[] values)
     {
         var command = new NpgsqlBatchCommand(sql);
-        foreach (var value in values) command.Parameters.Add(new NpgsqlParameter { Value = value });
+        foreach (var value in values)
+            command.Parameters.Add(new NpgsqlParameter { Value = value });
         return command;
     }
 }

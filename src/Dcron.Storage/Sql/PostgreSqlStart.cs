@@ -12,40 +12,80 @@ public static class PostgreSqlStart
     public const string ApplicationName = "dcrond";
 
     private static readonly (string Section, string Table)[] Plugins =
-        [("akka.persistence.journal.sql", "journal"), ("akka.persistence.snapshot-store.sql", "snapshot")];
+    [
+        ("akka.persistence.journal.sql", "journal"),
+        ("akka.persistence.snapshot-store.sql", "snapshot"),
+    ];
 
-    /// <summary>Sets a default application name, so that <see cref="AbandonedTransactions"/> can distinguish Dcron's sessions from users' and backups'.</summary>
+    /// <summary>
+    /// Sets a default application name, so that <see cref="AbandonedTransactions"/> can distinguish Dcron's sessions
+    /// from users' and backups'.
+    /// </summary>
     public static StorageOptions WithNamedSessions(StorageOptions config)
     {
-        foreach (var (section, _) in GetPostgreSqlPlugins(config)) config = WithSetting(config, $"{section}.connection-string", WithApplicationName(GetConnectionString(config, section)));
-        return config with { Journal = WithApplicationName(config.Journal), History = WithApplicationName(config.History) };
+        foreach (var (section, _) in GetPostgreSqlPlugins(config))
+            config = WithSetting(
+                config,
+                $"{section}.connection-string",
+                WithApplicationName(GetConnectionString(config, section))
+            );
+        return config with
+        {
+            Journal = WithApplicationName(config.Journal),
+            History = WithApplicationName(config.History),
+        };
     }
 
-    /// <summary>Disables the plugins' auto-initialization if their tables exist. It takes a table lock, which waits for backups and open transactions, and meanwhile blocks all of the scheduler's writes.</summary>
-    public static async Task<StorageOptions> SkipExistingTableCreationAsync(StorageOptions config, CancellationToken cancel)
+    /// <summary>
+    /// Disables the plugins' auto-initialization if their tables exist. It takes a table lock, which waits for backups
+    /// and open transactions, and meanwhile blocks all of the scheduler's writes.
+    /// </summary>
+    public static async Task<StorageOptions> SkipExistingTableCreationAsync(
+        StorageOptions config,
+        CancellationToken cancel
+    )
     {
         foreach (var (section, table) in GetPostgreSqlPlugins(config))
         {
-            var hasOwnTables = config.Hocon.HasPath($"{section}.table-mapping") || config.Hocon.HasPath($"{section}.default");
-            if (!hasOwnTables && await TableExistsAsync(GetConnectionString(config, section), table, cancel)) config = WithSetting(config, $"{section}.auto-initialize", "off");
+            var hasOwnTables =
+                config.Hocon.HasPath($"{section}.table-mapping") || config.Hocon.HasPath($"{section}.default");
+            if (!hasOwnTables && await TableExistsAsync(GetConnectionString(config, section), table, cancel))
+                config = WithSetting(config, $"{section}.auto-initialize", "off");
         }
 
         return config;
     }
 
-    private static IEnumerable<(string Section, string Table)> GetPostgreSqlPlugins(StorageOptions config) => Plugins.Where(plugin =>
-        config.IsScheduler && config.Journal is not null
-        && config.Hocon.GetString($"{plugin.Section}.provider-name", "").StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal));
+    private static IEnumerable<(string Section, string Table)> GetPostgreSqlPlugins(StorageOptions config) =>
+        Plugins.Where(plugin =>
+            config.IsScheduler
+            && config.Journal is not null
+            && config
+                .Hocon.GetString($"{plugin.Section}.provider-name", "")
+                .StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal)
+        );
 
-    private static string GetConnectionString(StorageOptions config, string section) => config.Hocon.GetString($"{section}.connection-string");
+    private static string GetConnectionString(StorageOptions config, string section) =>
+        config.Hocon.GetString($"{section}.connection-string");
 
     private static SqlStore? WithApplicationName(SqlStore? store) =>
-        store is { IsPostgreSql: true } ? store with { ConnectionString = WithApplicationName(store.ConnectionString) } : store;
+        store is { IsPostgreSql: true }
+            ? store with
+            {
+                ConnectionString = WithApplicationName(store.ConnectionString),
+            }
+            : store;
 
-    private static string WithApplicationName(string connectionString) => $"Application Name={ApplicationName};{connectionString}";
+    private static string WithApplicationName(string connectionString) =>
+        $"Application Name={ApplicationName};{connectionString}";
 
     private static StorageOptions WithSetting(StorageOptions config, string key, string value) =>
-        config with { Hocon = ConfigurationFactory.ParseString($"{key} = {JsonSerializer.Serialize(value)}").WithFallback(config.Hocon) };
+        config with
+        {
+            Hocon = ConfigurationFactory
+                .ParseString($"{key} = {JsonSerializer.Serialize(value)}")
+                .WithFallback(config.Hocon),
+        };
 
     private static async Task<bool> TableExistsAsync(string connectionString, string table, CancellationToken cancel)
     {
@@ -53,13 +93,17 @@ public static class PostgreSqlStart
         {
             await using var connection = new NpgsqlConnection(connectionString);
             await connection.OpenAsync(cancel);
-            await using var command = new NpgsqlCommand("SELECT true FROM pg_tables WHERE schemaname = current_schema() AND tablename = $1", connection);
+            await using var command = new NpgsqlCommand(
+                "SELECT true FROM pg_tables WHERE schemaname = current_schema() AND tablename = $1",
+                connection
+            );
             command.Parameters.Add(new NpgsqlParameter { Value = table });
             return await command.ExecuteScalarAsync(cancel) is true;
         }
         catch (Exception e) when (e is DbException or TimeoutException)
         {
-            // The store became unavailable after the startup check. The plugin waits for it and checks the tables itself.
+            // The store became unavailable after the startup check. The plugin waits for it and checks the tables
+            // itself.
             return false;
         }
     }

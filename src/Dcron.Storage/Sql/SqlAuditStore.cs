@@ -15,7 +15,8 @@ internal sealed class SqlAuditStore : IAuditStore
     // An arbitrary advisory lock key, which must be unique within the database.
     private const long TableLock = 0x6463726f61;
 
-    private const string Insert = "INSERT INTO dcron_audit (id, thing, entry) VALUES (@id, @thing, @entry) ON CONFLICT (id) DO ";
+    private const string Insert =
+        "INSERT INTO dcron_audit (id, thing, entry) VALUES (@id, @thing, @entry) ON CONFLICT (id) DO ";
 
     private readonly DbDataSource source;
     private readonly string location;
@@ -25,7 +26,7 @@ internal sealed class SqlAuditStore : IAuditStore
     private SqlAuditStore(DbDataSource source, string where, string setupSql, string textType)
     {
         this.source = source;
-this.location = where;
+        this.location = where;
         createTableSql = $"""
             {setupSql};
             CREATE TABLE IF NOT EXISTS dcron_audit (id {textType} NOT NULL PRIMARY KEY, thing {textType} NOT NULL, entry text NOT NULL);
@@ -37,7 +38,9 @@ this.location = where;
     {
         var file = Path.Combine(dataDir, "audit.db");
         SqliteFiles.Prepare(file);
-        var source = SqliteFactory.Instance.CreateDataSource(new SqliteConnectionStringBuilder { DataSource = file }.ToString());
+        var source = SqliteFactory.Instance.CreateDataSource(
+            new SqliteConnectionStringBuilder { DataSource = file }.ToString()
+        );
         return new(source, file, "PRAGMA journal_mode = WAL", "text");
     }
 
@@ -45,43 +48,78 @@ this.location = where;
     {
         var settings = new NpgsqlConnectionStringBuilder(connectionString) { MinPoolSize = 0, MaxPoolSize = 4 };
         var where = PostgreSqlAddress.Describe(settings);
-        return new(NpgsqlDataSource.Create(settings), where, $"SELECT pg_advisory_xact_lock({TableLock})", "text COLLATE \"C\"");
+        return new(
+            NpgsqlDataSource.Create(settings),
+            where,
+            $"SELECT pg_advisory_xact_lock({TableLock})",
+            "text COLLATE \"C\""
+        );
     }
 
-    public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel) => InTransactionAsync(async transaction =>
-    {
-        // Write in ID order, so that a write and its retry through another node cannot deadlock.
-        foreach (var entry in entries.OrderBy(entry => entry.Id, StringComparer.Ordinal))
-        {
-            var onConflict = entry.Outcome == AuditOutcome.Unknown ? "NOTHING" : "UPDATE SET entry = excluded.entry";
-            var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id" : Insert + onConflict;
-            await transaction.ExecuteAsync(sql, cancel, ("id", entry.Id), ("thing", entry.Thing), ("entry", AuditJson.ToText(entry)));
-        }
-    }, cancel);
+    public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel) =>
+        InTransactionAsync(
+            async transaction =>
+            {
+                // Write in ID order, so that a write and its retry through another node cannot deadlock.
+                foreach (var entry in entries.OrderBy(entry => entry.Id, StringComparer.Ordinal))
+                {
+                    var onConflict =
+                        entry.Outcome == AuditOutcome.Unknown ? "NOTHING" : "UPDATE SET entry = excluded.entry";
+                    var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id" : Insert + onConflict;
+                    await transaction.ExecuteAsync(
+                        sql,
+                        cancel,
+                        ("id", entry.Id),
+                        ("thing", entry.Thing),
+                        ("entry", AuditJson.ToText(entry))
+                    );
+                }
+            },
+            cancel
+        );
 
-    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(string? thing, string? before, int limit, CancellationToken cancel)
+    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(
+        string? thing,
+        string? before,
+        int limit,
+        CancellationToken cancel
+    )
     {
-        var sql = $"SELECT entry FROM dcron_audit WHERE id < @before {(thing is null ? "" : "AND thing = @thing")} ORDER BY id DESC LIMIT @limit";
-        (string, object)[] values = [("before", before ?? "~"), ("thing", StoredText.Sanitize(thing ?? "")), ("limit", limit)];
+        var sql =
+            $"SELECT entry FROM dcron_audit WHERE id < @before {(thing is null ? "" : "AND thing = @thing")} ORDER BY id DESC LIMIT @limit";
+        (string, object)[] values =
+        [
+            ("before", before ?? "~"),
+            ("thing", StoredText.Sanitize(thing ?? "")),
+            ("limit", limit),
+        ];
         List<string> found = [];
-        await InTransactionAsync(async transaction => found = await transaction.QueryAsync(sql, row => row.GetString(0), cancel, values), cancel);
+        await InTransactionAsync(
+            async transaction => found = await transaction.QueryAsync(sql, row => row.GetString(0), cancel, values),
+            cancel
+        );
         return found.ConvertAll(AuditJson.Read);
     }
 
     // Deletes in batches, because a SQLite delete blocks audited changes.
     public async Task TrimAsync(DateTimeOffset before, CancellationToken cancel)
     {
-        const string some = "DELETE FROM dcron_audit WHERE id IN (SELECT id FROM dcron_audit WHERE id < @id ORDER BY id LIMIT 2000) RETURNING 1";
+        const string some =
+            "DELETE FROM dcron_audit WHERE id IN (SELECT id FROM dcron_audit WHERE id < @id ORDER BY id LIMIT 2000) RETURNING 1";
         var id = AuditEntry.GetIdPrefix(before);
-        for (var more = true; more;)
-            await InTransactionAsync(async transaction => more = (await transaction.QueryAsync(some, _ => 1, cancel, ("id", id))).Count > 0, cancel);
+        for (var more = true; more; )
+            await InTransactionAsync(
+                async transaction => more = (await transaction.QueryAsync(some, _ => 1, cancel, ("id", id))).Count > 0,
+                cancel
+            );
     }
 
     public async ValueTask DisposeAsync()
     {
         await using (var connection = source.CreateConnection())
         {
-            if (connection is SqliteConnection sqlite) SqliteConnection.ClearPool(sqlite);
+            if (connection is SqliteConnection sqlite)
+                SqliteConnection.ClearPool(sqlite);
         }
 
         await source.DisposeAsync();
@@ -92,8 +130,10 @@ this.location = where;
         try
         {
             await using var connection = await source.OpenConnectionAsync(cancel);
-            if (connection is SqliteConnection) await RunAsync(connection, "PRAGMA synchronous = FULL", cancel);
-            if (!isTableCreated) await RunAsync(connection, createTableSql, cancel);
+            if (connection is SqliteConnection)
+                await RunAsync(connection, "PRAGMA synchronous = FULL", cancel);
+            if (!isTableCreated)
+                await RunAsync(connection, createTableSql, cancel);
             isTableCreated = true;
             await using var transaction = await connection.BeginTransactionAsync(cancel);
             await work(transaction);

@@ -2,11 +2,22 @@ using Dcron.Actors.History;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Keeps the SQL history within a size limit, as planned by <see cref="HistoryShares"/>. It runs concurrently with writes, in short transactions. Each cutoff is a due time, so nodes that evict at the same time do not delete twice as much.</summary>
-internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore packs, HistoryLimit limit, TimeProvider clock)
+/// <summary>
+/// Keeps the SQL history within a size limit, as planned by <see cref="HistoryShares"/>. It runs concurrently with
+/// writes, in short transactions. Each cutoff is a due time, so nodes that evict at the same time do not delete twice
+/// as much.
+/// </summary>
+internal sealed class SqlHistoryEviction(
+    HistoryDatabase database,
+    SqlPackStore packs,
+    HistoryLimit limit,
+    TimeProvider clock
+)
 {
     // The budget of one transaction, which blocks SQLite's writes: 8 MiB of output, 1,000 small rows or 64 jobs.
-    private const long BytesPerStep = 8L << 20, MinRowCost = 8L << 10, StatementCost = 128L << 10;
+    private const long BytesPerStep = 8L << 20,
+        MinRowCost = 8L << 10,
+        StatementCost = 128L << 10;
 
     // Starts at the limit to force a measurement after startup.
     private long unmeasured = limit.Bytes;
@@ -19,17 +30,21 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
 
     public void AddWrittenBytes(long bytes) => Interlocked.Add(ref unmeasured, bytes);
 
-    /// <summary>Measures the history if it may have grown by the limit's slack, and evicts if it is too large.</summary>
+    /// <summary>
+    /// Measures the history if it may have grown by the limit's slack, and evicts if it is too large.
+    /// </summary>
     public async Task EnforceLimitAsync(CancellationToken cancel)
     {
         await packs.FindEvictionCutoffAsync(cancel);
         var written = Interlocked.Read(ref unmeasured);
-var packed = packs.Bytes;
-        if (written + Math.Max(0, packed - packedWhenMeasured) <= limit.Slack) return;
+        var packed = packs.Bytes;
+        if (written + Math.Max(0, packed - packedWhenMeasured) <= limit.Slack)
+            return;
 
         var jobs = await SqlHistorySizes.MeasureAsync(database, limit, cancel);
-var room = limit.Bytes - packed;
-        if (jobs.Sum(job => job.Bytes) > room) await EvictAsync(jobs, room - limit.Slack, cancel);
+        var room = limit.Bytes - packed;
+        if (jobs.Sum(job => job.Bytes) > room)
+            await EvictAsync(jobs, room - limit.Slack, cancel);
         AddWrittenBytes(-written);
         packedWhenMeasured = packed;
     }
@@ -38,11 +53,18 @@ var room = limit.Bytes - packed;
     {
         var entries = jobs.ConvertAll(job => job.NewestFirst());
         var oversized = jobs.Zip(entries, HistoryShares.Plan(entries, keep))
-            .Select(each => (Job: each.First, Entries: each.Second, Cut: each.Third)).Where(each => each.Cut.Bytes < each.Job.Bytes).ToList();
-        string[] names = [.. oversized.OrderByDescending(each => each.Job.Bytes - each.Cut.Bytes).Select(each => each.Job.Name)];
+            .Select(each => (Job: each.First, Entries: each.Second, Cut: each.Third))
+            .Where(each => each.Cut.Bytes < each.Job.Bytes)
+            .ToList();
+        string[] names =
+        [
+            .. oversized.OrderByDescending(each => each.Job.Bytes - each.Cut.Bytes).Select(each => each.Job.Name),
+        ];
 
         // Jobs are in key order, the same order in which writes and trimming take their locks.
-        var changes = new Queue<(Change Apply, long RowCost)>(oversized.SelectMany(each => PlanChanges(each.Job, each.Entries, each.Cut)));
+        var changes = new Queue<(Change Apply, long RowCost)>(
+            oversized.SelectMany(each => PlanChanges(each.Job, each.Entries, each.Cut))
+        );
         while (changes.Count > 0)
         {
             await database.WriteManyAsync(sql => ApplyBatchAsync(sql, changes, cancel), cancel);
@@ -50,13 +72,18 @@ var room = limit.Bytes - packed;
         }
     }
 
-    private static async Task<bool> ApplyBatchAsync(ReusedCommands sql, Queue<(Change Apply, long RowCost)> changes, CancellationToken cancel)
+    private static async Task<bool> ApplyBatchAsync(
+        ReusedCommands sql,
+        Queue<(Change Apply, long RowCost)> changes,
+        CancellationToken cancel
+    )
     {
-        for (var budget = BytesPerStep; budget > 0 && changes.TryPeek(out var change);)
+        for (var budget = BytesPerStep; budget > 0 && changes.TryPeek(out var change); )
         {
             var most = (int)Math.Max(1, budget / change.RowCost);
             var changed = await change.Apply(sql, most, cancel);
-            if (changed < most) changes.Dequeue();
+            if (changed < most)
+                changes.Dequeue();
             budget -= StatementCost + (changed * change.RowCost);
         }
 
@@ -67,30 +94,48 @@ var room = limit.Bytes - packed;
     {
         var rowCost = Math.Max(MinRowCost, job.Largest);
         if (Newest(cut.Records.., entry => entry.IsRun) is { } run)
-            yield return ((sql, most, cancel) => HistoryTrimming.DeleteAttemptsThroughAsync(sql, job.Name, run / 1000, most, cancel), rowCost);
+            yield return (
+                (sql, most, cancel) =>
+                    HistoryTrimming.DeleteAttemptsThroughAsync(sql, job.Name, run / 1000, most, cancel),
+                rowCost
+            );
         if (Newest(cut.Outputs..cut.Records, entry => entry.OutputBytes > 0) is { } output)
             yield return (RemoveOutput(job.Name, job.OldestOutput / 1000, output / 1000), rowCost);
         if (Newest(cut.Records.., entry => !entry.IsRun) is { } skip)
-            yield return ((sql, most, cancel) => HistoryTrimming.DeleteSkipsThroughAsync(sql, job.Name, skip, most, cancel), MinRowCost);
+            yield return (
+                (sql, most, cancel) => HistoryTrimming.DeleteSkipsThroughAsync(sql, job.Name, skip, most, cancel),
+                MinRowCost
+            );
 
-        long? Newest(Range range, Func<HistoryEntry, bool> matches) => entries[range].Where(matches).Max(entry => (long?)entry.Due);
+        long? Newest(Range range, Func<HistoryEntry, bool> matches) =>
+            entries[range].Where(matches).Max(entry => (long?)entry.Due);
     }
 
     // Each call resumes after the previous one, to avoid rescanning rows.
-    private Change RemoveOutput(string job, long from, long through) => async (sql, most, cancel) =>
-    {
-        const string key = "job, due, suffix, node, number";
-        var hasOutput = $"octet_length(output) > {limit.OutputRemovedNote.Length}";
+    private Change RemoveOutput(string job, long from, long through) =>
+        async (sql, most, cancel) =>
+        {
+            const string key = "job, due, suffix, node, number";
+            var hasOutput = $"octet_length(output) > {limit.OutputRemovedNote.Length}";
 
-        // The outer condition is checked again after waiting for another node, so that a row's output_cut grows only once.
-        var which = $"""
-            {hasOutput} AND ({key}) IN (
-              SELECT {key} FROM dcron_attempts WHERE job = @job AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most)
-            """;
-        var changed = await sql.QueryAsync(
-            $"{database.ReplaceOutputSql(which)} RETURNING due", r => r.GetInt64(0), cancel,
-            ("job", job), ("from", from), ("through", through), ("most", most), ("output", limit.OutputRemovedNote));
-        if (changed.Count > 0) from = changed.Max();
-        return changed.Count;
-    };
+            // The outer condition is checked again after waiting for another node, so that a row's output_cut grows
+            // only once.
+            var which = $"""
+                {hasOutput} AND ({key}) IN (
+                  SELECT {key} FROM dcron_attempts WHERE job = @job AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most)
+                """;
+            var changed = await sql.QueryAsync(
+                $"{database.ReplaceOutputSql(which)} RETURNING due",
+                r => r.GetInt64(0),
+                cancel,
+                ("job", job),
+                ("from", from),
+                ("through", through),
+                ("most", most),
+                ("output", limit.OutputRemovedNote)
+            );
+            if (changed.Count > 0)
+                from = changed.Max();
+            return changed.Count;
+        };
 }

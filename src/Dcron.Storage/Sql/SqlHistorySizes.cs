@@ -26,17 +26,23 @@ internal sealed class JobSize(string name)
         (entry.IsRun ? Attempts : Skips).Add(entry);
         Bytes += entry.RecordBytes + entry.OutputBytes;
         Largest = Math.Max(Largest, entry.RecordBytes + entry.OutputBytes);
-        if (entry.OutputBytes > 0) OldestOutput = entry.Due;
+        if (entry.OutputBytes > 0)
+            OldestOutput = entry.Due;
     }
 
-    public HistoryEntry[] NewestFirst() => [.. Attempts.Groups.Concat(Skips.Groups).OrderByDescending(entry => entry.Due)];
+    public HistoryEntry[] NewestFirst() =>
+        [.. Attempts.Groups.Concat(Skips.Groups).OrderByDescending(entry => entry.Due)];
 }
 
-/// <summary>Estimates row sizes for the size limit. File sizes are unsuitable, because PostgreSQL does not shrink files and they cannot be attributed to jobs. Both databases can return an output's length without reading it.</summary>
+/// <summary>
+/// Estimates row sizes for the size limit. File sizes are unsuitable, because PostgreSQL does not shrink files and they
+/// cannot be attributed to jobs. Both databases can return an output's length without reading it.
+/// </summary>
 internal static class SqlHistorySizes
 {
     // The overhead covers numbers, row headers and index entries. Key strings are also stored in two indexes.
-    private const int RowOverhead = 200, KeyCopies = 3;
+    private const int RowOverhead = 200,
+        KeyCopies = 3;
 
     // Keeps queries short, because a long one delays SQLite's checkpoints and PostgreSQL's vacuum.
     private const int RowsPerQuery = 10_000;
@@ -45,23 +51,36 @@ internal static class SqlHistorySizes
     private const string LastName = "\uffff";
 
     public static long Estimate(AttemptRow row) =>
-        RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix) + Bytes(row.Node))) + Bytes(row.Reason) + Bytes(row.Request) + Bytes(row.Output);
+        RowOverhead
+        + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix) + Bytes(row.Node)))
+        + Bytes(row.Reason)
+        + Bytes(row.Request)
+        + Bytes(row.Output);
 
-    public static long Estimate(SkipRow row) => RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix))) + Bytes(row.Reason) + Bytes(row.Schedule);
+    public static long Estimate(SkipRow row) =>
+        RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix))) + Bytes(row.Reason) + Bytes(row.Schedule);
 
     /// <summary>Reads the sizes of all rows, without locking any.</summary>
     /// <returns>The jobs in key order.</returns>
-    public static async Task<List<JobSize>> MeasureAsync(HistoryDatabase database, HistoryLimit limit, CancellationToken cancel)
+    public static async Task<List<JobSize>> MeasureAsync(
+        HistoryDatabase database,
+        HistoryLimit limit,
+        CancellationToken cancel
+    )
     {
         // Removing an output saves only its length beyond the placeholder's.
-        var removable = $"CASE WHEN octet_length(output) > {limit.OutputRemovedNote.Length} THEN octet_length(output) - {limit.OutputRemovedNote.Length} ELSE 0 END";
+        var removable =
+            $"CASE WHEN octet_length(output) > {limit.OutputRemovedNote.Length} THEN octet_length(output) - {limit.OutputRemovedNote.Length} ELSE 0 END";
         var key = $"{RowOverhead} + {KeyCopies} * (octet_length(job) + octet_length(suffix))";
-        var attempt = $"{key} + {KeyCopies} * octet_length(node) + octet_length(reason) + coalesce(octet_length(request), 0) + octet_length(output)";
+        var attempt =
+            $"{key} + {KeyCopies} * octet_length(node) + octet_length(reason) + coalesce(octet_length(request), 0) + octet_length(output)";
         var skip = $"{key} + octet_length(reason) + octet_length(schedule)";
 
         var jobs = new SortedDictionary<string, JobSize>(StringComparer.Ordinal);
         JobSize? current = null;
-        await foreach (var (job, due, bytes, output) in ScanAsync(database, "dcron_attempts", "due", attempt, removable, cancel))
+        await foreach (
+            var (job, due, bytes, output) in ScanAsync(database, "dcron_attempts", "due", attempt, removable, cancel)
+        )
             SizeOf(job).Add(new HistoryEntry(due * 1000, IsRun: true, bytes - output, output));
         await foreach (var (job, through, bytes, _) in ScanAsync(database, "dcron_skips", "through", skip, "0", cancel))
             SizeOf(job).Add(new HistoryEntry(through, IsRun: false, bytes, 0));
@@ -69,13 +88,20 @@ internal static class SqlHistorySizes
 
         JobSize SizeOf(string job)
         {
-            if (current?.Name != job && !jobs.TryGetValue(job, out current)) jobs[job] = current = new JobSize(job);
+            if (current?.Name != job && !jobs.TryGetValue(job, out current))
+                jobs[job] = current = new JobSize(job);
             return current!;
         }
     }
 
     private static async IAsyncEnumerable<(string Job, long Due, long Bytes, long Output)> ScanAsync(
-        HistoryDatabase database, string table, string due, string bytes, string output, [EnumeratorCancellation] CancellationToken cancel)
+        HistoryDatabase database,
+        string table,
+        string due,
+        string bytes,
+        string output,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
         // The limit is on rows. With a limit on groups, PostgreSQL may sort the whole table for each page.
         var sql = $"""
@@ -84,18 +110,34 @@ internal static class SqlHistorySizes
               ORDER BY job DESC, {due} DESC LIMIT @most) AS page
             GROUP BY job, {due} ORDER BY job DESC, {due} DESC
             """;
-        for (var (before, most) = ((Job: LastName, Due: 0L), RowsPerQuery); ;)
+        for (var (before, most) = ((Job: LastName, Due: 0L), RowsPerQuery); ; )
         {
             var page = await database.QueryAsync(
-                sql, r => (Job: r.GetString(0), Due: r.GetInt64(1), Bytes: r.GetInt64(2), Output: r.GetInt64(3), Rows: r.GetInt64(4)), cancel,
-                ("job", before.Job), ("due", before.Due), ("most", most));
+                sql,
+                r =>
+                    (
+                        Job: r.GetString(0),
+                        Due: r.GetInt64(1),
+                        Bytes: r.GetInt64(2),
+                        Output: r.GetInt64(3),
+                        Rows: r.GetInt64(4)
+                    ),
+                cancel,
+                ("job", before.Job),
+                ("due", before.Due),
+                ("most", most)
+            );
 
             // The last due time of a full page may have more rows, so the next page begins with it.
             var isFull = page.Sum(row => row.Rows) == most;
-            foreach (var row in page.SkipLast(isFull ? 1 : 0)) yield return (row.Job, row.Due, row.Bytes, row.Output);
-            if (!isFull) yield break;
-            if (page is [.., var complete, _]) before = (complete.Job, complete.Due);
-            else most *= 2;
+            foreach (var row in page.SkipLast(isFull ? 1 : 0))
+                yield return (row.Job, row.Due, row.Bytes, row.Output);
+            if (!isFull)
+                yield break;
+            if (page is [.., var complete, _])
+                before = (complete.Job, complete.Due);
+            else
+                most *= 2;
         }
     }
 

@@ -13,12 +13,15 @@ internal static unsafe partial class SqliteFiles
     {
         // SQLite gives the write-ahead log the same permissions as the database.
         PrivateFile.CreateIfMissing(file);
-        // On macOS, fsync leaves data in the drive's cache. Other systems ignore fullfsync. It is a per-connection setting and Akka.Persistence.Sql opens its own connections, so an auto-extension applies it to all.
-        if (sqlite3_auto_extension(&OnOpen) != SQLitePCL.raw.SQLITE_OK) throw new IOException("SQLite could not enable fullfsync");
+        // On macOS, fsync leaves data in the drive's cache. Other systems ignore fullfsync. It is a per-connection
+        // setting and Akka.Persistence.Sql opens its own connections, so an auto-extension applies it to all.
+        if (sqlite3_auto_extension(&OnOpen) != SQLitePCL.raw.SQLITE_OK)
+            throw new IOException("SQLite could not enable fullfsync");
     }
 
     [UnmanagedCallersOnly]
-    private static int OnOpen(nint connection, nint error, nint api) => sqlite3_exec(connection, "PRAGMA fullfsync = ON", 0, 0, 0);
+    private static int OnOpen(nint connection, nint error, nint api) =>
+        sqlite3_exec(connection, "PRAGMA fullfsync = ON", 0, 0, 0);
 
     [LibraryImport(Library)]
     private static partial int sqlite3_auto_extension(delegate* unmanaged<nint, nint, nint, int> onOpen);

@@ -6,7 +6,9 @@ using Microsoft.Data.Sqlite;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Tracks whether the SQLite files of a data directory are in use, were migrated to another store, or were lost.</summary>
+/// <summary>
+/// Tracks whether the SQLite files of a data directory are in use, were migrated to another store, or were lost.
+/// </summary>
 public sealed class SqliteFolder(string dataDir)
 {
     private const int Busy = 5;
@@ -22,38 +24,59 @@ public sealed class SqliteFolder(string dataDir)
     // When a running node opens a further connection to a deleted journal, SQLite creates an empty file.
     private bool HasJournal => new FileInfo(Journal) is { Exists: true, Length: > 0 };
 
-    public string? MovedTo => File.Exists(MovedMarker) && File.Exists(Journal) ? File.ReadAllText(MovedMarker).Trim() : null;
+    public string? MovedTo =>
+        File.Exists(MovedMarker) && File.Exists(Journal) ? File.ReadAllText(MovedMarker).Trim() : null;
 
     /// <summary>A warning about SQLite jobs that were not migrated, or null if there is no such journal.</summary>
-    public string? UnmigratedJournalWarning => File.Exists(Journal) && MovedTo is null
-        ? $"{Journal} contains this node's jobs from SQLite. Migrate them with 'dcron store copy --data-dir {dataDir}', or move that file away."
-        : null;
+    public string? UnmigratedJournalWarning =>
+        File.Exists(Journal) && MovedTo is null
+            ? $"{Journal} contains this node's jobs from SQLite. Migrate them with 'dcron store copy --data-dir {dataDir}', or move that file away."
+            : null;
 
-    /// <exception cref="StartException">The node would start without its jobs, or with jobs that were migrated to another store.</exception>
+    /// <exception cref="StartException">The node would start without its jobs, or with jobs that were migrated to
+    /// another store.</exception>
     public static void CheckStart(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
-        if (config.Etcd?.Managed is not null && folder.UnmigratedJournalWarning is { } left) throw new StartException(NodeExitCode.Configuration, left);
-        if (!IsUsedBy(config) || folder.MovedTo is not { } target) return;
+        if (config.Etcd?.Managed is not null && folder.UnmigratedJournalWarning is { } left)
+            throw new StartException(NodeExitCode.Configuration, left);
+        if (!IsUsedBy(config) || folder.MovedTo is not { } target)
+            return;
         throw new StartException(
             NodeExitCode.Configuration,
             $"This node was migrated to {target}, but its settings specify SQLite, so its jobs would run twice. Start it with the settings used for "
-            + $"the copy. To roll back and lose all changes since the copy, delete {folder.MovedMarker}.");
+                + $"the copy. To roll back and lose all changes since the copy, delete {folder.MovedMarker}."
+        );
     }
 
-    /// <summary>Call before the journal is created. A history without a journal is the only evidence that the node had jobs.</summary>
+    /// <summary>
+    /// Call before the journal is created. A history without a journal is the only evidence that the node had jobs.
+    /// </summary>
     public static void MarkIfJournalLost(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
-        if (!IsUsedBy(config) || folder.HasJournal || !File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName))) return;
+        if (
+            !IsUsedBy(config)
+            || folder.HasJournal
+            || !File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName))
+        )
+            return;
         PrivateFile.CreateIfMissing(folder.LostMarker);
     }
 
-    /// <summary>Keeps a connection open while the node runs, so that a store copy can detect it. Null if the node does not use SQLite.</summary>
+    /// <summary>
+    /// Keeps a connection open while the node runs, so that a store copy can detect it. Null if the node does not use
+    /// SQLite.
+    /// </summary>
     public static IDisposable? HoldJournalOpen(StorageOptions config) =>
-        IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.Journal) ? folder.Open("PRAGMA schema_version") : null;
+        IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.Journal)
+            ? folder.Open("PRAGMA schema_version")
+            : null;
 
-    /// <summary>A node keeps writing to a deleted journal, so only this check can warn before a restart loses the jobs. Null if the node does not use SQLite.</summary>
+    /// <summary>
+    /// A node keeps writing to a deleted journal, so only this check can warn before a restart loses the jobs. Null if
+    /// the node does not use SQLite.
+    /// </summary>
     public static StoreHealth? CreateHealthCheck(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
@@ -67,12 +90,17 @@ public sealed class SqliteFolder(string dataDir)
         try
         {
             // A node of an earlier release may have no connection open while it is idle.
-            foreach (var file in Directory.GetFiles(dataDir, "*.starts.lock")) File.Open(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None).Dispose();
+            foreach (var file in Directory.GetFiles(dataDir, "*.starts.lock"))
+                File.Open(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None).Dispose();
             return Open("PRAGMA locking_mode = EXCLUSIVE", "BEGIN EXCLUSIVE", "COMMIT");
         }
         catch (Exception e) when (e is IOException or SqliteException { SqliteErrorCode: Busy })
         {
-            throw new StartException(NodeExitCode.Store, $"{dataDir} is in use by a running node or another copy. Stop the node and try again.", e);
+            throw new StartException(
+                NodeExitCode.Store,
+                $"{dataDir} is in use by a running node or another copy. Stop the node and try again.",
+                e
+            );
         }
     }
 
@@ -82,13 +110,17 @@ public sealed class SqliteFolder(string dataDir)
     public static string SetHistoryAside(StorageOptions config, DateTimeOffset now)
     {
         var folder = new SqliteFolder(config.DataDir);
-var file = Path.Combine(config.DataDir, SqliteHistory.FileName);
+        var file = Path.Combine(config.DataDir, SqliteHistory.FileName);
         if (config.History is not { IsSqlite: true } || !File.Exists(file))
-            throw new StartException(NodeExitCode.Store, $"There is no SQLite history in {config.DataDir}. Pass the node's --data-dir, --config and --set.");
+            throw new StartException(
+                NodeExitCode.Store,
+                $"There is no SQLite history in {config.DataDir}. Pass the node's --data-dir, --config and --set."
+            );
         using var journal = folder.TryOpenExclusive();
         var target = $"{file}.{now.UtcDateTime:yyyyMMdd'T'HHmmss}";
         // Move the database last, so that its write-ahead log is never left next to a new database.
-        foreach (var suffix in ((string[])["-wal", "-shm", ""]).Where(suffix => File.Exists(file + suffix))) File.Move(file + suffix, target + suffix);
+        foreach (var suffix in ((string[])["-wal", "-shm", ""]).Where(suffix => File.Exists(file + suffix)))
+            File.Move(file + suffix, target + suffix);
         return target;
     }
 
@@ -99,12 +131,19 @@ var file = Path.Combine(config.DataDir, SqliteHistory.FileName);
     private StoreStatus? FindLoss()
     {
         if (!HasJournal)
-            return Warning("was deleted or moved, so a restart would lose all jobs", "Run 'dcron export --full' now, then restart the node.");
+            return Warning(
+                "was deleted or moved, so a restart would lose all jobs",
+                "Run 'dcron export --full' now, then restart the node."
+            );
         return File.Exists(LostMarker)
-            ? Warning("was missing when the node started, so its earlier jobs are gone", $"Run 'dcron backup restore' or 'dcron import', then delete {LostMarker}.")
+            ? Warning(
+                "was missing when the node started, so its earlier jobs are gone",
+                $"Run 'dcron backup restore' or 'dcron import', then delete {LostMarker}."
+            )
             : null;
 
-        StoreStatus Warning(string what, string remedy) => new($"{Journal} {what}", IsHealthy: false, IsCritical: false, remedy);
+        StoreStatus Warning(string what, string remedy) =>
+            new($"{Journal} {what}", IsHealthy: false, IsCritical: false, remedy);
     }
 
     // A missing or corrupt journal needs no lock, because no node can run on it.
@@ -122,7 +161,13 @@ var file = Path.Combine(config.DataDir, SqliteHistory.FileName);
 
     private SqliteConnection Open(params string[] setupStatements)
     {
-        var how = new SqliteConnectionStringBuilder { DataSource = Journal, Mode = SqliteOpenMode.ReadWrite, Pooling = false, DefaultTimeout = 1 };
+        var how = new SqliteConnectionStringBuilder
+        {
+            DataSource = Journal,
+            Mode = SqliteOpenMode.ReadWrite,
+            Pooling = false,
+            DefaultTimeout = 1,
+        };
         var connection = new SqliteConnection(how.ToString());
         try
         {

@@ -7,13 +7,18 @@ using Microsoft.Data.Sqlite;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>The history in a SQLite file separate from the journal's, because SQLite allows one writer per file. Writes are durable on return (WAL, <c>synchronous=FULL</c>), because executors discard what the history has acknowledged.</summary>
+/// <summary>
+/// The history in a SQLite file separate from the journal's, because SQLite allows one writer per file. Writes are
+/// durable on return (WAL, <c>synchronous=FULL</c>), because executors discard what the history has acknowledged.
+/// </summary>
 internal sealed class SqliteHistory : HistoryDatabase
 {
     public const string FileName = "history.db";
 
-    // Per-connection settings. journal_mode belongs to the file and is set once. Checkpoints run only every 16 MB of log, because each one waits for the disk.
-    private const string ConnectionPragmas = "PRAGMA synchronous = FULL; PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000; PRAGMA journal_size_limit = 67108864;";
+    // Per-connection settings. journal_mode belongs to the file and is set once. Checkpoints run only every 16 MB of
+    // log, because each one waits for the disk.
+    private const string ConnectionPragmas =
+        "PRAGMA synchronous = FULL; PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000; PRAGMA journal_size_limit = 67108864;";
 
     private static readonly IDataProvider Provider = SQLiteTools.GetDataProvider(SQLiteProvider.Microsoft);
 
@@ -26,10 +31,17 @@ internal sealed class SqliteHistory : HistoryDatabase
     public SqliteHistory(string dataDir)
     {
         file = Path.GetFullPath(Path.Combine(dataDir, FileName));
-        connectionString = new SqliteConnectionStringBuilder { DataSource = file, Pooling = true, DefaultTimeout = 30 }.ToString();
+        connectionString = new SqliteConnectionStringBuilder
+        {
+            DataSource = file,
+            Pooling = true,
+            DefaultTimeout = 30,
+        }.ToString();
     }
 
-    /// <summary>True for SQLITE_CORRUPT or SQLITE_NOTADB from any SQLite file. Neither a retry nor a restart helps.</summary>
+    /// <summary>
+    /// True for SQLITE_CORRUPT or SQLITE_NOTADB from any SQLite file. Neither a retry nor a restart helps.
+    /// </summary>
     public static bool IsCorruption(Exception? fault) => fault is SqliteException { SqliteErrorCode: 11 or 26 };
 
     public override string Location => file;
@@ -43,12 +55,16 @@ internal sealed class SqliteHistory : HistoryDatabase
     // An UPDATE would leave each shrunken row alone on its page. Replacing the row frees the page.
     public override string ReplaceOutputSql(string condition)
     {
-        var values = AttemptColumns.Split(", ").Select(column => column switch
-        {
-            "output" => "@output",
-            "output_cut" => "output_cut + octet_length(output)",
-            _ => column,
-        });
+        var values = AttemptColumns
+            .Split(", ")
+            .Select(column =>
+                column switch
+                {
+                    "output" => "@output",
+                    "output_cut" => "output_cut + octet_length(output)",
+                    _ => column,
+                }
+            );
         return $"REPLACE INTO dcron_attempts ({AttemptColumns}) SELECT {string.Join(", ", values)} FROM dcron_attempts WHERE {condition}";
     }
 
@@ -59,7 +75,9 @@ internal sealed class SqliteHistory : HistoryDatabase
         {
             await connection.OpenAsync(cancel);
             await using var command = connection.CreateCommand();
-            command.CommandText = isWal ? ConnectionPragmas : "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; " + ConnectionPragmas;
+            command.CommandText = isWal
+                ? ConnectionPragmas
+                : "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; " + ConnectionPragmas;
             await command.ExecuteNonQueryAsync(cancel);
             isWal = true;
             return connection;
@@ -71,7 +89,8 @@ internal sealed class SqliteHistory : HistoryDatabase
         }
     }
 
-    // Serializes writes and trimming in process. A connection that finds the file locked sleeps for 150 ms, and may find it locked again.
+    // Serializes writes and trimming in process. A connection that finds the file locked sleeps for 150 ms, and may
+    // find it locked again.
     public override async Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel)
     {
         await writer.WaitAsync(cancel);
@@ -110,11 +129,17 @@ internal sealed class SqliteHistory : HistoryDatabase
     // A transaction of Microsoft.Data.Sqlite takes the write lock when it begins.
     public override Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel) => Task.CompletedTask;
 
-    public override Task UpsertAsync(DbTransaction transaction, IReadOnlyList<AttemptRow> attempts, CancellationToken cancel) =>
-        UpsertAsync(transaction, "dcron_attempts", AttemptColumns, OnAttemptConflict, attempts, BindRow, cancel);
+    public override Task UpsertAsync(
+        DbTransaction transaction,
+        IReadOnlyList<AttemptRow> attempts,
+        CancellationToken cancel
+    ) => UpsertAsync(transaction, "dcron_attempts", AttemptColumns, OnAttemptConflict, attempts, BindRow, cancel);
 
-    public override Task UpsertAsync(DbTransaction transaction, IReadOnlyList<SkipRow> skips, CancellationToken cancel) =>
-        UpsertAsync(transaction, "dcron_skips", SkipColumns, OnSkipConflict, skips, BindRow, cancel);
+    public override Task UpsertAsync(
+        DbTransaction transaction,
+        IReadOnlyList<SkipRow> skips,
+        CancellationToken cancel
+    ) => UpsertAsync(transaction, "dcron_skips", SkipColumns, OnSkipConflict, skips, BindRow, cancel);
 
     public override ValueTask DisposeAsync()
     {
@@ -124,39 +149,53 @@ internal sealed class SqliteHistory : HistoryDatabase
         return ValueTask.CompletedTask;
     }
 
-    protected override DataConnection CreateDataConnection(DbConnection connection) => new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
+    protected override DataConnection CreateDataConnection(DbConnection connection) =>
+        new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
 
     // SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH.
-    protected override bool IsRejectedValue(Exception fault) => fault is SqliteException { SqliteErrorCode: 18 or 19 or 20 };
+    protected override bool IsRejectedValue(Exception fault) =>
+        fault is SqliteException { SqliteErrorCode: 18 or 19 or 20 };
 
-    protected override string? Explain(Exception fault) => fault is SqliteException e ? $"The history in {file} {DescribeError(e)}" : null;
+    protected override string? Explain(Exception fault) =>
+        fault is SqliteException e ? $"The history in {file} {DescribeError(e)}" : null;
 
-    private string DescribeError(SqliteException fault) => fault.SqliteErrorCode switch
-    {
-        // SQLITE_CANTOPEN, SQLITE_READONLY, SQLITE_PERM
-        14 when !Directory.Exists(Path.GetDirectoryName(file)) =>
-            $"cannot be opened: the directory {Path.GetDirectoryName(file)} does not exist. Create it, or set dcron.data-dir to an existing directory.",
-        14 or 8 or 3 =>
-            $"cannot be opened or written by user '{Environment.UserName}'. "
+    private string DescribeError(SqliteException fault) =>
+        fault.SqliteErrorCode switch
+        {
+            // SQLITE_CANTOPEN, SQLITE_READONLY, SQLITE_PERM
+            14 when !Directory.Exists(Path.GetDirectoryName(file)) =>
+                $"cannot be opened: the directory {Path.GetDirectoryName(file)} does not exist. Create it, or set dcron.data-dir to an existing directory.",
+            14 or 8 or 3 => $"cannot be opened or written by user '{Environment.UserName}'. "
                 + $"Make that user the owner of {Path.GetDirectoryName(file)} and its files, or use a different dcron.data-dir.",
-        // SQLITE_NOTADB, SQLITE_CORRUPT
-        26 => "is not an SQLite database. Stop the node and run 'dcrond store reset-history', or set dcron.data-dir to another directory.",
-        11 => "is corrupt. Stop the node, then restore the file from a backup or run 'dcrond store reset-history' (no jobs are lost).",
-        // SQLITE_FULL
-        13 => "cannot be written: the disk is full. Free up space; writes resume automatically.",
-        // SQLITE_BUSY, SQLITE_LOCKED
-        5 or 6 => "is locked by another process. Close any tool that has it open. "
-            + "Only one dcrond can use a data directory: stop the other one, or give it its own dcron.data-dir.",
-        _ => $"failed: {fault.Message}",
-    };
+            // SQLITE_NOTADB, SQLITE_CORRUPT
+            26 =>
+                "is not an SQLite database. Stop the node and run 'dcrond store reset-history', or set dcron.data-dir to another directory.",
+            11 =>
+                "is corrupt. Stop the node, then restore the file from a backup or run 'dcrond store reset-history' (no jobs are lost).",
+            // SQLITE_FULL
+            13 => "cannot be written: the disk is full. Free up space; writes resume automatically.",
+            // SQLITE_BUSY, SQLITE_LOCKED
+            5 or 6 => "is locked by another process. Close any tool that has it open. "
+                + "Only one dcrond can use a data directory: stop the other one, or give it its own dcron.data-dir.",
+            _ => $"failed: {fault.Message}",
+        };
 
     // SQLite runs in process, so one prepared statement per row is faster than multi-row statements.
     private static Task UpsertAsync<T>(
-        DbTransaction transaction, string table, string columns, string onConflict, IReadOnlyList<T> rows, Func<SqliteStatement, T, SqliteStatement> bind,
-        CancellationToken cancel)
+        DbTransaction transaction,
+        string table,
+        string columns,
+        string onConflict,
+        IReadOnlyList<T> rows,
+        Func<SqliteStatement, T, SqliteStatement> bind,
+        CancellationToken cancel
+    )
     {
         var values = string.Join(", ", columns.Split(", ").Select(_ => "?"));
-        using var statement = new SqliteStatement((SqliteConnection)transaction.Connection!, $"INSERT INTO {table} ({columns}) VALUES ({values}) {onConflict}");
+        using var statement = new SqliteStatement(
+            (SqliteConnection)transaction.Connection!,
+            $"INSERT INTO {table} ({columns}) VALUES ({values}) {onConflict}"
+        );
         foreach (var row in rows)
         {
             cancel.ThrowIfCancellationRequested();
@@ -166,11 +205,35 @@ internal sealed class SqliteHistory : HistoryDatabase
         return Task.CompletedTask;
     }
 
-    private static SqliteStatement BindRow(SqliteStatement to, AttemptRow row) => to
-        .Bind(row.Job).Bind(row.Due).Bind(row.Suffix).Bind(row.Node).Bind(row.Number).Bind(row.Evidence).Bind(row.Trigger).Bind(row.Revision)
-        .Bind(row.Outcome).Bind(row.ExitCode).Bind(row.Reason).Bind(row.Started).Bind(row.Finished).Bind(row.OutputCut).Bind(row.Output)
-        .Bind(row.Planned).Bind(row.Request).Bind(row.ToStart).Bind(row.Cpu).Bind(row.PeakMemory);
+    private static SqliteStatement BindRow(SqliteStatement to, AttemptRow row) =>
+        to.Bind(row.Job)
+            .Bind(row.Due)
+            .Bind(row.Suffix)
+            .Bind(row.Node)
+            .Bind(row.Number)
+            .Bind(row.Evidence)
+            .Bind(row.Trigger)
+            .Bind(row.Revision)
+            .Bind(row.Outcome)
+            .Bind(row.ExitCode)
+            .Bind(row.Reason)
+            .Bind(row.Started)
+            .Bind(row.Finished)
+            .Bind(row.OutputCut)
+            .Bind(row.Output)
+            .Bind(row.Planned)
+            .Bind(row.Request)
+            .Bind(row.ToStart)
+            .Bind(row.Cpu)
+            .Bind(row.PeakMemory);
 
-    private static SqliteStatement BindRow(SqliteStatement to, SkipRow row) => to
-        .Bind(row.Job).Bind(row.Through).Bind(row.After).Bind(row.Suffix).Bind(row.Reason).Bind(row.Schedule).Bind(row.TimeZone).Bind(row.At);
+    private static SqliteStatement BindRow(SqliteStatement to, SkipRow row) =>
+        to.Bind(row.Job)
+            .Bind(row.Through)
+            .Bind(row.After)
+            .Bind(row.Suffix)
+            .Bind(row.Reason)
+            .Bind(row.Schedule)
+            .Bind(row.TimeZone)
+            .Bind(row.At);
 }

@@ -2,34 +2,45 @@ using System.Data.Common;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Returns the pages of deleted history to the file system, which SQLite otherwise keeps for later rows.</summary>
+/// <summary>
+/// Returns the pages of deleted history to the file system, which SQLite otherwise keeps for later rows.
+/// </summary>
 internal static class SqliteSpace
 {
     // Less free space is not worth reclaiming, because it is soon reused.
     private const long MinFreeBytes = 8L << 20;
 
     // Each step blocks writes, and the pages that it moves pass through the write-ahead log.
-    private const long MaxPerStep = 16L << 20, MaxRewritten = 256L << 20;
+    private const long MaxPerStep = 16L << 20,
+        MaxRewritten = 256L << 20;
 
     private const long Incremental = 2;
 
     /// <summary>Runs one vacuum step outside any transaction. Returns whether another step is needed.</summary>
-    /// <param name="isFirst">Only the first step checks the minimum free space, so that later steps reclaim all of it.</param>
+    /// <param name="isFirst">Only the first step checks the minimum free space, so that later steps reclaim all of
+    /// it.</param>
     public static async Task<bool> ReclaimAsync(DbConnection connection, bool isFirst, CancellationToken cancel)
     {
         var pageSize = await RunAsync("PRAGMA page_size");
         var size = await RunAsync("PRAGMA page_count") * pageSize;
-var free = await RunAsync("PRAGMA freelist_count") * pageSize;
-        if (isFirst && free < Math.Max(MinFreeBytes, size / 10)) return false;
+        var free = await RunAsync("PRAGMA freelist_count") * pageSize;
+        if (isFirst && free < Math.Max(MinFreeBytes, size / 10))
+            return false;
 
         var isIncremental = await RunAsync("PRAGMA auto_vacuum") == Incremental;
 
         // A file from an earlier release needs a full VACUUM to enable incremental mode.
-        if (!isIncremental && size - free > MaxRewritten) return false;
+        if (!isIncremental && size - free > MaxRewritten)
+            return false;
 
-        await RunAsync(isIncremental ? $"PRAGMA incremental_vacuum({MaxPerStep / pageSize})" : "PRAGMA auto_vacuum = INCREMENTAL; VACUUM");
+        await RunAsync(
+            isIncremental
+                ? $"PRAGMA incremental_vacuum({MaxPerStep / pageSize})"
+                : "PRAGMA auto_vacuum = INCREMENTAL; VACUUM"
+        );
 
-        // The log would otherwise keep its size, and with it the space that was just freed. It does not wait for readers.
+        // The log would otherwise keep its size, and with it the space that was just freed. It does not wait for
+        // readers.
         await RunAsync("PRAGMA wal_checkpoint(TRUNCATE)");
         return isIncremental && free > MaxPerStep;
 
@@ -39,13 +50,15 @@ var free = await RunAsync("PRAGMA freelist_count") * pageSize;
             await using var command = connection.BuildCommand(sql, []);
             await using var rows = await command.ExecuteReaderAsync(cancel);
             long value = 0;
-            while (await rows.ReadAsync(cancel)) value = rows.FieldCount > 0 ? rows.GetInt64(0) : 0;
+            while (await rows.ReadAsync(cancel))
+                value = rows.FieldCount > 0 ? rows.GetInt64(0) : 0;
             return value;
         }
     }
 
     /// <summary>Empty if the disk has enough free space.</summary>
-    public static string GetLowSpaceWarning(string file, long free, long total) => free < Math.Min(total / 10, 1L << 30)
-        ? $"The disk of {file} has only {free >> 20} MiB free. Free up space, or lower history.keep or the output of jobs"
-        : "";
+    public static string GetLowSpaceWarning(string file, long free, long total) =>
+        free < Math.Min(total / 10, 1L << 30)
+            ? $"The disk of {file} has only {free >> 20} MiB free. Free up space, or lower history.keep or the output of jobs"
+            : "";
 }

@@ -4,8 +4,8 @@ using SQLitePCL;
 namespace Dcron.Storage.Sql;
 
 /// <summary>
-/// A statement that is prepared once and run for many rows. <see cref="SqliteCommand"/> looks up every parameter by name for every row, which
-/// costs as much as the insert.
+/// A statement that is prepared once and run for many rows. <see cref="SqliteCommand"/> looks up every parameter by
+/// name for every row, which costs as much as the insert.
 /// </summary>
 internal sealed class SqliteStatement : IDisposable
 {
@@ -21,11 +21,17 @@ internal sealed class SqliteStatement : IDisposable
 
     /// <summary>Binds the next parameter.</summary>
     public SqliteStatement Bind(string? text) =>
-        Check(text is null ? raw.sqlite3_bind_null(statement, ++bound) : raw.sqlite3_bind_text(statement, ++bound, text));
+        Check(
+            text is null ? raw.sqlite3_bind_null(statement, ++bound) : raw.sqlite3_bind_text(statement, ++bound, text)
+        );
 
     /// <inheritdoc cref="Bind(string)"/>
     public SqliteStatement Bind(long? number) =>
-        Check(number is { } value ? raw.sqlite3_bind_int64(statement, ++bound, value) : raw.sqlite3_bind_null(statement, ++bound));
+        Check(
+            number is { } value
+                ? raw.sqlite3_bind_int64(statement, ++bound, value)
+                : raw.sqlite3_bind_null(statement, ++bound)
+        );
 
     public void Run()
     {

@@ -10,18 +10,25 @@ internal sealed class CircuitCaller(CallerContext access, AuthenticationStatePro
     /// <summary>Invoked when the circuit reconnects with a different identity. The page must then reload.</summary>
     public Action? CallerChanged { get; set; }
 
-    /// <summary>Middleware that stores the caller in <c>HttpContext.User</c>, the only part of a request that reaches a circuit's service scope.</summary>
+    /// <summary>
+    /// Middleware that stores the caller in <c>HttpContext.User</c>, the only part of a request that reaches a
+    /// circuit's service scope.
+    /// </summary>
     public static Task AttachCallerAsync(HttpContext http, RequestDelegate next)
     {
-        if (http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase)
-            && http.RequestServices.GetRequiredService<CallerContext>() is { Caller: { } caller, RemoteAddress: var from })
+        if (
+            http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase)
+            && http.RequestServices.GetRequiredService<CallerContext>()
+                is { Caller: { } caller, RemoteAddress: var from }
+        )
             http.User = new ClaimsPrincipal(new CallerIdentity(caller, from));
         return next(http);
     }
 
     public override async Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)
     {
-        if (await GetIdentityAsync() is { } carried) access.SetCaller(carried.Caller, carried.From, "ui");
+        if (await GetIdentityAsync() is { } carried)
+            access.SetCaller(carried.Caller, carried.From, "ui");
         // OnConnectionUpAsync is too early, because Blazor updates the authentication state only afterwards.
         connection.AuthenticationStateChanged += state => _ = DetectCallerChangeAsync();
     }
@@ -29,10 +36,12 @@ internal sealed class CircuitCaller(CallerContext access, AuthenticationStatePro
     private async Task DetectCallerChangeAsync()
     {
         var now = (await GetIdentityAsync())?.Caller ?? Caller.Anonymous;
-        if ((now.Subject, now.TokenId) != (access.Caller?.Subject, access.Caller?.TokenId)) CallerChanged?.Invoke();
+        if ((now.Subject, now.TokenId) != (access.Caller?.Subject, access.Caller?.TokenId))
+            CallerChanged?.Invoke();
     }
 
-    private async Task<CallerIdentity?> GetIdentityAsync() => (await connection.GetAuthenticationStateAsync()).User.Identity as CallerIdentity;
+    private async Task<CallerIdentity?> GetIdentityAsync() =>
+        (await connection.GetAuthenticationStateAsync()).User.Identity as CallerIdentity;
 
     private sealed class CallerIdentity(Caller caller, string from) : ClaimsIdentity
     {

@@ -11,9 +11,10 @@ internal sealed class PendingRequest
     public async Task RunAsync(Func<Task> send)
     {
         // A second click may arrive before the button is disabled.
-        if (IsBusy) return;
+        if (IsBusy)
+            return;
         IsBusy = true;
-Problem = null;
+        Problem = null;
         try
         {
             await send();

@@ -9,6 +9,8 @@ public sealed record SignInForm(string To, string? Provider)
 
     public string? Problem { get; init; }
 
-    /// <summary>The roles to choose from, each with the group that grants it. Empty until the user is authenticated.</summary>
+    /// <summary>
+    /// The roles to choose from, each with the group that grants it. Empty until the user is authenticated.
+    /// </summary>
     public IReadOnlyList<(string Group, Caller Caller)> Roles { get; init; } = [];
 }

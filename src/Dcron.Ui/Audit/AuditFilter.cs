@@ -33,41 +33,69 @@ internal sealed class AuditFilter
             Who = given["who"],
             Action = given["action"],
             Thing = given["thing"],
-            Outcome = Enum.TryParse<AuditOutcome>(given["outcome"], ignoreCase: true, out var outcome) && Enum.IsDefined(outcome) ? outcome : null,
+            Outcome =
+                Enum.TryParse<AuditOutcome>(given["outcome"], ignoreCase: true, out var outcome)
+                && Enum.IsDefined(outcome)
+                    ? outcome
+                    : null,
             From = ParseDay(given["from"]),
             Through = ParseDay(given["through"]),
         };
     }
 
     /// <param name="viewer">Supplies the time zone of the dates.</param>
-    public AuditQuery ToQuery(Viewer viewer) => new()
-    {
-        Who = TrimToNull(Who),
-        Action = TrimToNull(Action),
-        Thing = TrimToNull(Thing),
-        Outcome = Outcome,
-        From = StartOfDay(From, viewer),
-        To = StartOfDay(Through?.AddDays(1), viewer),
-    };
+    public AuditQuery ToQuery(Viewer viewer) =>
+        new()
+        {
+            Who = TrimToNull(Who),
+            Action = TrimToNull(Action),
+            Thing = TrimToNull(Thing),
+            Outcome = Outcome,
+            From = StartOfDay(From, viewer),
+            To = StartOfDay(Through?.AddDays(1), viewer),
+        };
 
     public string GetExportUrl(string format, Viewer viewer) =>
-        "api/audit:export" + BuildQueryString(("from", FormatInstant(ToQuery(viewer).From)), ("to", FormatInstant(ToQuery(viewer).To)), ("format", format));
+        "api/audit:export"
+        + BuildQueryString(
+            ("from", FormatInstant(ToQuery(viewer).From)),
+            ("to", FormatInstant(ToQuery(viewer).To)),
+            ("format", format)
+        );
 
     private string BuildQueryString(params (string Name, string? Value)[] more)
     {
-        (string Name, string? Value)[] all = [("who", Who), ("action", Action), ("thing", Thing), ("outcome", $"{Outcome}".ToLowerInvariant()), .. more];
-        return QueryString.Create(all.Select(one => KeyValuePair.Create(one.Name, TrimToNull(one.Value))).Where(one => one.Value is not null)).ToString();
+        (string Name, string? Value)[] all =
+        [
+            ("who", Who),
+            ("action", Action),
+            ("thing", Thing),
+            ("outcome", $"{Outcome}".ToLowerInvariant()),
+            .. more,
+        ];
+        return QueryString
+            .Create(
+                all.Select(one => KeyValuePair.Create(one.Name, TrimToNull(one.Value)))
+                    .Where(one => one.Value is not null)
+            )
+            .ToString();
     }
 
     private static string? TrimToNull(string? text) => string.IsNullOrWhiteSpace(text) ? null : text.Trim();
 
     private static string? FormatDay(DateOnly? day) => day?.ToString(DayFormat, CultureInfo.InvariantCulture);
 
-    private static string? FormatInstant(DateTimeOffset? at) => at?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    private static string? FormatInstant(DateTimeOffset? at) =>
+        at?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     private static DateOnly? ParseDay(string? text) =>
-        DateOnly.TryParseExact(text, DayFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day) && day.Year is > 1970 and < 3000 ? day : null;
+        DateOnly.TryParseExact(text, DayFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day)
+        && day.Year is > 1970 and < 3000
+            ? day
+            : null;
 
     private static DateTimeOffset? StartOfDay(DateOnly? day, Viewer viewer) =>
-        day?.ToDateTime(TimeOnly.MinValue) is { } midnight ? new DateTimeOffset(midnight, viewer.TimeZone.GetUtcOffset(midnight)) : null;
+        day?.ToDateTime(TimeOnly.MinValue) is { } midnight
+            ? new DateTimeOffset(midnight, viewer.TimeZone.GetUtcOffset(midnight))
+            : null;
 }

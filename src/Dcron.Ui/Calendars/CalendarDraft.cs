@@ -28,26 +28,30 @@ public sealed class CalendarDraft
     /// <summary>The labels of the jobs that a blackout applies to, one per line.</summary>
     public string Labels { get; set; } = "";
 
-    public static CalendarDraft From(CalendarDefinition calendar) => new()
-    {
-        BegunAs = CalendarDocument.ToJson(calendar),
-        Description = calendar.Description,
-        Zone = calendar.TimeZone ?? "",
-        Dates = calendar.Dates.ToHashSet(),
-        Yearly = string.Join(", ", calendar.Yearly),
-        Weekly = calendar.Weekly.ToHashSet(),
-        Windows =
-        [
-            .. calendar.Windows.Select(window => new WindowDraft
-            {
-                Start = window.Start.Text,
-                Duration = DurationText.Format(window.Duration),
-                Zone = window.Start.TimeZone == calendar.TimeZone ? "" : window.Start.TimeZone ?? "UTC",
-            }),
-        ],
-        IsBlackout = calendar.Blackout is not null,
-        Labels = string.Join('\n', calendar.Blackout?.Labels.Select(label => new JobLabel(label.Key, label.Value)) ?? []),
-    };
+    public static CalendarDraft From(CalendarDefinition calendar) =>
+        new()
+        {
+            BegunAs = CalendarDocument.ToJson(calendar),
+            Description = calendar.Description,
+            Zone = calendar.TimeZone ?? "",
+            Dates = calendar.Dates.ToHashSet(),
+            Yearly = string.Join(", ", calendar.Yearly),
+            Weekly = calendar.Weekly.ToHashSet(),
+            Windows =
+            [
+                .. calendar.Windows.Select(window => new WindowDraft
+                {
+                    Start = window.Start.Text,
+                    Duration = DurationText.Format(window.Duration),
+                    Zone = window.Start.TimeZone == calendar.TimeZone ? "" : window.Start.TimeZone ?? "UTC",
+                }),
+            ],
+            IsBlackout = calendar.Blackout is not null,
+            Labels = string.Join(
+                '\n',
+                calendar.Blackout?.Labels.Select(label => new JobLabel(label.Key, label.Value)) ?? []
+            ),
+        };
 
     public void Toggle(DateOnly day) => _ = Dates.Remove(day) || Dates.Add(day);
 
@@ -57,11 +61,13 @@ public sealed class CalendarDraft
     public CalendarDefinition? ToDefinition(CalendarId name, out IReadOnlyList<Problem> problems)
     {
         var labels = new JsonObject();
-var wrong = new List<Problem>();
+        var wrong = new List<Problem>();
         foreach (var line in Split(IsBlackout ? Labels : "", '\n'))
         {
-            if (!JobLabel.TryParse(line, out var label)) wrong.Add(new Problem("appliesTo", $"'{line}' is not a valid label", "team=billing"));
-            else if (!labels.TryAdd(label.Name, label.Value)) wrong.Add(new Problem("appliesTo", $"label '{label.Name}' is repeated; keep only one line"));
+            if (!JobLabel.TryParse(line, out var label))
+                wrong.Add(new Problem("appliesTo", $"'{line}' is not a valid label", "team=billing"));
+            else if (!labels.TryAdd(label.Name, label.Value))
+                wrong.Add(new Problem("appliesTo", $"label '{label.Name}' is repeated; keep only one line"));
         }
 
         var document = new JsonObject
@@ -80,13 +86,19 @@ var wrong = new List<Problem>();
     }
 
     private static JsonObject ToJson(WindowDraft window) =>
-        new() { ["start"] = TrimToNull(window.Start), ["duration"] = TrimToNull(window.Duration), ["timezone"] = TrimToNull(window.Zone) };
+        new()
+        {
+            ["start"] = TrimToNull(window.Start),
+            ["duration"] = TrimToNull(window.Duration),
+            ["timezone"] = TrimToNull(window.Zone),
+        };
 
     private static string? TrimToNull(string text) => text.Trim() is { Length: > 0 } said ? said : null;
 
     private static JsonArray? ToArrayOrNull(JsonNode?[] items) => items.Length == 0 ? null : new JsonArray(items);
 
-    private static string[] Split(string text, params char[] at) => text.Split(at, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    private static string[] Split(string text, params char[] at) =>
+        text.Split(at, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }
 
 /// <summary>The raw form values of a <see cref="CalendarWindow"/>.</summary>

@@ -15,7 +15,9 @@ using MudBlazor;
 
 namespace Dcron.Ui.Calendars;
 
-/// <summary>Shows and edits one year of a calendar. For users who may edit, an unknown name starts a new calendar.</summary>
+/// <summary>
+/// Shows and edits one year of a calendar. For users who may edit, an unknown name starts a new calendar.
+/// </summary>
 public sealed partial class CalendarPage
 {
     private const string DraftStorageKey = "dcron-calendar";
@@ -69,7 +71,10 @@ public sealed partial class CalendarPage
 
     private bool MayEdit => CallerContext.May(Right.EditAll);
 
-    private int Year => int.TryParse(YearText, CultureInfo.InvariantCulture, out var year) && year is > 1970 and < 9000 ? year : Clock.GetUtcNow().Year;
+    private int Year =>
+        int.TryParse(YearText, CultureInfo.InvariantCulture, out var year) && year is > 1970 and < 9000
+            ? year
+            : Clock.GetUtcNow().Year;
 
     private string Zone => shown?.TimeZone ?? Viewer.Zone;
 
@@ -78,34 +83,45 @@ public sealed partial class CalendarPage
     private bool IsDirty => shown is not null && (problems.Count > 0 || shown != Baseline);
 
     // Polls, because calendar changes are not pushed and an undo can change the displayed calendar.
-    protected override IDisposable? Subscribe() => Ticker.Watch(() => ++ticks % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask);
+    protected override IDisposable? Subscribe() =>
+        Ticker.Watch(() => ++ticks % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask);
 
     protected override async Task RefreshAsync()
     {
-        if (id.Value is null || IsDirty || request.IsBusy) return;
+        if (id.Value is null || IsDirty || request.IsBusy)
+            return;
         await new PendingRequest().RunAsync(async () =>
         {
             var asked = id;
-var before = stored;
+            var before = stored;
             var found = await FindAsync();
-            if ((asked, before) == (id, stored) && !IsDirty && (shown is null || found != stored)) ResetDraft(found);
+            if ((asked, before) == (id, stored) && !IsDirty && (shown is null || found != stored))
+                ResetDraft(found);
         });
     }
 
     protected override async Task OnParametersSetAsync()
     {
-        if (id.Value == Name) return;
+        if (id.Value == Name)
+            return;
         stored = null;
-shown = null;
-        if (CalendarId.TryOf(Name, out id)) await request.RunAsync(async () => ResetDraft(await FindAsync()));
-        else request.Problem = $"Invalid calendar name: expected {CalendarId.WhyNot(Name)}.";
+        shown = null;
+        if (CalendarId.TryOf(Name, out id))
+            await request.RunAsync(async () => ResetDraft(await FindAsync()));
+        else
+            request.Problem = $"Invalid calendar name: expected {CalendarId.WhyNot(Name)}.";
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (hasCheckedSavedDraft || shown is null || !MayEdit) return;
+        if (hasCheckedSavedDraft || shown is null || !MayEdit)
+            return;
         hasCheckedSavedDraft = true;
-        if (await Script.InvokeAsync<JsonElement?>("dcron.kept", DraftStorageKey) is not { ValueKind: JsonValueKind.Object } kept) return;
+        if (
+            await Script.InvokeAsync<JsonElement?>("dcron.kept", DraftStorageKey)
+            is not { ValueKind: JsonValueKind.Object } kept
+        )
+            return;
         draft = JsonSerializer.Deserialize<CalendarDraft>(kept.GetProperty("text").GetString()!)!;
         ValidateDraft();
         StateHasChanged();
@@ -125,7 +141,13 @@ shown = null;
         request.Problem = null;
         shown = draft.ToDefinition(id, out problems) ?? shown! with { Dates = [.. draft.Dates] };
         var alone = CalendarCatalogue.Create(0, [shown]);
-        affectedJobs = [.. Jobs.Current.Jobs.Select(job => job.Definition).Where(job => !alone.GetApplicable(job).IsEmpty).Select(job => job.Name)];
+        affectedJobs =
+        [
+            .. Jobs
+                .Current.Jobs.Select(job => job.Definition)
+                .Where(job => !alone.GetApplicable(job).IsEmpty)
+                .Select(job => job.Name),
+        ];
     }
 
     private void ToggleDay(DateOnly day)
@@ -134,27 +156,29 @@ shown = null;
         ValidateDraft();
     }
 
-    private void ShiftYear(int years) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("year", Year + years), replace: true);
+    private void ShiftYear(int years) =>
+        Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("year", Year + years), replace: true);
 
     private async Task SaveAsync()
     {
         stored = await FindAsync();
         var wanted = shown!;
-var present = CalendarDocument.ToJson(Baseline);
+        var present = CalendarDocument.ToJson(Baseline);
         if (problems.Count > 0)
             request.Problem = $"Calendar not saved: {problems[0]}";
         else if (present != draft.BegunAs)
-            {
-draft.BegunAs = present;
-request.Problem = "Someone else changed this calendar. Save again to overwrite their version.";
-}
+        {
+            draft.BegunAs = present;
+            request.Problem = "Someone else changed this calendar. Save again to overwrite their version.";
+        }
         else if (await ChangePrompt.ConfirmAsync(Proposal.EditCalendar(stored, wanted), $"Calendar {id} saved"))
             ResetDraft(wanted);
     }
 
     private async Task DeleteAsync()
     {
-        if (!await ChangePrompt.ConfirmAsync(Proposal.DeleteCalendar(id), $"Calendar {id} deleted")) return;
+        if (!await ChangePrompt.ConfirmAsync(Proposal.DeleteCalendar(id), $"Calendar {id} deleted"))
+            return;
         ResetDraft(null);
         Navigation.NavigateInScope("calendars");
     }
@@ -175,8 +199,12 @@ request.Problem = "Someone else changed this calendar. Save again to overwrite t
             var days = CalendarImport.Read(bytes, CalendarImport.DefaultYears, Clock).Days;
             draft.Dates = days.Dates.ToHashSet();
             ValidateDraft();
-            var left = $" Skipped: {Wording.Count(days.Timed, "event")} with a time of day, {days.Cancelled} cancelled.";
-            import = ($"Imported {Wording.Count(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.{(days.Timed + days.Cancelled == 0 ? "" : left)}", false);
+            var left =
+                $" Skipped: {Wording.Count(days.Timed, "event")} with a time of day, {days.Cancelled} cancelled.";
+            import = (
+                $"Imported {Wording.Count(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.{(days.Timed + days.Cancelled == 0 ? "" : left)}",
+                false
+            );
         }
         catch (RefusalException refusal)
         {
@@ -186,8 +214,18 @@ request.Problem = "Someone else changed this calendar. Save again to overwrite t
 
     private async Task ConfirmLeaveAsync(LocationChangingContext change)
     {
-        if (!IsDirty || Navigation.ToAbsoluteUri(change.TargetLocation).AbsolutePath == new Uri(Navigation.Uri).AbsolutePath) return;
-        var leave = await Dialogs.ShowMessageBoxAsync("Leave without saving?", "Your changes will be lost.", yesText: "Leave", cancelText: "Stay");
-        if (leave != true) change.PreventNavigation();
+        if (
+            !IsDirty
+            || Navigation.ToAbsoluteUri(change.TargetLocation).AbsolutePath == new Uri(Navigation.Uri).AbsolutePath
+        )
+            return;
+        var leave = await Dialogs.ShowMessageBoxAsync(
+            "Leave without saving?",
+            "Your changes will be lost.",
+            yesText: "Leave",
+            cancelText: "Stay"
+        );
+        if (leave != true)
+            change.PreventNavigation();
     }
 }

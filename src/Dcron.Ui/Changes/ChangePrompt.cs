@@ -6,8 +6,16 @@ using MudBlazor;
 
 namespace Dcron.Ui.Changes;
 
-/// <summary>Applies a single change after a <see cref="NextDay"/> preview, then shows a snackbar that offers undo.</summary>
-internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDialogService dialogs, ISnackbar snackbar, ClusterWatch cluster)
+/// <summary>
+/// Applies a single change after a <see cref="NextDay"/> preview, then shows a snackbar that offers undo.
+/// </summary>
+internal sealed class ChangePrompt(
+    ChangeService service,
+    UndoService undos,
+    IDialogService dialogs,
+    ISnackbar snackbar,
+    ClusterWatch cluster
+)
 {
     private const int UndoOfferMilliseconds = 20_000;
 
@@ -15,20 +23,30 @@ internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDi
     /// <inheritdoc cref="ApplyAsync"/>
     public async Task<bool> ConfirmAsync(Proposal proposal, string done)
     {
-        var parameters = new DialogParameters<ConfirmDialog> { { d => d.Proposal, proposal }, { d => d.Make, () => ApplyAsync(proposal, done) } };
+        var parameters = new DialogParameters<ConfirmDialog>
+        {
+            { d => d.Proposal, proposal },
+            { d => d.Make, () => ApplyAsync(proposal, done) },
+        };
         return await (await dialogs.ShowAsync<ConfirmDialog>(proposal.Title, parameters)).Result is { Canceled: false };
     }
 
-    /// <summary>Applies the change for a form that shows its own <see cref="NextDay"/> preview. Returns the error, or null on success.</summary>
+    /// <summary>
+    /// Applies the change for a form that shows its own <see cref="NextDay"/> preview. Returns the error, or null on
+    /// success.
+    /// </summary>
     /// <param name="done">The snackbar's success message, without a final period.</param>
     public async Task<string?> ApplyAsync(Proposal proposal, string done)
     {
         var request = new PendingRequest();
         await request.RunAsync(async () =>
         {
-            var change = await service.Start(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "").Completion;
+            var change = await service
+                .Start(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "")
+                .Completion;
             request.Problem = await GetErrorOrRefreshAsync(change);
-            if (request.Problem is null) ShowResult(done, change.LatestProgress, change.CanUndo ? () => UndoAsync(change) : null);
+            if (request.Problem is null)
+                ShowResult(done, change.LatestProgress, change.CanUndo ? () => UndoAsync(change) : null);
         });
         return request.Problem;
     }
@@ -53,7 +71,8 @@ internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDi
 
     private async Task<string?> GetErrorOrRefreshAsync(ChangeSummary change)
     {
-        if (change.LatestProgress.Refused is [var refused, ..]) return refused.Text;
+        if (change.LatestProgress.Refused is [var refused, ..])
+            return refused.Text;
         await cluster.RefreshAsync();
         return null;
     }
@@ -61,15 +80,20 @@ internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDi
     private void ShowResult(string done, ChangeProgress run, Func<Task>? undo)
     {
         var but = ChangeWords.DescribeUnconfirmedNodes(run);
-        snackbar.Add(but is null ? $"{done}." : $"{done}, but {but}.", but is null ? Severity.Success : Severity.Warning, note =>
-        {
-            if (undo is null) return;
-            note.Action = "Undo";
-note.ActionColor = Color.Inherit;
-note.ActionVariant = Variant.Outlined;
-            note.RequireInteraction = false;
-note.VisibleStateDuration = UndoOfferMilliseconds;
-            note.OnClick = _ => undo();
-        });
+        snackbar.Add(
+            but is null ? $"{done}." : $"{done}, but {but}.",
+            but is null ? Severity.Success : Severity.Warning,
+            note =>
+            {
+                if (undo is null)
+                    return;
+                note.Action = "Undo";
+                note.ActionColor = Color.Inherit;
+                note.ActionVariant = Variant.Outlined;
+                note.RequireInteraction = false;
+                note.VisibleStateDuration = UndoOfferMilliseconds;
+                note.OnClick = _ => undo();
+            }
+        );
     }
 }

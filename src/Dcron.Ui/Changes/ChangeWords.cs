@@ -9,13 +9,18 @@ internal static class ChangeWords
     /// <param name="change">Null if the run is neither a bulk change nor an undo.</param>
     public static string Summary(ChangeProgress run, ChangeSummary? change)
     {
-        if (change is { IsAboutJobs: false }) return change.State.Capitalize();
+        if (change is { IsAboutJobs: false })
+            return change.State.Capitalize();
         var verb = change?.Undoing is null ? "done" : "reverted";
         var partly = run.Refused.Count(remark => remark.IsPartial);
         return $"{BulkWords.JobCount(run.Done)} {verb}"
             + (partly > 0 ? $", {partly:N0} partly {verb}" : "")
             + (run.Answered > run.Done + partly ? $", {run.Answered - run.Done - partly:N0} not {verb}" : "")
-            + (run.Count > run.Answered ? $"; {(run.IsOver ? "stopped" : "interrupted")} with {run.Count - run.Answered:N0} remaining" : "");
+            + (
+                run.Count > run.Answered
+                    ? $"; {(run.IsOver ? "stopped" : "interrupted")} with {run.Count - run.Answered:N0} remaining"
+                    : ""
+            );
     }
 
     /// <summary>Null if all nodes have confirmed the change.</summary>

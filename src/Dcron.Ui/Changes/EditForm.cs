@@ -33,7 +33,8 @@ internal sealed class EditForm
             lines[member] = value;
             problems.Clear();
             var document = new JsonObject();
-            foreach (var (name, line) in lines.Where(one => !string.IsNullOrWhiteSpace(one.Value))) Add(document, name, line.Trim());
+            foreach (var (name, line) in lines.Where(one => !string.IsNullOrWhiteSpace(one.Value)))
+                Add(document, name, line.Trim());
             JobEdit.TryRead(JsonSerializer.SerializeToElement(document), out var edit, out var found);
             problems.AddRange(found);
             Edit = problems.Count == 0 && edit is { FieldNames.Length: > 0 } ? edit : null;
@@ -42,25 +43,39 @@ internal sealed class EditForm
 
     /// <summary>Null if the field is valid.</summary>
     public string? ErrorFor(string member) =>
-        problems.Find(problem => problem.Field.Split('.')[0].Contains(member, StringComparison.OrdinalIgnoreCase))?.Message;
+        problems
+            .Find(problem => problem.Field.Split('.')[0].Contains(member, StringComparison.OrdinalIgnoreCase))
+            ?.Message;
 
     private void Add(JsonObject document, string member, string line)
     {
-        if (member is "tags" or "labels") (document[member], document[member is "tags" ? "removeTags" : "removeLabels"]) = ParsePairs(member, line);
-        else if (member is "owner") document[member] = OwnerText.Parse(line);
-        else if (member is "retries" && int.TryParse(line, out var count)) document[member] = count;
-        else document[member] = line;
+        if (member is "tags" or "labels")
+            (document[member], document[member is "tags" ? "removeTags" : "removeLabels"]) = ParsePairs(member, line);
+        else if (member is "owner")
+            document[member] = OwnerText.Parse(line);
+        else if (member is "retries" && int.TryParse(line, out var count))
+            document[member] = count;
+        else
+            document[member] = line;
     }
 
     private (JsonObject Set, JsonArray Removed) ParsePairs(string member, string line)
     {
         var set = new JsonObject();
-var removed = new JsonArray();
+        var removed = new JsonArray();
         foreach (var part in line.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
-            if (part is ['-', _, ..] && !part.Contains('=')) removed.Add((JsonNode)part[1..]);
-            else if (part[0] != '-' && part.Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var value]) set[name] = value;
-            else problems.Add(new Problem(member, $"'{part}' must be name=value or -name; separate entries with commas"));
+            if (part is ['-', _, ..] && !part.Contains('='))
+                removed.Add((JsonNode)part[1..]);
+            else if (
+                part[0] != '-'
+                && part.Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var value]
+            )
+                set[name] = value;
+            else
+                problems.Add(
+                    new Problem(member, $"'{part}' must be name=value or -name; separate entries with commas")
+                );
         }
 
         return (set, removed);

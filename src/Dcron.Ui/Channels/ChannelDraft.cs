@@ -5,7 +5,9 @@ namespace Dcron.Ui.Channels;
 /// <summary>The values entered in the channel form. It never holds a stored credential.</summary>
 public sealed class ChannelDraft(ManagedChannel? stored)
 {
-    private readonly Dictionary<string, string> values = new(stored?.Settings ?? ChannelField.NoValues.Add("type", "slack"));
+    private readonly Dictionary<string, string> values = new(
+        stored?.Settings ?? ChannelField.NoValues.Add("type", "slack")
+    );
 
     /// <summary>Null for a new channel.</summary>
     public ManagedChannel? Stored => stored;
@@ -28,7 +30,11 @@ public sealed class ChannelDraft(ManagedChannel? stored)
     public bool IsStored(string credential) => stored?.Credentials.Contains(credential) == true;
 
     public string? ErrorFor(string field) =>
-        Problems.FirstOrDefault(problem => problem.Field == field || problem.Field.StartsWith(field + "[", StringComparison.Ordinal))?.Message;
+        Problems
+            .FirstOrDefault(problem =>
+                problem.Field == field || problem.Field.StartsWith(field + "[", StringComparison.Ordinal)
+            )
+            ?.Message;
 
     public void Toggle(string field, string item)
     {
@@ -43,7 +49,8 @@ public sealed class ChannelDraft(ManagedChannel? stored)
             from field in ChannelField.All
             let value = this[field.Name].Trim()
             where HasField(field.Name) && (value.Length > 0 || Removed.Contains(field.Name))
-            select KeyValuePair.Create(field.Name, value));
+            select KeyValuePair.Create(field.Name, value)
+        );
         var read = ChannelDocument.Read(ChannelDocument.Write(entered), out var problems);
         Problems = problems;
         return read;

@@ -4,14 +4,24 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>Renders timeline steps as bars, 1 unit wide and up to 100 high. One SVG path per colour keeps the element count low.</summary>
+/// <summary>
+/// Renders timeline steps as bars, 1 unit wide and up to 100 high. One SVG path per colour keeps the element count low.
+/// </summary>
 internal static class BarPaths
 {
     // Keeps one failure among a thousand executions visible.
     private const double MinHeight = 3;
 
     // Stacking order from the bottom up.
-    private static readonly Outcome[] Order = [Outcome.Succeeded, Outcome.Skipped, Outcome.Cancelled, Outcome.Lost, Outcome.TimedOut, Outcome.Failed];
+    private static readonly Outcome[] Order =
+    [
+        Outcome.Succeeded,
+        Outcome.Skipped,
+        Outcome.Cancelled,
+        Outcome.Lost,
+        Outcome.TimedOut,
+        Outcome.Failed,
+    ];
 
     /// <param name="maxCount">The count that a full-height bar represents.</param>
     public static IEnumerable<(string Kind, string Path)> Build(IReadOnlyList<TimelineStep> steps, int maxCount)
@@ -21,8 +31,10 @@ internal static class BarPaths
         {
             var ground = 100.0;
             foreach (var outcome in Order)
-                if (steps[i].Past.Outcomes.TryGetValue(outcome, out var count)) Add(OutcomeWords.Kind(outcome), i, count, ref ground);
-            if (steps[i].Planned > 0) Add("planned", i, steps[i].Planned, ref ground);
+                if (steps[i].Past.Outcomes.TryGetValue(outcome, out var count))
+                    Add(OutcomeWords.Kind(outcome), i, count, ref ground);
+            if (steps[i].Planned > 0)
+                Add("planned", i, steps[i].Planned, ref ground);
         }
 
         return paths.Select(p => (p.Key, p.Value.ToString()));
@@ -30,12 +42,17 @@ internal static class BarPaths
         void Add(string kind, int place, int count, ref double ground)
         {
             var height = Math.Min(ground, Math.Max(MinHeight, 100.0 * count / maxCount));
-            if (!paths.TryGetValue(kind, out var path)) paths[kind] = path = new StringBuilder();
-            path.Append(CultureInfo.InvariantCulture, $"M{place + .12:0.##} {ground - height:0.##}h.76v{height:0.##}h-.76z");
+            if (!paths.TryGetValue(kind, out var path))
+                paths[kind] = path = new StringBuilder();
+            path.Append(
+                CultureInfo.InvariantCulture,
+                $"M{place + .12:0.##} {ground - height:0.##}h.76v{height:0.##}h-.76z"
+            );
             ground -= height;
         }
     }
 
     /// <summary>The highest bar's count, but at least 4, so that one job per hour does not fill the chart.</summary>
-    public static int Max(IReadOnlyList<TimelineStep> steps) => steps.Select(s => s.Past.Total + s.Planned).Append(4).Max();
+    public static int Max(IReadOnlyList<TimelineStep> steps) =>
+        steps.Select(s => s.Past.Total + s.Planned).Append(4).Max();
 }

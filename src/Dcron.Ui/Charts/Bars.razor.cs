@@ -36,7 +36,8 @@ public sealed partial class Bars
 
     private TimeSpan Length => Width * Steps.Count;
 
-    private string? NowPosition => Clock.GetUtcNow() is var now && now > From && now < From + Length ? Percent(now) : null;
+    private string? NowPosition =>
+        Clock.GetUtcNow() is var now && now > From && now < From + Length ? Percent(now) : null;
 
     private IEnumerable<(string Left, string Words)> Labels
     {
@@ -46,7 +47,8 @@ public sealed partial class Bars
             var past = TimeZoneInfo.ConvertTime(From, Viewer.TimeZone).TimeOfDay.Ticks % Marks.Ticks;
             var first = From.AddTicks(past == 0 ? 0 : Marks.Ticks - past);
             var seconds = Marks < TimeSpan.FromMinutes(1);
-            for (var at = first; at < From + Length; at += Marks) yield return (Percent(at), Times.Clock(at, Viewer, seconds));
+            for (var at = first; at < From + Length; at += Marks)
+                yield return (Percent(at), Times.Clock(at, Viewer, seconds));
         }
     }
 
@@ -56,12 +58,17 @@ public sealed partial class Bars
     {
         // A reload creates new step objects, so compare those instead of the list.
         var current = (First: Steps[0], Last: Steps[^1], Steps.Count);
-        var isUnchanged = lastRendered is { } before
-            && ReferenceEquals(before.First, current.First) && ReferenceEquals(before.Last, current.Last) && before.Count == current.Count;
-        if (isUnchanged) return false;
+        var isUnchanged =
+            lastRendered is { } before
+            && ReferenceEquals(before.First, current.First)
+            && ReferenceEquals(before.Last, current.Last)
+            && before.Count == current.Count;
+        if (isUnchanged)
+            return false;
         lastRendered = current;
         return true;
     }
 
-    private string Percent(DateTimeOffset at) => (100 * ((at - From) / Length)).ToString("0.###", CultureInfo.InvariantCulture);
+    private string Percent(DateTimeOffset at) =>
+        (100 * ((at - From) / Length)).ToString("0.###", CultureInfo.InvariantCulture);
 }

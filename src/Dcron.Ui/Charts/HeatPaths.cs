@@ -3,7 +3,10 @@ using System.Text;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>Renders a day as one cell per minute and one row per hour. Shading shows the load, and a cell's lower part shows its share of failures. There is one SVG path per colour and shade.</summary>
+/// <summary>
+/// Renders a day as one cell per minute and one row per hour. Shading shows the load, and a cell's lower part shows its
+/// share of failures. There is one SVG path per colour and shade.
+/// </summary>
 internal static class HeatPaths
 {
     public const int Columns = 60;
@@ -23,23 +26,31 @@ internal static class HeatPaths
         for (var i = 0; i < minutes.Count; i++)
         {
             var past = minutes[i].Past;
-var count = minutes[i].Past.Total + minutes[i].Planned;
-            if (count == 0) continue;
+            var count = minutes[i].Past.Total + minutes[i].Planned;
+            if (count == 0)
+                continue;
             var failed = FailureOutcomes.Sum(outcome => past.Outcomes.GetValueOrDefault(outcome));
             var red = failed == 0 ? 0 : Math.Max(MinFailureHeight, Height * failed / count);
-            if (red < Height) Add($"{(past.Total > 0 ? "ran" : "planned")} d{GetShade(count, most)}", i, 0, Height - red);
-            if (red > 0) Add("bad", i, Height - red, red);
+            if (red < Height)
+                Add($"{(past.Total > 0 ? "ran" : "planned")} d{GetShade(count, most)}", i, 0, Height - red);
+            if (red > 0)
+                Add("bad", i, Height - red, red);
         }
 
         return paths.Select(p => (p.Key, p.Value.ToString()));
 
         void Add(string kind, int minute, double below, double height)
         {
-            if (!paths.TryGetValue(kind, out var path)) paths[kind] = path = new StringBuilder();
-            path.Append(CultureInfo.InvariantCulture, $"M{(minute % Columns) + .06:0.##} {(minute / Columns) + .08 + below:0.##}h.88v{height:0.##}h-.88z");
+            if (!paths.TryGetValue(kind, out var path))
+                paths[kind] = path = new StringBuilder();
+            path.Append(
+                CultureInfo.InvariantCulture,
+                $"M{(minute % Columns) + .06:0.##} {(minute / Columns) + .08 + below:0.##}h.88v{height:0.##}h-.88z"
+            );
         }
     }
 
     /// <summary>A shade from 1 to 5 on a logarithmic scale, so that 1, 10 and 100 jobs all look different.</summary>
-    public static int GetShade(int count, int most) => Math.Clamp((int)Math.Ceiling(ShadeCount * Math.Log(1 + count) / Math.Log(1 + most)), 1, ShadeCount);
+    public static int GetShade(int count, int most) =>
+        Math.Clamp((int)Math.Ceiling(ShadeCount * Math.Log(1 + count) / Math.Log(1 + most)), 1, ShadeCount);
 }

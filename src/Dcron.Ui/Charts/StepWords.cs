@@ -14,16 +14,24 @@ internal static class StepWords
     public static string DescribeCounts(TimelineStep step)
     {
         var words = step.Past.Outcomes.Select(o => $"{o.Value} {OutcomeWords.Name(o.Key).ToLowerInvariant()}").ToList();
-        if (step.Planned > 0) words.Add($"{step.Planned} planned");
+        if (step.Planned > 0)
+            words.Add($"{step.Planned} planned");
         return words.Count == 0 ? "no runs" : string.Join(", ", words);
     }
 
     /// <summary>Merges each group of <paramref name="many"/> steps into one, keeping the worst lateness.</summary>
-    public static IReadOnlyList<TimelineStep> MergeEvery(this IEnumerable<TimelineStep> steps, int many) => [.. steps.Chunk(many).Select(Merge)];
+    public static IReadOnlyList<TimelineStep> MergeEvery(this IEnumerable<TimelineStep> steps, int many) =>
+        [.. steps.Chunk(many).Select(Merge)];
 
     public static TimelineStep Merge(params TimelineStep[] steps)
     {
-        var outcomes = steps.SelectMany(s => s.Past.Outcomes).GroupBy(o => o.Key, o => o.Value).ToImmutableSortedDictionary(g => g.Key, g => g.Sum());
-        return new TimelineStep(new ChartStep(steps[0].From, outcomes, steps.Select(s => s.Past.Lateness).MaxBy(l => l?.P99)), steps.Sum(s => s.Planned));
+        var outcomes = steps
+            .SelectMany(s => s.Past.Outcomes)
+            .GroupBy(o => o.Key, o => o.Value)
+            .ToImmutableSortedDictionary(g => g.Key, g => g.Sum());
+        return new TimelineStep(
+            new ChartStep(steps[0].From, outcomes, steps.Select(s => s.Past.Lateness).MaxBy(l => l?.P99)),
+            steps.Sum(s => s.Planned)
+        );
     }
 }

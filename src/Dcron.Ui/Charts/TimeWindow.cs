@@ -16,65 +16,102 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     /// <summary>Parses the URL's parameters. Defaults to today, and returns null for an invalid time.</summary>
     public static TimeWindow? Parse(string? day, string? hour, string? minute, DateTimeOffset now, Viewer viewer)
     {
-        if (minute is not null) return ParseInstant(minute) is { } at ? new TimeWindow(at, at.AddMinutes(1), TimeSpan.FromSeconds(1), null) : null;
-        if (hour is not null) return ParseInstant(hour) is { } from ? new TimeWindow(from, from.AddHours(1), TimeSpan.FromMinutes(1), null) : null;
-        if (day is null) return ForDay(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, viewer.TimeZone).Date), viewer);
-        return DateOnly.TryParseExact(day, DayFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date) && date.Year is > 1970 and < 9000 ? ForDay(date, viewer) : null;
+        if (minute is not null)
+            return ParseInstant(minute) is { } at
+                ? new TimeWindow(at, at.AddMinutes(1), TimeSpan.FromSeconds(1), null)
+                : null;
+        if (hour is not null)
+            return ParseInstant(hour) is { } from
+                ? new TimeWindow(from, from.AddHours(1), TimeSpan.FromMinutes(1), null)
+                : null;
+        if (day is null)
+            return ForDay(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, viewer.TimeZone).Date), viewer);
+        return
+            DateOnly.TryParseExact(day, DayFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
+            && date.Year is > 1970 and < 9000
+            ? ForDay(date, viewer)
+            : null;
     }
 
     public string Address => Date is { } date ? DayAddress(date) : BuildAddress(From, Step);
 
-    public string PreviousAddress => Date is { } date ? DayAddress(date.AddDays(-1)) : BuildAddress(From - Length, Step);
+    public string PreviousAddress =>
+        Date is { } date ? DayAddress(date.AddDays(-1)) : BuildAddress(From - Length, Step);
 
     public string NextAddress => Date is { } date ? DayAddress(date.AddDays(1)) : BuildAddress(To, Step);
 
     /// <summary>The link that zooms in on a step, down to a window of one minute.</summary>
     public static string StepAddress(DateTimeOffset from, TimeSpan width, Viewer viewer)
     {
-        if (width <= TimeSpan.FromMinutes(1)) return "timeline?minute=" + Times.ForUrl(from);
+        if (width <= TimeSpan.FromMinutes(1))
+            return "timeline?minute=" + Times.ForUrl(from);
         return "timeline?hour=" + Times.ForUrl(StartOfHour(from, viewer));
     }
 
     /// <summary>The link from a minute to its hour, or from an hour to its day. Null for a day.</summary>
     public string? ZoomOutAddress(Viewer viewer)
     {
-        if (Date is not null) return null;
-        if (Step < TimeSpan.FromMinutes(1)) return "timeline?hour=" + Times.ForUrl(StartOfHour(From, viewer));
+        if (Date is not null)
+            return null;
+        if (Step < TimeSpan.FromMinutes(1))
+            return "timeline?hour=" + Times.ForUrl(StartOfHour(From, viewer));
         return DayAddress(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
     }
 
     // Uses the viewer's time zone, because some zones have half-hour offsets.
-    private static DateTimeOffset StartOfHour(DateTimeOffset at, Viewer viewer) => at.AddMinutes(-TimeZoneInfo.ConvertTime(at, viewer.TimeZone).Minute);
+    private static DateTimeOffset StartOfHour(DateTimeOffset at, Viewer viewer) =>
+        at.AddMinutes(-TimeZoneInfo.ConvertTime(at, viewer.TimeZone).Minute);
 
     public string Title(Viewer viewer)
     {
-        if (Date is { } date) return date.ToString("dddd d MMMM yyyy", CultureInfo.InvariantCulture);
+        if (Date is { } date)
+            return date.ToString("dddd d MMMM yyyy", CultureInfo.InvariantCulture);
         var start = $"{Times.Date(From, viewer)}, {Times.Clock(From, viewer)}";
         return Step < TimeSpan.FromMinutes(1) ? start : $"{start} to {Times.Clock(To, viewer)}";
     }
 
-    /// <summary>The running executions that were due in this window, newest first. A null job selects all jobs.</summary>
+    /// <summary>
+    /// The running executions that were due in this window, newest first. A null job selects all jobs.
+    /// </summary>
     public IReadOnlyList<ExecutionView> GetRunningExecutions(JobReadModel readModel, JobId? job) =>
-        [.. (job is { } one ? readModel.GetOpenExecutions(one) : readModel.Running.SelectMany(j => j.Open).Concat(readModel.OpenOfDeletedJobs))
-            .Where(o => o.Id.Due >= From && o.Id.Due < To && o.Attempts.Any(a => a.State == AttemptState.Running))
-            .OrderByDescending(o => o.Id.Due).Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false))];
+        [
+            .. (
+                job is { } one
+                    ? readModel.GetOpenExecutions(one)
+                    : readModel.Running.SelectMany(j => j.Open).Concat(readModel.OpenOfDeletedJobs)
+            )
+                .Where(o => o.Id.Due >= From && o.Id.Due < To && o.Attempts.Any(a => a.State == AttemptState.Running))
+                .OrderByDescending(o => o.Id.Due)
+                .Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false)),
+        ];
 
-    private static string BuildAddress(DateTimeOffset from, TimeSpan step) => $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={Times.ForUrl(from)}";
+    private static string BuildAddress(DateTimeOffset from, TimeSpan step) =>
+        $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={Times.ForUrl(from)}";
 
-    private static string DayAddress(DateOnly date) => "timeline?day=" + date.ToString(DayFormat, CultureInfo.InvariantCulture);
+    private static string DayAddress(DateOnly date) =>
+        "timeline?day=" + date.ToString(DayFormat, CultureInfo.InvariantCulture);
 
-    private static TimeWindow ForDay(DateOnly date, Viewer viewer) => new(Midnight(date, viewer.TimeZone), Midnight(date.AddDays(1), viewer.TimeZone), TimeSpan.FromMinutes(1), date);
+    private static TimeWindow ForDay(DateOnly date, Viewer viewer) =>
+        new(Midnight(date, viewer.TimeZone), Midnight(date.AddDays(1), viewer.TimeZone), TimeSpan.FromMinutes(1), date);
 
     // Some zones start daylight saving time at midnight, so the day begins an hour later.
     private static DateTimeOffset Midnight(DateOnly date, TimeZoneInfo zone)
     {
         var local = date.ToDateTime(TimeOnly.MinValue);
-        while (zone.IsInvalidTime(local)) local = local.AddMinutes(15);
+        while (zone.IsInvalidTime(local))
+            local = local.AddMinutes(15);
         var offset = zone.IsAmbiguousTime(local) ? zone.GetAmbiguousTimeOffsets(local).Max() : zone.GetUtcOffset(local);
         return new DateTimeOffset(local, offset).ToUniversalTime();
     }
 
     private static DateTimeOffset? ParseInstant(string text) =>
-        DateTimeOffset.TryParseExact(text, "yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var at)
-        && at.Year is > 1970 and < 9000 ? at : null;
+        DateTimeOffset.TryParseExact(
+            text,
+            "yyyy-MM-dd'T'HH:mm'Z'",
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,
+            out var at
+        ) && at.Year is > 1970 and < 9000
+            ? at
+            : null;
 }

@@ -10,14 +10,17 @@ public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, O
 
     public static readonly TimelineFilter None = new();
 
-    /// <param name="error">Describes the first invalid value, or null if all are valid. Invalid values are ignored.</param>
+    /// <param name="error">Describes the first invalid value, or null if all are valid. Invalid values are
+    /// ignored.</param>
     public static TimelineFilter Parse(string? job, string? label, string? outcome, out string? error)
     {
         var read = new TimelineFilter(
             JobId.TryOf(job, out var name) ? name : null,
             JobLabel.TryParse(label ?? "", out var pair) ? pair : null,
-            Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var end) && Enum.IsDefined(end) ? end : null);
-        error = job is { Length: > 0 } && read.Job is null ? $"'{job}' is not a valid job name"
+            Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var end) && Enum.IsDefined(end) ? end : null
+        );
+        error =
+            job is { Length: > 0 } && read.Job is null ? $"'{job}' is not a valid job name"
             : label is { Length: > 0 } && read.Label is null ? $"'{label}' is not a valid label (example: team=billing)"
             : outcome is { Length: > 0 } && read.Outcome is null ? $"'{outcome}' is not a valid outcome"
             : null;
@@ -25,15 +28,36 @@ public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, O
     }
 
     /// <summary>The jobs to query one by one. A null entry means all jobs.</summary>
-    public IReadOnlyList<JobId?> GetJobsToQuery(JobReadModel readModel) => Label is { } label
-        ? [.. readModel.Jobs.Select(job => job.Definition).Where(job => label.IsSetOn(job) && (Job is null || job.Name == Job)).Select(job => job.Name)]
-        : [Job];
+    public IReadOnlyList<JobId?> GetJobsToQuery(JobReadModel readModel) =>
+        Label is { } label
+            ?
+            [
+                .. readModel
+                    .Jobs.Select(job => job.Definition)
+                    .Where(job => label.IsSetOn(job) && (Job is null || job.Name == Job))
+                    .Select(job => job.Name),
+            ]
+            : [Job];
 
-    public TimelineStep FilterByOutcome(TimelineStep step) => Outcome is { } only
-        ? new TimelineStep(step.Past with { Outcomes = step.Past.Outcomes.RemoveRange(step.Past.Outcomes.Keys.Where(other => other != only)) }, 0)
-        : step;
+    public TimelineStep FilterByOutcome(TimelineStep step) =>
+        Outcome is { } only
+            ? new TimelineStep(
+                step.Past with
+                {
+                    Outcomes = step.Past.Outcomes.RemoveRange(step.Past.Outcomes.Keys.Where(other => other != only)),
+                },
+                0
+            )
+            : step;
 
-    public string AddTo(string address) => QueryHelpers.AddQueryString(
-        address,
-        new Dictionary<string, string?> { ["job"] = Job?.Value, ["label"] = Label?.ToString(), ["outcome"] = Outcome?.ToString().ToLowerInvariant() });
+    public string AddTo(string address) =>
+        QueryHelpers.AddQueryString(
+            address,
+            new Dictionary<string, string?>
+            {
+                ["job"] = Job?.Value,
+                ["label"] = Label?.ToString(),
+                ["outcome"] = Outcome?.ToString().ToLowerInvariant(),
+            }
+        );
 }

@@ -21,7 +21,8 @@ public enum FieldKind
 /// <summary>A text input that is bound to a field of the job document.</summary>
 public sealed partial class DraftField
 {
-    // The text as typed. It is replaced only when the document changes elsewhere, or a comma or '=' would vanish during typing.
+    // The text as typed. It is replaced only when the document changes elsewhere, or a comma or '=' would vanish during
+    // typing.
     private string text = "";
     private string? lastDocumentText;
 
@@ -79,7 +80,8 @@ public sealed partial class DraftField
     protected override void OnParametersSet()
     {
         var now = Read();
-        if (now == lastDocumentText) return;
+        if (now == lastDocumentText)
+            return;
         text = lastDocumentText = now;
         pending = null;
         Draft.ClearPendingWrite(Path);
@@ -104,20 +106,26 @@ public sealed partial class DraftField
     {
         Draft.ClearPendingWrite(Path);
         text = typed ?? "";
-pending = null;
+        pending = null;
         switch (Kind)
         {
             case FieldKind.Number:
                 Draft.SetNumber(Path, text.Trim());
                 break;
             case FieldKind.Items:
-                Draft.Set(Path, text.Split([',', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+                Draft.Set(
+                    Path,
+                    text.Split([',', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                );
                 break;
             case FieldKind.Pairs:
                 Draft.SetPairs(Path, text);
                 break;
             case FieldKind.Numbers:
-                Draft.SetNumbers(Path, text.Split([',', ' '], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+                Draft.SetNumbers(
+                    Path,
+                    text.Split([',', ' '], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                );
                 break;
             default:
                 Draft.Set(Path, text);
@@ -128,10 +136,11 @@ pending = null;
         lastDocumentText = Read();
     }
 
-    private string Read() => Kind switch
-    {
-        FieldKind.Items or FieldKind.Numbers => string.Join(", ", Draft.Items(Path)),
-        FieldKind.Pairs => Draft.PairText(Path),
-        _ => Draft.Text(Path),
-    };
+    private string Read() =>
+        Kind switch
+        {
+            FieldKind.Items or FieldKind.Numbers => string.Join(", ", Draft.Items(Path)),
+            FieldKind.Pairs => Draft.PairText(Path),
+            _ => Draft.Text(Path),
+        };
 }

@@ -9,13 +9,23 @@ namespace Dcron.Ui.Editor;
 /// <summary>The job editor's form, shown next to the YAML.</summary>
 public sealed partial class DraftForm
 {
-    private static readonly (string Kind, string Words)[] WorkKinds = [("shell", "Command"), ("http", "HTTP request"), ("noop", "No-op")];
+    private static readonly (string Kind, string Words)[] WorkKinds =
+    [
+        ("shell", "Command"),
+        ("http", "HTTP request"),
+        ("noop", "No-op"),
+    ];
 
     private static readonly (string Text, string Words)[] Schedules =
     [
-        ("*/5 * * * *", "every 5 minutes"), ("0 * * * *", "every hour"), ("0 3 * * *", "daily at 03:00"),
-        ("0 9 * * 1-5", "weekdays at 09:00"), ("0 6 1 * *", "monthly on the 1st at 06:00"),
-        ("H H * * *", "daily at a hashed time"), ("@every 90s", "every 90 seconds"), ("@manually", "manual runs only"),
+        ("*/5 * * * *", "every 5 minutes"),
+        ("0 * * * *", "every hour"),
+        ("0 3 * * *", "daily at 03:00"),
+        ("0 9 * * 1-5", "weekdays at 09:00"),
+        ("0 6 1 * *", "monthly on the 1st at 06:00"),
+        ("H H * * *", "daily at a hashed time"),
+        ("@every 90s", "every 90 seconds"),
+        ("@manually", "manual runs only"),
     ];
 
     private static readonly string[] ScheduleFields = ["schedule", "timezone"];
@@ -45,13 +55,20 @@ public sealed partial class DraftForm
     [Inject]
     private ClusterWatch Cluster { get; set; } = null!;
 
-    private IEnumerable<string> Tags => (Cluster.Current?.Members ?? []).SelectMany(node => node.Tags).Select(tag => $"{tag.Key}={tag.Value}").Distinct();
+    private IEnumerable<string> Tags =>
+        (Cluster.Current?.Members ?? [])
+            .SelectMany(node => node.Tags)
+            .Select(tag => $"{tag.Key}={tag.Value}")
+            .Distinct();
 
-    private IEnumerable<string> OtherJobs => Jobs.Current.Jobs.Select(job => job.Definition.Name.Value).Except([Draft.Text("name")]);
+    private IEnumerable<string> OtherJobs =>
+        Jobs.Current.Jobs.Select(job => job.Definition.Name.Value).Except([Draft.Text("name")]);
 
-    private string? MissingUpstreamWarning => Jobs.Current is { Complete: true } readModel && Draft.FindMissingUpstreamJobs(job => readModel.Find(job) is not null) is { Count: > 0 } missing
-        ? $"Upstream job not found: {string.Join(", ", missing)}. This job is not triggered until it exists"
-        : null;
+    private string? MissingUpstreamWarning =>
+        Jobs.Current is { Complete: true } readModel
+        && Draft.FindMissingUpstreamJobs(job => readModel.Find(job) is not null) is { Count: > 0 } missing
+            ? $"Upstream job not found: {string.Join(", ", missing)}. This job is not triggered until it exists"
+            : null;
 
     private string Kind => Draft.Text("work.kind");
 
@@ -62,18 +79,35 @@ public sealed partial class DraftForm
     private bool IsLocked => Draft.YamlError is not null;
 
     // Suggestions load after the first render, so that the form works without them if no scheduler responds.
-    protected override Task OnAfterRenderAsync(bool firstRender) => !firstRender ? Task.CompletedTask : new PendingRequest().RunAsync(async () =>
-    {
-        labels = [.. LabelCounts.FromJobs(Jobs.Current.Jobs).Find("", 1000).OrderByDescending(one => one.Count).Select(one => one.Label.ToString())];
-        calendars = [.. (await Client.ListCalendarsAsync(CancellationToken.None)).Select(calendar => calendar.Name.Value)];
-        StateHasChanged();
-    });
+    protected override Task OnAfterRenderAsync(bool firstRender) =>
+        !firstRender
+            ? Task.CompletedTask
+            : new PendingRequest().RunAsync(async () =>
+            {
+                labels =
+                [
+                    .. LabelCounts
+                        .FromJobs(Jobs.Current.Jobs)
+                        .Find("", 1000)
+                        .OrderByDescending(one => one.Count)
+                        .Select(one => one.Label.ToString()),
+                ];
+                calendars =
+                [
+                    .. (await Client.ListCalendarsAsync(CancellationToken.None)).Select(calendar =>
+                        calendar.Name.Value
+                    ),
+                ];
+                StateHasChanged();
+            });
 
     private static string AriaPressed(bool pressed) => pressed ? "true" : "false";
 
-    private Task SelectScheduleTriggerAsync() => IsDependent ? SwitchTriggerAsync(["after"], ScheduleFields) : Task.CompletedTask;
+    private Task SelectScheduleTriggerAsync() =>
+        IsDependent ? SwitchTriggerAsync(["after"], ScheduleFields) : Task.CompletedTask;
 
-    private Task SelectUpstreamTriggerAsync() => IsDependent ? Task.CompletedTask : SwitchTriggerAsync(ScheduleFields, ["after"]);
+    private Task SelectUpstreamTriggerAsync() =>
+        IsDependent ? Task.CompletedTask : SwitchTriggerAsync(ScheduleFields, ["after"]);
 
     private Task SwitchTriggerAsync(string[] from, string[] to)
     {
@@ -84,17 +118,28 @@ public sealed partial class DraftForm
             members[name] = null;
         }
 
-        foreach (var name in to) members[name] = savedTriggerFields.GetValueOrDefault(name)?.DeepClone();
-        if (to is ["after"]) members["after"] ??= new JsonObject();
+        foreach (var name in to)
+            members[name] = savedTriggerFields.GetValueOrDefault(name)?.DeepClone();
+        if (to is ["after"])
+            members["after"] ??= new JsonObject();
         return SetMembersAsync(members);
     }
 
     private Task SelectWorkKindAsync(string kind)
     {
         var now = Draft.Text("work.kind");
-        if (now == kind) return Task.CompletedTask;
-        if (Draft.Document["work"] is { } before) savedWorkByKind[now] = before.DeepClone();
-        return SetMembersAsync(new JsonObject { ["work"] = savedWorkByKind.TryGetValue(kind, out var earlier) ? earlier.DeepClone() : new JsonObject { ["kind"] = kind } });
+        if (now == kind)
+            return Task.CompletedTask;
+        if (Draft.Document["work"] is { } before)
+            savedWorkByKind[now] = before.DeepClone();
+        return SetMembersAsync(
+            new JsonObject
+            {
+                ["work"] = savedWorkByKind.TryGetValue(kind, out var earlier)
+                    ? earlier.DeepClone()
+                    : new JsonObject { ["kind"] = kind },
+            }
+        );
     }
 
     private Task SetMembersAsync(JsonObject members)

@@ -5,7 +5,9 @@ internal static class FieldSuggestions
 {
     private const int MaxSuggestions = 4;
 
-    /// <summary>Completions of the last entry, or else additional entries. Each comes with the field's resulting text.</summary>
+    /// <summary>
+    /// Completions of the last entry, or else additional entries. Each comes with the field's resulting text.
+    /// </summary>
     public static List<(string Entry, string Text)> For(string text, FieldKind kind, IEnumerable<string> known)
     {
         var separator = kind == FieldKind.Pairs ? "\n" : ", ";
@@ -14,10 +16,17 @@ internal static class FieldSuggestions
         return completing.Count > 0 ? completing : After(written, "");
 
         List<(string, string)> After(string[] kept, string begun) =>
-        [
-            .. known.Where(entry => entry.Contains(begun, StringComparison.OrdinalIgnoreCase) && !kept.Any(other => NameOf(other) == NameOf(entry)))
-                .Take(MaxSuggestions).Select(entry => (entry, string.Join(separator, kept.Where(other => other.Length > 0).Append(entry)))),
-        ];
+            [
+                .. known
+                    .Where(entry =>
+                        entry.Contains(begun, StringComparison.OrdinalIgnoreCase)
+                        && !kept.Any(other => NameOf(other) == NameOf(entry))
+                    )
+                    .Take(MaxSuggestions)
+                    .Select(entry =>
+                        (entry, string.Join(separator, kept.Where(other => other.Length > 0).Append(entry)))
+                    ),
+            ];
     }
 
     private static string NameOf(string entry) => entry.Split('=')[0];

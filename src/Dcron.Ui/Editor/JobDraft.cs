@@ -9,7 +9,10 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>A job being edited, as a JSON document for the form and as equivalent YAML. Fields that the form does not show are preserved. It is validated with the server's rules.</summary>
+/// <summary>
+/// A job being edited, as a JSON document for the form and as equivalent YAML. Fields that the form does not show are
+/// preserved. It is validated with the server's rules.
+/// </summary>
 public sealed class JobDraft
 {
     private static readonly JsonSerializerOptions JsonText = new() { Encoder = JobDocument.WriterOptions.Encoder };
@@ -27,25 +30,32 @@ public sealed class JobDraft
     public JobDraft(JsonObject document, JobId? fixedName, Func<JobId, bool>? isTaken = null)
     {
         this.document = document;
-this.fixedName = fixedName;
-this.isTaken = isTaken;
+        this.fixedName = fixedName;
+        this.isTaken = isTaken;
         Yaml = "";
         RegenerateYaml();
     }
 
     /// <param name="timeZone">The author's time zone, so that times mean their local time.</param>
-    public static JobDraft New(string timeZone = "UTC", Func<JobId, bool>? isTaken = null, params IEnumerable<JobLabel> labels)
+    public static JobDraft New(
+        string timeZone = "UTC",
+        Func<JobId, bool>? isTaken = null,
+        params IEnumerable<JobLabel> labels
+    )
     {
         var document = new JsonObject { ["work"] = new JsonObject { ["kind"] = "shell" } };
-        if (timeZone != "UTC") document.Insert(0, "timezone", timeZone);
-        foreach (var label in labels) (document["labels"] ??= new JsonObject())[label.Name] = label.Value;
+        if (timeZone != "UTC")
+            document.Insert(0, "timezone", timeZone);
+        foreach (var label in labels)
+            (document["labels"] ??= new JsonObject())[label.Name] = label.Value;
         return new JobDraft(document, null, isTaken);
     }
 
     public static JobDraft ForEdit(JobDefinition job) => new(Parse(job), job.Name);
 
     /// <summary>A draft of a copy of the job, under a new name.</summary>
-    public static JobDraft CopyOf(JobDefinition job, JobId name, Func<JobId, bool>? isTaken = null) => new(Parse(job with { Name = name }), null, isTaken);
+    public static JobDraft CopyOf(JobDefinition job, JobId name, Func<JobId, bool>? isTaken = null) =>
+        new(Parse(job with { Name = name }), null, isTaken);
 
     public JsonObject Document => document;
 
@@ -59,21 +69,37 @@ this.isTaken = isTaken;
     /// <summary>Null while there are problems.</summary>
     public JobDefinition? Definition { get; private set; }
 
-    /// <summary>A definition that is complete enough to compute due times, or null if the schedule is invalid.</summary>
+    /// <summary>
+    /// A definition that is complete enough to compute due times, or null if the schedule is invalid.
+    /// </summary>
     public JobDefinition? SchedulePreview
     {
         get
         {
-            if (Definition is not null) return Definition;
+            if (Definition is not null)
+                return Definition;
             var name = JobId.TryOf(Text("name"), out var given) ? given : JobId.Of("job");
-            return ScheduleParser.TryParse(Text("schedule"), Text("timezone") is { Length: > 0 } zone ? zone : null, name, out var schedule, out _)
-                ? new JobDefinition { Name = name, Schedule = schedule, Work = new NoopWork() }
+            return ScheduleParser.TryParse(
+                Text("schedule"),
+                Text("timezone") is { Length: > 0 } zone ? zone : null,
+                name,
+                out var schedule,
+                out _
+            )
+                ? new JobDefinition
+                {
+                    Name = name,
+                    Schedule = schedule,
+                    Work = new NoopWork(),
+                }
                 : null;
         }
     }
 
     /// <summary>The target nodes, as far as the draft specifies them.</summary>
-    public Target Target => Definition?.EffectiveTarget ?? new Target(Pairs("target.tags").ToImmutableSortedDictionary(), Text("target.nodes") == "all" ? null : 1);
+    public Target Target =>
+        Definition?.EffectiveTarget
+        ?? new Target(Pairs("target.tags").ToImmutableSortedDictionary(), Text("target.nodes") == "all" ? null : 1);
 
     /// <summary>The upstream jobs that do not exist.</summary>
     public IReadOnlyList<string> FindMissingUpstreamJobs(Func<JobId, bool> exists)
@@ -85,20 +111,22 @@ this.isTaken = isTaken;
     public bool Has(string path) => Find(path) is not null;
 
     /// <summary>A field's value as form text, or empty if it is not set.</summary>
-    public string Text(string path) => Find(path) switch
-    {
-        null => "",
-        JsonValue value when value.GetValueKind() == JsonValueKind.String => value.GetValue<string>(),
-        var other => other.ToJsonString(JsonText),
-    };
+    public string Text(string path) =>
+        Find(path) switch
+        {
+            null => "",
+            JsonValue value when value.GetValueKind() == JsonValueKind.String => value.GetValue<string>(),
+            var other => other.ToJsonString(JsonText),
+        };
 
     /// <summary>The items of an array. A scalar counts as one item.</summary>
-    public IReadOnlyList<string> Items(string path) => Find(path) switch
-    {
-        null => [],
-        JsonArray items => [.. items.Select(TextOf)],
-        var one => [TextOf(one)],
-    };
+    public IReadOnlyList<string> Items(string path) =>
+        Find(path) switch
+        {
+            null => [],
+            JsonArray items => [.. items.Select(TextOf)],
+            var one => [TextOf(one)],
+        };
 
     public IReadOnlyList<KeyValuePair<string, string>> Pairs(string path) =>
         Find(path) is JsonObject map ? [.. map.Select(m => KeyValuePair.Create(m.Key, TextOf(m.Value)))] : [];
@@ -110,19 +138,24 @@ this.isTaken = isTaken;
     /// <summary>Stores a canonical number as a number, and anything else as a string for validation to check.</summary>
     public void SetNumber(string path, string text) => SetAtPath(path, text.Length == 0 ? null : NumberOrText(text));
 
-    public void SetNumbers(string path, IReadOnlyList<string> items) => SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(NumberOrText)]));
+    public void SetNumbers(string path, IReadOnlyList<string> items) =>
+        SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(NumberOrText)]));
 
     public void Set(string path, bool flag) => SetAtPath(path, flag ? JsonValue.Create(true) : null);
 
-    public void Set(string path, IReadOnlyList<string> items) => SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(i => (JsonNode)JsonValue.Create(i))]));
+    public void Set(string path, IReadOnlyList<string> items) =>
+        SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(i => (JsonNode)JsonValue.Create(i))]));
 
-    public void SetPairs(string path, string lines) => SetAtPath(path, PairLines.Read(lines, Find(path)) is { Count: > 0 } map ? map : null);
+    public void SetPairs(string path, string lines) =>
+        SetAtPath(path, PairLines.Read(lines, Find(path)) is { Count: > 0 } map ? map : null);
 
     /// <summary>Sets several top-level members at once. A null value removes the member.</summary>
     public void SetMembers(JsonObject members)
     {
-        if (YamlError is not null) return;
-        foreach (var (name, value) in members) SetMember(name, value?.DeepClone());
+        if (YamlError is not null)
+            return;
+        foreach (var (name, value) in members)
+            SetMember(name, value?.DeepClone());
         RegenerateYaml();
     }
 
@@ -131,9 +164,12 @@ this.isTaken = isTaken;
     {
         var members = Parse(line);
         // Keep replacing a generated name, because it can change with each keystroke.
-        if (Has("name") && Text("name") != nameFromCrontabLine) members.Remove("name");
-        else nameFromCrontabLine = line.Name.Value;
-        if (!members.ContainsKey("timezone")) members["timezone"] = null;
+        if (Has("name") && Text("name") != nameFromCrontabLine)
+            members.Remove("name");
+        else
+            nameFromCrontabLine = line.Name.Value;
+        if (!members.ContainsKey("timezone"))
+            members["timezone"] = null;
         members["after"] = null;
         SetMembers(members);
     }
@@ -146,10 +182,13 @@ this.isTaken = isTaken;
         try
         {
             var documents = YamlDocuments.Parse(yaml, maxCopiedBytes: 2 << 20);
-            YamlError = documents.Count > 1 ? "The YAML contains multiple documents. A job must be a single document."
-                : documents is not [{ ValueKind: JsonValueKind.Object }] ? "A job must be a YAML mapping, with fields such as schedule: 0 3 * * *"
+            YamlError =
+                documents.Count > 1 ? "The YAML contains multiple documents. A job must be a single document."
+                : documents is not [{ ValueKind: JsonValueKind.Object }]
+                    ? "A job must be a YAML mapping, with fields such as schedule: 0 3 * * *"
                 : null;
-            if (YamlError is null) document = (JsonObject)JsonNode.Parse(documents[0].GetRawText())!;
+            if (YamlError is null)
+                document = (JsonObject)JsonNode.Parse(documents[0].GetRawText())!;
         }
         catch (UnreadableYamlException e)
         {
@@ -168,7 +207,8 @@ this.isTaken = isTaken;
     /// <summary>Writes all pending input. Call it before using the document.</summary>
     public void FlushPendingWrites()
     {
-        foreach (var write in pendingWrites.Values.ToList()) write();
+        foreach (var write in pendingWrites.Values.ToList())
+            write();
         pendingWrites.Clear();
     }
 
@@ -185,28 +225,36 @@ this.isTaken = isTaken;
     /// <summary>A field's error message, or null if it is valid or untouched.</summary>
     public string? ErrorFor(string path)
     {
-        if (!isAllTouched && !touchedPaths.Contains(path)) return null;
+        if (!isAllTouched && !touchedPaths.Contains(path))
+            return null;
         return FindProblem(path)?.Sentence();
     }
 
     private static bool Concerns(Problem problem, string path) =>
-        problem.Field.StartsWith(path, StringComparison.Ordinal) && (problem.Field.Length == path.Length || problem.Field[path.Length] is '.' or '[');
+        problem.Field.StartsWith(path, StringComparison.Ordinal)
+        && (problem.Field.Length == path.Length || problem.Field[path.Length] is '.' or '[');
 
     public static JsonObject Parse(JobDefinition job) => (JsonObject)JsonNode.Parse(JobDocument.ToJson(job))!;
 
     public static string TextOf(JsonNode? node) =>
-        node is JsonValue value && value.GetValueKind() == JsonValueKind.String ? value.GetValue<string>() : node?.ToJsonString(JsonText) ?? "";
+        node is JsonValue value && value.GetValueKind() == JsonValueKind.String
+            ? value.GetValue<string>()
+            : node?.ToJsonString(JsonText) ?? "";
 
     private static JsonNode NumberOrText(string text) =>
-        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && double.IsFinite(number)
-        && number.ToString(CultureInfo.InvariantCulture) == text ? JsonNode.Parse(text)! : JsonValue.Create(text);
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+        && double.IsFinite(number)
+        && number.ToString(CultureInfo.InvariantCulture) == text
+            ? JsonNode.Parse(text)!
+            : JsonValue.Create(text);
 
     private JsonNode? Find(string path)
     {
         JsonNode? at = document;
         foreach (var name in path.Split('.'))
         {
-            if (at is not JsonObject map || !map.TryGetPropertyValue(name, out at)) return null;
+            if (at is not JsonObject map || !map.TryGetPropertyValue(name, out at))
+                return null;
         }
 
         return at;
@@ -215,7 +263,8 @@ this.isTaken = isTaken;
     private void SetAtPath(string path, JsonNode? value)
     {
         // Do not overwrite YAML that the user is still editing.
-        if (YamlError is not null) return;
+        if (YamlError is not null)
+            return;
         var names = path.Split('.');
         if (names.Length == 1)
         {
@@ -225,11 +274,14 @@ this.isTaken = isTaken;
         {
             // Documents are at most two levels deep, apart from maps.
             var parent = document[names[0]] as JsonObject ?? [];
-            if (value is null) parent.Remove(names[1]);
-            else parent[names[1]] = value;
+            if (value is null)
+                parent.Remove(names[1]);
+            else
+                parent[names[1]] = value;
             // Keep an empty 'after', which marks the job as dependent instead of scheduled.
             var isEmpty = parent.Count == 0 && names[0] != "after";
-            if (parent.Parent is null || isEmpty) SetMember(names[0], isEmpty ? null : parent);
+            if (parent.Parent is null || isEmpty)
+                SetMember(names[0], isEmpty ? null : parent);
         }
 
         RegenerateYaml();
@@ -265,11 +317,14 @@ this.isTaken = isTaken;
     {
         Definition = null;
         Problems = [];
-        if (YamlError is not null) return;
+        if (YamlError is not null)
+            return;
         JobDocument.TryRead(ToJsonElement(), fixedName, out var definition, out var problems);
         Problems = [.. problems, .. PairLines.MissingValues(Find)];
-        if (Problems.Count == 0) Definition = definition;
-        if (isTaken is not null && JobId.TryOf(Text("name"), out var name) && isTaken(name)) Problems = [new Problem("name", "is already used by another job"), .. Problems];
+        if (Problems.Count == 0)
+            Definition = definition;
+        if (isTaken is not null && JobId.TryOf(Text("name"), out var name) && isTaken(name))
+            Problems = [new Problem("name", "is already used by another job"), .. Problems];
     }
 
     private JsonElement ToJsonElement() => JsonElement.Parse(document.ToJsonString(JsonText));

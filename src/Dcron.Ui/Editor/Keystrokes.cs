@@ -2,7 +2,10 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>Reads keystrokes from the browser's input event. MudTextField is unreliable: a render just after its debounce interval resets its text, reports that as an edit, and then raises no ValueChanged.</summary>
+/// <summary>
+/// Reads keystrokes from the browser's input event. MudTextField is unreliable: a render just after its debounce
+/// interval resets its text, reports that as an edit, and then raises no ValueChanged.
+/// </summary>
 internal static class Keystrokes
 {
     // Neither the receiver nor the delegate's target is a component, so keystrokes cause no render.

@@ -7,7 +7,8 @@ namespace Dcron.Ui.Editor;
 /// <param name="Job">The parsed job, or null if the text does not yield exactly one.</param>
 /// <param name="Lines">The number of job lines in the text.</param>
 /// <param name="Note">The parse error, or else remarks about the resulting job.</param>
-/// <param name="AmbiguousWord">A word that could be a user name or part of the command, or null. The job has no command until the user decides.</param>
+/// <param name="AmbiguousWord">A word that could be a user name or part of the command, or null. The job has no command
+/// until the user decides.</param>
 public sealed record PastedLine(JobDefinition? Job, int Lines, string? Note, string? AmbiguousWord = null)
 {
     /// <param name="hasUserField">Whether the line has a user field. Null detects it automatically.</param>
@@ -16,17 +17,39 @@ public sealed record PastedLine(JobDefinition? Job, int Lines, string? Note, str
         var options = new CrontabOptions(hasUserField, TimeZone: zone);
         var read = CrontabReader.Read(text, options);
         // Count invalid lines too, because one job cannot represent several lines.
-        var lines = read.Jobs.Select(job => job.Line).Concat(read.Notes.Where(note => note.Severity == CrontabSeverity.Error).Select(note => note.Line)).Distinct().Count();
-        if (lines > 1) return new PastedLine(null, lines, null);
+        var lines = read
+            .Jobs.Select(job => job.Line)
+            .Concat(read.Notes.Where(note => note.Severity == CrontabSeverity.Error).Select(note => note.Line))
+            .Distinct()
+            .Count();
+        if (lines > 1)
+            return new PastedLine(null, lines, null);
 
         var unclear = read.Format == CrontabFormat.Unclear;
-        if (unclear) read = CrontabReader.Read(text, options with { System = true });
+        if (unclear)
+            read = CrontabReader.Read(text, options with { System = true });
         if (read.Jobs is not [{ Definition: var job }])
-            return new PastedLine(null, lines, read.Notes.FirstOrDefault(note => note.Severity == CrontabSeverity.Error)?.Message ?? "This line only sets a variable or option; it has no command");
+            return new PastedLine(
+                null,
+                lines,
+                read.Notes.FirstOrDefault(note => note.Severity == CrontabSeverity.Error)?.Message
+                    ?? "This line only sets a variable or option; it has no command"
+            );
 
         var account = (job.Work as ShellWork)?.User;
-        if (unclear) return new PastedLine(job with { Work = new ShellWork() }, lines, null, account);
+        if (unclear)
+            return new PastedLine(job with { Work = new ShellWork() }, lines, null, account);
         var warnings = read.Notes.Where(note => note.Severity == CrontabSeverity.Warning).Select(note => note.Message);
-        return new PastedLine(job, lines, string.Join(". ", [.. warnings, account is null ? "Runs as the node's user" : $"Runs as {account}, the user named in the line"]));
+        return new PastedLine(
+            job,
+            lines,
+            string.Join(
+                ". ",
+                [
+                    .. warnings,
+                    account is null ? "Runs as the node's user" : $"Runs as {account}, the user named in the line",
+                ]
+            )
+        );
     }
 }

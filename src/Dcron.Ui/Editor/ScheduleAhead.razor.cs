@@ -42,14 +42,20 @@ public sealed partial class ScheduleAhead
     protected override async Task OnParametersSetAsync()
     {
         ComputeDueTimes();
-        if (await LoadCalendarsAsync()) ComputeDueTimes();
+        if (await LoadCalendarsAsync())
+            ComputeDueTimes();
     }
 
     private void ComputeDueTimes()
     {
         var known = Job?.BindCalendars(CalendarCatalogue.Create(0, calendars.Values.OfType<CalendarDefinition>()));
         var found = new List<(DateTimeOffset, string?)>();
-        for (var at = known?.NextDue(Clock.GetUtcNow()); at is { } next && found.Count < MaxShown; at = known!.NextDue(next)) found.Add((next, known!.WhyExcluded(next)));
+        for (
+            var at = known?.NextDue(Clock.GetUtcNow());
+            at is { } next && found.Count < MaxShown;
+            at = known!.NextDue(next)
+        )
+            found.Add((next, known!.WhyExcluded(next)));
         due = found;
     }
 
@@ -61,11 +67,14 @@ public sealed partial class ScheduleAhead
             var wanted = (Job?.Calendars ?? []).Where(c => !calendars.ContainsKey(c)).ToList();
             if (!hasLoadedBlackouts)
             {
-                wanted.AddRange((await Client.ListCalendarsAsync(CancellationToken.None)).Where(c => c.Blackout).Select(c => c.Name));
+                wanted.AddRange(
+                    (await Client.ListCalendarsAsync(CancellationToken.None)).Where(c => c.Blackout).Select(c => c.Name)
+                );
                 hasLoadedBlackouts = true;
             }
 
-            foreach (var name in wanted.Distinct()) calendars[name] = await Client.FindCalendarAsync(name, CancellationToken.None);
+            foreach (var name in wanted.Distinct())
+                calendars[name] = await Client.FindCalendarAsync(name, CancellationToken.None);
             return wanted.Count > 0;
         }
         catch (SchedulerUnavailableException)
@@ -89,5 +98,7 @@ public sealed partial class ScheduleAhead
     }
 
     private static string FormatTime(DateTimeOffset at, string zone) =>
-        TimeZoneInfo.ConvertTime(at, TimeZones.Find(zone) ?? TimeZoneInfo.Utc).ToString("ddd d MMM HH:mm:ss", CultureInfo.InvariantCulture);
+        TimeZoneInfo
+            .ConvertTime(at, TimeZones.Find(zone) ?? TimeZoneInfo.Utc)
+            .ToString("ddd d MMM HH:mm:ss", CultureInfo.InvariantCulture);
 }

@@ -47,12 +47,17 @@ public sealed partial class CrontabImport
     protected override void OnInitialized()
     {
         zone = Viewer.Zone;
-        if (Navigation.HistoryEntryState is { Length: > 0 } pasted) ParseCrontab(pasted);
+        if (Navigation.HistoryEntryState is { Length: > 0 } pasted)
+            ParseCrontab(pasted);
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (!firstRender || await Script.InvokeAsync<SavedText?>("dcron.kept", "dcron-crontab") is not { Text.Length: > 0 } kept) return;
+        if (
+            !firstRender
+            || await Script.InvokeAsync<SavedText?>("dcron.kept", "dcron-crontab") is not { Text.Length: > 0 } kept
+        )
+            return;
         ParseCrontab(kept.Text);
         StateHasChanged();
     }
@@ -66,22 +71,28 @@ public sealed partial class CrontabImport
         try
         {
             var letters = prefix.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
-            var options = new CrontabOptions(hasUserField, new string([.. letters])) { JobExists = name => Projection.Current.Find(name) is not null };
+            var options = new CrontabOptions(hasUserField, new string([.. letters]))
+            {
+                JobExists = name => Projection.Current.Find(name) is not null,
+            };
             var given = zone.Trim() is "" ? null : zone.Trim();
             // The viewer's zone is only a default for new jobs. It must not move existing ones.
-            parsed = CrontabReader.Read(text, isZoneTyped ? options with { TimeZone = given } : options with { MachineZone = given });
+            parsed = CrontabReader.Read(
+                text,
+                isZoneTyped ? options with { TimeZone = given } : options with { MachineZone = given }
+            );
         }
         catch (ArgumentException)
         {
             parsed = null;
-zoneError = "Unknown time zone. Use an IANA name such as Europe/Berlin";
+            zoneError = "Unknown time zone. Use an IANA name such as Europe/Berlin";
         }
     }
 
     private void SetTimeZone(string? typed)
     {
         zone = typed ?? "";
-isZoneTyped = true;
+        isZoneTyped = true;
         ParseCrontab(text);
     }
 
@@ -92,7 +103,8 @@ isZoneTyped = true;
     }
 
     private bool UpdatesExistingJob(CrontabJob line) =>
-        Projection.Current.Find(line.Definition.Name)?.Definition is { } known && !known.Equals(Jobs.AsImported(line, known));
+        Projection.Current.Find(line.Definition.Name)?.Definition is { } known
+        && !known.Equals(Jobs.AsImported(line, known));
 
     private void SetHasUserField(bool names)
     {
@@ -104,7 +116,10 @@ isZoneTyped = true;
     {
         var run = Jobs.ImportAll(parsed!.Jobs);
         // The dialog stays open even when the page behind it changes to the job list.
-        var dialog = await Dialogs.ShowAsync<ImportDialog>("Import crontab", new DialogParameters<ImportDialog> { { d => d.Run, run } });
+        var dialog = await Dialogs.ShowAsync<ImportDialog>(
+            "Import crontab",
+            new DialogParameters<ImportDialog> { { d => d.Run, run } }
+        );
         await dialog.Result;
         Navigation.NavigateInScope("jobs");
     }

@@ -26,13 +26,14 @@ public sealed partial class DkronImport
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
 
-    private IReadOnlyList<DkronJob> ImportableJobs => [.. (found ?? []).Where(j => j.Refusal is null).Select(j => j.Job)];
+    private IReadOnlyList<DkronJob> ImportableJobs =>
+        [.. (found ?? []).Where(j => j.Refusal is null).Select(j => j.Job)];
 
     private async Task LoadPreviewAsync()
     {
         error = null;
-found = null;
-isLoading = true;
+        found = null;
+        isLoading = true;
         try
         {
             found = await Dkron.PreviewAsync(address, CancellationToken.None);
@@ -48,7 +49,10 @@ isLoading = true;
     private async Task CopyAsync()
     {
         var run = Dkron.CopyAll(ImportableJobs, pauseCopies);
-        var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy jobs", new DialogParameters<ImportDialog> { { d => d.Run, run } });
+        var dialog = await Dialogs.ShowAsync<ImportDialog>(
+            "Copy jobs",
+            new DialogParameters<ImportDialog> { { d => d.Run, run } }
+        );
         await dialog.Result;
         Navigation.NavigateInScope("jobs");
     }

@@ -31,24 +31,30 @@ public sealed partial class JobFilters
     [Inject]
     private ClusterWatch Cluster { get; set; } = null!;
 
-    private IEnumerable<NodeView> Executors => (Cluster.Current?.Members ?? []).Where(member => member.Roles.Contains(NodeRoles.Executor));
+    private IEnumerable<NodeView> Executors =>
+        (Cluster.Current?.Members ?? []).Where(member => member.Roles.Contains(NodeRoles.Executor));
 
     private IEnumerable<(string Words, JobQuery Without)> Chips
     {
         get
         {
-            if (Query.State is { } state and not (ShownJobs.Failing or "running" or "paused")) yield return (state.Capitalize(), Query with { State = null });
+            if (Query.State is { } state and not (ShownJobs.Failing or "running" or "paused"))
+                yield return (state.Capitalize(), Query with { State = null });
             if (Query.Outcome is { } outcome)
             {
-                var word = Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var known) ? OutcomeWords.Name(known).ToLowerInvariant() : outcome;
+                var word = Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var known)
+                    ? OutcomeWords.Name(known).ToLowerInvariant()
+                    : outcome;
                 yield return ($"Last outcome: {word}", Query with { Outcome = null });
             }
 
-            if (Query.Node is { } node) yield return ($"Node: {node}", Query with { Node = null });
+            if (Query.Node is { } node)
+                yield return ($"Node: {node}", Query with { Node = null });
         }
     }
 
-    private Task SetSearchTextAsync(string? typed) => SetQueryAsync(Query with { Text = typed is { Length: > 0 } ? typed : null });
+    private Task SetSearchTextAsync(string? typed) =>
+        SetQueryAsync(Query with { Text = typed is { Length: > 0 } ? typed : null });
 
     private Task SetQueryAsync(JobQuery query) => Changed.InvokeAsync(query);
 

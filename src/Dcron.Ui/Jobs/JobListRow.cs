@@ -1,6 +1,8 @@
 namespace Dcron.Ui.Jobs;
 
-/// <summary>A row of the job list: one job, or a per-node crontab line that several nodes have in files of the same name.</summary>
+/// <summary>
+/// A row of the job list: one job, or a per-node crontab line that several nodes have in files of the same name.
+/// </summary>
 /// <param name="Key">Unique in the list, and independent of the sort order.</param>
 public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
 {
@@ -17,9 +19,15 @@ public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
         foreach (var same in jobs.GroupBy(KeyOf))
         {
             var isGroup = same.Skip(1).Any(job => NodeOf(job) != NodeOf(same.First()));
-            if (isGroup) yield return new JobListRow(same.Key, [.. same]) { IsExpanded = expanded.Contains(same.Key) };
-            if (isGroup && !expanded.Contains(same.Key)) continue;
-            foreach (var job in same) yield return ForJob(job) with { IsMember = isGroup };
+            if (isGroup)
+                yield return new JobListRow(same.Key, [.. same]) { IsExpanded = expanded.Contains(same.Key) };
+            if (isGroup && !expanded.Contains(same.Key))
+                continue;
+            foreach (var job in same)
+                yield return ForJob(job) with
+                {
+                    IsMember = isGroup,
+                };
         }
     }
 
@@ -27,5 +35,7 @@ public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
 
     // Job names contain no slash, so a group's key cannot collide with one.
     private static string KeyOf(JobView job) =>
-        job.Definition.Crontab is { IsLocal: true } source ? $"{source.Digest}/{Path.GetFileName(source.File)}" : job.Definition.Name.Value;
+        job.Definition.Crontab is { IsLocal: true } source
+            ? $"{source.Digest}/{Path.GetFileName(source.File)}"
+            : job.Definition.Name.Value;
 }

@@ -29,22 +29,24 @@ public sealed partial class JobSource
     protected override async Task OnParametersSetAsync()
     {
         var latest = (Job.Definition.Name, Job.Revision);
-        if (loadedRevision == latest) return;
+        if (loadedRevision == latest)
+            return;
         loadedRevision = latest;
         try
         {
             earlier = await Client.ListEarlierAsync(Job.Definition.Name, CancellationToken.None) ?? [];
-problem = null;
+            problem = null;
         }
         catch (SchedulerUnavailableException e)
         {
             // The next render, a few seconds later, retries the request.
             problem = e.Message;
-loadedRevision = null;
+            loadedRevision = null;
         }
     }
 
-    private string Address(EarlierDefinition? one) => $"{JobUrl}?tab=definition{(one is null ? "" : $"&revision={one.Revision}")}";
+    private string Address(EarlierDefinition? one) =>
+        $"{JobUrl}?tab=definition{(one is null ? "" : $"&revision={one.Revision}")}";
 
     private static string SourceOf(EarlierDefinition one) => Encoding.UTF8.GetString(one.Document.AsSpan());
 }

@@ -3,7 +3,10 @@ using Microsoft.AspNetCore.Components.Web.Virtualization;
 
 namespace Dcron.Ui.Jobs;
 
-/// <summary>The job list of one browser. Row contents are always current, but reordering is throttled, and nearly stops while the user interacts with the list.</summary>
+/// <summary>
+/// The job list of one browser. Row contents are always current, but reordering is throttled, and nearly stops while
+/// the user interacts with the list.
+/// </summary>
 internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, TimeProvider clock)
 {
     /// <summary>The number of rows rendered with the page, before the browser reports its viewport size.</summary>
@@ -36,34 +39,50 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
 
     public void SetQuery(JobQuery query)
     {
-        if (query == Query && orderedModel.Version > 0) return;
+        if (query == Query && orderedModel.Version > 0)
+            return;
         Query = query;
         Reorder();
     }
 
     public void Toggle(JobListRow group)
     {
-        if (!expanded.Remove(group.Key)) expanded.Add(group.Key);
+        if (!expanded.Remove(group.Key))
+            expanded.Add(group.Key);
         RebuildRows();
     }
 
-    /// <summary>Reorders the rows from the latest read model if that is due. Returns true if the order may have changed.</summary>
+    /// <summary>
+    /// Reorders the rows from the latest read model if that is due. Returns true if the order may have changed.
+    /// </summary>
     public bool ReorderIfDue()
     {
         var latest = jobs.Current;
         // Sorting 100,000 jobs takes several milliseconds per viewer.
-        var pace = !orderedModel.Complete ? TimeSpan.Zero : IsOrderHeld ? ReorderIntervalWhenHeld : TimeSpan.FromSeconds(latest.Count / 50_000d);
+        var pace =
+            !orderedModel.Complete ? TimeSpan.Zero
+            : IsOrderHeld ? ReorderIntervalWhenHeld
+            : TimeSpan.FromSeconds(latest.Count / 50_000d);
         // Reorder even if the read model is unchanged, because a job can start failing when its node goes down.
-        if (clock.GetElapsedTime(orderedAt) < pace + TimeSpan.FromSeconds(latest.Version == orderedModel.Version ? 2 : 0)) return false;
+        if (
+            clock.GetElapsedTime(orderedAt)
+            < pace + TimeSpan.FromSeconds(latest.Version == orderedModel.Version ? 2 : 0)
+        )
+            return false;
         Reorder();
         return true;
     }
 
     /// <summary>Updates the row's jobs from the read model. A deleted job keeps its last known state.</summary>
-    public JobListRow WithCurrentJobs(JobListRow row) => row with { Jobs = [.. row.Jobs.Select(job => jobs.Current.Find(job.Definition.Name) ?? job)] };
+    public JobListRow WithCurrentJobs(JobListRow row) =>
+        row with
+        {
+            Jobs = [.. row.Jobs.Select(job => jobs.Current.Find(job.Definition.Name) ?? job)],
+        };
 
     /// <summary>All jobs that currently match the query.</summary>
-    public IReadOnlyList<JobView> GetMatchingJobs() => Total == 0 ? [] : jobs.Current.Select(selection, 0, int.MaxValue).Items;
+    public IReadOnlyList<JobView> GetMatchingJobs() =>
+        Total == 0 ? [] : jobs.Current.Select(selection, 0, int.MaxValue).Items;
 
     /// <summary>Provides the virtualized rows that follow <see cref="InitialRows"/>.</summary>
     public ValueTask<ItemsProviderResult<JobListRow>> GetRemainingRowsAsync(ItemsProviderRequest request)
@@ -76,7 +95,8 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
     private void Reorder()
     {
         var failing = summaries.GetSummary(Query.Label).Failing;
-        selection = Query.State == Failing ? Query with { State = null, Where = job => failing.Contains(job.Definition.Name) }
+        selection =
+            Query.State == Failing ? Query with { State = null, Where = job => failing.Contains(job.Definition.Name) }
             : Query is { Sort: JobSort.Name, Descending: false } && failing.Count > 0 ? Query with { First = failing }
             : Query;
         orderedModel = jobs.Current;
@@ -86,11 +106,16 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
 
     private void RebuildRows()
     {
-        grouped = orderedModel.Jobs.Any(job => job.Definition.IsLocal) ? [.. JobListRow.Grouped(orderedModel.Select(selection, 0, int.MaxValue).Items, expanded)] : null;
+        grouped = orderedModel.Jobs.Any(job => job.Definition.IsLocal)
+            ? [.. JobListRow.Grouped(orderedModel.Select(selection, 0, int.MaxValue).Items, expanded)]
+            : null;
         InitialRows = GetRows(0, InitialRowCount);
-Total = orderedModel.Select(selection, 0, InitialRowCount).Total;
+        Total = orderedModel.Select(selection, 0, InitialRowCount).Total;
     }
 
     private List<JobListRow> GetRows(int offset, int count) =>
-        [.. grouped?.Skip(offset).Take(count) ?? orderedModel.Select(selection, offset, count).Items.Select(JobListRow.ForJob)];
+        [
+            .. grouped?.Skip(offset).Take(count)
+                ?? orderedModel.Select(selection, offset, count).Items.Select(JobListRow.ForJob),
+        ];
 }

@@ -10,7 +10,12 @@ namespace Dcron.Ui.Layout;
 /// <summary>The frame of every page: search, navigation, theme, time zone and keyboard shortcuts.</summary>
 public sealed partial class MainLayout : IDisposable
 {
-    private static readonly (string Choice, string Words)[] Themes = [("system", "System"), ("light", "Light"), ("dark", "Dark")];
+    private static readonly (string Choice, string Words)[] Themes =
+    [
+        ("system", "System"),
+        ("light", "Light"),
+        ("dark", "Dark"),
+    ];
 
     private DotNetObjectReference<MainLayout>? self;
     private ErrorBoundary? boundary;
@@ -35,22 +40,24 @@ public sealed partial class MainLayout : IDisposable
 
     private string Path => Navigation.ToBaseRelativePath(Navigation.Uri).Split('?', '#')[0];
 
-    private string ZoneLabel => Viewer.Zone == "UTC" ? "UTC" : Viewer.Zone[(Viewer.Zone.LastIndexOf('/') + 1)..].Replace('_', ' ');
+    private string ZoneLabel =>
+        Viewer.Zone == "UTC" ? "UTC" : Viewer.Zone[(Viewer.Zone.LastIndexOf('/') + 1)..].Replace('_', ' ');
 
     private string OtherZone => Viewer.Zone == "UTC" ? "your browser's time zone" : "UTC";
 
-    protected override void OnInitialized() 
-{
-theme = Viewer.Theme;
-dark = Viewer.Dark;
-}
+    protected override void OnInitialized()
+    {
+        theme = Viewer.Theme;
+        dark = Viewer.Dark;
+    }
 
     // Reset the error boundary, so that a failed page does not block the next one.
     protected override void OnParametersSet() => boundary?.Recover();
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (!firstRender) return;
+        if (!firstRender)
+            return;
         self = DotNetObjectReference.Create(this);
         await Script.InvokeVoidAsync("dcron.watch", self);
         await Script.InvokeVoidAsync("dcron.keys", self);
@@ -62,8 +69,10 @@ dark = Viewer.Dark;
     [JSInvokable]
     public async Task KeyPressed(string chord)
     {
-        if (chord == "?") await ShowHelpAsync();
-        else if (SidebarSection.All.FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateInScope(place.Tabs[0].Address);
+        if (chord == "?")
+            await ShowHelpAsync();
+        else if (SidebarSection.All.FirstOrDefault(p => chord[^1] == p.Key) is { } place)
+            Navigation.NavigateInScope(place.Tabs[0].Address);
     }
 
     private async Task SelectThemeAsync(string choice)
@@ -83,7 +92,8 @@ dark = Viewer.Dark;
 
     private async Task ShowHelpAsync()
     {
-        if (isHelpOpen) return;
+        if (isHelpOpen)
+            return;
         isHelpOpen = true;
         await (await Dialogs.ShowAsync<KeysDialog>("Keyboard shortcuts")).Result;
         isHelpOpen = false;

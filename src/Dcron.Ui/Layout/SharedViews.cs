@@ -7,22 +7,41 @@ using Dcron.Ui.Now;
 
 namespace Dcron.Ui.Layout;
 
-/// <summary>Shares page data among callers with the same visibility. The data is read through their <see cref="CallerView"/>.</summary>
-internal sealed class SharedViews(CallerViews callerViews, HealthReader health, UpdateRing ring, TimeProvider clock, ILoggerFactory logs)
+/// <summary>
+/// Shares page data among callers with the same visibility. The data is read through their <see cref="CallerView"/>.
+/// </summary>
+internal sealed class SharedViews(
+    CallerViews callerViews,
+    HealthReader health,
+    UpdateRing ring,
+    TimeProvider clock,
+    ILoggerFactory logs
+)
 {
     private readonly ConditionalWeakTable<CallerView, Views> byCallerView = [];
 
     /// <summary>The views of the caller that owns this service scope.</summary>
-    public static Views ForScope(IServiceProvider page) => page.GetRequiredService<SharedViews>().ForCaller(page.GetRequiredService<CallerContext>().Demand(Right.See));
+    public static Views ForScope(IServiceProvider page) =>
+        page.GetRequiredService<SharedViews>().ForCaller(page.GetRequiredService<CallerContext>().Demand(Right.See));
 
     private Views ForCaller(Caller caller) => byCallerView.GetValue(callerViews.GetView(caller), sight =>
-    {
-        var cluster = new ClusterWatch(sight.Client, cancel => health.ReadAsync(caller, cancel), ring, clock, logs.CreateLogger<ClusterWatch>())
         {
-            SeesAllJobs = !caller.IsLimitedToLabels,
-        };
-        return new Views(cluster, new JobSummaries(sight.Jobs, cluster, clock), new SharedTimeline(sight.Timeline, clock));
-    });
+            var cluster = new ClusterWatch(
+                sight.Client,
+                cancel => health.ReadAsync(caller, cancel),
+                ring,
+                clock,
+                logs.CreateLogger<ClusterWatch>()
+            )
+            {
+                SeesAllJobs = !caller.IsLimitedToLabels,
+            };
+            return new Views(
+                cluster,
+                new JobSummaries(sight.Jobs, cluster, clock),
+                new SharedTimeline(sight.Timeline, clock)
+            );
+        });
 
     public sealed record Views(ClusterWatch Cluster, JobSummaries Summaries, SharedTimeline Timelines);
 }

@@ -11,22 +11,45 @@ internal sealed record SidebarSection(string Name, string Icon, PageLink[] Tabs,
     [
         new("Overview", Icons.Material.Rounded.Inbox, [new("Overview", "")], new PageLink("Wallboard", "wall")),
         new(
-            "Jobs", Icons.Material.Rounded.Checklist, [new("Jobs", "jobs")],
-            new("New job", "new", Right.Edit), new("Import jobs", "import", Right.Edit), new("Spread jobs", "spread", Right.Edit),
-            new("Failing jobs", "jobs?state=failing"), new("Pauses: pause or resume", "jobs?state=paused"), new("Trash", "deleted")),
+            "Jobs",
+            Icons.Material.Rounded.Checklist,
+            [new("Jobs", "jobs")],
+            new("New job", "new", Right.Edit),
+            new("Import jobs", "import", Right.Edit),
+            new("Spread jobs", "spread", Right.Edit),
+            new("Failing jobs", "jobs?state=failing"),
+            new("Pauses: pause or resume", "jobs?state=paused"),
+            new("Trash", "deleted")
+        ),
         new(
-            "Runs", Icons.Material.Rounded.History,
-            [new("Runs", "runs"), new("Run report", "night"), new("Timeline", "timeline"), new("Queue", "queue"), new("Search", "search")]),
-        new(
-            "Alerts", Icons.Material.Rounded.NotificationsNone, [new("Alerts", "alerts"), new("Channels", "alerts/channels", Right.SeeAll)],
-            new PageLink("Silences and acknowledgements", "alerts", Right.Operate)),
-        new(
-            "System", Icons.Material.Rounded.Dns,
+            "Runs",
+            Icons.Material.Rounded.History,
             [
-                new("Nodes", "nodes"), new("Calendars", "calendars"), new("Changes", "changes", Right.Operate),
-                new("Tokens", "tokens", Right.OwnTokens, NeedsSignIn: true), new("Audit", "audit", Right.Administer, NeedsSignIn: true),
+                new("Runs", "runs"),
+                new("Run report", "night"),
+                new("Timeline", "timeline"),
+                new("Queue", "queue"),
+                new("Search", "search"),
+            ]
+        ),
+        new(
+            "Alerts",
+            Icons.Material.Rounded.NotificationsNone,
+            [new("Alerts", "alerts"), new("Channels", "alerts/channels", Right.SeeAll)],
+            new PageLink("Silences and acknowledgements", "alerts", Right.Operate)
+        ),
+        new(
+            "System",
+            Icons.Material.Rounded.Dns,
+            [
+                new("Nodes", "nodes"),
+                new("Calendars", "calendars"),
+                new("Changes", "changes", Right.Operate),
+                new("Tokens", "tokens", Right.OwnTokens, NeedsSignIn: true),
+                new("Audit", "audit", Right.Administer, NeedsSignIn: true),
             ],
-            new PageLink("Cluster and scheduler", "nodes")),
+            new PageLink("Cluster and scheduler", "nodes")
+        ),
     ];
 
     public char Key => char.ToLowerInvariant(Name[0]);
@@ -35,10 +58,15 @@ internal sealed record SidebarSection(string Name, string Icon, PageLink[] Tabs,
 
     /// <param name="path">The path relative to the base URL, without the query.</param>
     public static SidebarSection? FindByPath(string path) =>
-        All.FirstOrDefault(place => place.Pages.Any(page => page.Address == path.Split('/')[0].Replace("executions", "runs", StringComparison.Ordinal)));
+        All.FirstOrDefault(place =>
+            place.Pages.Any(page =>
+                page.Address == path.Split('/')[0].Replace("executions", "runs", StringComparison.Ordinal)
+            )
+        );
 }
 
 internal sealed record PageLink(string Name, string Address, Right Needs = Right.See, bool NeedsSignIn = false)
 {
-    public bool IsOpenTo(Caller? caller) => caller is { Kind: not CallerKind.Anonymous } ? caller.HasRight(Needs) : !NeedsSignIn;
+    public bool IsOpenTo(Caller? caller) =>
+        caller is { Kind: not CallerKind.Anonymous } ? caller.HasRight(Needs) : !NeedsSignIn;
 }

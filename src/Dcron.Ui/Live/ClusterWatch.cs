@@ -8,8 +8,12 @@ namespace Dcron.Ui.Live;
 
 /// <summary>The cluster state that this node's pages share. It is reloaded when an update reports a change.</summary>
 internal sealed class ClusterWatch(
-    IDcronClient client, Func<CancellationToken, Task<HealthReport>> readHealth, UpdateRing ring, TimeProvider clock, ILogger<ClusterWatch> log)
-    : SharedWatch(clock, log)
+    IDcronClient client,
+    Func<CancellationToken, Task<HealthReport>> readHealth,
+    UpdateRing ring,
+    TimeProvider clock,
+    ILogger<ClusterWatch> log
+) : SharedWatch(clock, log)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
@@ -29,7 +33,9 @@ internal sealed class ClusterWatch(
     public string? Problem { get; private set; }
 
     public JobBlockers GetBlockers(JobReadModel readModel, DateTimeOffset now) =>
-        readModel.Complete ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || readModel.Find(job) is not null, now) : JobBlockers.None;
+        readModel.Complete
+            ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || readModel.Find(job) is not null, now)
+            : JobBlockers.None;
 
     /// <summary>Reloads immediately. Call it after a change that publishes no update.</summary>
     public Task RefreshAsync() => LoadAsync(CancellationToken.None);
@@ -40,8 +46,10 @@ internal sealed class ClusterWatch(
         while (true)
         {
             await LoadAsync(ended);
-            if (Problem is null && Health?.Severity != Severity.Critical) place = await WaitForClusterChangeAsync(place, ended);
-            else await Task.Delay(RetryDelay, Clock, ended);
+            if (Problem is null && Health?.Severity != Severity.Critical)
+                place = await WaitForClusterChangeAsync(place, ended);
+            else
+                await Task.Delay(RetryDelay, Clock, ended);
         }
     }
 
@@ -51,9 +59,17 @@ internal sealed class ClusterWatch(
         while (true)
         {
             var found = ring.ReadAfter(place, int.MaxValue, out var missed, out var changed);
-            if (found.Count > 0) place = found[^1].Number;
-            if (missed || found.Any(f => f.Update is Update.TermBegan or Update.NodeUp or Update.NodeGone or Update.SchedulerSilent)) return place;
-            if (await Task.WhenAny(changed, anew) != anew) continue;
+            if (found.Count > 0)
+                place = found[^1].Number;
+            if (
+                missed
+                || found.Any(f =>
+                    f.Update is Update.TermBegan or Update.NodeUp or Update.NodeGone or Update.SchedulerSilent
+                )
+            )
+                return place;
+            if (await Task.WhenAny(changed, anew) != anew)
+                continue;
             await anew;
             return place;
         }

@@ -18,7 +18,8 @@ internal static class ReadModelWatch
     {
         try
         {
-            for (var seen = jobs.Current; ; await changed()) seen = await jobs.NextAsync(seen, ended);
+            for (var seen = jobs.Current; ; await changed())
+                seen = await jobs.NextAsync(seen, ended);
         }
         catch (OperationCanceledException)
         {

@@ -1,6 +1,9 @@
 namespace Dcron.Ui.Live;
 
-/// <summary>Base class for live data that pages share. One update loop serves all subscribers, and runs only while there are any.</summary>
+/// <summary>
+/// Base class for live data that pages share. One update loop serves all subscribers, and runs only while there are
+/// any.
+/// </summary>
 internal abstract class SharedWatch(TimeProvider clock, ILogger log)
 {
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(5);
@@ -33,8 +36,10 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
     protected void NotifyWatchers()
     {
         Func<Task>[] told;
-        lock (gate) told = [.. watchers];
-        foreach (var changed in told) _ = changed();
+        lock (gate)
+            told = [.. watchers];
+        foreach (var changed in told)
+            _ = changed();
     }
 
     private async Task RunWithRestartsAsync(CancellationToken ended)
@@ -52,7 +57,12 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
             catch (Exception e)
             {
                 // Restart the loop, or open pages would show stale data indefinitely.
-                log.LogError(e, "Live page updates ({Watch}) failed with an internal error. Restarting in {Seconds} s", GetType().Name, RestartDelay.TotalSeconds);
+                log.LogError(
+                    e,
+                    "Live page updates ({Watch}) failed with an internal error. Restarting in {Seconds} s",
+                    GetType().Name,
+                    RestartDelay.TotalSeconds
+                );
                 await Task.Delay(RestartDelay, clock, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
@@ -63,7 +73,8 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
         lock (gate)
         {
             watchers.Remove(changed);
-            if (watchers.Count > 0 || watching is null) return;
+            if (watchers.Count > 0 || watching is null)
+                return;
             watching.Cancel();
             watching.Dispose();
             watching = null;

@@ -24,8 +24,10 @@ public sealed class Ticker(TimeProvider clock)
     private void NotifyWatchers()
     {
         Func<Task>[] ticks;
-        lock (gate) ticks = [.. watchers];
-        foreach (var tick in ticks) _ = tick();
+        lock (gate)
+            ticks = [.. watchers];
+        foreach (var tick in ticks)
+            _ = tick();
     }
 
     private void Unsubscribe(Func<Task> tick)
@@ -33,7 +35,8 @@ public sealed class Ticker(TimeProvider clock)
         lock (gate)
         {
             watchers.Remove(tick);
-            if (watchers.Count > 0) return;
+            if (watchers.Count > 0)
+                return;
             timer?.Dispose();
             timer = null;
         }

@@ -8,7 +8,9 @@ using MudBlazor;
 
 namespace Dcron.Ui.Nodes;
 
-/// <summary>Shows the active scheduler, past terms, each scheduler node's view of the members, and journal statistics.</summary>
+/// <summary>
+/// Shows the active scheduler, past terms, each scheduler node's view of the members, and journal statistics.
+/// </summary>
 public sealed partial class ClusterPanels
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
@@ -44,7 +46,13 @@ public sealed partial class ClusterPanels
     protected override IDisposable? Subscribe()
     {
         _ = RerenderAsync();
-        return Cluster.Watch(RerenderAsync).And(Ticker.Watch(() => Clock.GetUtcNow() - lastRefreshAt > PollInterval ? RerenderAsync() : Task.CompletedTask));
+        return Cluster
+            .Watch(RerenderAsync)
+            .And(
+                Ticker.Watch(() =>
+                    Clock.GetUtcNow() - lastRefreshAt > PollInterval ? RerenderAsync() : Task.CompletedTask
+                )
+            );
     }
 
     protected override async Task RefreshAsync()
@@ -62,12 +70,13 @@ public sealed partial class ClusterPanels
         }
     }
 
-    private static string DescribeChange(ListChangeKind kind) => kind switch
-    {
-        ListChangeKind.Founded => "founded the cluster",
-        ListChangeKind.TakenOut => "downed",
-        _ => ListChange.FormatKind(kind),
-    };
+    private static string DescribeChange(ListChangeKind kind) =>
+        kind switch
+        {
+            ListChangeKind.Founded => "founded the cluster",
+            ListChangeKind.TakenOut => "downed",
+            _ => ListChange.FormatKind(kind),
+        };
 
     private async Task HandOverAsync()
     {
@@ -75,11 +84,25 @@ public sealed partial class ClusterPanels
         await request.RunAsync(async () =>
         {
             var node = (await Service.CheckHandOverAsync(force: false, CancellationToken.None)).SchedulerNode;
-            var effect = $"{node} will leave the cluster gracefully and rejoin immediately. Attempts that were already assigned still start on time.";
-            if (await Dialogs.ShowMessageBoxAsync("Hand over to a standby scheduler?", effect, "Hand over", cancelText: "Cancel") != true) return;
-            var before = await Service.HandOverAsync(new OperatorNote("handed over in the web UI", ""), force: false, CancellationToken.None);
+            var effect =
+                $"{node} will leave the cluster gracefully and rejoin immediately. Attempts that were already assigned still start on time.";
+            if (
+                await Dialogs.ShowMessageBoxAsync(
+                    "Hand over to a standby scheduler?",
+                    effect,
+                    "Hand over",
+                    cancelText: "Cancel"
+                ) != true
+            )
+                return;
+            var before = await Service.HandOverAsync(
+                new OperatorNote("handed over in the web UI", ""),
+                force: false,
+                CancellationToken.None
+            );
             Snackbar.Add($"{before.SchedulerNode} is handing over", Severity.Success);
         });
-        if (request.Problem is { } why) await Dialogs.ShowMessageBoxAsync("Cannot hand over", why, "OK");
+        if (request.Problem is { } why)
+            await Dialogs.ShowMessageBoxAsync("Cannot hand over", why, "OK");
     }
 }

@@ -10,5 +10,8 @@ internal static class FewNodes
 
     /// <summary>Scheduler nodes first, then nodes that need attention.</summary>
     public static IEnumerable<NodeView> Pick(ClusterView cluster) =>
-        cluster.Members.OrderBy(node => !node.Roles.Contains(NodeRoles.Scheduler)).ThenBy(node => node is { Status: "up", Warning: null }).Take(Max);
+        cluster
+            .Members.OrderBy(node => !node.Roles.Contains(NodeRoles.Scheduler))
+            .ThenBy(node => node is { Status: "up", Warning: null })
+            .Take(Max);
 }

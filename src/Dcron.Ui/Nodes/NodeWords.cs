@@ -8,8 +8,10 @@ internal static class NodeWords
     /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
     public static string Kind(NodeView node)
     {
-        if (node.Status != "up") return "bad";
-        if (node.Drain is not null) return "stopped";
+        if (node.Status != "up")
+            return "bad";
+        if (node.Drain is not null)
+            return "stopped";
         return (node.Warning ?? CrontabProblems(node)) is null ? "ok" : "warn";
     }
 

@@ -6,38 +6,65 @@ namespace Dcron.Ui.Now;
 /// <param name="Next">The next due times. Each job appears once.</param>
 /// <param name="NextTotal">The number of jobs that are due within <see cref="Lookahead"/>.</param>
 public sealed record NowView(
-    ImmutableArray<ActiveAttemptRow> Running, int RunningTotal, ImmutableArray<ActiveAttemptRow> Waiting, int WaitingTotal, ImmutableArray<DueTimeGroup> Next, int NextTotal)
+    ImmutableArray<ActiveAttemptRow> Running,
+    int RunningTotal,
+    ImmutableArray<ActiveAttemptRow> Waiting,
+    int WaitingTotal,
+    ImmutableArray<DueTimeGroup> Next,
+    int NextTotal
+)
 {
     public const int MaxShown = 8;
     public static readonly TimeSpan Lookahead = TimeSpan.FromHours(1);
 
-    private static readonly AttemptState[] WaitingStates = [AttemptState.Waiting, AttemptState.Unplaced, AttemptState.Queued];
+    private static readonly AttemptState[] WaitingStates =
+    [
+        AttemptState.Waiting,
+        AttemptState.Unplaced,
+        AttemptState.Queued,
+    ];
 
     /// <param name="ofDeletedJobs">Unfinished executions of deleted jobs.</param>
-    public static NowView Create(IReadOnlyList<JobView> jobs, IEnumerable<ExecutionView> ofDeletedJobs, DateTimeOffset now)
+    public static NowView Create(
+        IReadOnlyList<JobView> jobs,
+        IEnumerable<ExecutionView> ofDeletedJobs,
+        DateTimeOffset now
+    )
     {
         var running = new List<ActiveAttemptRow>();
-var waiting = new List<ActiveAttemptRow>();
-var next = new List<(DateTimeOffset Due, JobId Job)>();
+        var waiting = new List<ActiveAttemptRow>();
+        var next = new List<(DateTimeOffset Due, JobId Job)>();
         foreach (var job in jobs)
         {
             foreach (var due in job.Next)
             {
-                if (due <= now) continue;
+                if (due <= now)
+                    continue;
                 next.Add((due, job.Definition.Name));
                 break;
             }
         }
 
         foreach (var execution in jobs.SelectMany(job => job.Open).Concat(ofDeletedJobs))
-            foreach (var attempt in execution.Attempts)
-                if (attempt.State == AttemptState.Running) running.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.Since, ""));
-                // A late attempt has reached its node, but is waiting for a slot there.
-                else if (WaitingStates.Contains(attempt.State) || ExecutionViews.IsLate(attempt, now))
-                    waiting.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.Since, attempt.Reason));
+        foreach (var attempt in execution.Attempts)
+            if (attempt.State == AttemptState.Running)
+                running.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.Since, ""));
+            // A late attempt has reached its node, but is waiting for a slot there.
+            else if (WaitingStates.Contains(attempt.State) || ExecutionViews.IsLate(attempt, now))
+                waiting.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.Since, attempt.Reason));
 
-        var together = next.GroupBy(n => n.Due, n => n.Job).OrderBy(g => g.Key).Take(MaxShown).Select(g => new DueTimeGroup(g.Key, [.. g.Take(DueTimeGroup.MaxNamed)], g.Count()));
-        return new NowView(TakeOldest(running), running.Count, TakeOldest(waiting), waiting.Count, [.. together], next.Count(one => one.Due <= now + Lookahead));
+        var together = next.GroupBy(n => n.Due, n => n.Job)
+            .OrderBy(g => g.Key)
+            .Take(MaxShown)
+            .Select(g => new DueTimeGroup(g.Key, [.. g.Take(DueTimeGroup.MaxNamed)], g.Count()));
+        return new NowView(
+            TakeOldest(running),
+            running.Count,
+            TakeOldest(waiting),
+            waiting.Count,
+            [.. together],
+            next.Count(one => one.Due <= now + Lookahead)
+        );
     }
 
     private static ImmutableArray<ActiveAttemptRow> TakeOldest(List<ActiveAttemptRow> attempts) =>

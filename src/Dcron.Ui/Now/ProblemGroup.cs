@@ -10,10 +10,19 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
     public static List<ProblemGroup> GroupByCause(IReadOnlyList<FailingJob> failing)
     {
         var byName = failing.ToDictionary(one => one.Job.Definition.Name);
-        var groups = failing.Select(one => (Job: one, Root: RootOf(one))).GroupBy(one => KeyOf(one.Root)).Select(same => new ProblemGroup(
-            [.. same.Where(one => ReferenceEquals(one.Job, one.Root)).Select(one => one.Job)],
-            [.. same.Where(one => !ReferenceEquals(one.Job, one.Root)).Select(one => one.Job.Job)]));
-        return [.. groups.OrderByDescending(group => (group.Jobs[0].Finding.Severity, group.Jobs.Count + group.Blocked.Count))];
+        var groups = failing
+            .Select(one => (Job: one, Root: RootOf(one)))
+            .GroupBy(one => KeyOf(one.Root))
+            .Select(same => new ProblemGroup(
+                [.. same.Where(one => ReferenceEquals(one.Job, one.Root)).Select(one => one.Job)],
+                [.. same.Where(one => !ReferenceEquals(one.Job, one.Root)).Select(one => one.Job.Job)]
+            ));
+        return
+        [
+            .. groups.OrderByDescending(group =>
+                (group.Jobs[0].Finding.Severity, group.Jobs.Count + group.Blocked.Count)
+            ),
+        ];
 
         FailingJob RootOf(FailingJob job)
         {
@@ -21,8 +30,16 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
             var root = job;
             for (var depth = 0; depth < 1000; depth++)
             {
-                if (root.Finding.Code != MissReason.Upstream.Code() || root.Job.Definition.Schedule is not AfterSchedule after) return root;
-                if (after.Jobs.Select(byName.GetValueOrDefault).FirstOrDefault(upstream => upstream is not null) is not { } next) return root;
+                if (
+                    root.Finding.Code != MissReason.Upstream.Code()
+                    || root.Job.Definition.Schedule is not AfterSchedule after
+                )
+                    return root;
+                if (
+                    after.Jobs.Select(byName.GetValueOrDefault).FirstOrDefault(upstream => upstream is not null)
+                    is not { } next
+                )
+                    return root;
                 root = next;
             }
 
@@ -31,7 +48,12 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
     }
 
     // An exit code without an error message is no evidence of a shared cause, so such jobs stay separate.
-    private static (string, string, JobId?) KeyOf(FailingJob one) => (
-        one.Finding.Code, one.Finding.Cause,
-        one.StatusText == "failed" && one.Job.Last.Any(last => last.Reason == one.Finding.Cause) ? one.Job.Definition.Name : (JobId?)null);
+    private static (string, string, JobId?) KeyOf(FailingJob one) =>
+        (
+            one.Finding.Code,
+            one.Finding.Cause,
+            one.StatusText == "failed" && one.Job.Last.Any(last => last.Reason == one.Finding.Cause)
+                ? one.Job.Definition.Name
+                : (JobId?)null
+        );
 }

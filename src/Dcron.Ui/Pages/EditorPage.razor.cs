@@ -64,7 +64,10 @@ public sealed partial class EditorPage
     [Inject]
     private ChangePrompt ChangePrompt { get; set; } = null!;
 
-    private Proposal? EditProposal => baseVersion is not null && draft?.Definition is { } job && IsDirty && !HasConflict ? Proposal.Edit(baseVersion, job) : null;
+    private Proposal? EditProposal =>
+        baseVersion is not null && draft?.Definition is { } job && IsDirty && !HasConflict
+            ? Proposal.Edit(baseVersion, job)
+            : null;
 
     private bool IsDirty => draft is not null && !saved && draft.Yaml != initialYaml;
 
@@ -76,8 +79,11 @@ public sealed partial class EditorPage
     {
         get
         {
-            if (baseVersion is null || saving || saved) return false;
-            return deleted || latestVersion?.CreatedAt > baseVersion.CreatedAt || latestVersion?.Revision > baseVersion.Revision;
+            if (baseVersion is null || saving || saved)
+                return false;
+            return deleted
+                || latestVersion?.CreatedAt > baseVersion.CreatedAt
+                || latestVersion?.Revision > baseVersion.Revision;
         }
     }
 
@@ -85,15 +91,19 @@ public sealed partial class EditorPage
     {
         get
         {
-            if (baseVersion is null || draft!.YamlError is not null) return "";
+            if (baseVersion is null || draft!.YamlError is not null)
+                return "";
             var count = DocumentChanges.Between(JobDraft.Parse(baseVersion.Definition), draft.Document).Count;
-            return count == 0 ? "No changes yet" : count == 1 ? "1 change" : $"{count} changes";
+            return count == 0 ? "No changes yet"
+                : count == 1 ? "1 change"
+                : $"{count} changes";
         }
     }
 
     protected override async Task OnParametersSetAsync()
     {
-        if (draft is not null) return;
+        if (draft is not null)
+            return;
         crontabSource = null;
         if ((Name ?? From) is not { Length: > 0 } wanted)
         {
@@ -102,10 +112,14 @@ public sealed partial class EditorPage
         }
 
         var view = JobId.TryOf(wanted, out var job) ? await Client.FindJobAsync(job, CancellationToken.None) : null;
-        if (view is null) missingJobName = wanted;
-        else if (view.Definition.Crontab is { } source) crontabSource = source;
-        else if (Name is not null) await StartEditingRevisionAsync(view);
-        else SetDraft(JobDraft.CopyOf(view.Definition, FindUnusedName(job), IsTaken));
+        if (view is null)
+            missingJobName = wanted;
+        else if (view.Definition.Crontab is { } source)
+            crontabSource = source;
+        else if (Name is not null)
+            await StartEditingRevisionAsync(view);
+        else
+            SetDraft(JobDraft.CopyOf(view.Definition, FindUnusedName(job), IsTaken));
     }
 
     // Includes the selected label, or the new job would be missing from the view that it was created in.
@@ -116,10 +130,16 @@ public sealed partial class EditorPage
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (hasCheckedSavedDraft || draft is null) return;
+        if (hasCheckedSavedDraft || draft is null)
+            return;
         hasCheckedSavedDraft = true;
-        if (await Script.InvokeAsync<SavedDraft?>("dcron.kept", "dcron-draft") is not { } kept || kept.Text == draft.Yaml) return;
-        if (baseVersion is { } now && kept.Revision < now.Revision) await LoadBaseRevisionAsync(now, kept.Revision.Value);
+        if (
+            await Script.InvokeAsync<SavedDraft?>("dcron.kept", "dcron-draft") is not { } kept
+            || kept.Text == draft.Yaml
+        )
+            return;
+        if (baseVersion is { } now && kept.Revision < now.Revision)
+            await LoadBaseRevisionAsync(now, kept.Revision.Value);
         draft.SetYaml(kept.Text);
         Snackbar.Add("Your unsaved draft was restored.", MudBlazor.Severity.Info);
         StateHasChanged();
@@ -128,15 +148,23 @@ public sealed partial class EditorPage
     // The job changed after the draft was saved. Load the draft's base revision, so that the page shows the conflict.
     private async Task LoadBaseRevisionAsync(JobView now, long revision)
     {
-        var earlier = (await Client.ListEarlierAsync(now.Definition.Name, CancellationToken.None) ?? []).FirstOrDefault(one => one.Revision == revision);
+        var earlier = (await Client.ListEarlierAsync(now.Definition.Name, CancellationToken.None) ?? []).FirstOrDefault(
+            one => one.Revision == revision
+        );
         using var document = earlier is null ? null : JsonDocument.Parse(earlier.Document.AsMemory());
-        if (document is not null && JobDocument.TryRead(document.RootElement, now.Definition.Name, out var definition, out _))
-            {
-baseVersion = now with { Definition = definition, Revision = revision };
-latestVersion = now;
-}
+        if (
+            document is not null
+            && JobDocument.TryRead(document.RootElement, now.Definition.Name, out var definition, out _)
+        )
+        {
+            baseVersion = now with { Definition = definition, Revision = revision };
+            latestVersion = now;
+        }
         else
-            Snackbar.Add("Someone else changed this job. Compare the versions before you save.", MudBlazor.Severity.Warning);
+            Snackbar.Add(
+                "Someone else changed this job. Compare the versions before you save.",
+                MudBlazor.Severity.Warning
+            );
     }
 
     /// <param name="Revision">The revision that the draft is based on, or null for a new job.</param>
@@ -144,7 +172,8 @@ latestVersion = now;
 
     protected override Task RefreshAsync()
     {
-        if (baseVersion is null) return Task.CompletedTask;
+        if (baseVersion is null)
+            return Task.CompletedTask;
         var latest = Jobs.Current.Find(baseVersion.Definition.Name);
         // A job that the read model has never contained is new, not deleted.
         deleted = latest is null && latestVersion is not null && Jobs.Current.Complete;
@@ -155,24 +184,32 @@ latestVersion = now;
     private void StartEditing(JobView view)
     {
         baseVersion = view;
-refusal = null;
+        refusal = null;
         SetDraft(JobDraft.ForEdit(view.Definition));
     }
 
     private async Task StartEditingRevisionAsync(JobView view)
     {
         StartEditing(view);
-        if (Revision is null) return;
-        var earlier = (await Client.ListEarlierAsync(view.Definition.Name, CancellationToken.None) ?? []).FirstOrDefault(one => one.Revision == Revision);
-        if (earlier is null) Snackbar.Add($"Revision {Revision} is no longer stored. Showing the current one.", MudBlazor.Severity.Warning);
-        else draft = new JobDraft((JsonObject)JsonNode.Parse(earlier.Document.AsSpan())!, view.Definition.Name);
+        if (Revision is null)
+            return;
+        var earlier = (
+            await Client.ListEarlierAsync(view.Definition.Name, CancellationToken.None) ?? []
+        ).FirstOrDefault(one => one.Revision == Revision);
+        if (earlier is null)
+            Snackbar.Add(
+                $"Revision {Revision} is no longer stored. Showing the current one.",
+                MudBlazor.Severity.Warning
+            );
+        else
+            draft = new JobDraft((JsonObject)JsonNode.Parse(earlier.Document.AsSpan())!, view.Definition.Name);
     }
 
-    private void SetDraft(JobDraft from) 
-{
-draft = from;
-initialYaml = from.Yaml;
-}
+    private void SetDraft(JobDraft from)
+    {
+        draft = from;
+        initialYaml = from.Yaml;
+    }
 
     // Applies the user's changes to the latest version. The user still has to review and save the result.
     private void RebaseDraft()
@@ -183,18 +220,19 @@ initialYaml = from.Yaml;
         draft = new JobDraft(DocumentChanges.Apply(draft!.Document, mine), latestVersion!.Definition.Name);
     }
 
-    private void RecreateFromDraft() 
-{
-draft = new JobDraft(draft!.Document, null);
-baseVersion = null;
-latestVersion = null;
-deleted = false;
-}
+    private void RecreateFromDraft()
+    {
+        draft = new JobDraft(draft!.Document, null);
+        baseVersion = null;
+        latestVersion = null;
+        deleted = false;
+    }
 
     private async Task SaveAsync()
     {
         // A second click may arrive before the button is disabled.
-        if (saving || saved) return;
+        if (saving || saved)
+            return;
         draft!.FlushPendingWrites();
         draft.MarkAllTouched();
         refusal = null;
@@ -205,9 +243,12 @@ deleted = false;
         }
 
         saving = true;
-        if (baseVersion is null) await CreateAsync(job);
-        else if (await ChangePrompt.ApplyAsync(Proposal.Edit(baseVersion, job), $"{job.Name} saved") is { } whyNot) ShowSaveError($"{whyNot.TrimEnd('.')}.");
-        else OpenSavedJob(job);
+        if (baseVersion is null)
+            await CreateAsync(job);
+        else if (await ChangePrompt.ApplyAsync(Proposal.Edit(baseVersion, job), $"{job.Name} saved") is { } whyNot)
+            ShowSaveError($"{whyNot.TrimEnd('.')}.");
+        else
+            OpenSavedJob(job);
         saving = false;
     }
 
@@ -215,10 +256,18 @@ deleted = false;
     {
         try
         {
-            var reply = await Client.SendAsync(new JobCommand.Put(job) { Expected = JobVersion.Absent }, CancellationToken.None);
-            if (reply is JobReply.Accepted) ShowSavedAndOpenJob(job, reply);
-            else ShowSaveError(reply is JobReply.Changed ? $"Job {job.Name} already exists. Choose another name or edit the existing job."
-                : $"{JobReplies.GetError(reply)}.");
+            var reply = await Client.SendAsync(
+                new JobCommand.Put(job) { Expected = JobVersion.Absent },
+                CancellationToken.None
+            );
+            if (reply is JobReply.Accepted)
+                ShowSavedAndOpenJob(job, reply);
+            else
+                ShowSaveError(
+                    reply is JobReply.Changed
+                        ? $"Job {job.Name} already exists. Choose another name or edit the existing job."
+                        : $"{JobReplies.GetError(reply)}."
+                );
         }
         catch (RefusalException e)
         {
@@ -226,7 +275,9 @@ deleted = false;
         }
         catch (SchedulerUnavailableException e)
         {
-            ShowSaveError($"No scheduler responded, so the job may or may not have been saved. It is safe to save again. {e.Message}");
+            ShowSaveError(
+                $"No scheduler responded, so the job may or may not have been saved. It is safe to save again. {e.Message}"
+            );
         }
     }
 
@@ -235,7 +286,10 @@ deleted = false;
     private void ShowSavedAndOpenJob(JobDefinition job, JobReply reply)
     {
         var note = JobReplies.GetWarning(reply);
-        Snackbar.Add($"{job.Name} saved{(note.Length > 0 ? ", but " + note : "")}.", note.Length > 0 ? MudBlazor.Severity.Warning : MudBlazor.Severity.Success);
+        Snackbar.Add(
+            $"{job.Name} saved{(note.Length > 0 ? ", but " + note : "")}.",
+            note.Length > 0 ? MudBlazor.Severity.Warning : MudBlazor.Severity.Success
+        );
         OpenSavedJob(job);
     }
 
@@ -248,9 +302,16 @@ deleted = false;
     private async Task ConfirmLeaveAsync(LocationChangingContext change)
     {
         draft?.FlushPendingWrites();
-        if (!IsDirty) return;
-        var leave = await Dialogs.ShowMessageBoxAsync("Leave without saving?", "Your changes will be lost.", yesText: "Leave", cancelText: "Stay");
-        if (leave != true) change.PreventNavigation();
+        if (!IsDirty)
+            return;
+        var leave = await Dialogs.ShowMessageBoxAsync(
+            "Leave without saving?",
+            "Your changes will be lost.",
+            yesText: "Leave",
+            cancelText: "Stay"
+        );
+        if (leave != true)
+            change.PreventNavigation();
     }
 
     private JobId FindUnusedName(JobId job)
@@ -259,7 +320,8 @@ deleted = false;
         {
             var suffix = $"-{number}";
             var name = JobId.Of(job.Value[..Math.Min(job.Value.Length, JobId.MaxLength - suffix.Length)] + suffix);
-            if (!IsTaken(name)) return name;
+            if (!IsTaken(name))
+                return name;
         }
     }
 

@@ -55,7 +55,8 @@ public sealed partial class ExecutionPage
     [SupplyParameterFromQuery(Name = "attempt")]
     private string? Asked { get; set; }
 
-    private string Title => $"{(job is null ? run!.Id.Job.Value : JobWords.Name(job.Definition))} at {Times.Short(run!.Id.Due, Clock.GetUtcNow(), Viewer)}";
+    private string Title =>
+        $"{(job is null ? run!.Id.Job.Value : JobWords.Name(job.Definition))} at {Times.Short(run!.Id.Due, Clock.GetUtcNow(), Viewer)}";
 
     private ExecutionId OriginalExecutionId => run!.InPlaceOf ?? run.Id;
 
@@ -65,23 +66,27 @@ public sealed partial class ExecutionPage
 
     private IEnumerable<AttemptView> StartedAttempts => run!.Attempts.Where(a => a.StartedAt is not null);
 
-    protected override IDisposable? Subscribe() => Jobs.Watch(RerenderAsync).And(Ticker.Watch(() => !IsFullyRecorded ? RerenderAsync() : Task.CompletedTask));
+    protected override IDisposable? Subscribe() =>
+        Jobs.Watch(RerenderAsync).And(Ticker.Watch(() => !IsFullyRecorded ? RerenderAsync() : Task.CompletedTask));
 
-    private bool IsFullyRecorded => run is { Outcome: not null } && (run.Attempts.Length >= expectedAttemptCount || Clock.GetUtcNow() - lastSeenUnfinishedAt > MaxHistoryDelay);
+    private bool IsFullyRecorded =>
+        run is { Outcome: not null }
+        && (run.Attempts.Length >= expectedAttemptCount || Clock.GetUtcNow() - lastSeenUnfinishedAt > MaxHistoryDelay);
 
     protected override async Task OnParametersSetAsync()
     {
         // Blazor reuses the component when the user navigates to another execution.
-        if (Name != loadedName) {
-run = null;
-job = null;
-lastAttemptStates = null;
-problem = null;
-hasLoaded = false;
-expectedAttemptCount = 0;
-hasFailed = false;
-isSkipped = false;
-}
+        if (Name != loadedName)
+        {
+            run = null;
+            job = null;
+            lastAttemptStates = null;
+            problem = null;
+            hasLoaded = false;
+            expectedAttemptCount = 0;
+            hasFailed = false;
+            isSkipped = false;
+        }
         loadedName = Name;
         await ReadAsync();
         hasLoaded = true;
@@ -90,14 +95,19 @@ isSkipped = false;
     // Reloads whenever an attempt's state changes, until the execution is fully recorded.
     protected override async Task RefreshAsync()
     {
-        if (IsFullyRecorded) return;
-        var open = ExecutionId.TryParse(Name, out var id) ? Jobs.Current.Find(id.Job)?.Open.FirstOrDefault(o => o.Id == id) : null;
+        if (IsFullyRecorded)
+            return;
+        var open = ExecutionId.TryParse(Name, out var id)
+            ? Jobs.Current.Find(id.Job)?.Open.FirstOrDefault(o => o.Id == id)
+            : null;
         var now = open is null ? "" : string.Join(",", open.Attempts.Select(a => $"{a.Id.Number}{a.State}"));
-        if (open is not null) {
-expectedAttemptCount = Math.Max(expectedAttemptCount, open.Attempts.Length);
-lastSeenUnfinishedAt = Clock.GetUtcNow();
-}
-        if (now == lastAttemptStates && run is not null && open is not null) return;
+        if (open is not null)
+        {
+            expectedAttemptCount = Math.Max(expectedAttemptCount, open.Attempts.Length);
+            lastSeenUnfinishedAt = Clock.GetUtcNow();
+        }
+        if (now == lastAttemptStates && run is not null && open is not null)
+            return;
         lastAttemptStates = now;
         await ReadAsync();
     }
@@ -105,13 +115,20 @@ lastSeenUnfinishedAt = Clock.GetUtcNow();
     private async Task ReadAsync()
     {
         var asked = Name;
-        if (!ExecutionId.TryParse(asked, out var id)) return;
+        if (!ExecutionId.TryParse(asked, out var id))
+            return;
         try
         {
             var found = await Client.FindExecutionAsync(id, CancellationToken.None);
-            if (Name != asked) return;
-            run = (found is not null && CallerContext.Caller is { IsLimitedToLabels: true } ? new JobChains(Jobs.Current.Find).Redact(found) : found) ?? run;
-            if (run is not null) SelectAttempt();
+            if (Name != asked)
+                return;
+            run = (
+                found is not null && CallerContext.Caller is { IsLimitedToLabels: true }
+                    ? new JobChains(Jobs.Current.Find).Redact(found)
+                    : found
+            ) ?? run;
+            if (run is not null)
+                SelectAttempt();
             hasFailed |= run is { Outcome: not (null or Outcome.Succeeded) };
             job = Jobs.Current.Find(id.Job);
             problem = null;
@@ -133,18 +150,30 @@ lastSeenUnfinishedAt = Clock.GetUtcNow();
     {
         var begun = StartedAttempts.ToList();
         var latest = begun.Count == 0 ? 0 : begun.Max(a => a.Id.Number);
-        if (begun.Find(a => $"{a.Id.Node}/{a.Id.Number}" == Asked) is { } asked) selectedAttemptId = asked.Id;
-        else if ((SelectedAttempt is null || selectedAttemptId.Number < latest) && (begun.Find(a => a.Result is null) ?? begun.LastOrDefault()) is { } now) selectedAttemptId = now.Id;
+        if (begun.Find(a => $"{a.Id.Node}/{a.Id.Number}" == Asked) is { } asked)
+            selectedAttemptId = asked.Id;
+        else if (
+            (SelectedAttempt is null || selectedAttemptId.Number < latest)
+            && (begun.Find(a => a.Result is null) ?? begun.LastOrDefault()) is { } now
+        )
+            selectedAttemptId = now.Id;
     }
 
-    private string AttemptAddress(AttemptId attempt) => $"executions/{Uri.EscapeDataString(Name)}?attempt={Uri.EscapeDataString($"{attempt.Node}/{attempt.Number}")}";
+    private string AttemptAddress(AttemptId attempt) =>
+        $"executions/{Uri.EscapeDataString(Name)}?attempt={Uri.EscapeDataString($"{attempt.Node}/{attempt.Number}")}";
 
     private Task KillAsync() => KillDialog.ShowAsync(Dialogs, run!.Id);
 
     private Task DeleteOutputAsync() => DeleteOutputDialog.ShowAsync(Dialogs, Navigation, run!.Id.Job, run.Id);
 
-    private Task RunAgainAsync() => Dialogs.ShowAsync<RunDialog>($"Run {run!.Id.Job}", new DialogParameters<RunDialog>
-    {
-        { d => d.Job, job! }, { d => d.Given, run.Request.Overrides.Masked() }, { d => d.Again, run.Outcome is null ? null : OriginalExecutionId },
-    });
+    private Task RunAgainAsync() =>
+        Dialogs.ShowAsync<RunDialog>(
+            $"Run {run!.Id.Job}",
+            new DialogParameters<RunDialog>
+            {
+                { d => d.Job, job! },
+                { d => d.Given, run.Request.Overrides.Masked() },
+                { d => d.Again, run.Outcome is null ? null : OriginalExecutionId },
+            }
+        );
 }

@@ -13,7 +13,13 @@ namespace Dcron.Ui.Pages;
 public sealed partial class JobPage
 {
     private static readonly (string Key, string Words)[] AllTabs =
-        [("", "Runs"), ("why", "Why"), ("grid", "Run grid"), ("backfill", "Backfill"), ("definition", "Definition")];
+    [
+        ("", "Runs"),
+        ("why", "Why"),
+        ("grid", "Run grid"),
+        ("backfill", "Backfill"),
+        ("definition", "Definition"),
+    ];
 
     // How long an audit record may lag behind the change that it describes.
     private static readonly TimeSpan MaxAuditDelay = TimeSpan.FromSeconds(3);
@@ -60,14 +66,20 @@ public sealed partial class JobPage
     [SupplyParameterFromQuery(Name = "at")]
     private string? AskedAt { get; set; }
 
-    private IEnumerable<(string Key, string Words)> Tabs => AllTabs.Where(tab => tab.Key switch
-    {
-        "backfill" => job?.Backfill is not null || CanBackfill,
-        "grid" => AskedTab == "grid" || job is { Dependents.IsEmpty: false } or { Definition.Schedule: AfterSchedule },
-        _ => true,
-    });
+    private IEnumerable<(string Key, string Words)> Tabs =>
+        AllTabs.Where(tab =>
+            tab.Key switch
+            {
+                "backfill" => job?.Backfill is not null || CanBackfill,
+                "grid" => AskedTab == "grid"
+                    || job is { Dependents.IsEmpty: false } or { Definition.Schedule: AfterSchedule },
+                _ => true,
+            }
+        );
 
-    private bool CanBackfill => job?.Definition is not ({ IsLocal: true } or { Schedule: AfterSchedule or ManualSchedule or ClusterStartSchedule });
+    private bool CanBackfill =>
+        job?.Definition
+            is not ({ IsLocal: true } or { Schedule: AfterSchedule or ManualSchedule or ClusterStartSchedule });
 
     private string Tab => Tabs.Any(t => t.Key == AskedTab) ? AskedTab! : "";
 
@@ -83,8 +95,8 @@ public sealed partial class JobPage
         if (!JobId.TryOf(Name, out var id))
         {
             Id = default;
-job = null;
-hasLoaded = true;
+            job = null;
+            hasLoaded = true;
             return;
         }
 
@@ -114,24 +126,37 @@ hasLoaded = true;
 
     protected override Task RefreshAsync()
     {
-        if (Id.Value is null) return Task.CompletedTask;
+        if (Id.Value is null)
+            return Task.CompletedTask;
         // A job that was just created may not be in the read model yet.
-        if (Jobs.Current.Find(Id) is { } found) job = found;
-        else if (job is not null && Jobs.Current is { Complete: true, StaleSince: null } && job.UpdatedAt < Clock.GetUtcNow().AddSeconds(-10)) job = null;
+        if (Jobs.Current.Find(Id) is { } found)
+            job = found;
+        else if (
+            job is not null
+            && Jobs.Current is { Complete: true, StaleSince: null }
+            && job.UpdatedAt < Clock.GetUtcNow().AddSeconds(-10)
+        )
+            job = null;
         UpdateBlockers();
         return Task.CompletedTask;
     }
 
-    // Triggers another reload of the audit list, because a change's outcome is recorded shortly after it becomes visible.
+    // Triggers another reload of the audit list, because a change's outcome is recorded shortly after it becomes
+    // visible.
     private bool HasSettled => Clock.GetUtcNow() - job?.UpdatedAt > MaxAuditDelay;
 
     private string TabAddress(string key) => $"jobs/{EscapedName}{(key.Length == 0 ? "" : "?tab=" + key)}";
 
-    private Task RunAsync() => Dialogs.ShowAsync<RunDialog>($"Run {Name}", new DialogParameters<RunDialog> { { d => d.Job, job! } });
+    private Task RunAsync() =>
+        Dialogs.ShowAsync<RunDialog>($"Run {Name}", new DialogParameters<RunDialog> { { d => d.Job, job! } });
 
     private async Task ShowActionDialogAsync(BulkKind kind)
     {
-        var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.Title(kind, 1), new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, [job!] } });
-        if (kind == BulkKind.Delete && await dialog.Result is { Data: true }) Navigation.NavigateInScope("jobs");
+        var dialog = await Dialogs.ShowAsync<BulkDialog>(
+            BulkWords.Title(kind, 1),
+            new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, [job!] } }
+        );
+        if (kind == BulkKind.Delete && await dialog.Result is { Data: true })
+            Navigation.NavigateInScope("jobs");
     }
 }

@@ -53,7 +53,8 @@ public sealed partial class JobsPage
     private bool MayPick => CallerContext.May(Right.Operate);
 
     private IEnumerable<BulkKind> BulkActions =>
-        Enum.GetValues<BulkKind>().Where(kind => kind is not (BulkKind.Edit or BulkKind.Delete) || CallerContext.May(Right.Edit));
+        Enum.GetValues<BulkKind>()
+            .Where(kind => kind is not (BulkKind.Edit or BulkKind.Delete) || CallerContext.May(Right.Edit));
 
     private bool IsEmpty => Jobs.Current is { Complete: true, Count: 0 };
 
@@ -63,11 +64,20 @@ public sealed partial class JobsPage
         {
             var summary = Summaries.GetSummary(jobList.Query.Label);
             var running = summary.ByState.GetValueOrDefault("running");
-            return [(null, summary.Health.Total), (ShownJobs.Failing, summary.Failing.Count), ("running", running), ("paused", summary.Paused)];
+            return
+            [
+                (null, summary.Health.Total),
+                (ShownJobs.Failing, summary.Failing.Count),
+                ("running", running),
+                ("paused", summary.Paused),
+            ];
         }
     }
 
-    private string MatchCountText => jobList.Query == JobQuery.All with { Sort = jobList.Query.Sort, Descending = jobList.Query.Descending } ? "" : $"{FormatCount(jobList.Total)} of {FormatCount(Jobs.Current.Count)}";
+    private string MatchCountText =>
+        jobList.Query == JobQuery.All with { Sort = jobList.Query.Sort, Descending = jobList.Query.Descending }
+            ? ""
+            : $"{FormatCount(jobList.Total)} of {FormatCount(Jobs.Current.Count)}";
 
     protected override void OnInitialized()
     {
@@ -85,7 +95,8 @@ public sealed partial class JobsPage
             // Earlier URLs are superseded.
         }
 
-        if (!mine) ApplyQuery(JobsAddress.Parse(Navigation.Uri));
+        if (!mine)
+            ApplyQuery(JobsAddress.Parse(Navigation.Uri));
         return virtualizedRows?.RefreshDataAsync() ?? Task.CompletedTask;
     }
 
@@ -96,7 +107,8 @@ public sealed partial class JobsPage
         now = ThisSecond();
         blockers = Cluster.GetBlockers(Jobs.Current, Clock.GetUtcNow());
         jobList.IsOrderHeld = isPointerOverList || picked.Count > 0;
-        if (jobList.ReorderIfDue() && virtualizedRows is not null) await virtualizedRows.RefreshDataAsync();
+        if (jobList.ReorderIfDue() && virtualizedRows is not null)
+            await virtualizedRows.RefreshDataAsync();
     }
 
     private void NavigateToQuery(JobQuery query)
@@ -105,7 +117,8 @@ public sealed partial class JobsPage
         var typing = query with { Text = null } == jobList.Query with { Text = null };
         ApplyQuery(query);
         var address = Navigation.ToAbsoluteUri(JobsAddress.FromQuery(query)).AbsoluteUri;
-        if (address == Navigation.Uri) return;
+        if (address == Navigation.Uri)
+            return;
         pendingUrls.Enqueue(address);
         Navigation.NavigateTo(address, replace: typing);
     }
@@ -115,7 +128,8 @@ public sealed partial class JobsPage
         var before = jobList.Query;
         jobList.SetQuery(query);
         // Deselect jobs that the filter hides, so that a bulk action does not change them.
-        if (picked.Count > 0 && query with { Sort = before.Sort, Descending = before.Descending } != before) picked.IntersectWith(jobList.GetMatchingJobs().Select(j => j.Definition.Name));
+        if (picked.Count > 0 && query with { Sort = before.Sort, Descending = before.Descending } != before)
+            picked.IntersectWith(jobList.GetMatchingJobs().Select(j => j.Definition.Name));
     }
 
     private Task ToggleAsync(JobListRow group)
@@ -128,14 +142,18 @@ public sealed partial class JobsPage
 
     private void Pick(JobListRow row, bool on)
     {
-        if (on) picked.UnionWith(row.Jobs.Select(j => j.Definition.Name));
-        else picked.ExceptWith(row.Jobs.Select(j => j.Definition.Name));
+        if (on)
+            picked.UnionWith(row.Jobs.Select(j => j.Definition.Name));
+        else
+            picked.ExceptWith(row.Jobs.Select(j => j.Definition.Name));
     }
 
     private void PickInitialRows(ChangeEventArgs change)
     {
-        if (change.Value is true) picked.UnionWith(jobList.InitialRows.SelectMany(row => row.Jobs).Select(j => j.Definition.Name));
-        else picked.Clear();
+        if (change.Value is true)
+            picked.UnionWith(jobList.InitialRows.SelectMany(row => row.Jobs).Select(j => j.Definition.Name));
+        else
+            picked.Clear();
     }
 
     private void PickAll() => picked.UnionWith(jobList.GetMatchingJobs().Select(j => j.Definition.Name));
@@ -146,11 +164,15 @@ public sealed partial class JobsPage
         var jobs = picked.Order().Select(readModel.Find).OfType<JobView>().ToList();
         var parameters = new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, jobs } };
         var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.Title(kind, jobs.Count), parameters);
-        if (await dialog.Result is { Canceled: false }) picked.Clear();
+        if (await dialog.Result is { Canceled: false })
+            picked.Clear();
     }
 
     private Task PauseAsync(bool all) =>
-        Dialogs.ShowAsync<PauseDialog>(all ? "Pause all jobs" : "Pause by label", new DialogParameters<PauseDialog> { { d => d.OfAll, all } });
+        Dialogs.ShowAsync<PauseDialog>(
+            all ? "Pause all jobs" : "Pause by label",
+            new DialogParameters<PauseDialog> { { d => d.OfAll, all } }
+        );
 
     // Truncated to seconds, so that rows do not render again within the same second.
     private DateTimeOffset ThisSecond() => DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().ToUnixTimeSeconds());

@@ -53,35 +53,52 @@ public sealed partial class NodesPage
     private string? Group { get; set; }
 
     private (string Label, string Parameter, IReadOnlyList<string> Choices)[] Menus =>
-    [
-        ("Status", "status", NodeQuery.Statuses), ("Role", "role", NodeRoles.All),
-        ("Group by tag", "group", [.. Nodes.SelectMany(node => node.Tags.Keys).Distinct().Order(StringComparer.Ordinal).Take(PageSize)]),
-    ];
+        [
+            ("Status", "status", NodeQuery.Statuses),
+            ("Role", "role", NodeRoles.All),
+            (
+                "Group by tag",
+                "group",
+                [.. Nodes.SelectMany(node => node.Tags.Keys).Distinct().Order(StringComparer.Ordinal).Take(PageSize)]
+            ),
+        ];
 
     /// <summary>The active filters, each with the URL that removes it.</summary>
     private IEnumerable<(string Words, string Without)> Chips
     {
         get
         {
-            if (Status is not null) yield return (Status, WithParameter("status", null));
-            if (Role is not null) yield return (Role, WithParameter("role", null));
-            foreach (var tag in Tags ?? []) yield return (tag.EndsWith('=') ? $"no {tag[..^1]}" : tag, WithParameter("tag", Tags!.Except([tag]).ToArray()));
-            if (Group is not null) yield return ($"by {Group}", WithParameter("group", null));
+            if (Status is not null)
+                yield return (Status, WithParameter("status", null));
+            if (Role is not null)
+                yield return (Role, WithParameter("role", null));
+            foreach (var tag in Tags ?? [])
+                yield return (
+                    tag.EndsWith('=') ? $"no {tag[..^1]}" : tag,
+                    WithParameter("tag", Tags!.Except([tag]).ToArray())
+                );
+            if (Group is not null)
+                yield return ($"by {Group}", WithParameter("group", null));
         }
     }
 
     private IReadOnlyList<NodeView> Nodes => polledNodes ?? Cluster.Current?.Members ?? [];
 
     // Polls, because node load publishes no updates. The node directory answers without a scheduler.
-    protected override IDisposable? Subscribe() => Cluster.Watch(RerenderAsync).And(Ticker.Watch(() => ++ticks % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask));
+    protected override IDisposable? Subscribe() =>
+        Cluster
+            .Watch(RerenderAsync)
+            .And(Ticker.Watch(() => ++ticks % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask));
 
     protected override async Task RefreshAsync() => polledNodes = await Client.ListNodesAsync(CancellationToken.None);
 
     // The URL lags behind typing, and must not revert newer keystrokes.
     protected override void OnParametersSet()
     {
-        while (pendingSearchTexts.Contains(Text) && pendingSearchTexts.Peek() != Text) pendingSearchTexts.Dequeue();
-        if (pendingSearchTexts.Contains(Text)) return;
+        while (pendingSearchTexts.Contains(Text) && pendingSearchTexts.Peek() != Text)
+            pendingSearchTexts.Dequeue();
+        if (pendingSearchTexts.Contains(Text))
+            return;
         pendingSearchTexts.Clear();
         pendingSearchTexts.Enqueue(searchText = Text);
     }
@@ -93,13 +110,20 @@ public sealed partial class NodesPage
         Navigation.NavigateTo(WithParameter("q", text), replace: true);
     }
 
-    private string WithParameter(string parameter, object? value) => Navigation.GetUriWithQueryParameters(new Dictionary<string, object?> { [parameter] = value });
+    private string WithParameter(string parameter, object? value) =>
+        Navigation.GetUriWithQueryParameters(new Dictionary<string, object?> { [parameter] = value });
 
     private string WithTag(string tag) =>
-        Navigation.GetUriWithQueryParameters(new Dictionary<string, object?> { ["tag"] = (Tags ?? []).Union([tag]).ToArray(), ["group"] = null });
+        Navigation.GetUriWithQueryParameters(
+            new Dictionary<string, object?> { ["tag"] = (Tags ?? []).Union([tag]).ToArray(), ["group"] = null }
+        );
 
-    private string FormatNodeCount(int found) => $"{(found == Nodes.Count ? "" : $"{found:#,0} of ")}{Nodes.Count:#,0} {(Nodes.Count == 1 ? "node" : "nodes")}";
+    private string FormatNodeCount(int found) =>
+        $"{(found == Nodes.Count ? "" : $"{found:#,0} of ")}{Nodes.Count:#,0} {(Nodes.Count == 1 ? "node" : "nodes")}";
 
-    private Task ShowDrainDialogAsync(NodeView node) => Dialogs.ShowAsync<DrainDialog>(
-        node.Drain is null ? $"Drain {node.Name}" : $"Undrain {node.Name}", new DialogParameters<DrainDialog> { { d => d.Node, node } });
+    private Task ShowDrainDialogAsync(NodeView node) =>
+        Dialogs.ShowAsync<DrainDialog>(
+            node.Drain is null ? $"Drain {node.Name}" : $"Undrain {node.Name}",
+            new DialogParameters<DrainDialog> { { d => d.Node, node } }
+        );
 }

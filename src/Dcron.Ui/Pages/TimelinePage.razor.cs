@@ -70,9 +70,15 @@ public sealed partial class TimelinePage
 
     private TimeSpan AxisLabelInterval => Window.Date is not null ? TimeSpan.FromHours(3) : Window.Step * 15;
 
-    private string CountsText => filter.Outcome is null ? FormattableString.Invariant($"{running.Count:N0} running, {sum!.Planned:N0} planned") : "";
+    private string CountsText =>
+        filter.Outcome is null
+            ? FormattableString.Invariant($"{running.Count:N0} running, {sum!.Planned:N0} planned")
+            : "";
 
-    protected override IDisposable? Subscribe() => Ticker.Watch(() => Window.To > readAt && Clock.GetUtcNow() - readAt > RefreshInterval ? RerenderAsync() : Task.CompletedTask);
+    protected override IDisposable? Subscribe() =>
+        Ticker.Watch(() =>
+            Window.To > readAt && Clock.GetUtcNow() - readAt > RefreshInterval ? RerenderAsync() : Task.CompletedTask
+        );
 
     protected override Task OnParametersSetAsync()
     {
@@ -80,64 +86,87 @@ public sealed partial class TimelinePage
         filter = TimelineFilter.Parse(JobText, LabelText, OutcomeText, out parameterError);
         jobs = filter.GetJobsToQuery(Jobs.Current);
         if (jobs.Count > TimelineFilter.MaxJobs)
-            {
-parameterError = $"{filter.Label} matches over {TimelineFilter.MaxJobs} jobs, too many to count";
-filter = filter with { Label = null };
-jobs = [null];
-}
-        if (window is null) parameterError = $"'{MinuteText ?? HourText ?? DayText}' is not a valid date or time";
+        {
+            parameterError = $"{filter.Label} matches over {TimelineFilter.MaxJobs} jobs, too many to count";
+            filter = filter with { Label = null };
+            jobs = [null];
+        }
+        if (window is null)
+            parameterError = $"'{MinuteText ?? HourText ?? DayText}' is not a valid date or time";
         return ReadAsync();
     }
 
     protected override Task RefreshAsync()
     {
         // The default window moves to the next day at midnight.
-        if (DayText is null && HourText is null && MinuteText is null) window = TimeWindow.Parse(null, null, null, Clock.GetUtcNow(), Viewer);
+        if (DayText is null && HourText is null && MinuteText is null)
+            window = TimeWindow.Parse(null, null, null, Clock.GetUtcNow(), Viewer);
         return ReadAsync();
     }
 
     private async Task ReadAsync()
     {
         var asked = Window;
-var only = filter;
-var of = jobs;
+        var only = filter;
+        var of = jobs;
         // Reading many jobs is slow, so it is repeated less often.
         readAt = Clock.GetUtcNow().AddSeconds(of.Count / 2);
         try
         {
             var read = await Timelines.SumAsync(asked, of);
             var (ran, comes) = ShowsRunList ? await ListAsync(asked, of, only.Outcome) : ([], []);
-            if (asked != Window || only != filter) return;
+            if (asked != Window || only != filter)
+                return;
             sum = StepWords.Merge([.. read.Steps]);
-view = read with { Steps = [.. read.Steps.Select(only.FilterByOutcome)] };
+            view = read with { Steps = [.. read.Steps.Select(only.FilterByOutcome)] };
             ended = ran;
-due = comes;
-problem = null;
-loadedQuery = (asked, only);
-            running = only.Outcome is null ? [.. of.SelectMany(job => asked.GetRunningExecutions(Jobs.Current, job))] : [];
+            due = comes;
+            problem = null;
+            loadedQuery = (asked, only);
+            running = only.Outcome is null
+                ? [.. of.SelectMany(job => asked.GetRunningExecutions(Jobs.Current, job))]
+                : [];
             bars = asked.Date is null ? view.Steps : view.Steps.MergeEvery((int)(BarWidth / read.Step));
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
-            if (asked != Window || only != filter) return;
+            if (asked != Window || only != filter)
+                return;
             problem = e.Message;
             // Discard earlier data if it belongs to another window or filter.
-            if (loadedQuery != (asked, only)) view = null;
+            if (loadedQuery != (asked, only))
+                view = null;
         }
     }
 
-    private async Task<(ImmutableArray<ExecutionView> Ended, ImmutableArray<JobDue> Due)> ListAsync(TimeWindow asked, IEnumerable<JobId?> of, Outcome? outcome)
+    private async Task<(ImmutableArray<ExecutionView> Ended, ImmutableArray<JobDue> Due)> ListAsync(
+        TimeWindow asked,
+        IEnumerable<JobId?> of,
+        Outcome? outcome
+    )
     {
         var ran = new List<ExecutionView>();
-var comes = new List<JobDue>();
+        var comes = new List<JobDue>();
         foreach (var job in of)
         {
-            var query = new ExecutionQuery { Job = job, From = asked.From, To = asked.To.AddSeconds(-1), Outcomes = outcome is { } one ? [one] : [] };
+            var query = new ExecutionQuery
+            {
+                Job = job,
+                From = asked.From,
+                To = asked.To.AddSeconds(-1),
+                Outcomes = outcome is { } one ? [one] : [],
+            };
             ran.AddRange((await Client.FindExecutionsAsync(query, null, MaxListed, CancellationToken.None)).Items);
-            if (outcome is null) comes.AddRange(await Timeline.ListDueJobsAsync(asked.From, asked.To, job, MaxListed, CancellationToken.None));
+            if (outcome is null)
+                comes.AddRange(
+                    await Timeline.ListDueJobsAsync(asked.From, asked.To, job, MaxListed, CancellationToken.None)
+                );
         }
 
-        return ([.. ran.OrderByDescending(run => run.Id.Due).Take(MaxListed)], [.. comes.OrderBy(job => job.First).Take(MaxListed)]);
+        return (
+            [.. ran.OrderByDescending(run => run.Id.Due).Take(MaxListed)],
+            [.. comes.OrderBy(job => job.First).Take(MaxListed)]
+        );
     }
 
     private string WithFilter(string address) => filter.AddTo(address);

@@ -15,29 +15,42 @@ public enum BulkKind
 /// <summary>Labels and descriptions of bulk actions.</summary>
 internal static class BulkWords
 {
-    public static string Button(BulkKind kind) => kind switch
-    {
-        BulkKind.Run => "Run now",
-        _ => kind.ToString(),
-    };
+    public static string Button(BulkKind kind) =>
+        kind switch
+        {
+            BulkKind.Run => "Run now",
+            _ => kind.ToString(),
+        };
 
-    public static string Title(BulkKind kind, int count) => kind switch
-    {
-        BulkKind.Run => $"Run {JobCount(count)} now",
-        _ => $"{kind} {JobCount(count)}",
-    };
+    public static string Title(BulkKind kind, int count) =>
+        kind switch
+        {
+            BulkKind.Run => $"Run {JobCount(count)} now",
+            _ => $"{kind} {JobCount(count)}",
+        };
 
-    public static string Consequence(BulkKind kind, int count) => (kind, count) switch
-    {
-        (BulkKind.Run, 1) => "The job runs once, in addition to its schedule. Its overlap policy may queue or skip the run.",
-        (BulkKind.Run, _) => "Each job runs once, in addition to its schedule. Its overlap policy may queue or skip the run.",
-        (BulkKind.Pause, 1) => "The job is not scheduled until you resume it. Running executions continue.",
-        (BulkKind.Pause, _) => "These jobs are not scheduled until you resume them. Running executions continue.",
-        (BulkKind.Resume, _) => "Missed runs follow each job's misfire policy. By default, the latest one missed in the last hour starts now.",
-        (BulkKind.Delete, 1) => "The job moves to the trash, where you can restore it. Running executions continue, and its history is kept.",
-        (BulkKind.Delete, _) => "The jobs move to the trash, where you can restore them. Running executions continue, and their history is kept.",
-        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "No description is defined for this action."),
-    };
+    public static string Consequence(BulkKind kind, int count) =>
+        (kind, count) switch
+        {
+            (BulkKind.Run, 1) =>
+                "The job runs once, in addition to its schedule. Its overlap policy may queue or skip the run.",
+            (BulkKind.Run, _) =>
+                "Each job runs once, in addition to its schedule. Its overlap policy may queue or skip the run.",
+            (BulkKind.Pause, 1) => "The job is not scheduled until you resume it. Running executions continue.",
+            (BulkKind.Pause, _) => "These jobs are not scheduled until you resume them. Running executions continue.",
+            (BulkKind.Resume, _) =>
+                "Missed runs follow each job's misfire policy. By default, the latest one missed in the last hour starts now.",
+            (BulkKind.Delete, 1) =>
+                "The job moves to the trash, where you can restore it. Running executions continue, and its history is kept.",
+            (BulkKind.Delete, _) =>
+                "The jobs move to the trash, where you can restore them. Running executions continue, and their history is kept.",
+            _ => throw new ArgumentOutOfRangeException(
+                nameof(kind),
+                kind,
+                "No description is defined for this action."
+            ),
+        };
 
-    public static string JobCount(int count) => count == 1 ? "1 job" : count.ToString("N0", CultureInfo.InvariantCulture) + " jobs";
+    public static string JobCount(int count) =>
+        count == 1 ? "1 job" : count.ToString("N0", CultureInfo.InvariantCulture) + " jobs";
 }

@@ -5,11 +5,18 @@ namespace Dcron.Ui.Parts;
 internal static class FindingStyles
 {
     /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
-    public static string Kind(Severity severity) => severity switch { Severity.Critical => "bad", Severity.Warning => "warn", _ => "ok" };
+    public static string Kind(Severity severity) =>
+        severity switch
+        {
+            Severity.Critical => "bad",
+            Severity.Warning => "warn",
+            _ => "ok",
+        };
 
     public static string Kind(FailingJob job)
     {
-        if (job.HasRun) return "bad";
+        if (job.HasRun)
+            return "bad";
         return job.IsUnreported ? "stopped" : Kind(job.Finding.Severity);
     }
 }

@@ -4,7 +4,9 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>Base class for components that show data from some jobs' history, and reload it when one of those jobs changes.</summary>
+/// <summary>
+/// Base class for components that show data from some jobs' history, and reload it when one of those jobs changes.
+/// </summary>
 public abstract class JobHistoryComponent<T> : LiveComponent
     where T : class
 {
@@ -13,9 +15,11 @@ public abstract class JobHistoryComponent<T> : LiveComponent
     private static readonly TimeSpan IdleRefreshInterval = TimeSpan.FromSeconds(30);
 
     private IReadOnlyList<JobId> watched = [];
-    private DateTimeOffset earliestReloadAt = DateTimeOffset.MaxValue, latestReloadAt;
+    private DateTimeOffset earliestReloadAt = DateTimeOffset.MaxValue,
+        latestReloadAt;
     private object? loadedKey;
-    private int fingerprint, latestRequestId;
+    private int fingerprint,
+        latestRequestId;
 
     [Inject]
     protected IDcronClient Client { get; set; } = null!;
@@ -44,24 +48,31 @@ public abstract class JobHistoryComponent<T> : LiveComponent
 
     protected virtual Task OnReadAsync() => Task.CompletedTask;
 
-    protected sealed override IDisposable? Subscribe() => Ticker.Watch(() => Clock.GetUtcNow() >= earliestReloadAt ? RerenderAsync() : Task.CompletedTask);
+    protected sealed override IDisposable? Subscribe() =>
+        Ticker.Watch(() => Clock.GetUtcNow() >= earliestReloadAt ? RerenderAsync() : Task.CompletedTask);
 
     protected sealed override async Task OnParametersSetAsync()
     {
-        if (QueryKey.Equals(loadedKey)) return;
+        if (QueryKey.Equals(loadedKey))
+            return;
         loadedKey = QueryKey;
-Found = null;
-Problem = null;
-HasRead = false;
+        Found = null;
+        Problem = null;
+        HasRead = false;
         // Skip prerendering, which would load the data twice.
-        if (RendererInfo.IsInteractive) await ReadNowAsync();
+        if (RendererInfo.IsInteractive)
+            await ReadNowAsync();
     }
 
     protected sealed override async Task RefreshAsync()
     {
         try
         {
-            if (Clock.GetUtcNow() >= earliestReloadAt && (Clock.GetUtcNow() >= latestReloadAt || FingerprintOf(Projection.Current) != fingerprint)) await ReadNowAsync();
+            if (
+                Clock.GetUtcNow() >= earliestReloadAt
+                && (Clock.GetUtcNow() >= latestReloadAt || FingerprintOf(Projection.Current) != fingerprint)
+            )
+                await ReadNowAsync();
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
@@ -72,33 +83,46 @@ HasRead = false;
     protected async Task ReadNowAsync()
     {
         var read = ++latestRequestId;
-var began = Clock.GetUtcNow();
-var before = fingerprint;
+        var began = Clock.GetUtcNow();
+        var before = fingerprint;
         earliestReloadAt = DateTimeOffset.MaxValue;
         try
         {
             var jobs = await Projection.FreshAsync(CancellationToken.None);
             var (found, names) = await ReadAsync(jobs);
-            if (read != latestRequestId) return;
+            if (read != latestRequestId)
+                return;
             Found = found;
-Problem = null;
-HasRead = true;
-watched = [.. names];
+            Problem = null;
+            HasRead = true;
+            watched = [.. names];
             fingerprint = FingerprintOf(jobs);
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException or TooManyDueTimesException)
         {
-            if (read != latestRequestId) return;
+            if (read != latestRequestId)
+                return;
             Problem = e.Message;
         }
 
         // The slower a read is, the less often it is repeated.
         var now = Clock.GetUtcNow();
         earliestReloadAt = now + (3 * (now - began));
-latestReloadAt = now + (Problem is not null || fingerprint != before ? RecordLag : IdleRefreshInterval);
+        latestReloadAt = now + (Problem is not null || fingerprint != before ? RecordLag : IdleRefreshInterval);
         await OnReadAsync();
     }
 
-    private int FingerprintOf(JobReadModel jobs) => watched.Select(jobs.Find).Aggregate(
-        0, (hash, job) => HashCode.Combine(hash, job?.Revision, job?.Pause, job?.Open.Length, job?.IsRunning, job?.Last.FirstOrDefault()));
+    private int FingerprintOf(JobReadModel jobs) =>
+        watched
+            .Select(jobs.Find)
+            .Aggregate(0, (hash, job) =>
+                HashCode.Combine(
+                    hash,
+                    job?.Revision,
+                    job?.Pause,
+                    job?.Open.Length,
+                    job?.IsRunning,
+                    job?.Last.FirstOrDefault()
+                )
+            );
 }

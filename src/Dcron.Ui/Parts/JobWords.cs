@@ -8,7 +8,11 @@ internal static class JobWords
 {
     /// <summary>The style and text of a job's status badge.</summary>
     /// <param name="hindrance">Why the job cannot run, or null if it can.</param>
-    public static (string Kind, string Words) Status(JobView job, JobProblem? hindrance = null, bool isUpstreamPaused = false) =>
+    public static (string Kind, string Words) Status(
+        JobView job,
+        JobProblem? hindrance = null,
+        bool isUpstreamPaused = false
+    ) =>
         (job.State, JobFindings.Evaluate(job, null)) switch
         {
             ("quarantined", _) => ("bad", "Quarantined"),
@@ -28,33 +32,44 @@ internal static class JobWords
     /// <summary>The reason for the status, or empty if there is none.</summary>
     public static string StatusReason(JobView job, JobProblem? hindrance)
     {
-        if (job.Pause is { } pause && job.Fault is null) return Paused(pause);
-        if ((JobFindings.Evaluate(job, hindrance)?.Finding.Cause ?? hindrance?.Cause) is { } cause) return cause;
+        if (job.Pause is { } pause && job.Fault is null)
+            return Paused(pause);
+        if ((JobFindings.Evaluate(job, hindrance)?.Finding.Cause ?? hindrance?.Cause) is { } cause)
+            return cause;
         return job.Recent.IsFlapping() ? Flapping(job) : "";
     }
 
     /// <summary>Describes a failing job's current activity, because an alert outlasts the run that caused it.</summary>
-    public static string DescribeActivity(JobView job, DateTimeOffset now) => job switch
-    {
-        { IsRunning: true } => $"running for {Times.Duration(job.Open.Max(run => RunWords.Duration(run, now)) ?? TimeSpan.Zero)}",
-        _ when job.Last.FirstOrDefault(last => last.Outcome != Outcome.Skipped) is { Outcome: Outcome.Cancelled } => "killed; listed until a run succeeds",
-        _ when job.Recent.IsFlapping() => "flapping",
-        { ConsecutiveFailures: > 1 and var count } => $"{count:N0} failures in a row",
-        _ => "",
-    };
+    public static string DescribeActivity(JobView job, DateTimeOffset now) =>
+        job switch
+        {
+            { IsRunning: true } =>
+                $"running for {Times.Duration(job.Open.Max(run => RunWords.Duration(run, now)) ?? TimeSpan.Zero)}",
+            _ when job.Last.FirstOrDefault(last => last.Outcome != Outcome.Skipped) is { Outcome: Outcome.Cancelled } =>
+                "killed; listed until a run succeeds",
+            _ when job.Recent.IsFlapping() => "flapping",
+            { ConsecutiveFailures: > 1 and var count } => $"{count:N0} failures in a row",
+            _ => "",
+        };
 
-    public static string Flapping(JobView job) => $"failed {job.Recent.CountFailures()} of its last {job.Recent.Count} runs";
+    public static string Flapping(JobView job) =>
+        $"failed {job.Recent.CountFailures()} of its last {job.Recent.Count} runs";
 
     /// <summary>The display name, which omits the hash of a watched crontab line.</summary>
-    public static string Name(JobDefinition job) => job.Crontab is null ? job.Name.Value : WatchedNames.GetShortName(job.Name.Value);
+    public static string Name(JobDefinition job) =>
+        job.Crontab is null ? job.Name.Value : WatchedNames.GetShortName(job.Name.Value);
 
-    public static string BlockerLabel(JobProblem hindrance) => hindrance.Reason == MissReason.Unreported ? "Unreported" : "Cannot run";
+    public static string BlockerLabel(JobProblem hindrance) =>
+        hindrance.Reason == MissReason.Unreported ? "Unreported" : "Cannot run";
 
     public static string Schedule(JobDefinition job) =>
-        job is { IsLocal: true, Schedule: ClusterStartSchedule } ? "when its machine boots" : ScheduleWords.Describe(job.Schedule);
+        job is { IsLocal: true, Schedule: ClusterStartSchedule }
+            ? "when its machine boots"
+            : ScheduleWords.Describe(job.Schedule);
 
     // Skipped and cancelled runs do not count as failures.
-    public static bool HasLastRunFailed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
+    public static bool HasLastRunFailed(JobView job) =>
+        job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
 
     public static string Paused(Pause pause)
     {
@@ -62,11 +77,12 @@ internal static class JobWords
         return pause.Reason.Length > 0 ? $"{paused}: {StoredReason.Display(pause.Reason)}" : paused;
     }
 
-    public static string Misfires(MisfirePolicy misfire) => misfire.Policy switch
-    {
-        CatchUp.Skip => "missed runs are skipped",
-        CatchUp.Latest => "the latest missed run is caught up",
-        CatchUp.All => "all missed runs are caught up",
-        _ => misfire.Policy.ToString(),
-    };
+    public static string Misfires(MisfirePolicy misfire) =>
+        misfire.Policy switch
+        {
+            CatchUp.Skip => "missed runs are skipped",
+            CatchUp.Latest => "the latest missed run is caught up",
+            CatchUp.All => "all missed runs are caught up",
+            _ => misfire.Policy.ToString(),
+        };
 }

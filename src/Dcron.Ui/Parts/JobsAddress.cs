@@ -3,10 +3,18 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>Converts between a job list query and its URL, so that a view can be shared and survives a restart.</summary>
+/// <summary>
+/// Converts between a job list query and its URL, so that a view can be shared and survives a restart.
+/// </summary>
 internal static class JobsAddress
 {
-    private static readonly (string Word, JobSort Sort)[] Sorts = [("name", JobSort.Name), ("next", JobSort.Next), ("last", JobSort.Last), ("state", JobSort.State)];
+    private static readonly (string Word, JobSort Sort)[] Sorts =
+    [
+        ("name", JobSort.Name),
+        ("next", JobSort.Next),
+        ("last", JobSort.Last),
+        ("state", JobSort.State),
+    ];
 
     public static string FromQuery(JobQuery query)
     {
@@ -16,13 +24,16 @@ internal static class JobsAddress
         Add("state", query.State);
         Add("outcome", query.Outcome?.ToLowerInvariant());
         Add("node", query.Node);
-        if (query.Sort != JobSort.Name) parts.Add("sort", Sorts.First(s => s.Sort == query.Sort).Word);
-        if (query.Descending) parts.Add("order", "desc");
+        if (query.Sort != JobSort.Name)
+            parts.Add("sort", Sorts.First(s => s.Sort == query.Sort).Word);
+        if (query.Descending)
+            parts.Add("order", "desc");
         return "jobs" + parts;
 
         void Add(string name, string? value)
         {
-            if (!string.IsNullOrEmpty(value)) parts.Add(name, value);
+            if (!string.IsNullOrEmpty(value))
+                parts.Add(name, value);
         }
     }
 
@@ -37,8 +48,10 @@ internal static class JobsAddress
             Text("outcome"),
             Text("node"),
             Sorts.FirstOrDefault(s => s.Word == Text("sort")).Sort,
-            Text("order") == "desc");
+            Text("order") == "desc"
+        );
 
-        string? Text(string name) => parts.TryGetValue(name, out var values) && values[^1] is { Length: > 0 } value ? value : null;
+        string? Text(string name) =>
+            parts.TryGetValue(name, out var values) && values[^1] is { Length: > 0 } value ? value : null;
     }
 }

@@ -3,12 +3,16 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>The URL's label filter, which restricts the jobs on every page. <c>ui.js</c> adds it to links, and an empty value clears it.</summary>
+/// <summary>
+/// The URL's label filter, which restricts the jobs on every page. <c>ui.js</c> adds it to links, and an empty value
+/// clears it.
+/// </summary>
 internal static class LabelScope
 {
     /// <summary>Null if no label is selected.</summary>
     public static JobLabel? Label(this NavigationManager navigation) =>
-        QueryHelpers.ParseQuery(new Uri(navigation.Uri).Query).TryGetValue("label", out var texts) && JobLabel.TryParse(texts[^1] ?? "", out var label)
+        QueryHelpers.ParseQuery(new Uri(navigation.Uri).Query).TryGetValue("label", out var texts)
+        && JobLabel.TryParse(texts[^1] ?? "", out var label)
             ? label
             : null;
 
@@ -16,5 +20,7 @@ internal static class LabelScope
         navigation.Label() is not { } label || (jobs.Find(job) is { } view && label.IsSetOn(view.Definition));
 
     public static void NavigateInScope(this NavigationManager navigation, string address) =>
-        navigation.NavigateTo(navigation.Label() is { } label ? QueryHelpers.AddQueryString(address, "label", label.ToString()) : address);
+        navigation.NavigateTo(
+            navigation.Label() is { } label ? QueryHelpers.AddQueryString(address, "label", label.ToString()) : address
+        );
 }

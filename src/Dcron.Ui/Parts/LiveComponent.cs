@@ -3,7 +3,10 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>A component that renders again when its data changes. Its subscriptions end when it is disposed, a refresh fails, or the host stops.</summary>
+/// <summary>
+/// A component that renders again when its data changes. Its subscriptions end when it is disposed, a refresh fails, or
+/// the host stops.
+/// </summary>
 public abstract class LiveComponent : ComponentBase, IDisposable
 {
     private IDisposable? subscription;
@@ -24,28 +27,35 @@ public abstract class LiveComponent : ComponentBase, IDisposable
 
     protected override void OnAfterRender(bool firstRender)
     {
-        if (!firstRender || isUnsubscribed) return;
+        if (!firstRender || isUnsubscribed)
+            return;
         subscription = Subscribe();
         // Blazor keeps a disconnected circuit for a reconnect, and does not dispose it with the host.
         hostStopped = HostLifetime.ApplicationStopped.Register(Unsubscribe);
     }
 
     /// <summary>Refreshes and renders the component. Safe to call from any thread.</summary>
-    protected Task RerenderAsync() => isUnsubscribed ? Task.CompletedTask : InvokeAsync(async () =>
-    {
-        if (isUnsubscribed) return;
-        try
-        {
-            await RefreshAsync();
-            if (!isUnsubscribed) StateHasChanged();
-        }
-        catch (Exception e)
-        {
-            // The error boundary disposes this component only when it renders, which does not happen while the browser is disconnected.
-            Unsubscribe();
-            await DispatchExceptionAsync(e);
-        }
-    });
+    protected Task RerenderAsync() =>
+        isUnsubscribed
+            ? Task.CompletedTask
+            : InvokeAsync(async () =>
+            {
+                if (isUnsubscribed)
+                    return;
+                try
+                {
+                    await RefreshAsync();
+                    if (!isUnsubscribed)
+                        StateHasChanged();
+                }
+                catch (Exception e)
+                {
+                    // The error boundary disposes this component only when it renders, which does not happen while the
+                    // browser is disconnected.
+                    Unsubscribe();
+                    await DispatchExceptionAsync(e);
+                }
+            });
 
     public void Dispose()
     {

@@ -4,24 +4,28 @@ namespace Dcron.Ui.Parts;
 internal static class OutcomeWords
 {
     /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
-    public static string Kind(Outcome? outcome) => outcome switch
-    {
-        null => "run",
-        Outcome.Succeeded => "ok",
-        Outcome.Failed or Outcome.TimedOut => "bad",
-        Outcome.Lost => "lost",
-        Outcome.Cancelled => "stopped",
-        _ => "skip",
-    };
+    public static string Kind(Outcome? outcome) =>
+        outcome switch
+        {
+            null => "run",
+            Outcome.Succeeded => "ok",
+            Outcome.Failed or Outcome.TimedOut => "bad",
+            Outcome.Lost => "lost",
+            Outcome.Cancelled => "stopped",
+            _ => "skip",
+        };
 
-    public static string Kind(Outcome? outcome, string? reason) => StoredReason.IsMark(outcome, reason) ? "marked" : Kind(outcome);
+    public static string Kind(Outcome? outcome, string? reason) =>
+        StoredReason.IsMark(outcome, reason) ? "marked" : Kind(outcome);
 
-    public static string Name(Outcome? outcome, string? reason) => StoredReason.IsMark(outcome, reason) ? "Marked" : Name(outcome);
+    public static string Name(Outcome? outcome, string? reason) =>
+        StoredReason.IsMark(outcome, reason) ? "Marked" : Name(outcome);
 
-    public static string Name(Outcome? outcome) => outcome switch
-    {
-        null => "Running",
-        Outcome.TimedOut => "Timed out",
-        { } ended => ended.ToString(),
-    };
+    public static string Name(Outcome? outcome) =>
+        outcome switch
+        {
+            null => "Running",
+            Outcome.TimedOut => "Timed out",
+            { } ended => ended.ToString(),
+        };
 }

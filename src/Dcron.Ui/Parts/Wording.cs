@@ -3,11 +3,14 @@ namespace Dcron.Ui.Parts;
 /// <summary>English text helpers that pages share.</summary>
 internal static class Wording
 {
-    public static string Capitalize(this string text) => text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
+    public static string Capitalize(this string text) =>
+        text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
 
     /// <summary><c>1 day</c>, <c>1,200 days</c>.</summary>
-    public static string Count(int count, string thing) => FormattableString.Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
+    public static string Count(int count, string thing) =>
+        FormattableString.Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 
     /// <summary>Formats a validation problem for display below its field.</summary>
-    public static string Sentence(this Problem problem) => problem.Message.Capitalize() + (problem.Example is null ? "" : $" (example: {problem.Example})");
+    public static string Sentence(this Problem problem) =>
+        problem.Message.Capitalize() + (problem.Example is null ? "" : $" (example: {problem.Example})");
 }

@@ -8,7 +8,10 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.RunReports;
 
-/// <summary>The run report: the outcomes of all due times in a window. The window is fixed when the page opens, and its outcomes update live.</summary>
+/// <summary>
+/// The run report: the outcomes of all due times in a window. The window is fixed when the page opens, and its outcomes
+/// update live.
+/// </summary>
 public sealed partial class RunReportPage
 {
     private const int MaxSuggested = 200;
@@ -22,9 +25,12 @@ public sealed partial class RunReportPage
     private RunReportQuestion? question;
     private RunReport? report;
     private (string?, string?, string?)? loadedParameters;
-    private string? problem, typedWhen, typedOwner;
+    private string? problem,
+        typedWhen,
+        typedOwner;
     private List<string> owners = [];
-    private DateTimeOffset readAgainAt = DateTimeOffset.MaxValue, lastRepairAt;
+    private DateTimeOffset readAgainAt = DateTimeOffset.MaxValue,
+        lastRepairAt;
     private int latestRequestId;
     private bool isCustomFormOpen;
 
@@ -66,44 +72,71 @@ public sealed partial class RunReportPage
 
     private string LabelQuery => question?.Label is { } label ? "?label=" + Uri.EscapeDataString(label.ToString()) : "";
 
-    protected override IDisposable? Subscribe() => Ticker.Watch(() => Clock.GetUtcNow() >= readAgainAt ? RerenderAsync() : Task.CompletedTask);
+    protected override IDisposable? Subscribe() =>
+        Ticker.Watch(() => Clock.GetUtcNow() >= readAgainAt ? RerenderAsync() : Task.CompletedTask);
 
     protected override async Task OnParametersSetAsync()
     {
-        if (loadedParameters == (AskedWhen, AskedLabel, AskedOwner)) return;
+        if (loadedParameters == (AskedWhen, AskedLabel, AskedOwner))
+            return;
         loadedParameters = (typedWhen, _, typedOwner) = (AskedWhen, AskedLabel, AskedOwner);
         question = null;
-report = null;
-problem = null;
+        report = null;
+        problem = null;
         cardOrder.Clear();
         JobLabel? label = JobLabel.TryParse(AskedLabel ?? "", out var read) ? read : null;
-        if (!RunReportWindow.TryParse(AskedWhen ?? "", Clock.GetUtcNow(), Viewer.TimeZone, out var window, out var wrong)) problem = wrong + ".";
-        else if (label is null && AskedLabel is { Length: > 0 }) problem = $"'{AskedLabel}' is not a valid label. Use name=value, such as team=billing.";
-        else question = new RunReportQuestion(window) { Label = label, Owner = AskedOwner is { Length: > 0 } ? AskedOwner : null };
-        if (question is null && !isCustomFormOpen) ToggleCustomForm();
+        if (
+            !RunReportWindow.TryParse(
+                AskedWhen ?? "",
+                Clock.GetUtcNow(),
+                Viewer.TimeZone,
+                out var window,
+                out var wrong
+            )
+        )
+            problem = wrong + ".";
+        else if (label is null && AskedLabel is { Length: > 0 })
+            problem = $"'{AskedLabel}' is not a valid label. Use name=value, such as team=billing.";
+        else
+            question = new RunReportQuestion(window)
+            {
+                Label = label,
+                Owner = AskedOwner is { Length: > 0 } ? AskedOwner : null,
+            };
+        if (question is null && !isCustomFormOpen)
+            ToggleCustomForm();
         // Skip prerendering, which would load the report twice.
-        if (RendererInfo.IsInteractive) await RefreshAsync();
+        if (RendererInfo.IsInteractive)
+            await RefreshAsync();
     }
 
     protected override async Task RefreshAsync()
     {
         var read = ++latestRequestId;
-var began = Clock.GetUtcNow();
+        var began = Clock.GetUtcNow();
         readAgainAt = DateTimeOffset.MaxValue;
-        if (question is not { } wanted) return;
+        if (question is not { } wanted)
+            return;
         try
         {
             var jobs = await Projection.LatestAsync(CancellationToken.None);
-            var reader = new RunReportReader(Client, Audit.ListForJobAsync, Clock) { IsLimited = CallerContext.Caller is { IsLimitedToLabels: true }, Alerts = Alerts };
+            var reader = new RunReportReader(Client, Audit.ListForJobAsync, Clock)
+            {
+                IsLimited = CallerContext.Caller is { IsLimitedToLabels: true },
+                Alerts = Alerts,
+            };
             var found = await reader.ReadAsync(wanted, jobs, CancellationToken.None);
-            if (read != latestRequestId) return;
+            if (read != latestRequestId)
+                return;
             report = found;
-problem = null;
-            foreach (var group in found.Groups) cardOrder.TryAdd(group.Root.RerunTarget, cardOrder.Count);
+            problem = null;
+            foreach (var group in found.Groups)
+                cardOrder.TryAdd(group.Root.RerunTarget, cardOrder.Count);
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
-            if (read != latestRequestId) return;
+            if (read != latestRequestId)
+                return;
             problem = e.Message;
         }
 
@@ -116,8 +149,11 @@ problem = null;
             return;
         }
 
-        var hasUnfinishedRuns = report!.Counts[Fate.Open] > 0 || report.Groups.SelectMany(group => group.Reruns).Any(Queue.Contains);
-        readAgainAt = hasUnfinishedRuns ? now + (IdleRefreshInterval / 20) + (10 * loadTime) : now + IdleRefreshInterval + (100 * loadTime);
+        var hasUnfinishedRuns =
+            report!.Counts[Fate.Open] > 0 || report.Groups.SelectMany(group => group.Reruns).Any(Queue.Contains);
+        readAgainAt = hasUnfinishedRuns
+            ? now + (IdleRefreshInterval / 20) + (10 * loadTime)
+            : now + IdleRefreshInterval + (100 * loadTime);
     }
 
     private Task RefreshAfterRepairAsync()
@@ -130,8 +166,15 @@ problem = null;
     {
         isCustomFormOpen = !isCustomFormOpen;
         var jobs = Projection.Current.Jobs;
-        owners = [.. jobs.Select(job => job.Definition.Owner).Select(who => who.Name == "" ? who.Email : who.Name).Except([""]).Take(MaxSuggested)];
+        owners =
+        [
+            .. jobs.Select(job => job.Definition.Owner)
+                .Select(who => who.Name == "" ? who.Email : who.Name)
+                .Except([""])
+                .Take(MaxSuggested),
+        ];
     }
 
-    private void SubmitCustomForm() => Navigation.NavigateTo(RunReportDigest.GetPagePath(typedWhen?.Trim(), AskedLabel, typedOwner?.Trim()));
+    private void SubmitCustomForm() =>
+        Navigation.NavigateTo(RunReportDigest.GetPagePath(typedWhen?.Trim(), AskedLabel, typedOwner?.Trim()));
 }

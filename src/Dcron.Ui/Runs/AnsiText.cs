@@ -3,17 +3,32 @@ using System.Text;
 
 namespace Dcron.Ui.Runs;
 
-/// <summary>Parses terminal output into styled lines. SGR codes become <c>ui.css</c> classes, a carriage return restarts the line, and other control sequences are dropped. Input may be split anywhere, even within a sequence.</summary>
+/// <summary>
+/// Parses terminal output into styled lines. SGR codes become <c>ui.css</c> classes, a carriage return restarts the
+/// line, and other control sequences are dropped. Input may be split anywhere, even within a sequence.
+/// </summary>
 internal sealed class AnsiText
 {
     /// <summary>Longer lines are truncated with an ellipsis.</summary>
     public const int MaxLineLength = 10_000;
 
-    /// <summary>Older lines are dropped beyond this limit, so that an open page cannot exhaust the node's memory.</summary>
+    /// <summary>
+    /// Older lines are dropped beyond this limit, so that an open page cannot exhaust the node's memory.
+    /// </summary>
     public const int MaxLines = 20_000;
     public const int MaxCharacters = 8_000_000;
 
-    private static readonly string[] ColourNames = ["black", "red", "green", "yellow", "blue", "magenta", "cyan", "white"];
+    private static readonly string[] ColourNames =
+    [
+        "black",
+        "red",
+        "green",
+        "yellow",
+        "blue",
+        "magenta",
+        "cyan",
+        "white",
+    ];
 
     private readonly List<AnsiLine> lines = [];
     private readonly List<AnsiSpan> spans = [];
@@ -35,17 +50,22 @@ internal sealed class AnsiText
     {
         foreach (var written in part)
         {
-            // Nodes replace control characters with Unicode control pictures to keep output printable. Convert them back.
+            // Nodes replace control characters with Unicode control pictures to keep output printable. Convert them
+            // back.
             var c = written is >= '\u2400' and <= '\u241f' ? (char)(written - '\u2400') : written;
-            if (inSequence) ContinueEscapeSequence(c);
+            if (inSequence)
+                ContinueEscapeSequence(c);
             else if (c == '\e')
             {
                 inSequence = true;
                 sequence.Clear();
             }
-            else if (c == '\n') EndLine();
-            else if (c == '\r') hasCarriageReturn = true;
-            else if (c == '\t' || !char.IsControl(c)) AppendCharacter(c);
+            else if (c == '\n')
+                EndLine();
+            else if (c == '\r')
+                hasCarriageReturn = true;
+            else if (c == '\t' || !char.IsControl(c))
+                AppendCharacter(c);
         }
     }
 
@@ -56,50 +76,74 @@ internal sealed class AnsiText
             spans.Clear();
             text.Clear();
             hasCarriageReturn = false;
-length = 0;
+            length = 0;
         }
 
         length++;
-        if (length <= MaxLineLength) text.Append(c);
-        else if (length == MaxLineLength + 1) text.Append('…');
+        if (length <= MaxLineLength)
+            text.Append(c);
+        else if (length == MaxLineLength + 1)
+            text.Append('…');
     }
 
     private void EndLine()
     {
         lines.Add(BuildCurrentLine());
         characters += lines[^1].Length;
-        if (lines.Count > MaxLines || characters > MaxCharacters) DropOldestLines((lines.Count + 9) / 10);
+        if (lines.Count > MaxLines || characters > MaxCharacters)
+            DropOldestLines((lines.Count + 9) / 10);
         spans.Clear();
         text.Clear();
         hasCarriageReturn = false;
-length = 0;
+        length = 0;
     }
 
     private void DropOldestLines(int first)
     {
-        for (var i = 0; i < first; i++) characters -= lines[i].Length;
+        for (var i = 0; i < first; i++)
+            characters -= lines[i].Length;
         lines.RemoveRange(0, first);
         Dropped += first;
     }
 
-    private AnsiLine BuildCurrentLine() => new(text.Length == 0 ? [.. spans] : [.. spans, new AnsiSpan(style.Classes, text.ToString())]);
+    private AnsiLine BuildCurrentLine() =>
+        new(text.Length == 0 ? [.. spans] : [.. spans, new AnsiSpan(style.Classes, text.ToString())]);
 
-    // "ESC [ parameters letter" (CSI) carries colours, "ESC ] text" (OSC) sets titles and links and ends with BEL or "ESC \", and "ESC (" or "ESC )" selects a character set with one more character. Any other escape has a single character.
+    // "ESC [ parameters letter" (CSI) carries colours, "ESC ] text" (OSC) sets titles and links and ends with BEL or
+    // "ESC \", and "ESC (" or "ESC )" selects a character set with one more character. Any other escape has a single
+    // character.
     private void ContinueEscapeSequence(char c)
     {
         sequence.Append(c);
-        if (sequence[0] == '[' && (sequence.Length == 1 || c is < '@' or > '~')) return;
-        if (sequence[0] is '(' or ')' && sequence.Length == 1) return;
+        if (sequence[0] == '[' && (sequence.Length == 1 || c is < '@' or > '~'))
+            return;
+        if (sequence[0] is '(' or ')' && sequence.Length == 1)
+            return;
         var isTerminator = c == '\a' || (c == '\\' && sequence is [.., '\e', _]);
-        if (sequence[0] == ']' && !isTerminator && sequence.Length < 1000) return;
+        if (sequence[0] == ']' && !isTerminator && sequence.Length < 1000)
+            return;
         inSequence = false;
-        if (sequence[0] != '[' || c != 'm') return;
-        if (text.Length > 0) spans.Add(new AnsiSpan(style.Classes, text.ToString()));
+        if (sequence[0] != '[' || c != 'm')
+            return;
+        if (text.Length > 0)
+            spans.Add(new AnsiSpan(style.Classes, text.ToString()));
         text.Clear();
-        style = style.With([.. sequence.ToString(1, sequence.Length - 2).Split(';').Select(p => int.TryParse(p, NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? code : 0)]);
+        style = style.With([
+            .. sequence
+                .ToString(1, sequence.Length - 2)
+                .Split(';')
+                .Select(p => int.TryParse(p, NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? code : 0),
+        ]);
     }
 
-    private readonly record struct AnsiStyle(bool Bold, bool Faint, bool Italic, bool Underlined, string? Colour, string? Background)
+    private readonly record struct AnsiStyle(
+        bool Bold,
+        bool Faint,
+        bool Italic,
+        bool Underlined,
+        string? Colour,
+        string? Background
+    )
     {
         public string Classes
         {
@@ -107,8 +151,12 @@ length = 0;
             {
                 string?[] classes =
                 [
-                    Bold ? "bold" : null, Faint ? "faint" : null, Italic ? "italic" : null, Underlined ? "underlined" : null,
-                    Colour is null ? null : "ansi-" + Colour, Background is null ? null : "on-" + Background,
+                    Bold ? "bold" : null,
+                    Faint ? "faint" : null,
+                    Italic ? "italic" : null,
+                    Underlined ? "underlined" : null,
+                    Colour is null ? null : "ansi-" + Colour,
+                    Background is null ? null : "on-" + Background,
                 ];
                 return string.Join(' ', classes.OfType<string>());
             }
@@ -133,35 +181,40 @@ length = 0;
             return next;
         }
 
-        private AnsiStyle With(int code) => code switch
-        {
-            0 => default,
-            1 => this with { Bold = true },
-            2 => this with { Faint = true },
-            3 => this with { Italic = true },
-            4 => this with { Underlined = true },
-            22 => this with { Bold = false, Faint = false },
-            23 => this with { Italic = false },
-            24 => this with { Underlined = false },
-            >= 30 and <= 37 => this with { Colour = ColourNames[code - 30] },
-            39 => this with { Colour = null },
-            >= 40 and <= 47 => this with { Background = ColourNames[code - 40] },
-            49 => this with { Background = null },
-            >= 90 and <= 97 => this with { Colour = "bright-" + ColourNames[code - 90] },
-            >= 100 and <= 107 => this with { Background = ColourNames[code - 100] },
-            _ => this,
-        };
+        private AnsiStyle With(int code) =>
+            code switch
+            {
+                0 => default,
+                1 => this with { Bold = true },
+                2 => this with { Faint = true },
+                3 => this with { Italic = true },
+                4 => this with { Underlined = true },
+                22 => this with { Bold = false, Faint = false },
+                23 => this with { Italic = false },
+                24 => this with { Underlined = false },
+                >= 30 and <= 37 => this with { Colour = ColourNames[code - 30] },
+                39 => this with { Colour = null },
+                >= 40 and <= 47 => this with { Background = ColourNames[code - 40] },
+                49 => this with { Background = null },
+                >= 90 and <= 97 => this with { Colour = "bright-" + ColourNames[code - 90] },
+                >= 100 and <= 107 => this with { Background = ColourNames[code - 100] },
+                _ => this,
+            };
 
         // Maps a 256-colour or RGB code to the nearest of the 16 colours that both themes support.
-        private static (string? Colour, int Used) ParseExtendedColour(ReadOnlySpan<int> codes) => codes switch
-        {
-            [5, < 8 and var plain, ..] => (ColourNames[plain], 2),
-            [5, < 16 and var bright, ..] => ("bright-" + ColourNames[bright - 8], 2),
-            [5, < 232 and var cube, ..] => (Nearest((cube - 16) / 36 * 51, (cube - 16) / 6 % 6 * 51, (cube - 16) % 6 * 51), 2),
-            [5, _, ..] => ("white", 2),
-            [2, var red, var green, var blue, ..] => (Nearest(red, green, blue), 4),
-            _ => (null, codes.Length),
-        };
+        private static (string? Colour, int Used) ParseExtendedColour(ReadOnlySpan<int> codes) =>
+            codes switch
+            {
+                [5, < 8 and var plain, ..] => (ColourNames[plain], 2),
+                [5, < 16 and var bright, ..] => ("bright-" + ColourNames[bright - 8], 2),
+                [5, < 232 and var cube, ..] => (
+                    Nearest((cube - 16) / 36 * 51, (cube - 16) / 6 % 6 * 51, (cube - 16) % 6 * 51),
+                    2
+                ),
+                [5, _, ..] => ("white", 2),
+                [2, var red, var green, var blue, ..] => (Nearest(red, green, blue), 4),
+                _ => (null, codes.Length),
+            };
 
         // The bits of an ANSI colour number are red (1), green (2) and blue (4).
         private static string Nearest(int red, int green, int blue)
@@ -178,7 +231,8 @@ internal sealed record AnsiLine(IReadOnlyList<AnsiSpan> Spans)
 {
     public int Length => Spans.Sum(s => s.Text.Length);
 
-    public bool Contains(string text) => string.Concat(Spans.Select(s => s.Text)).Contains(text, StringComparison.OrdinalIgnoreCase);
+    public bool Contains(string text) =>
+        string.Concat(Spans.Select(s => s.Text)).Contains(text, StringComparison.OrdinalIgnoreCase);
 }
 
 /// <param name="Classes">CSS classes of <c>ui.css</c>, or empty for plain text.</param>

@@ -17,31 +17,48 @@ internal sealed class OutputText
 
     public void Add(OutputPart part)
     {
-        if (part.Skipped > 0) AddGap(part.Skipped);
+        if (part.Skipped > 0)
+            AddGap(part.Skipped);
         text.Add(part.Text);
-        if (part.Text.Length > 0) isMidLine = part.Text[^1] != '\n';
+        if (part.Text.Length > 0)
+            isMidLine = part.Text[^1] != '\n';
         keptBytes += part.Next - part.Offset;
     }
 
     /// <summary>The lines that contain the text, or all lines if it is empty.</summary>
     public List<OutputLine> FilterLines(string? wanted)
     {
-        var lines = text.Lines.Select((line, index) => new OutputLine(text.Dropped + index, text.Dropped + index < firstGap ? text.Dropped + index + 1 : null, line));
+        var lines = text.Lines.Select(
+            (line, index) =>
+                new OutputLine(
+                    text.Dropped + index,
+                    text.Dropped + index < firstGap ? text.Dropped + index + 1 : null,
+                    line
+                )
+        );
         return [.. string.IsNullOrEmpty(wanted) ? lines : lines.Where(l => l.Text.Contains(wanted))];
     }
 
     /// <summary>Describes the number of retained lines and the total.</summary>
-    public string LineCountText => FormattableString.Invariant((text.Dropped, cutBytes) switch
-    {
-        (_, > 0) => (FormattableString)$"{ReceivedLineCount - text.Dropped:N0} of about {RoundEstimate(ReceivedLineCount + (ReceivedLineCount * (double)cutBytes / Math.Max(1, keptBytes))):N0} lines",
-        (> 0, _) => $"the last {ReceivedLineCount - text.Dropped:N0} of {ReceivedLineCount:N0} lines",
-        _ => $"{ReceivedLineCount:N0} {(ReceivedLineCount == 1 ? "line" : "lines")}",
-    });
+    public string LineCountText =>
+        FormattableString.Invariant(
+            (text.Dropped, cutBytes) switch
+            {
+                (_, > 0) => (FormattableString)
+                    $"{ReceivedLineCount - text.Dropped:N0} of about {RoundEstimate(ReceivedLineCount + (ReceivedLineCount * (double)cutBytes / Math.Max(1, keptBytes))):N0} lines",
+                (> 0, _) => $"the last {ReceivedLineCount - text.Dropped:N0} of {ReceivedLineCount:N0} lines",
+                _ => $"{ReceivedLineCount:N0} {(ReceivedLineCount == 1 ? "line" : "lines")}",
+            }
+        );
 
     /// <summary>A warning that a filter has not seen all lines, or null if none were discarded.</summary>
-    public string? IncompleteSearchWarning => text.Dropped == 0 && cutBytes == 0 ? null
-        : FormattableString.Invariant($"Only {ReceivedLineCount - text.Dropped:N0} lines were searched; the others were discarded. ")
-            + "To keep more, raise dcron.executor.output-limit, or send a full copy elsewhere with the job's copyOutput.";
+    public string? IncompleteSearchWarning =>
+        text.Dropped == 0 && cutBytes == 0
+            ? null
+            : FormattableString.Invariant(
+                $"Only {ReceivedLineCount - text.Dropped:N0} lines were searched; the others were discarded. "
+            )
+                + "To keep more, raise dcron.executor.output-limit, or send a full copy elsewhere with the job's copyOutput.";
 
     private void AddGap(long bytes)
     {
@@ -58,17 +75,21 @@ internal sealed class OutputText
         return Math.Round(lines / unit) * unit;
     }
 
-    private static string FormatSize(long bytes) => FormattableString.Invariant(bytes switch
-    {
-        < 1000 => (FormattableString)$"{bytes} bytes",
-        < 1_000_000 => $"{bytes / 1000d:0} kB",
-        _ => $"{bytes / 1_000_000d:0.0} MB",
-    });
+    private static string FormatSize(long bytes) =>
+        FormattableString.Invariant(
+            bytes switch
+            {
+                < 1000 => (FormattableString)$"{bytes} bytes",
+                < 1_000_000 => $"{bytes / 1000d:0} kB",
+                _ => $"{bytes / 1_000_000d:0.0} MB",
+            }
+        );
 }
 
 /// <param name="Position">The line's position among the received lines.</param>
 /// <param name="Number">The line number in the full output, or null after a truncated section.</param>
 internal sealed record OutputLine(int Position, int? Number, AnsiLine Text)
 {
-    public bool IsStderr => Text.Spans is [var first, ..] && first.Text.StartsWith(ShellWork.StderrMark, StringComparison.Ordinal);
+    public bool IsStderr =>
+        Text.Spans is [var first, ..] && first.Text.StartsWith(ShellWork.StderrMark, StringComparison.Ordinal);
 }

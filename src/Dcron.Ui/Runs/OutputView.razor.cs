@@ -14,7 +14,8 @@ public sealed partial class OutputView
     private ElementReference screen;
     private List<OutputLine> shown = [];
 
-    // Wrapped lines vary in height, which rules out a virtualized list. The last lines are rendered, and more on request.
+    // Wrapped lines vary in height, which rules out a virtualized list. The last lines are rendered, and more on
+    // request.
     private int maxVisibleLines = 500;
     private string? filterText;
     private string? problem;
@@ -38,7 +39,10 @@ public sealed partial class OutputView
     [Parameter]
     public bool IsExcerpt { get; set; }
 
-    private string LineCountText => string.IsNullOrEmpty(filterText) ? text.LineCountText : $"{shown.Count.ToString("N0", CultureInfo.InvariantCulture)} found in {text.LineCountText}";
+    private string LineCountText =>
+        string.IsNullOrEmpty(filterText)
+            ? text.LineCountText
+            : $"{shown.Count.ToString("N0", CultureInfo.InvariantCulture)} found in {text.LineCountText}";
 
     protected override void OnParametersSet() => UpdateVisibleLines();
 
@@ -50,24 +54,28 @@ public sealed partial class OutputView
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (firstRender) _ = ReadAsync();
-        if (!hasNewOutput || !follow) return;
+        if (firstRender)
+            _ = ReadAsync();
+        if (!hasNewOutput || !follow)
+            return;
         hasNewOutput = false;
         await Script.InvokeVoidAsync("dcron.scrollToEnd", screen);
     }
 
     private async Task ResumeFollowingAsync()
     {
-        if (follow) await Script.InvokeVoidAsync("dcron.scrollToEnd", screen, true);
+        if (follow)
+            await Script.InvokeVoidAsync("dcron.scrollToEnd", screen, true);
     }
 
-    private void ShowEarlierLines() 
-{
-maxVisibleLines = maxVisibleLines * 5;
-follow = false;
-}
+    private void ShowEarlierLines()
+    {
+        maxVisibleLines = maxVisibleLines * 5;
+        follow = false;
+    }
 
-    private void UpdateVisibleLines() => shown = IsExcerpt ? [.. text.FilterLines(null).TakeLast(5)] : text.FilterLines(filterText);
+    private void UpdateVisibleLines() =>
+        shown = IsExcerpt ? [.. text.FilterLines(null).TakeLast(5)] : text.FilterLines(filterText);
 
     // Renders at most a few times per second, however fast output arrives.
     private async Task ReadAsync()
@@ -79,7 +87,8 @@ follow = false;
             {
                 text.Add(part);
                 hasNewOutput = true;
-                if (Clock.GetElapsedTime(drawn) < MinRenderInterval) continue;
+                if (Clock.GetElapsedTime(drawn) < MinRenderInterval)
+                    continue;
                 drawn = Clock.GetTimestamp();
                 await InvokeAsync(StateHasChanged);
             }

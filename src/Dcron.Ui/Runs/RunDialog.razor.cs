@@ -55,11 +55,19 @@ public sealed partial class RunDialog
     {
         useOriginalDueTime = Again is not null && !Job.Definition.IsLocal;
         foreach (var input in Job.Definition.Inputs)
-            inputs[input.Variable] = Given.Environment.GetValueOrDefault(input.Variable, input.Default ?? "") is not SecretNames.Mask and var kept ? kept : "";
-        if (!MayOverride) return;
+            inputs[input.Variable] = Given.Environment.GetValueOrDefault(input.Variable, input.Default ?? "")
+                is not SecretNames.Mask
+                    and var kept
+                ? kept
+                : "";
+        if (!MayOverride)
+            return;
         overriding = inputs.Count == 0 || Given != Given.OnlyInputs();
         var others = Given.Environment.Where(v => !JobInput.IsVariable(v.Key)).ToList();
-        environment = string.Join('\n', others.Where(v => v.Value != SecretNames.Mask).Select(v => $"{v.Key}={v.Value}"));
+        environment = string.Join(
+            '\n',
+            others.Where(v => v.Value != SecretNames.Mask).Select(v => $"{v.Key}={v.Value}")
+        );
         secrets = [.. others.Where(v => v.Value == SecretNames.Mask).Select(v => v.Key)];
         arguments = string.Join('\n', Given.Arguments);
     }
@@ -69,7 +77,10 @@ public sealed partial class RunDialog
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         variables.AddRange(inputs);
         // An empty field keeps a default that is masked for this user.
-        variables.RemoveRange(Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask && inputs[i.Variable].Length == 0).Select(i => i.Variable));
+        variables.RemoveRange(
+            Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask && inputs[i.Variable].Length == 0)
+                .Select(i => i.Variable)
+        );
         foreach (var line in SplitLines(environment))
         {
             var at = line.IndexOf('=', StringComparison.Ordinal);
@@ -88,7 +99,7 @@ public sealed partial class RunDialog
     private async Task SendAsync(RunOverrides overrides)
     {
         sending = true;
-problem = null;
+        problem = null;
         try
         {
             var run = new JobCommand.Run(Job.Definition.Name, suffix)
@@ -100,7 +111,8 @@ problem = null;
             };
             var reply = await Client.SendAsync(run, CancellationToken.None);
             problem = JobReplies.GetError(reply);
-            if (reply is not JobReply.RunAccepted accepted) return;
+            if (reply is not JobReply.RunAccepted accepted)
+                return;
             Dialog.Close();
             Navigation.NavigateInScope("executions/" + Uri.EscapeDataString(accepted.Execution.ToString()));
         }
@@ -114,5 +126,6 @@ problem = null;
         }
     }
 
-    private static IEnumerable<string> SplitLines(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    private static IEnumerable<string> SplitLines(string text) =>
+        text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }

@@ -24,7 +24,11 @@ public sealed class EtcdAnswersSpec
 
     [Theory]
     [InlineData(StatusCode.PermissionDenied, "etcdserver: permission denied", EtcdFault.Permission)]
-    [InlineData(StatusCode.InvalidArgument, "etcdserver: authentication failed, invalid user ID or password", EtcdFault.Credentials)]
+    [InlineData(
+        StatusCode.InvalidArgument,
+        "etcdserver: authentication failed, invalid user ID or password",
+        EtcdFault.Credentials
+    )]
     [InlineData(StatusCode.FailedPrecondition, "etcdserver: authentication is not enabled", EtcdFault.Credentials)]
     [InlineData(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded", EtcdFault.NoSpace)]
     [InlineData(StatusCode.OutOfRange, "etcdserver: mvcc: required revision has been compacted", EtcdFault.Compacted)]

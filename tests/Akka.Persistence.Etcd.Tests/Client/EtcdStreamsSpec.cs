@@ -7,16 +7,26 @@ public sealed class EtcdStreamsSpec
 {
     [Fact]
     public async Task A_null_reference_inside_the_HTTP_client_is_a_lost_connection() =>
-        Assert.Equal(StatusCode.Unavailable, (await Assert.ThrowsAsync<RpcException>(() => SendAsync("System.Net.Http"))).StatusCode);
+        Assert.Equal(
+            StatusCode.Unavailable,
+            (await Assert.ThrowsAsync<RpcException>(() => SendAsync("System.Net.Http"))).StatusCode
+        );
 
     [Fact]
-    public Task A_null_reference_elsewhere_is_not_hidden() => Assert.ThrowsAsync<NullReferenceException>(() => SendAsync("Google.Protobuf"));
+    public Task A_null_reference_elsewhere_is_not_hidden() =>
+        Assert.ThrowsAsync<NullReferenceException>(() => SendAsync("Google.Protobuf"));
 
     private static async Task SendAsync(string faultyAssembly)
     {
         var stream = new BrokenStream(new NullReferenceException { Source = faultyAssembly });
         using var call = new AsyncDuplexStreamingCall<string, string>(
-            stream, stream, Task.FromResult(Metadata.Empty), () => Status.DefaultSuccess, () => Metadata.Empty, () => { });
+            stream,
+            stream,
+            Task.FromResult(Metadata.Empty),
+            () => Status.DefaultSuccess,
+            () => Metadata.Empty,
+            () => { }
+        );
         await call.SendAsync("request", CancellationToken.None);
     }
 

@@ -19,7 +19,10 @@ public sealed class EtcdTokenSpec
     public async Task Renews_the_token_after_several_attempts_failed_as_unavailable()
     {
         await using var member = await FakeMember.StartAsync(HandleCall);
-        using var connection = new EtcdConnection(Settings.For([member.Endpoint], "username = u, password = p, deadline = 60s"), TimeProvider.System);
+        using var connection = new EtcdConnection(
+            Settings.For([member.Endpoint], "username = u, password = p, deadline = 60s"),
+            TimeProvider.System
+        );
         await connection.RangeAsync("A read", ReadRequest);
 
         unavailableRepliesLeft = 4;
@@ -33,7 +36,10 @@ public sealed class EtcdTokenSpec
     public async Task Authenticates_once_for_many_concurrently_rejected_calls()
     {
         await using var member = await FakeMember.StartAsync(HandleCall);
-        using var connection = new EtcdConnection(Settings.For([member.Endpoint], "username = u, password = p, deadline = 60s"), TimeProvider.System);
+        using var connection = new EtcdConnection(
+            Settings.For([member.Endpoint], "username = u, password = p, deadline = 60s"),
+            TimeProvider.System
+        );
         await connection.RangeAsync("A read", ReadRequest);
 
         tokens.Clear();
@@ -47,13 +53,19 @@ public sealed class EtcdTokenSpec
     {
         await using var member = await FakeMember.StartAsync(HandleCall);
         var asked = 0;
-var usesProxy = true;
+        var usesProxy = true;
         var client = new EtcdClientOptions
         {
             Credentials = _ => Task.FromResult(new EtcdCredentials("u", $"p{++asked}")),
             ConfigureHandler = handler => usesProxy = handler.UseProxy,
         };
-        using var connection = new EtcdConnection(Settings.For([member.Endpoint]) with { Client = client }, TimeProvider.System);
+        using var connection = new EtcdConnection(
+            Settings.For([member.Endpoint]) with
+            {
+                Client = client,
+            },
+            TimeProvider.System
+        );
 
         await connection.RangeAsync("A read", ReadRequest);
         tokens.Clear();
@@ -72,7 +84,10 @@ var usesProxy = true;
             return new AuthenticateResponse { Token = fresh };
         }
 
-        if (Interlocked.Decrement(ref unavailableRepliesLeft) >= 0) return new Status(StatusCode.Unavailable, "etcdserver: no leader");
-        return tokens.Contains(call.Token) ? new RangeResponse { Header = new ResponseHeader() } : new Status(StatusCode.Unauthenticated, "etcdserver: invalid auth token");
+        if (Interlocked.Decrement(ref unavailableRepliesLeft) >= 0)
+            return new Status(StatusCode.Unavailable, "etcdserver: no leader");
+        return tokens.Contains(call.Token)
+            ? new RangeResponse { Header = new ResponseHeader() }
+            : new Status(StatusCode.Unauthenticated, "etcdserver: invalid auth token");
     }
 }

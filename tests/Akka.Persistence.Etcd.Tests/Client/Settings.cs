@@ -7,8 +7,12 @@ namespace Akka.Persistence.Etcd.Tests.Client;
 internal static class Settings
 {
     public static EtcdSettings For(IEnumerable<string> endpoints, string more = "") =>
-        EtcdSettings.From(ConfigurationFactory.ParseString(Hocon(endpoints, more)).GetConfig("akka.persistence.etcd")
-            .WithFallback(EtcdPersistence.DefaultConfiguration.GetConfig("akka.persistence.etcd")));
+        EtcdSettings.From(
+            ConfigurationFactory
+                .ParseString(Hocon(endpoints, more))
+                .GetConfig("akka.persistence.etcd")
+                .WithFallback(EtcdPersistence.DefaultConfiguration.GetConfig("akka.persistence.etcd"))
+        );
 
     /// <param name="more">Additional settings under <c>akka.persistence.etcd</c>.</param>
     public static string Hocon(IEnumerable<string> endpoints, string more = "") =>

@@ -5,14 +5,17 @@ namespace Akka.Persistence.Etcd.Tests.Contracts;
 /// <summary>Runs the contracts against Akka's in-memory plugins, to verify that they match Akka's semantics.</summary>
 public static class InMemory
 {
-    public static Config Config { get; } = ConfigurationFactory.ParseString("""
-        akka.persistence {
-          publish-plugin-commands = on
-          journal.plugin = "akka.persistence.journal.inmem"
-          snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
-        }
-        akka.loglevel = WARNING
-        """);
+    public static Config Config { get; } =
+        ConfigurationFactory.ParseString(
+            """
+            akka.persistence {
+              publish-plugin-commands = on
+              journal.plugin = "akka.persistence.journal.inmem"
+              snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
+            }
+            akka.loglevel = WARNING
+            """
+        );
 }
 
 public sealed class InMemoryJournalSpec(ITestOutputHelper output) : JournalContract(InMemory.Config, output)
@@ -20,7 +23,8 @@ public sealed class InMemoryJournalSpec(ITestOutputHelper output) : JournalContr
     protected override bool Serializes => false;
 }
 
-public sealed class InMemoryPersistentActorSpec(ITestOutputHelper output) : PersistentActorContract(InMemory.Config, output);
+public sealed class InMemoryPersistentActorSpec(ITestOutputHelper output)
+    : PersistentActorContract(InMemory.Config, output);
 
 public sealed class InMemorySnapshotSpec(ITestOutputHelper output) : SnapshotContract(InMemory.Config, output)
 {

@@ -4,7 +4,9 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>The behaviour that Akka.Persistence requires of every journal. Derive from it with the journal's configuration.</summary>
+/// <summary>
+/// The behaviour that Akka.Persistence requires of every journal. Derive from it with the journal's configuration.
+/// </summary>
 public abstract class JournalContract(Config config, ITestOutputHelper output) : JournalTest(config, output)
 {
     /// <summary>False for an in-memory journal that does not serialize events.</summary>
@@ -19,7 +21,9 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
 
         Assert.Equal([1, 2, 3, 4, 5], replay.SequenceNumbers);
         Assert.Equal(["e1", "e2", "e3", "e4", "e5"], replay.Payloads);
-        Assert.All(replay.Events, e => Assert.Equal((Id, WriterGuid, false), (e.PersistenceId, e.WriterGuid, e.IsDeleted)));
+        Assert.All(replay.Events, e =>
+            Assert.Equal((Id, WriterGuid, false), (e.PersistenceId, e.WriterGuid, e.IsDeleted))
+        );
         Assert.Equal(5, replay.HighestSequenceNr);
     }
 
@@ -58,11 +62,13 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     public async Task Isolates_similar_persistence_ids()
     {
         string[] ids = [Id, Id + "/", Id + "/0000000000000000001", Id + "0", Id + "%2F", Id + "-1", Id + " ü\n"];
-        foreach (var id in ids) await AssertWriteSucceedsAsync(Atomic(Event(1, $"of {id}", id)));
+        foreach (var id in ids)
+            await AssertWriteSucceedsAsync(Atomic(Event(1, $"of {id}", id)));
 
         await DeleteAsync(1, Id + "/");
 
-        foreach (var id in ids.Where(i => i != Id + "/")) Assert.Equal([$"of {id}"], (await ReplayAsync(id: id)).Payloads);
+        foreach (var id in ids.Where(i => i != Id + "/"))
+            Assert.Equal([$"of {id}"], (await ReplayAsync(id: id)).Payloads);
         Assert.Empty((await ReplayAsync(id: Id + "/")).Events);
     }
 
@@ -127,8 +133,12 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     [Fact]
     public async Task Serializes_payloads_by_their_serializer_and_manifest()
     {
-        if (!Serializes) return;
-        await AssertWriteSucceedsAsync(Atomic(Event(1, new TextPayload("n"))), Atomic(Event(2, new ActorRefPayload(Probe.Ref))));
+        if (!Serializes)
+            return;
+        await AssertWriteSucceedsAsync(
+            Atomic(Event(1, new TextPayload("n"))),
+            Atomic(Event(2, new ActorRefPayload(Probe.Ref)))
+        );
 
         var replay = await ReplayAsync();
 
@@ -138,9 +148,14 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     [Fact]
     public async Task Rejects_an_event_that_cannot_be_serialized_and_stores_the_others()
     {
-        if (!Serializes) return;
+        if (!Serializes)
+            return;
 
-        var answers = await WriteAsync(Atomic(Event(1, "e1")), Atomic(Event(2, new UnserializablePayload())), Atomic(Event(3, "e3")));
+        var answers = await WriteAsync(
+            Atomic(Event(1, "e1")),
+            Atomic(Event(2, new UnserializablePayload())),
+            Atomic(Event(3, "e3"))
+        );
 
         Assert.IsType<WriteMessagesSuccessful>(answers[0]);
         Assert.IsType<WriteMessageSuccess>(answers[1]);
@@ -152,9 +167,13 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     [Fact]
     public async Task Rejects_a_whole_atomic_write_if_one_event_is_unserializable()
     {
-        if (!Serializes) return;
+        if (!Serializes)
+            return;
 
-        var answers = await WriteAsync(Atomic(Event(1, "e1"), Event(2, new UnserializablePayload())), Atomic(Event(3, "e3")));
+        var answers = await WriteAsync(
+            Atomic(Event(1, "e1"), Event(2, new UnserializablePayload())),
+            Atomic(Event(3, "e3"))
+        );
 
         Assert.IsType<WriteMessageRejected>(answers[1]);
         Assert.IsType<WriteMessageRejected>(answers[2]);

@@ -13,9 +13,11 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
     private TestProbe? probe;
 
     protected JournalTest(Config config, ITestOutputHelper output)
-        : base(config.WithFallback(PayloadSerializer.Bindings).WithFallback(EtcdPlugins.LongTimeouts), "journal", output)
-    {
-    }
+        : base(
+            config.WithFallback(PayloadSerializer.Bindings).WithFallback(EtcdPlugins.LongTimeouts),
+            "journal",
+            output
+        ) { }
 
     protected TestProbe Probe => probe ??= CreateTestProbe();
 
@@ -36,7 +38,8 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
     protected static AtomicWrite Atomic(params Persistent[] events) => new([.. events]);
 
     /// <summary>Wraps each event in its own atomic write, as <c>Persist</c> does.</summary>
-    protected static AtomicWrite[] SeparateWrites(IEnumerable<Persistent> events) => [.. events.Select(e => new AtomicWrite(e))];
+    protected static AtomicWrite[] SeparateWrites(IEnumerable<Persistent> events) =>
+        [.. events.Select(e => new AtomicWrite(e))];
 
     /// <summary>Sends a write and returns the journal's replies: the overall result, then one per event.</summary>
     protected async Task<IReadOnlyList<object>> WriteAsync(params AtomicWrite[] writes)
@@ -44,7 +47,8 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
         var probe = CreateTestProbe();
         Journal.Tell(new WriteMessages(writes, probe.Ref, Instance));
         List<object> answers = [await probe.ExpectMsgAsync<object>(Patience)];
-        foreach (var _ in Enumerable.Range(0, writes.Sum(w => w.Size))) answers.Add(await probe.ExpectMsgAsync<object>(Patience));
+        foreach (var _ in Enumerable.Range(0, writes.Sum(w => w.Size)))
+            answers.Add(await probe.ExpectMsgAsync<object>(Patience));
         return answers;
     }
 
@@ -64,7 +68,12 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
         return failed.Cause;
     }
 
-    protected async Task<ReplayResult> ReplayAsync(long from = 1, long to = long.MaxValue, long max = long.MaxValue, string? id = null)
+    protected async Task<ReplayResult> ReplayAsync(
+        long from = 1,
+        long to = long.MaxValue,
+        long max = long.MaxValue,
+        string? id = null
+    )
     {
         var probe = CreateTestProbe();
         Journal.Tell(new ReplayMessages(from, to, max, id ?? Id, probe.Ref));

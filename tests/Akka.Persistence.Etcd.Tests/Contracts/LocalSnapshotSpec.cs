@@ -7,11 +7,11 @@ public sealed class LocalSnapshotSpec : SnapshotContract
 {
     private readonly DirectoryInfo directory;
 
-    public LocalSnapshotSpec(ITestOutputHelper output) : this(Directory.CreateTempSubdirectory("snapshots-"), output)
-    {
-    }
+    public LocalSnapshotSpec(ITestOutputHelper output)
+        : this(Directory.CreateTempSubdirectory("snapshots-"), output) { }
 
-    private LocalSnapshotSpec(DirectoryInfo folder, ITestOutputHelper output) : base(Config(folder), output) => this.directory = folder;
+    private LocalSnapshotSpec(DirectoryInfo folder, ITestOutputHelper output)
+        : base(Config(folder), output) => this.directory = folder;
 
     protected override void AfterAll()
     {
@@ -19,11 +19,14 @@ public sealed class LocalSnapshotSpec : SnapshotContract
         directory.Delete(recursive: true);
     }
 
-    private static Config Config(DirectoryInfo folder) => ConfigurationFactory.ParseString($$"""
-        akka.persistence {
-          publish-plugin-commands = on
-          snapshot-store { plugin = "akka.persistence.snapshot-store.local", local.dir = "{{folder.FullName}}" }
-        }
-        akka.loglevel = WARNING
-        """);
+    private static Config Config(DirectoryInfo folder) =>
+        ConfigurationFactory.ParseString(
+            $$"""
+            akka.persistence {
+              publish-plugin-commands = on
+              snapshot-store { plugin = "akka.persistence.snapshot-store.local", local.dir = "{{folder.FullName}}" }
+            }
+            akka.loglevel = WARNING
+            """
+        );
 }

@@ -16,7 +16,8 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
     public async Task Recovers_persisted_events(PersistMethod way)
     {
         var actor = Sys.ActorOf(Props.Create(() => new Counter(Id, way)));
-        for (var i = 1; i <= Count; i++) actor.Tell(i);
+        for (var i = 1; i <= Count; i++)
+            actor.Tell(i);
         await ExpectUntilAsync(Count);
 
         Watch(actor);
@@ -59,12 +60,16 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
             {
                 var sender = Sender;
                 batch.Add(n);
-                if (way == PersistMethod.Persist) Persist(n, e => ApplyAndReply(sender, e));
-                else if (way == PersistMethod.PersistAsync) PersistAsync(n, e => ApplyAndReply(sender, e));
+                if (way == PersistMethod.Persist)
+                    Persist(n, e => ApplyAndReply(sender, e));
+                else if (way == PersistMethod.PersistAsync)
+                    PersistAsync(n, e => ApplyAndReply(sender, e));
                 else if (batch.Count == Batch)
                 {
-                    if (way == PersistMethod.PersistAll) PersistAll([.. batch], e => ApplyAndReply(sender, e));
-                    else PersistAllAsync([.. batch], e => ApplyAndReply(sender, e));
+                    if (way == PersistMethod.PersistAll)
+                        PersistAll([.. batch], e => ApplyAndReply(sender, e));
+                    else
+                        PersistAllAsync([.. batch], e => ApplyAndReply(sender, e));
                     batch.Clear();
                 }
             });
@@ -78,6 +83,7 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
             sender.Tell(n);
         }
 
-        private void Apply(int n) => last = n == last + 1 ? n : throw new InvalidOperationException($"{n} came after {last}.");
+        private void Apply(int n) =>
+            last = n == last + 1 ? n : throw new InvalidOperationException($"{n} came after {last}.");
     }
 }

@@ -6,21 +6,27 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>The behaviour that Akka.Persistence requires of every snapshot store. Derive from it with the store's configuration.</summary>
+/// <summary>
+/// The behaviour that Akka.Persistence requires of every snapshot store. Derive from it with the store's configuration.
+/// </summary>
 public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
 {
     private readonly string id = $"id-{Guid.NewGuid():N}";
     private TestProbe? probe;
 
     protected SnapshotContract(Config config, ITestOutputHelper output)
-        : base(config.WithFallback(PayloadSerializer.Bindings).WithFallback(EtcdPlugins.LongTimeouts), "snapshots", output)
-    {
-    }
+        : base(
+            config.WithFallback(PayloadSerializer.Bindings).WithFallback(EtcdPlugins.LongTimeouts),
+            "snapshots",
+            output
+        ) { }
 
     /// <summary>False for an in-memory store that does not serialize snapshots.</summary>
     protected virtual bool Serializes => true;
 
-    /// <summary>Whether a load respects the minimum sequence number and timestamp. Akka's in-memory store does not.</summary>
+    /// <summary>
+    /// Whether a load respects the minimum sequence number and timestamp. Akka's in-memory store does not.
+    /// </summary>
     protected virtual bool SupportsLowerBounds => true;
 
     private TestProbe Probe => probe ??= CreateTestProbe();
@@ -28,7 +34,8 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     private IActorRef Store => Persistence.Instance.Apply(Sys).SnapshotStoreFor(null);
 
     [Fact]
-    public async Task Loads_nothing_for_an_id_without_snapshots() => Assert.Null(await LoadAsync(SnapshotSelectionCriteria.Latest));
+    public async Task Loads_nothing_for_an_id_without_snapshots() =>
+        Assert.Null(await LoadAsync(SnapshotSelectionCriteria.Latest));
 
     [Fact]
     public async Task Loads_the_latest_snapshot()
@@ -57,7 +64,10 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     {
         var saved = await SaveFiveAsync();
 
-        Assert.Equal("s3", (await LoadAsync(new SnapshotSelectionCriteria(long.MaxValue, saved[2].Timestamp)))!.Snapshot);
+        Assert.Equal(
+            "s3",
+            (await LoadAsync(new SnapshotSelectionCriteria(long.MaxValue, saved[2].Timestamp)))!.Snapshot
+        );
         Assert.Equal("s2", (await LoadAsync(new SnapshotSelectionCriteria(12, saved[2].Timestamp)))!.Snapshot);
         Assert.Null(await LoadAsync(new SnapshotSelectionCriteria(long.MaxValue, saved[0].Timestamp.AddTicks(-1))));
     }
@@ -65,11 +75,18 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     [Fact]
     public async Task Ignores_snapshots_below_the_minimum_sequence_number_or_timestamp()
     {
-        if (!SupportsLowerBounds) return;
+        if (!SupportsLowerBounds)
+            return;
         var saved = await SaveFiveAsync();
 
-        Assert.Null(await LoadAsync(new SnapshotSelectionCriteria(long.MaxValue, DateTime.MaxValue, minSequenceNr: 16)));
-        Assert.Null(await LoadAsync(new SnapshotSelectionCriteria(long.MaxValue, DateTime.MaxValue, 0, saved[4].Timestamp.AddTicks(1))));
+        Assert.Null(
+            await LoadAsync(new SnapshotSelectionCriteria(long.MaxValue, DateTime.MaxValue, minSequenceNr: 16))
+        );
+        Assert.Null(
+            await LoadAsync(
+                new SnapshotSelectionCriteria(long.MaxValue, DateTime.MaxValue, 0, saved[4].Timestamp.AddTicks(1))
+            )
+        );
     }
 
     [Fact]
@@ -87,8 +104,10 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     [Fact]
     public async Task Keeps_the_last_of_concurrent_snapshots_with_one_sequence_number()
     {
-        for (var i = 0; i < 20; i++) Store.Tell(new SaveSnapshot(new SnapshotMetadata(id, 0, Time(i)), $"s{i}"), Probe.Ref);
-        for (var i = 0; i < 20; i++) await Probe.ExpectMsgAsync<SaveSnapshotSuccess>(Patience);
+        for (var i = 0; i < 20; i++)
+            Store.Tell(new SaveSnapshot(new SnapshotMetadata(id, 0, Time(i)), $"s{i}"), Probe.Ref);
+        for (var i = 0; i < 20; i++)
+            await Probe.ExpectMsgAsync<SaveSnapshotSuccess>(Patience);
 
         Assert.Equal("s19", (await LoadAsync(SnapshotSelectionCriteria.Latest))!.Snapshot);
     }
@@ -163,7 +182,8 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     [Fact]
     public async Task Serializes_snapshots_by_their_serializer_and_manifest()
     {
-        if (!Serializes) return;
+        if (!Serializes)
+            return;
         await SaveAsync(1, new TextPayload("n"), Time(1));
         await SaveAsync(2, new ActorRefPayload(Probe.Ref), Time(2));
 
@@ -174,8 +194,12 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     [Fact]
     public async Task Fails_to_save_an_unserializable_snapshot()
     {
-        if (!Serializes) return;
-        Store.Tell(new SaveSnapshot(new SnapshotMetadata(id, 1, DateTime.MinValue), new UnserializablePayload()), Probe.Ref);
+        if (!Serializes)
+            return;
+        Store.Tell(
+            new SaveSnapshot(new SnapshotMetadata(id, 1, DateTime.MinValue), new UnserializablePayload()),
+            Probe.Ref
+        );
 
         Assert.Contains("cannot be stored", (await Probe.ExpectMsgAsync<SaveSnapshotFailure>(Patience)).Cause.Message);
     }
@@ -186,7 +210,8 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     private async Task<SnapshotMetadata[]> SaveFiveAsync()
     {
         var saved = new SnapshotMetadata[5];
-        for (var i = 1; i <= 5; i++) saved[i - 1] = await SaveAsync(i + 10, $"s{i}", Time(i));
+        for (var i = 1; i <= 5; i++)
+            saved[i - 1] = await SaveAsync(i + 10, $"s{i}", Time(i));
         return saved;
     }
 

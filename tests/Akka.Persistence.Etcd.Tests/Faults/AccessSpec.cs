@@ -55,7 +55,8 @@ public sealed class AccessSpec
         using var others = await Certificates.CreateAsync();
         await using var server = await EtcdServer.StartAsync(new EtcdOptions { Tls = certificates });
 
-        using (var right = Connect(server, $"tls.ca-file = \"{certificates.Ca}\"")) await right.RangeAsync("A read", ReadRequest);
+        using (var right = Connect(server, $"tls.ca-file = \"{certificates.Ca}\""))
+            await right.RangeAsync("A read", ReadRequest);
 
         using var wrong = Connect(server, $"tls.ca-file = \"{others.Ca}\"");
         var e = await Assert.ThrowsAsync<EtcdException>(() => wrong.RangeAsync("A read", ReadRequest));
@@ -71,13 +72,26 @@ public sealed class AccessSpec
         using var certificates = await Certificates.CreateAsync();
         var (certificate, key) = await certificates.CreateClientCertificateAsync();
         // The fixture's readiness probe has no client certificate, so rely on the connection's retries instead.
-        await using var server = new EtcdServer("m1", new EtcdOptions { Tls = certificates, Arguments = ["--client-cert-auth", "--trusted-ca-file", certificates.Ca] });
+        await using var server = new EtcdServer(
+            "m1",
+            new EtcdOptions
+            {
+                Tls = certificates,
+                Arguments = ["--client-cert-auth", "--trusted-ca-file", certificates.Ca],
+            }
+        );
         server.Launch(server.Peer);
 
-        using var with = Connect(server, $"deadline = 60s, tls {{ ca-file = \"{certificates.Ca}\", certificate-file = \"{certificate}\", key-file = \"{key}\" }}");
+        using var with = Connect(
+            server,
+            $"deadline = 60s, tls {{ ca-file = \"{certificates.Ca}\", certificate-file = \"{certificate}\", key-file = \"{key}\" }}"
+        );
         await with.RangeAsync("A read", ReadRequest);
 
-        using var without = Connect(server, $"tls.ca-file = \"{certificates.Ca}\", deadline = 1s, attempt-timeout = 1s");
+        using var without = Connect(
+            server,
+            $"tls.ca-file = \"{certificates.Ca}\", deadline = 1s, attempt-timeout = 1s"
+        );
         await Assert.ThrowsAsync<EtcdException>(() => without.RangeAsync("A read", ReadRequest));
     }
 

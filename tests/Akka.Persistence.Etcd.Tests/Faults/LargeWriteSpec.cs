@@ -45,18 +45,24 @@ public sealed class LargeWriteSpec : IAsyncLifetime
         while (true)
         {
             var chunks = await probe.KeysAsync("akka/s/");
-            if (chunks.Count >= atLeast) return [.. chunks.Select(c => c.Key.ToStringUtf8())];
+            if (chunks.Count >= atLeast)
+                return [.. chunks.Select(c => c.Key.ToStringUtf8())];
         }
     }
 
     private sealed class JournalClient(IReadOnlyList<string> endpoints)
-        : JournalTest(EtcdPlugins.Config(endpoints, more: "akka.persistence.etcd { deadline = 6s, attempt-timeout = 5s }"), TestContext.Current.TestOutputHelper!)
+        : JournalTest(
+            EtcdPlugins.Config(endpoints, more: "akka.persistence.etcd { deadline = 6s, attempt-timeout = 5s }"),
+            TestContext.Current.TestOutputHelper!
+        )
     {
         public const int Count = 400;
         private static readonly string LargePayload = new('x', 100_000);
 
         public Task<IReadOnlyList<object>> WriteLargeAsync(string writer, string marker) =>
-            WriteAsync(Atomic([.. Enumerable.Range(1, Count).Select(n => Event(n, marker + LargePayload, writer: writer))]));
+            WriteAsync(
+                Atomic([.. Enumerable.Range(1, Count).Select(n => Event(n, marker + LargePayload, writer: writer))])
+            );
 
         public async Task<(int Count, long Highest)> GetCountAndHighestAsync()
         {

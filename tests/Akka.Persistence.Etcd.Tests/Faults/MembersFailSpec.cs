@@ -3,7 +3,9 @@ using Akka.Persistence.Etcd.Tests.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>Three etcd members under constant writes. No acknowledged event may be lost, and writing must resume automatically.</summary>
+/// <summary>
+/// Three etcd members under constant writes. No acknowledged event may be lost, and writing must resume automatically.
+/// </summary>
 public sealed class MembersFailSpec
 {
     [Fact]
@@ -29,7 +31,8 @@ public sealed class MembersFailSpec
         await using var node = WritingNode.Start(cluster.Endpoints);
         await node.Ledger.WaitForMoreAcksAsync(500);
 
-        foreach (var member in cluster.Members) await member.KillAsync();
+        foreach (var member in cluster.Members)
+            await member.KillAsync();
         // The outage lasts longer than the persist deadline, so some persists and recoveries fail.
         var outage = Task.Delay(TimeSpan.FromSeconds(12), TimeProvider.System);
         await node.Ledger.WaitForAllToFailAsync();

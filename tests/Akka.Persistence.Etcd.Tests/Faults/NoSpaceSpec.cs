@@ -12,7 +12,8 @@ public sealed class NoSpaceSpec : IAsyncLifetime
     private const int Quota = 12 * 1024 * 1024;
     private EtcdServer? server;
 
-    public async ValueTask InitializeAsync() => server = await EtcdServer.StartAsync(new EtcdOptions { QuotaBytes = Quota });
+    public async ValueTask InitializeAsync() =>
+        server = await EtcdServer.StartAsync(new EtcdOptions { QuotaBytes = Quota });
 
     public async ValueTask DisposeAsync() => await server!.DisposeAsync();
 
@@ -26,7 +27,8 @@ public sealed class NoSpaceSpec : IAsyncLifetime
         Assert.Contains(server.Endpoint, journal.Failure.Message);
         Assert.Contains("--quota-backend-bytes", journal.Failure.Message);
 
-        // etcd checks its quota twice. If only the second check fails, it applies the write but still reports the error.
+        // etcd checks its quota twice. If only the second check fails, it applies the write but still reports the
+        // error.
         var numbers = await journal.ReadSequenceNumbersAsync();
         var stored = numbers.Count;
         Assert.InRange(stored, acknowledged, acknowledged + 1);
@@ -47,10 +49,18 @@ public sealed class NoSpaceSpec : IAsyncLifetime
         var status = await probe.Maintenance.StatusAsync(new StatusRequest());
         await probe.Kv.CompactAsync(new CompactionRequest { Revision = status.Header.Revision, Physical = true });
         await probe.Maintenance.DefragmentAsync(new DefragmentRequest());
-        await probe.Maintenance.AlarmAsync(new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, Alarm = AlarmType.Nospace, MemberID = status.Header.MemberId });
+        await probe.Maintenance.AlarmAsync(
+            new AlarmRequest
+            {
+                Action = AlarmRequest.Types.AlarmAction.Deactivate,
+                Alarm = AlarmType.Nospace,
+                MemberID = status.Header.MemberId,
+            }
+        );
     }
 
-    private sealed class JournalClient(IReadOnlyList<string> endpoints) : JournalTest(EtcdPlugins.Config(endpoints), TestContext.Current.TestOutputHelper!)
+    private sealed class JournalClient(IReadOnlyList<string> endpoints)
+        : JournalTest(EtcdPlugins.Config(endpoints), TestContext.Current.TestOutputHelper!)
     {
         private static readonly string LargePayload = new('x', 200_000);
 
@@ -62,7 +72,8 @@ public sealed class NoSpaceSpec : IAsyncLifetime
             for (var n = 1; ; n++)
             {
                 var answers = await WriteAsync(Atomic(Event(n, LargePayload)));
-                if (answers[0] is not WriteMessagesFailed failed) continue;
+                if (answers[0] is not WriteMessagesFailed failed)
+                    continue;
 
                 Failure = (EtcdException)failed.Cause;
                 return n - 1;
@@ -71,8 +82,10 @@ public sealed class NoSpaceSpec : IAsyncLifetime
 
         public Task DeleteToAsync(int to) => DeleteAsync(to);
 
-        public Task WriteOneAsync(int number) => AssertWriteSucceedsAsync(Atomic(Event(number, "more", writer: "after")));
+        public Task WriteOneAsync(int number) =>
+            AssertWriteSucceedsAsync(Atomic(Event(number, "more", writer: "after")));
 
-        public async Task<IReadOnlyList<long>> ReadSequenceNumbersAsync() => [.. (await ReplayAsync(from: 0)).SequenceNumbers];
+        public async Task<IReadOnlyList<long>> ReadSequenceNumbersAsync() =>
+            [.. (await ReplayAsync(from: 0)).SequenceNumbers];
     }
 }

@@ -3,7 +3,9 @@ using Akka.Pattern;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>Persists events continuously. After a failed persist it stops, as Akka requires, and its supervisor restarts it.</summary>
+/// <summary>
+/// Persists events continuously. After a failed persist it stops, as Akka requires, and its supervisor restarts it.
+/// </summary>
 internal sealed class SteadyWriter : ReceivePersistentActor
 {
     private const string WriteNext = "go";
@@ -20,17 +22,26 @@ internal sealed class SteadyWriter : ReceivePersistentActor
 
     public override string PersistenceId { get; }
 
-    public static Props Supervised(string id, WriteLedger ledger) => BackoffSupervisor.Props(Backoff.OnStop(
-        Props.Create(() => new SteadyWriter(id, ledger)), "writer", TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(500), 0.1, maxNrOfRetries: -1));
+    public static Props Supervised(string id, WriteLedger ledger) =>
+        BackoffSupervisor.Props(
+            Backoff.OnStop(
+                Props.Create(() => new SteadyWriter(id, ledger)),
+                "writer",
+                TimeSpan.FromMilliseconds(100),
+                TimeSpan.FromMilliseconds(500),
+                0.1,
+                maxNrOfRetries: -1
+            )
+        );
 
-    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => ledger.RecordFailure((string)@event, cause);
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
+        ledger.RecordFailure((string)@event, cause);
 
-    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => ledger.RecordFailure((string)@event, cause);
+    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
+        ledger.RecordFailure((string)@event, cause);
 
     // Recovery failures are expected in these tests, so do not log them.
-    protected override void OnRecoveryFailure(Exception reason, object? message = null)
-    {
-    }
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) { }
 
     private void Write()
     {

@@ -7,7 +7,9 @@ internal static class StoredEvents
 {
     public static async Task<IReadOnlyList<(long SequenceNr, string What)>> ReadAsync(ActorSystem system, string id)
     {
-        var read = new TaskCompletionSource<IReadOnlyList<(long, string)>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var read = new TaskCompletionSource<IReadOnlyList<(long, string)>>(
+            TaskCreationOptions.RunContinuationsAsynchronously
+        );
         system.ActorOf(Props.Create(() => new Reader(id, read)));
         return await read.Task.WaitAsync(TimeSpan.FromSeconds(90), TimeProvider.System);
     }
@@ -27,6 +29,7 @@ internal static class StoredEvents
 
         public override string PersistenceId { get; }
 
-        protected override void OnRecoveryFailure(Exception reason, object? message = null) => read.TrySetException(reason);
+        protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
+            read.TrySetException(reason);
     }
 }

@@ -6,8 +6,11 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>Two writers with one persistence id: the first succeeds and the other fails, in every state of the stream.</summary>
-public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : JournalTest(etcd.CreatePluginConfig(etcd.NewPrefix()), output)
+/// <summary>
+/// Two writers with one persistence id: the first succeeds and the other fails, in every state of the stream.
+/// </summary>
+public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output)
+    : JournalTest(etcd.CreatePluginConfig(etcd.NewPrefix()), output)
 {
     [Fact]
     public async Task Only_the_first_writer_of_a_sequence_number_succeeds()
@@ -38,7 +41,9 @@ public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : 
     public async Task A_stale_writer_fails_even_after_its_previous_event_was_rejected()
     {
         await AssertWriteSucceedsAsync(Atomic(Event(1, "a1", writer: "a")));
-        Assert.IsType<WriteMessageRejected>((await WriteAsync(Atomic(Event(2, new UnserializablePayload(), writer: "a"))))[1]);
+        Assert.IsType<WriteMessageRejected>(
+            (await WriteAsync(Atomic(Event(2, new UnserializablePayload(), writer: "a"))))[1]
+        );
         await AssertWriteSucceedsAsync(Atomic(Event(2, "b2", writer: "b")));
 
         var e = await AssertWriteFailsAsync(Atomic(Event(3, "a3", writer: "a")));
@@ -85,7 +90,8 @@ public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : 
         await AssertWriteSucceedsAsync(Atomic(Event(1, "first", id: Id + 0)));
 
         var probes = Enumerable.Range(0, 50).Select(n => (Number: n, Probe: CreateTestProbe())).ToList();
-        foreach (var (n, probe) in probes) Journal.Tell(new WriteMessages(SeparateWrites(Events(1, 3, Id + n, $"writer {n}")), probe.Ref, 1));
+        foreach (var (n, probe) in probes)
+            Journal.Tell(new WriteMessages(SeparateWrites(Events(1, 3, Id + n, $"writer {n}")), probe.Ref, 1));
 
         foreach (var (n, probe) in probes)
         {

@@ -24,7 +24,8 @@ internal sealed class WriteLedger
     {
         get
         {
-            lock (gate) return count;
+            lock (gate)
+                return count;
         }
     }
 
@@ -39,10 +40,12 @@ internal sealed class WriteLedger
         Pending.TryRemove(payload, out _);
         lock (gate)
         {
-            if (!acknowledged.TryGetValue(writer, out var list)) acknowledged.Add(writer, list = []);
+            if (!acknowledged.TryGetValue(writer, out var list))
+                acknowledged.Add(writer, list = []);
             list.Add(payload);
             count++;
-            foreach (var (_, reached) in waiting.Where(w => w.Count <= count).ToList()) reached.TrySetResult();
+            foreach (var (_, reached) in waiting.Where(w => w.Count <= count).ToList())
+                reached.TrySetResult();
             waiting.RemoveAll(w => w.Count <= count);
         }
     }
@@ -51,7 +54,8 @@ internal sealed class WriteLedger
     {
         Pending.TryRemove(payload, out _);
         Failures.Enqueue(reason);
-        if (Pending.IsEmpty) allFailed?.TrySetResult();
+        if (Pending.IsEmpty)
+            allFailed?.TrySetResult();
     }
 
     /// <summary>Waits until a failure leaves no persist pending.</summary>
@@ -59,7 +63,8 @@ internal sealed class WriteLedger
     {
         var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         allFailed = failed;
-        if (Pending.IsEmpty && !Failures.IsEmpty) return;
+        if (Pending.IsEmpty && !Failures.IsEmpty)
+            return;
         await failed.Task.WaitAsync(TimeSpan.FromSeconds(120), TimeProvider.System);
     }
 
@@ -67,13 +72,15 @@ internal sealed class WriteLedger
     public async Task WaitForMoreAcksAsync(int more)
     {
         var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (gate) waiting.Add((count + more, reached));
+        lock (gate)
+            waiting.Add((count + more, reached));
         await reached.Task.WaitAsync(TimeSpan.FromSeconds(120), TimeProvider.System);
     }
 
     public IReadOnlyList<string> AcknowledgedBy(string writer)
     {
-        lock (gate) return [.. acknowledged.GetValueOrDefault(writer, [])];
+        lock (gate)
+            return [.. acknowledged.GetValueOrDefault(writer, [])];
     }
 
     /// <summary>Checks the journal's contents against the attempted and acknowledged events.</summary>

@@ -18,12 +18,14 @@ internal sealed class WritingNode : IAsyncDisposable
         this.endpoints = endpoints;
         ids = [.. Enumerable.Range(1, writers).Select(n => $"writer-{n}")];
         system = NewSystem(ShortTimeouts + more);
-        foreach (var id in ids) system.ActorOf(SteadyWriter.Supervised(id, Ledger), id);
+        foreach (var id in ids)
+            system.ActorOf(SteadyWriter.Supervised(id, Ledger), id);
     }
 
     public WriteLedger Ledger { get; } = new();
 
-    public static WritingNode Start(IReadOnlyList<string> endpoints, int writers = 8, string more = "") => new(endpoints, writers, more);
+    public static WritingNode Start(IReadOnlyList<string> endpoints, int writers = 8, string more = "") =>
+        new(endpoints, writers, more);
 
     /// <summary>Stops the writers, then uses a new actor system to check the journal against the ledger.</summary>
     public async Task CheckAsync(string more = "")
@@ -32,7 +34,8 @@ internal sealed class WritingNode : IAsyncDisposable
         var reader = NewSystem(more);
         try
         {
-            foreach (var id in ids) Ledger.AssertMatches(id, await StoredEvents.ReadAsync(reader, id));
+            foreach (var id in ids)
+                Ledger.AssertMatches(id, await StoredEvents.ReadAsync(reader, id));
         }
         finally
         {
@@ -42,5 +45,9 @@ internal sealed class WritingNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await system.Terminate();
 
-    private ActorSystem NewSystem(string more) => ActorSystem.Create("faults", ConfigurationFactory.ParseString(LoggingOff + more).WithFallback(EtcdPlugins.Config(endpoints)));
+    private ActorSystem NewSystem(string more) =>
+        ActorSystem.Create(
+            "faults",
+            ConfigurationFactory.ParseString(LoggingOff + more).WithFallback(EtcdPlugins.Config(endpoints))
+        );
 }

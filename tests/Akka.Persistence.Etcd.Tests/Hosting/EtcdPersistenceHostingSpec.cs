@@ -35,7 +35,14 @@ public sealed class EtcdPersistenceHostingSpec(SharedEtcd etcd)
         var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
 
         Assert.NotEqual(HealthStatus.Healthy, health.Status);
-        Assert.Contains("akka.persistence.etcd.endpoints", string.Join('\n', health.Entries.Select(e => $"{e.Key}: {e.Value.Description} {e.Value.Exception?.Message}")), StringComparison.Ordinal);
+        Assert.Contains(
+            "akka.persistence.etcd.endpoints",
+            string.Join(
+                '\n',
+                health.Entries.Select(e => $"{e.Key}: {e.Value.Description} {e.Value.Exception?.Message}")
+            ),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -52,14 +59,23 @@ public sealed class EtcdPersistenceHostingSpec(SharedEtcd etcd)
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Services.AddHealthChecks();
-        builder.Services.AddAkka("hosted", akka => akka
-            .WithEtcdPersistence(
-                new EtcdConnectionOptions { Endpoints = [endpoint], KeyPrefix = etcd.NewPrefix(), Deadline = deadline },
-                new EtcdJournalOptions { MaxInFlight = 2 },
-                new EtcdSnapshotOptions { ChunkSize = 100_000 },
-                journal => journal.AddReadEventAdapter<PrefixingAdapter>("adapted", [typeof(string)]).WithHealthCheck(),
-                snapshots => snapshots.WithHealthCheck())
-            .WithActors((system, registry) => registry.Register<WordListActor>(system.ActorOf(Props.Create(() => new WordListActor())))));
+        builder.Services.AddAkka("hosted", akka => akka.WithEtcdPersistence(
+                    new EtcdConnectionOptions
+                    {
+                        Endpoints = [endpoint],
+                        KeyPrefix = etcd.NewPrefix(),
+                        Deadline = deadline,
+                    },
+                    new EtcdJournalOptions { MaxInFlight = 2 },
+                    new EtcdSnapshotOptions { ChunkSize = 100_000 },
+                    journal =>
+                        journal.AddReadEventAdapter<PrefixingAdapter>("adapted", [typeof(string)]).WithHealthCheck(),
+                    snapshots => snapshots.WithHealthCheck()
+                )
+                .WithActors(
+                    (system, registry) =>
+                        registry.Register<WordListActor>(system.ActorOf(Props.Create(() => new WordListActor())))
+                ));
         var host = builder.Build();
         await host.StartAsync();
         return host;
@@ -78,10 +94,10 @@ public sealed class EtcdPersistenceHostingSpec(SharedEtcd etcd)
         {
             Recover<string>(words.Add);
             Command<string>(word => Persist(word, w =>
-            {
-                words.Add(w);
-                Sender.Tell(string.Join(',', words));
-            }));
+                {
+                    words.Add(w);
+                    Sender.Tell(string.Join(',', words));
+                }));
         }
 
         public override string PersistenceId => "words";

@@ -14,27 +14,35 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Persistence.Etcd.Tests.Hosting;
 
-/// <summary>Several journals, snapshot stores and read journals with different plugin ids in one actor system.</summary>
+/// <summary>
+/// Several journals, snapshot stores and read journals with different plugin ids in one actor system.
+/// </summary>
 public sealed class SeveralPluginsSpec(SharedEtcd etcd)
 {
     [Fact]
     public async Task Each_plugin_keeps_its_settings_when_others_are_added()
     {
         var first = etcd.NewPrefix();
-var second = etcd.NewPrefix();
+        var second = etcd.NewPrefix();
         using (var alone = await StartAsync(akka => akka.WithEtcdPersistence([etcd.Endpoint], keyPrefix: first)))
         {
             Assert.Equal(3, await PersistAndCountAsync(alone, "", 3));
             await alone.StopAsync(TestContext.Current.CancellationToken);
         }
 
-        using var host = await StartAsync(akka => akka
-            .WithEtcdPersistence([etcd.Endpoint], keyPrefix: first)
-            .WithEtcdPersistence(
-                [etcd.Endpoint], keyPrefix: second, pluginIdentifier: "orders", isDefaultPlugin: false,
-                journalBuilder: journal => journal.WithConnectivityCheck(), snapshotBuilder: snapshots => snapshots.WithConnectivityCheck())
-            .WithEtcdReadJournal()
-            .WithEtcdReadJournal("akka.persistence.journal.orders", identifier: "orders"));
+        using var host = await StartAsync(akka =>
+            akka.WithEtcdPersistence([etcd.Endpoint], keyPrefix: first)
+                .WithEtcdPersistence(
+                    [etcd.Endpoint],
+                    keyPrefix: second,
+                    pluginIdentifier: "orders",
+                    isDefaultPlugin: false,
+                    journalBuilder: journal => journal.WithConnectivityCheck(),
+                    snapshotBuilder: snapshots => snapshots.WithConnectivityCheck()
+                )
+                .WithEtcdReadJournal()
+                .WithEtcdReadJournal("akka.persistence.journal.orders", identifier: "orders")
+        );
 
         Assert.Equal(4, await PersistAndCountAsync(host, "", 1));
         Assert.Equal(2, await PersistAndCountAsync(host, "orders", 2));
@@ -43,28 +51,41 @@ var second = etcd.NewPrefix();
         using var probe = new Probe(etcd.Endpoint);
         Assert.Equal(2, (await probe.KeysAsync(first + "n/")).Count);
         Assert.Single(await probe.KeysAsync(second + "n/"));
-        var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestContext.Current.CancellationToken);
-        Assert.Equal((HealthStatus.Healthy, 2), (health.Status, health.Entries.Count(e => e.Key.EndsWith("orders.Connectivity", StringComparison.Ordinal))));
+        var health = await host
+            .Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(
+            (HealthStatus.Healthy, 2),
+            (health.Status, health.Entries.Count(e => e.Key.EndsWith("orders.Connectivity", StringComparison.Ordinal)))
+        );
     }
 
     [Fact]
     public async Task Credentials_are_not_inherited_by_a_plugin_with_other_endpoints()
     {
-        var config = ConfigurationFactory.ParseString("""
-            akka.loglevel = OFF
-            akka.persistence.etcd { endpoints = ["http://127.0.0.1:1"], username = u, password = secret, status-interval = off }
-            akka.persistence.journal.near.connection.key-prefix = "near/"
-            akka.persistence.journal.far.connection.endpoints = ["http://127.0.0.1:2"]
-            akka.persistence.journal.wrong.connection.key-prefx = "x/"
-            """).WithFallback(EtcdPersistence.DefaultConfiguration);
+        var config = ConfigurationFactory
+            .ParseString(
+                """
+                akka.loglevel = OFF
+                akka.persistence.etcd { endpoints = ["http://127.0.0.1:1"], username = u, password = secret, status-interval = off }
+                akka.persistence.journal.near.connection.key-prefix = "near/"
+                akka.persistence.journal.far.connection.endpoints = ["http://127.0.0.1:2"]
+                akka.persistence.journal.wrong.connection.key-prefx = "x/"
+                """
+            )
+            .WithFallback(EtcdPersistence.DefaultConfiguration);
         using var system = ActorSystem.Create("secrets", config);
         var etcds = EtcdPersistence.Get(system);
-        EtcdAccess GetAccess(string id) => etcds.GetAccess($"akka.persistence.journal.{id}", config.GetConfig($"akka.persistence.journal.{id}"));
+        EtcdAccess GetAccess(string id) =>
+            etcds.GetAccess($"akka.persistence.journal.{id}", config.GetConfig($"akka.persistence.journal.{id}"));
 
         Assert.Equal(("near/", "secret"), (GetAccess("near").Settings.KeyPrefix, GetAccess("near").Settings.Password));
         Assert.Equal(("akka/", ""), (GetAccess("far").Settings.KeyPrefix, GetAccess("far").Settings.Password));
         Assert.Same(GetAccess("near"), GetAccess("near"));
-        Assert.Contains("akka.persistence.journal.wrong.connection.key-prefx is not a setting", Assert.Throws<ConfigurationException>(() => GetAccess("wrong")).Message);
+        Assert.Contains(
+            "akka.persistence.journal.wrong.connection.key-prefx is not a setting",
+            Assert.Throws<ConfigurationException>(() => GetAccess("wrong")).Message
+        );
         await system.Terminate();
     }
 
@@ -82,7 +103,8 @@ var second = etcd.NewPrefix();
     private static async Task<long> PersistAndCountAsync(IHost host, string plugin, int more)
     {
         var counter = host.Services.GetRequiredService<ActorSystem>().ActorOf(Props.Create(() => new Counter(plugin)));
-        for (var i = 0; i < more; i++) await counter.Ask<long>("more", Patience);
+        for (var i = 0; i < more; i++)
+            await counter.Ask<long>("more", Patience);
         var count = await counter.Ask<long>("save", Patience);
         await counter.GracefulStop(Patience);
         return count;
@@ -91,8 +113,15 @@ var second = etcd.NewPrefix();
     private static async Task<int> CountEventsAsync(IHost host, string id)
     {
         var system = host.Services.GetRequiredService<ActorSystem>();
-        var events = PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(id).CurrentEventsByPersistenceId("counter", 0, long.MaxValue);
-        return (await events.RunWith(Sink.Seq<EventEnvelope>(), system.Materializer()).WaitAsync(Patience, TimeProvider.System)).Count;
+        var events = PersistenceQuery
+            .Get(system)
+            .ReadJournalFor<EtcdReadJournal>(id)
+            .CurrentEventsByPersistenceId("counter", 0, long.MaxValue);
+        return (
+            await events
+                .RunWith(Sink.Seq<EventEnvelope>(), system.Materializer())
+                .WaitAsync(Patience, TimeProvider.System)
+        ).Count;
     }
 
     private sealed class Counter : ReceivePersistentActor
@@ -101,13 +130,17 @@ var second = etcd.NewPrefix();
 
         public Counter(string plugin)
         {
-            if (plugin.Length > 0) {
-JournalPluginId = $"akka.persistence.journal.{plugin}";
-SnapshotPluginId = $"akka.persistence.snapshot-store.{plugin}";
-}
+            if (plugin.Length > 0)
+            {
+                JournalPluginId = $"akka.persistence.journal.{plugin}";
+                SnapshotPluginId = $"akka.persistence.snapshot-store.{plugin}";
+            }
             Recover<string>(_ => { });
             Recover<SnapshotOffer>(_ => { });
-            Command<string>(message => message == "more", message => Persist(message, _ => Sender.Tell(LastSequenceNr)));
+            Command<string>(
+                message => message == "more",
+                message => Persist(message, _ => Sender.Tell(LastSequenceNr))
+            );
             Command<string>(_ =>
             {
                 replyTo = Sender;

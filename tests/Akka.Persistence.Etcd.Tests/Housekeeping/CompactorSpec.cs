@@ -21,7 +21,7 @@ public sealed class CompactorSpec
         await using var server = await EtcdServer.StartAsync();
         using var connection = new EtcdConnection(Settings.For([server.Endpoint]), TimeProvider.System);
         var one = CreateCompactor(connection);
-var other = CreateCompactor(connection);
+        var other = CreateCompactor(connection);
 
         var first = await PutAsync(connection);
         await one.CompactAsync(Cancel);
@@ -45,14 +45,26 @@ var other = CreateCompactor(connection);
     [Fact]
     public async Task Does_not_throw_when_etcd_is_unreachable()
     {
-        using var connection = new EtcdConnection(Settings.For(["http://127.0.0.1:1"], "deadline = 200ms, attempt-timeout = 100ms"), TimeProvider.System);
+        using var connection = new EtcdConnection(
+            Settings.For(["http://127.0.0.1:1"], "deadline = 200ms, attempt-timeout = 100ms"),
+            TimeProvider.System
+        );
         await CreateCompactor(connection).CompactAsync(Cancel);
     }
 
-    private static Compactor CreateCompactor(EtcdConnection connection) => new(connection, new EtcdKeys("test/"), NoLogger.Instance);
+    private static Compactor CreateCompactor(EtcdConnection connection) =>
+        new(connection, new EtcdKeys("test/"), NoLogger.Instance);
 
     private static async Task<long> PutAsync(EtcdConnection connection) =>
-        (await connection.CallAsync("Put", (e, o) => e.Kv.PutAsync(new PutRequest { Key = Key, Value = Key }, o), Cancel)).Header.Revision;
+        (
+            await connection.CallAsync(
+                "Put",
+                (e, o) => e.Kv.PutAsync(new PutRequest { Key = Key, Value = Key }, o),
+                Cancel
+            )
+        )
+            .Header
+            .Revision;
 
     private static async Task<bool> RevisionExistsAsync(EtcdConnection connection, long revision)
     {

@@ -33,7 +33,10 @@ public sealed class HealthSpec
         Assert.Contains("The other members are still serving requests.", degraded.Description);
 
         await nonLeaders[1].KillAsync();
-        var down = await EtcdHealth.CheckAsync(Settings.For(cluster.Endpoints, "deadline = 2s, attempt-timeout = 1s"), Cancel);
+        var down = await EtcdHealth.CheckAsync(
+            Settings.For(cluster.Endpoints, "deadline = 2s, attempt-timeout = 1s"),
+            Cancel
+        );
         Assert.Equal(EtcdCondition.Unhealthy, down.Condition);
         Assert.Contains("Check that a majority of the etcd members are running", down.Description);
     }
@@ -44,16 +47,24 @@ public sealed class HealthSpec
         await using var server = await EtcdServer.StartAsync(new EtcdOptions { QuotaBytes = 2_000_000 });
         var settings = Settings.For([server.Endpoint]);
         using var connection = new EtcdConnection(settings, TimeProvider.System);
-        var put = new PutRequest { Key = ByteString.CopyFromUtf8("filling"), Value = ByteString.CopyFrom(new byte[500_000]) };
+        var put = new PutRequest
+        {
+            Key = ByteString.CopyFromUtf8("filling"),
+            Value = ByteString.CopyFrom(new byte[500_000]),
+        };
         await Assert.ThrowsAsync<EtcdException>(async () =>
         {
-            for (var i = 0; i < 100; i++) await connection.CallAsync("Put", (e, o) => e.Kv.PutAsync(put, o), Cancel);
+            for (var i = 0; i < 100; i++)
+                await connection.CallAsync("Put", (e, o) => e.Kv.PutAsync(put, o), Cancel);
         });
 
         var full = await EtcdHealth.CheckAsync(settings, Cancel);
 
         Assert.Equal(EtcdCondition.Unhealthy, full.Condition);
-        Assert.Contains($"Alarm NOSPACE: the database of etcd at {server.Endpoint} has reached its quota", full.Description);
+        Assert.Contains(
+            $"Alarm NOSPACE: the database of etcd at {server.Endpoint} has reached its quota",
+            full.Description
+        );
         Assert.Contains("etcdctl alarm disarm", full.Description);
     }
 }

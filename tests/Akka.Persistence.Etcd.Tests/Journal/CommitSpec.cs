@@ -24,7 +24,13 @@ public sealed class CommitSpec : IDisposable
         keys = new EtcdKeys(etcd.NewPrefix());
         settings = JournalSettings.From(EtcdPersistence.DefaultConfiguration.GetConfig(JournalSettings.Section));
         var marks = new TagMarks();
-        commit = new Commit(connection, keys, new LargeWrites(connection, keys, new ChunkStore(connection, 2), marks, settings.ChunkSize), marks, TimeProvider.System);
+        commit = new Commit(
+            connection,
+            keys,
+            new LargeWrites(connection, keys, new ChunkStore(connection, 2), marks, settings.ChunkSize),
+            marks,
+            TimeProvider.System
+        );
     }
 
     [Fact]
@@ -71,7 +77,8 @@ public sealed class CommitSpec : IDisposable
         {
             InstrumentPublished = (instrument, self) =>
             {
-                if (instrument.Meter.Name == "Akka.Persistence.Etcd") self.EnableMeasurementEvents(instrument);
+                if (instrument.Meter.Name == "Akka.Persistence.Etcd")
+                    self.EnableMeasurementEvents(instrument);
             },
         };
         listener.SetMeasurementEventCallback<double>((instrument, value, _, _) => seen.Add((instrument.Name, value)));
@@ -81,8 +88,23 @@ public sealed class CommitSpec : IDisposable
         return listener;
     }
 
-    private Write NewWrite(string id, int from, int to, string value) => new(
-        id, value, [.. Enumerable.Range(from, to - from + 1).Select(n => new EventRecord(n, keys.Event(id, n), ByteString.CopyFromUtf8(value), [], EndsAtomicWrite: true))], from);
+    private Write NewWrite(string id, int from, int to, string value) =>
+        new(
+            id,
+            value,
+            [
+                .. Enumerable
+                    .Range(from, to - from + 1)
+                    .Select(n => new EventRecord(
+                        n,
+                        keys.Event(id, n),
+                        ByteString.CopyFromUtf8(value),
+                        [],
+                        EndsAtomicWrite: true
+                    )),
+            ],
+            from
+        );
 
     private Transaction CreateTransaction(params Write[] writes)
     {

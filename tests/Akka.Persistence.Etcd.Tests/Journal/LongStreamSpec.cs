@@ -16,15 +16,15 @@ public sealed class LongStreamSpec : JournalTest
     private readonly SharedEtcd etcd;
     private readonly string prefix;
 
-    public LongStreamSpec(SharedEtcd etcd, ITestOutputHelper output) : this(etcd, etcd.NewPrefix(), output)
-    {
-    }
+    public LongStreamSpec(SharedEtcd etcd, ITestOutputHelper output)
+        : this(etcd, etcd.NewPrefix(), output) { }
 
-    private LongStreamSpec(SharedEtcd etcd, string prefix, ITestOutputHelper output) : base(etcd.CreatePluginConfig(prefix), output) 
-{
-this.etcd = etcd;
-this.prefix = prefix;
-}
+    private LongStreamSpec(SharedEtcd etcd, string prefix, ITestOutputHelper output)
+        : base(etcd.CreatePluginConfig(prefix), output)
+    {
+        this.etcd = etcd;
+        this.prefix = prefix;
+    }
 
     [Fact]
     public async Task Replays_a_long_stream_completely_and_from_any_position()
@@ -43,7 +43,9 @@ this.prefix = prefix;
     public async Task Replays_a_stream_with_large_sequence_number_gaps()
     {
         // Rejected events leave gaps.
-        await AssertWriteSucceedsAsync(SeparateWrites(Enumerable.Range(0, 2_500).Select(n => Event(1 + n * 1_000L, $"e{n}"))));
+        await AssertWriteSucceedsAsync(
+            SeparateWrites(Enumerable.Range(0, 2_500).Select(n => Event(1 + n * 1_000L, $"e{n}")))
+        );
 
         var all = await ReplayAsync(from: 0);
 
@@ -72,11 +74,21 @@ this.prefix = prefix;
     public async Task Page_size_restarts_at_one_event_after_a_timeout()
     {
         await AssertWriteSucceedsAsync(SeparateWrites(Events(1, 10)));
-        using var connection = new EtcdConnection(Settings.For([etcd.Endpoint], "attempt-timeout = 40ms, deadline = 40ms"), new FirstCallTimesOutClock());
-        var reader = new EventReader(connection, new EtcdKeys(prefix), new ChunkStore(connection, 1), pageEvents: 1_000, pageSize: 1_000_000);
+        using var connection = new EtcdConnection(
+            Settings.For([etcd.Endpoint], "attempt-timeout = 40ms, deadline = 40ms"),
+            new FirstCallTimesOutClock()
+        );
+        var reader = new EventReader(
+            connection,
+            new EtcdKeys(prefix),
+            new ChunkStore(connection, 1),
+            pageEvents: 1_000,
+            pageSize: 1_000_000
+        );
 
         List<int> pages = [];
-        await foreach (var page in reader.ReadPagesAsync(Id, 1, 10, TestContext.Current.CancellationToken)) pages.Add(page.Count);
+        await foreach (var page in reader.ReadPagesAsync(Id, 1, 10, TestContext.Current.CancellationToken))
+            pages.Add(page.Count);
 
         Assert.Equal([1, 4, 5], pages);
     }
@@ -85,7 +97,13 @@ this.prefix = prefix;
     public async Task Deleting_events_also_deletes_their_tag_index_keys()
     {
         using var probe = new Probe(etcd.Endpoint);
-        await AssertWriteSucceedsAsync(SeparateWrites(Enumerable.Range(1, 10).Select(n => Event(n, new Tagged($"e{n}", ["red", n % 2 == 0 ? "even" : "odd/"])))));
+        await AssertWriteSucceedsAsync(
+            SeparateWrites(
+                Enumerable
+                    .Range(1, 10)
+                    .Select(n => Event(n, new Tagged($"e{n}", ["red", n % 2 == 0 ? "even" : "odd/"])))
+            )
+        );
         Assert.Equal(20, (await probe.KeysAsync(prefix + "t/")).Count);
 
         await DeleteAsync(4);
@@ -97,11 +115,14 @@ this.prefix = prefix;
         Assert.Single(await probe.KeysAsync(prefix + "j/"));
     }
 
-    /// <summary>Makes the first call's deadline expire immediately, and puts all later deadlines far in the future.</summary>
+    /// <summary>
+    /// Makes the first call's deadline expire immediately, and puts all later deadlines far in the future.
+    /// </summary>
     private sealed class FirstCallTimesOutClock : TimeProvider
     {
         private int calls;
 
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddMinutes(Interlocked.Increment(ref calls) == 1 ? -1 : 1);
+        public override DateTimeOffset GetUtcNow() =>
+            base.GetUtcNow().AddMinutes(Interlocked.Increment(ref calls) == 1 ? -1 : 1);
     }
 }

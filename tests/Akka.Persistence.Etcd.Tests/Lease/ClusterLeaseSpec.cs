@@ -7,7 +7,10 @@ using Akka.Persistence.Etcd.Tests.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;
 
-/// <summary>The lease as Akka.Cluster uses it: for the cluster singleton, and for the split-brain resolver's lease-majority strategy.</summary>
+/// <summary>
+/// The lease as Akka.Cluster uses it: for the cluster singleton, and for the split-brain resolver's lease-majority
+/// strategy.
+/// </summary>
 public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
 {
     private const string LeasePath = "akka.coordination.lease.etcd";
@@ -39,13 +42,15 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
               }
             }
             {{LeasePath}} { heartbeat-timeout = 6s, lease-operation-timeout = 30s }
-            """);
+            """
+        );
         return ValueTask.CompletedTask;
     }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in nodes) await node.Terminate();
+        foreach (var node in nodes)
+            await node.Terminate();
     }
 
     [Fact]
@@ -57,16 +62,25 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
         var counts = new LifecycleCounts();
 
         node.ActorOf(
-            ClusterSingletonManager.Props(Props.Create(() => new CountingSingleton(counts)), PoisonPill.Instance, ClusterSingletonManagerSettings.Create(node)), "manager");
+            ClusterSingletonManager.Props(
+                Props.Create(() => new CountingSingleton(counts)),
+                PoisonPill.Instance,
+                ClusterSingletonManagerSettings.Create(node)
+            ),
+            "manager"
+        );
         var other = GetLease(node, "another", "a");
-        for (var i = 0; i < 5; i++) Assert.True(await other.Acquire() && await other.Release());
+        for (var i = 0; i < 5; i++)
+            Assert.True(await other.Acquire() && await other.Release());
         Assert.Equal(0, counts.Running);
 
         Assert.True(await intruder.Release());
         await Until.TrueAsync("the singleton runs", () => counts.Running == 1);
 
         await DeleteLeaseAsync(node, "lease-test-singleton-akka://lease-test/user/manager");
-        await Until.TrueAsync("the singleton was stopped and runs again", () => counts is { Started: >= 2, Running: 1 });
+        await Until.TrueAsync("the singleton was stopped and runs again", () =>
+            counts is { Started: >= 2, Running: 1 }
+        );
     }
 
     [Fact]
@@ -74,7 +88,9 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     {
         var (first, second) = await StartTwoNodesAsync();
         await first.Terminate();
-        await Until.TrueAsync("the survivor has removed the dead node", () => Akka.Cluster.Cluster.Get(second).State.Members.Count == 1);
+        await Until.TrueAsync("the survivor has removed the dead node", () =>
+            Akka.Cluster.Cluster.Get(second).State.Members.Count == 1
+        );
         Assert.False(Akka.Cluster.Cluster.Get(second).IsTerminated);
     }
 
@@ -91,9 +107,14 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     {
         var seed = await JoinAsync();
         var joiner = await JoinAsync(seed);
-        await Until.TrueAsync(
-            "both are up", () => nodes.TrueForAll(n => Akka.Cluster.Cluster.Get(n).State.Members.Count(m => m.Status == MemberStatus.Up) == 2));
-        return Akka.Cluster.Cluster.Get(seed).SelfAddress.Port < Akka.Cluster.Cluster.Get(joiner).SelfAddress.Port ? (seed, joiner) : (joiner, seed);
+        await Until.TrueAsync("both are up", () =>
+            nodes.TrueForAll(n =>
+                Akka.Cluster.Cluster.Get(n).State.Members.Count(m => m.Status == MemberStatus.Up) == 2
+            )
+        );
+        return Akka.Cluster.Cluster.Get(seed).SelfAddress.Port < Akka.Cluster.Cluster.Get(joiner).SelfAddress.Port
+            ? (seed, joiner)
+            : (joiner, seed);
     }
 
     private async Task<ActorSystem> JoinAsync(ActorSystem? seed = null)
@@ -106,7 +127,8 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
         return node;
     }
 
-    private static Coordination.Lease GetLease(ActorSystem node, string name, string owner) => LeaseProvider.Get(node).GetLease(name, LeasePath, owner);
+    private static Coordination.Lease GetLease(ActorSystem node, string name, string owner) =>
+        LeaseProvider.Get(node).GetLease(name, LeasePath, owner);
 
     private static Task DeleteLeaseAsync(ActorSystem node, string name)
     {

@@ -15,9 +15,15 @@ public sealed class HeldLeaseSpec
         using var server = new BreakingServer();
         using var connection = new EtcdConnection(Settings.For([server.Endpoint]), TimeProvider.System);
         var calls = new LeaseCalls(connection, ByteString.CopyFromUtf8("key"), "name", "owner");
-        var time = new LeaseValidity(TimeProvider.System, TimeSpan.FromSeconds(2), LeaseValidity.Now(TimeProvider.System));
+        var time = new LeaseValidity(
+            TimeProvider.System,
+            TimeSpan.FromSeconds(2),
+            LeaseValidity.Now(TimeProvider.System)
+        );
         var lost = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var held = new HeldLease(1, calls, time, TimeProvider.System, NoLogger.Instance, (_, cause) => lost.SetResult(cause));
+        using var held = new HeldLease(1, calls, time, TimeProvider.System, NoLogger.Instance, (_, cause) =>
+            lost.SetResult(cause)
+        );
 
         held.Start();
 

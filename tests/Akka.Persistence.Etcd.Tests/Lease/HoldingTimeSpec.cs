@@ -37,7 +37,7 @@ public sealed class HoldingTimeSpec
         var clocks = new TwoClocks();
         var time = new LeaseValidity(clocks, TimeSpan.FromSeconds(10), LeaseValidity.Now(clocks));
         clocks.Monotonic = monotonic;
-clocks.Wall = wall;
+        clocks.Wall = wall;
         Assert.True(time.IsExpired);
     }
 

@@ -14,8 +14,11 @@ public sealed class InMemoryLease(LeaseSettings settings) : Coordination.Lease(s
 
     public override Task<bool> Acquire(Action<Exception> leaseLostCallback)
     {
-        var holder = Holders.AddOrUpdate(Settings.LeaseName, this, (_, held) => held.Settings.OwnerName == Settings.OwnerName ? this : held);
-        if (holder != this) return Task.FromResult(false);
+        var holder = Holders.AddOrUpdate(Settings.LeaseName, this, (_, held) =>
+            held.Settings.OwnerName == Settings.OwnerName ? this : held
+        );
+        if (holder != this)
+            return Task.FromResult(false);
         lost = leaseLostCallback!;
         return Task.FromResult(true);
     }
@@ -30,6 +33,7 @@ public sealed class InMemoryLease(LeaseSettings settings) : Coordination.Lease(s
 
     internal static void Revoke(string name)
     {
-        if (Holders.TryRemove(name, out var holder)) holder.lost?.Invoke(null);
+        if (Holders.TryRemove(name, out var holder))
+            holder.lost?.Invoke(null);
     }
 }

@@ -7,7 +7,11 @@ public sealed class InMemoryLeaseSpec : LeaseContract
     protected override string LeasePath => "in-memory-lease";
 
     protected override Task<Config> ConfigureAsync() =>
-        Task.FromResult(ConfigurationFactory.ParseString($"in-memory-lease.lease-class = \"{typeof(InMemoryLease).AssemblyQualifiedName}\""));
+        Task.FromResult(
+            ConfigurationFactory.ParseString(
+                $"in-memory-lease.lease-class = \"{typeof(InMemoryLease).AssemblyQualifiedName}\""
+            )
+        );
 
     protected override Task RevokeAsync(string leaseName)
     {

@@ -5,7 +5,10 @@ using AkkaLease = Akka.Coordination.Lease;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;
 
-/// <summary>The guarantee of <see cref="AkkaLease"/>: one owner at a time holds a named lease, until it releases or loses it. Each implementation's spec derives from this class and supplies the configuration.</summary>
+/// <summary>
+/// The guarantee of <see cref="AkkaLease"/>: one owner at a time holds a named lease, until it releases or loses it.
+/// Each implementation's spec derives from this class and supplies the configuration.
+/// </summary>
 public abstract class LeaseContract : IAsyncLifetime
 {
     private static int nameCounter;
@@ -14,7 +17,9 @@ public abstract class LeaseContract : IAsyncLifetime
 
     protected ActorSystem System => nodes[0];
 
-    /// <summary>Returns a configuration with an empty store. The section at <see cref="LeasePath"/> names the lease class.</summary>
+    /// <summary>
+    /// Returns a configuration with an empty store. The section at <see cref="LeasePath"/> names the lease class.
+    /// </summary>
     protected abstract Task<Config> ConfigureAsync();
 
     protected virtual string LeasePath => "akka.coordination.lease.etcd";
@@ -31,12 +36,14 @@ public abstract class LeaseContract : IAsyncLifetime
 
     public virtual async ValueTask DisposeAsync()
     {
-        foreach (var node in nodes) await node.Terminate();
+        foreach (var node in nodes)
+            await node.Terminate();
         GC.SuppressFinalize(this);
     }
 
     /// <param name="node">The index of the requesting actor system, 0 or 1.</param>
-    protected AkkaLease Open(string name, string owner, int node = 0) => LeaseProvider.Get(nodes[node]).GetLease(name, LeasePath, owner);
+    protected AkkaLease Open(string name, string owner, int node = 0) =>
+        LeaseProvider.Get(nodes[node]).GetLease(name, LeasePath, owner);
 
     protected static string NewName() => $"lease/{Interlocked.Increment(ref nameCounter)} ä";
 
@@ -65,7 +72,7 @@ public abstract class LeaseContract : IAsyncLifetime
     {
         var name = NewName();
         var a = Open(name, "a");
-var b = Open(name, "b", 1);
+        var b = Open(name, "b", 1);
         Assert.True(await a.Acquire());
         Assert.True(await a.Release());
         Assert.False(a.CheckLease());
@@ -101,7 +108,7 @@ var b = Open(name, "b", 1);
     public async Task Leases_with_different_names_are_independent()
     {
         var one = Open(NewName(), "a");
-var two = Open(NewName(), "b", 1);
+        var two = Open(NewName(), "b", 1);
         Assert.True(await one.Acquire());
         Assert.True(await two.Acquire());
         Assert.True(await one.Release());
@@ -113,7 +120,7 @@ var two = Open(NewName(), "b", 1);
     {
         var name = NewName();
         var a = Open(name, "a");
-var b = Open(name, "b", 1);
+        var b = Open(name, "b", 1);
         Assert.True(await a.Acquire());
         await b.Release();
         Assert.True(a.CheckLease());
@@ -124,7 +131,9 @@ var b = Open(name, "b", 1);
     public async Task Exactly_one_of_many_concurrent_owners_acquires_the_lease()
     {
         var name = NewName();
-        var answers = await Task.WhenAll(Enumerable.Range(0, 10).Select(i => Task.Run(() => Open(name, "owner-" + i, i % 2).Acquire())));
+        var answers = await Task.WhenAll(
+            Enumerable.Range(0, 10).Select(i => Task.Run(() => Open(name, "owner-" + i, i % 2).Acquire()))
+        );
         Assert.Single(answers, a => a);
     }
 
@@ -135,11 +144,13 @@ var b = Open(name, "b", 1);
         var lease = Open(name, "a");
         var calls = 0;
         var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Assert.True(await lease.Acquire(_ =>
-        {
-            calls++;
-            lost.TrySetResult();
-        }));
+        Assert.True(
+            await lease.Acquire(_ =>
+            {
+                calls++;
+                lost.TrySetResult();
+            })
+        );
 
         await RevokeAsync(name);
 

@@ -6,7 +6,10 @@ using AkkaLease = Akka.Coordination.Lease;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;
 
-/// <summary>etcd members are killed or frozen. Two owners never hold the lease at once, and a healthy owner keeps it while etcd is available.</summary>
+/// <summary>
+/// etcd members are killed or frozen. Two owners never hold the lease at once, and a healthy owner keeps it while etcd
+/// is available.
+/// </summary>
 public sealed class LeaseFaultsSpec : IAsyncLifetime
 {
     // Long enough for an election on a busy machine.
@@ -19,7 +22,8 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in nodes) await node.Terminate();
+        foreach (var node in nodes)
+            await node.Terminate();
         await cluster.DisposeAsync();
     }
 
@@ -36,7 +40,8 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
         Assert.False(await b.Acquire());
 
         await used.KillAsync();
-        while (!await TryAcquireAsync(b)) await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
+        while (!await TryAcquireAsync(b))
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
         Assert.False(a.CheckLease());
         var cause = await lost.Task.WaitAsync(Patience, TimeProvider.System);
         Assert.Contains(used.Endpoint, cause!.Message);
@@ -51,10 +56,14 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
         var b = Open("b", cluster.Endpoints, LongHeartbeatTimeout);
         var lost = 0;
         Assert.True(await a.Acquire(_ => lost++));
-        var used = cluster.Members.Single(m => m.Endpoint == EtcdPersistence.Get(nodes[0]).Connection.Current.ToString());
+        var used = cluster.Members.Single(m =>
+            m.Endpoint == EtcdPersistence.Get(nodes[0]).Connection.Current.ToString()
+        );
 
-        if (killed) await used.KillAsync();
-        else used.Freeze();
+        if (killed)
+            await used.KillAsync();
+        else
+            used.Freeze();
         try
         {
             // Longer than the TTL, so without keep-alives the other owner would acquire the lease.
@@ -70,28 +79,38 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
         }
         finally
         {
-            if (!killed) used.Thaw();
+            if (!killed)
+                used.Thaw();
         }
     }
 
     [Fact]
     public async Task Competing_owners_never_hold_the_lease_at_once()
     {
-        var owners = new[] { Open("a", cluster.Endpoints, LongHeartbeatTimeout), Open("b", cluster.Endpoints, LongHeartbeatTimeout) };
-        var holders = 0;
-var turns = 0;
-        await Task.WhenAll(owners.Select(owner => Task.Run(async () =>
+        var owners = new[]
         {
-            while (Volatile.Read(ref turns) < 40)
-            {
-                if (!await owner.Acquire()) continue;
-                Assert.Equal(1, Interlocked.Increment(ref holders));
-                Assert.True(owner.CheckLease());
-                Interlocked.Increment(ref turns);
-                Interlocked.Decrement(ref holders);
-                await owner.Release();
-            }
-        })));
+            Open("a", cluster.Endpoints, LongHeartbeatTimeout),
+            Open("b", cluster.Endpoints, LongHeartbeatTimeout),
+        };
+        var holders = 0;
+        var turns = 0;
+        await Task.WhenAll(
+            owners.Select(owner =>
+                Task.Run(async () =>
+                {
+                    while (Volatile.Read(ref turns) < 40)
+                    {
+                        if (!await owner.Acquire())
+                            continue;
+                        Assert.Equal(1, Interlocked.Increment(ref holders));
+                        Assert.True(owner.CheckLease());
+                        Interlocked.Increment(ref turns);
+                        Interlocked.Decrement(ref holders);
+                        await owner.Release();
+                    }
+                })
+            )
+        );
     }
 
     [Fact]
@@ -106,7 +125,12 @@ var turns = 0;
 
     private AkkaLease Open(string owner, IEnumerable<string> endpoints, string more = "")
     {
-        var config = ConfigurationFactory.ParseString("akka.loglevel = ERROR\nakka.coordination.lease.etcd { heartbeat-timeout = 3s, lease-operation-timeout = 30s, " + more + " }")
+        var config = ConfigurationFactory
+            .ParseString(
+                "akka.loglevel = ERROR\nakka.coordination.lease.etcd { heartbeat-timeout = 3s, lease-operation-timeout = 30s, "
+                    + more
+                    + " }"
+            )
             .WithFallback(ConfigurationFactory.ParseString(Client.Settings.Hocon(endpoints, "attempt-timeout = 1s")))
             .WithFallback(EtcdPersistence.DefaultConfiguration);
         nodes.Add(ActorSystem.Create("lease-" + owner, config));

@@ -9,23 +9,36 @@ using Reactive.Streams;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>Queries over all persistence ids, with buffers so small that they need several passes over the keys.</summary>
+/// <summary>
+/// Queries over all persistence ids, with buffers so small that they need several passes over the keys.
+/// </summary>
 public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
 {
     protected override string JournalId => JournalSettings.Section;
 
     private EtcdReadJournal ReadJournal => Journal<EtcdReadJournal>();
 
-    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig(
-        $"{EtcdReadJournal.Identifier} {{ tag-buffer = 4, page-events = 2, max-operations = 2 }}\n{JournalSettings.Section} {{ max-transaction-size = 16KiB, chunk-size = 16KiB }}"));
+    protected override Task<Config> ConfigureAsync() =>
+        Task.FromResult(
+            etcd.CreateIsolatedConfig(
+                $"{EtcdReadJournal.Identifier} {{ tag-buffer = 4, page-events = 2, max-operations = 2 }}\n{JournalSettings.Section} {{ max-transaction-size = 16KiB, chunk-size = 16KiB }}"
+            )
+        );
 
-    protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
+    protected override IReadJournal Open(ActorSystem system) =>
+        PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 
     [Fact]
     public async Task Returns_events_in_write_order_and_resumes_from_an_offset()
     {
-        var writers = new[] { await CreateWriterAsync("z"), await CreateWriterAsync("m"), await CreateWriterAsync("a") };
-        for (var i = 0; i < 9; i++) await WriteAsync(writers[i % 3], $"{i}");
+        var writers = new[]
+        {
+            await CreateWriterAsync("z"),
+            await CreateWriterAsync("m"),
+            await CreateWriterAsync("a"),
+        };
+        for (var i = 0; i < 9; i++)
+            await WriteAsync(writers[i % 3], $"{i}");
         await WriteAtomicallyAsync(writers[1], ["9", "10", "11", "12", "13", "14"]);
         string[] large = [.. Enumerable.Range(0, 3).Select(i => $"{15 + i}{new string(' ', 9_000)}")];
         await WriteAtomicallyAsync(writers[0], large);
@@ -34,15 +47,21 @@ public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
 
         Assert.Equal(Enumerable.Range(0, 18), events.Select(e => int.Parse((string)e.Event)));
         for (var i = 0; i < events.Count; i += 5)
-            Assert.Equal(events.Skip(i + 1).Select(e => e.Offset), (await ReadAllAsync(ReadJournal.CurrentAllEvents(events[i].Offset))).Select(e => e.Offset));
-        Assert.Equal(["13", "14"], (await ReadAllAsync(ReadJournal.CurrentAllEvents(Offset.FromEnd(3)))).Take(2).Select(e => e.Event));
+            Assert.Equal(
+                events.Skip(i + 1).Select(e => e.Offset),
+                (await ReadAllAsync(ReadJournal.CurrentAllEvents(events[i].Offset))).Select(e => e.Offset)
+            );
+        Assert.Equal(
+            ["13", "14"],
+            (await ReadAllAsync(ReadJournal.CurrentAllEvents(Offset.FromEnd(3)))).Take(2).Select(e => e.Event)
+        );
     }
 
     [Fact]
     public async Task Live_query_emits_later_events_and_loses_none_after_a_delete()
     {
         var one = await CreateWriterAsync("one", "1", "2");
-var other = await CreateWriterAsync("other", "3");
+        var other = await CreateWriterAsync("other", "3");
         var probe = Probe(ReadJournal.AllEvents(Offset.NoOffset()));
         Assert.Equal(["1", "2", "3"], (await probe.NextAsync(3)).Select(e => e.Event));
         probe.RequestNext();

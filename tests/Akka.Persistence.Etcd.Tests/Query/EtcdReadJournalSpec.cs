@@ -13,7 +13,8 @@ public sealed class EtcdEventsByIdSpec(SharedEtcd etcd) : EventsByIdContract
 
     protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig());
 
-    protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
+    protected override IReadJournal Open(ActorSystem system) =>
+        PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
 
 /// <summary>Runs the contract with small pages, which exercises read-ahead.</summary>
@@ -21,9 +22,11 @@ public sealed class EtcdEventsByIdInSmallPiecesSpec(SharedEtcd etcd) : EventsByI
 {
     protected override string JournalId => JournalSettings.Section;
 
-    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig($"{EtcdReadJournal.Identifier}.page-events = 4"));
+    protected override Task<Config> ConfigureAsync() =>
+        Task.FromResult(etcd.CreateIsolatedConfig($"{EtcdReadJournal.Identifier}.page-events = 4"));
 
-    protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
+    protected override IReadJournal Open(ActorSystem system) =>
+        PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
 
 public sealed class EtcdPersistenceIdsSpec(SharedEtcd etcd) : PersistenceIdsContract
@@ -32,7 +35,8 @@ public sealed class EtcdPersistenceIdsSpec(SharedEtcd etcd) : PersistenceIdsCont
 
     protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig());
 
-    protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
+    protected override IReadJournal Open(ActorSystem system) =>
+        PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
 
 public sealed class EtcdEventsByTagSpec(SharedEtcd etcd) : EventsByTagContract
@@ -43,16 +47,24 @@ public sealed class EtcdEventsByTagSpec(SharedEtcd etcd) : EventsByTagContract
 
     protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig());
 
-    protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
+    protected override IReadJournal Open(ActorSystem system) =>
+        PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
 
-/// <summary>Runs the contract with tiny buffers, which forces several pages and several passes over the index.</summary>
+/// <summary>
+/// Runs the contract with tiny buffers, which forces several pages and several passes over the index.
+/// </summary>
 public sealed class EtcdEventsByTagInSmallPiecesSpec(SharedEtcd etcd) : EventsByTagContract
 {
     protected override string JournalId => JournalSettings.Section;
 
     protected override Task<Config> ConfigureAsync() =>
-        Task.FromResult(etcd.CreateIsolatedConfig($"{EtcdReadJournal.Identifier} {{ tag-buffer = 3, page-events = 2, max-operations = 2 }}"));
+        Task.FromResult(
+            etcd.CreateIsolatedConfig(
+                $"{EtcdReadJournal.Identifier} {{ tag-buffer = 3, page-events = 2, max-operations = 2 }}"
+            )
+        );
 
-    protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
+    protected override IReadJournal Open(ActorSystem system) =>
+        PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }

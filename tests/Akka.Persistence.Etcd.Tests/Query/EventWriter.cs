@@ -25,23 +25,30 @@ internal sealed class EventWriter : UntypedPersistentActor
                 var remaining = write.Events.Length;
                 PersistAll(write.Events, _ =>
                 {
-                    if (--remaining == 0) replyTo.Tell(LastSequenceNr);
+                    if (--remaining == 0)
+                        replyTo.Tell(LastSequenceNr);
                 });
                 break;
             case Delete delete:
                 deleter = replyTo;
                 DeleteMessages(delete.ToSequenceNr);
                 break;
-            case DeleteMessagesSuccess success: deleter.Tell(success.ToSequenceNr); break;
-            case DeleteMessagesFailure failure: deleter.Tell(new Status.Failure(failure.Cause)); break;
+            case DeleteMessagesSuccess success:
+                deleter.Tell(success.ToSequenceNr);
+                break;
+            case DeleteMessagesFailure failure:
+                deleter.Tell(new Status.Failure(failure.Cause));
+                break;
         }
     }
 
     private void PersistSequentially(ImmutableArray<string> events, IActorRef asker) => Persist(events[0], _ =>
-    {
-        if (events.Length == 1) asker.Tell(LastSequenceNr);
-        else PersistSequentially(events[1..], asker);
-    });
+        {
+            if (events.Length == 1)
+                asker.Tell(LastSequenceNr);
+            else
+                PersistSequentially(events[1..], asker);
+        });
 
     protected override void OnRecover(object message)
     {
@@ -55,7 +62,9 @@ internal sealed class EventWriter : UntypedPersistentActor
     internal sealed record Delete(long ToSequenceNr);
 }
 
-/// <summary>Tags an event with its words that begin with <c>#</c>. On read, splits it into separate events at each <c>+</c>.</summary>
+/// <summary>
+/// Tags an event with its words that begin with <c>#</c>. On read, splits it into separate events at each <c>+</c>.
+/// </summary>
 public sealed class TextAdapter : IEventAdapter
 {
     public string Manifest(object evt) => "";
@@ -67,5 +76,7 @@ public sealed class TextAdapter : IEventAdapter
     }
 
     public IEventSequence FromJournal(object evt, string manifest) =>
-        evt is string text && text.Contains('+', StringComparison.Ordinal) ? EventSequence.Create(text.Split('+').Cast<object>()) : EventSequence.Single(evt);
+        evt is string text && text.Contains('+', StringComparison.Ordinal)
+            ? EventSequence.Create(text.Split('+').Cast<object>())
+            : EventSequence.Single(evt);
 }

@@ -54,8 +54,13 @@ public abstract class EventsByIdContract : ReadJournalContract
     public async Task Ids_with_common_prefixes_or_slashes_are_isolated()
     {
         string[] ids = ["p", "p1", "p/1", "p-", "p/", "p%2F1", "ä", "p 1", "/p"];
-        foreach (var id in ids) await CreateWriterAsync(id, "of " + id);
-        foreach (var id in ids) Assert.Equal("of " + id, Assert.Single(await ReadAllAsync(Current.CurrentEventsByPersistenceId(id, 0, long.MaxValue))).Event);
+        foreach (var id in ids)
+            await CreateWriterAsync(id, "of " + id);
+        foreach (var id in ids)
+            Assert.Equal(
+                "of " + id,
+                Assert.Single(await ReadAllAsync(Current.CurrentEventsByPersistenceId(id, 0, long.MaxValue))).Event
+            );
     }
 
     [Fact]
@@ -63,11 +68,17 @@ public abstract class EventsByIdContract : ReadJournalContract
     {
         var writer = await CreateWriterAsync("d", "1", "2", "3");
         await DeleteAsync(writer, 2);
-        Assert.Equal("3", Assert.Single(await ReadAllAsync(Current.CurrentEventsByPersistenceId("d", 0, long.MaxValue))).Event);
+        Assert.Equal(
+            "3",
+            Assert.Single(await ReadAllAsync(Current.CurrentEventsByPersistenceId("d", 0, long.MaxValue))).Event
+        );
         await DeleteAsync(writer, 3);
         Assert.Empty(await ReadAllAsync(Current.CurrentEventsByPersistenceId("d", 0, long.MaxValue)));
         await WriteAsync(writer, "4");
-        Assert.Equal(4, Assert.Single(await ReadAllAsync(Current.CurrentEventsByPersistenceId("d", 0, long.MaxValue))).SequenceNr);
+        Assert.Equal(
+            4,
+            Assert.Single(await ReadAllAsync(Current.CurrentEventsByPersistenceId("d", 0, long.MaxValue))).SequenceNr
+        );
     }
 
     [Fact]

@@ -22,18 +22,30 @@ public abstract class EventsByTagContract : ReadJournalContract
 
         var green = await ReadAllAsync(Current.CurrentEventsByTag("green", Offset.NoOffset()));
 
-        Assert.Equal([("a", 2L, "apple #green #fruit"), ("a", 4L, "banana #green #fruit")], green.Select(e => (e.PersistenceId, e.SequenceNr, (string)e.Event)));
+        Assert.Equal(
+            [("a", 2L, "apple #green #fruit"), ("a", 4L, "banana #green #fruit")],
+            green.Select(e => (e.PersistenceId, e.SequenceNr, (string)e.Event))
+        );
         Assert.All(green, e => Assert.True(e.Timestamp > 0));
         Assert.All(green, e => Assert.Equal(["fruit", "green"], e.Tags.Order()));
-        Assert.Equal("car #black", Assert.Single(await ReadAllAsync(Current.CurrentEventsByTag("black", Offset.NoOffset()))).Event);
+        Assert.Equal(
+            "car #black",
+            Assert.Single(await ReadAllAsync(Current.CurrentEventsByTag("black", Offset.NoOffset()))).Event
+        );
         Assert.Empty(await ReadAllAsync(Current.CurrentEventsByTag("gree", Offset.NoOffset())));
     }
 
     [Fact]
     public async Task Current_query_returns_events_in_write_order_across_ids()
     {
-        var writers = new[] { await CreateWriterAsync("z"), await CreateWriterAsync("m"), await CreateWriterAsync("a") };
-        for (var i = 0; i < 30; i++) await WriteAsync(writers[i % 3], $"{i} #t");
+        var writers = new[]
+        {
+            await CreateWriterAsync("z"),
+            await CreateWriterAsync("m"),
+            await CreateWriterAsync("a"),
+        };
+        for (var i = 0; i < 30; i++)
+            await WriteAsync(writers[i % 3], $"{i} #t");
 
         var events = await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.NoOffset()));
 
@@ -70,7 +82,10 @@ public abstract class EventsByTagContract : ReadJournalContract
     {
         var writer = await CreateWriterAsync("d", "1 #t", "2 #t", "3 #t");
         await DeleteAsync(writer, 2);
-        Assert.Equal("3 #t", Assert.Single(await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.NoOffset()))).Event);
+        Assert.Equal(
+            "3 #t",
+            Assert.Single(await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.NoOffset()))).Event
+        );
     }
 
     [Fact]
@@ -94,7 +109,10 @@ public abstract class EventsByTagContract : ReadJournalContract
 
         await WriteAsync(a, "not", "2 #t");
         await CreateWriterAsync("b", "3 #t");
-        Assert.Equal([("a", 3L, "2 #t"), ("b", 1L, "3 #t")], (await probe.NextAsync(2)).Select(e => (e.PersistenceId, e.SequenceNr, (string)e.Event)));
+        Assert.Equal(
+            [("a", 3L, "2 #t"), ("b", 1L, "3 #t")],
+            (await probe.NextAsync(2)).Select(e => (e.PersistenceId, e.SequenceNr, (string)e.Event))
+        );
 
         await WriteAtomicallyAsync(a, ["4 #t", "5", "6 #t"]);
         Assert.Equal(["4 #t", "6 #t"], (await probe.NextAsync(2)).Select(e => e.Event));
@@ -123,7 +141,10 @@ public abstract class EventsByTagContract : ReadJournalContract
         var probe = Probe(Live.EventsByTag("t", Offset.NoOffset()));
         Assert.Equal("0 #t", (await probe.NextAsync()).Event);
         await WriteAsync(writer, [.. Enumerable.Range(1, 300).Select(i => $"{i} #t")]);
-        Assert.Equal(Enumerable.Range(1, 300).Select(i => $"{i} #t"), (await probe.NextAsync(300)).Select(e => e.Event));
+        Assert.Equal(
+            Enumerable.Range(1, 300).Select(i => $"{i} #t"),
+            (await probe.NextAsync(300)).Select(e => e.Event)
+        );
         probe.Cancel();
     }
 
@@ -132,7 +153,10 @@ public abstract class EventsByTagContract : ReadJournalContract
     {
         Assert.SkipUnless(SupportsOffsetFromEnd, "This journal does not count from the end.");
         var writer = await CreateWriterAsync("f", [.. Enumerable.Range(1, 10).Select(i => $"{i} #t")]);
-        Assert.Equal(["8 #t", "9 #t", "10 #t"], (await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.FromEnd(3)))).Select(e => e.Event));
+        Assert.Equal(
+            ["8 #t", "9 #t", "10 #t"],
+            (await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.FromEnd(3)))).Select(e => e.Event)
+        );
         Assert.Equal(10, (await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.FromEnd(100)))).Count);
 
         var live = Probe(Live.EventsByTag("t", Offset.FromEnd(1)));

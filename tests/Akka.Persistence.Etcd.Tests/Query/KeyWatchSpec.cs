@@ -13,11 +13,23 @@ public sealed class KeyWatchSpec(SharedEtcd etcd)
     public async Task Fails_over_when_the_connection_breaks_during_the_watch_request()
     {
         using var breaking = new BreakingServer();
-        using var connection = new EtcdConnection(Settings.For([breaking.Endpoint, etcd.Endpoint]), TimeProvider.System);
-        if (connection.Current.ToString() != breaking.Endpoint) connection.Suspect(connection.Current);
+        using var connection = new EtcdConnection(
+            Settings.For([breaking.Endpoint, etcd.Endpoint]),
+            TimeProvider.System
+        );
+        if (connection.Current.ToString() != breaking.Endpoint)
+            connection.Suspect(connection.Current);
         var key = ByteString.CopyFromUtf8("a");
-var end = ByteString.CopyFromUtf8("b");
-        using var watch = new KeyWatch(connection, "A watch", key, end, from: 0, NoLogger.Instance, TimeProvider.System);
+        var end = ByteString.CopyFromUtf8("b");
+        using var watch = new KeyWatch(
+            connection,
+            "A watch",
+            key,
+            end,
+            from: 0,
+            NoLogger.Instance,
+            TimeProvider.System
+        );
 
         var news = await watch.NextAsync(TestContext.Current.CancellationToken);
 

@@ -6,7 +6,9 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>Live queries while real etcd servers are killed, frozen and compacted. No event may be lost or duplicated.</summary>
+/// <summary>
+/// Live queries while real etcd servers are killed, frozen and compacted. No event may be lost or duplicated.
+/// </summary>
 public sealed class LiveFaultsSpec
 {
     [Fact]
@@ -38,7 +40,8 @@ public sealed class LiveFaultsSpec
         await WriteAsync(writer, "1 #t", "2");
         var streams = await StartStreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
 
-        foreach (var member in cluster.Members) await member.KillAsync();
+        foreach (var member in cluster.Members)
+            await member.KillAsync();
         await cluster.StartAllAsync();
         await WriteAsync(reading.CreateWriter("c"), "3 #t");
 
@@ -48,8 +51,13 @@ public sealed class LiveFaultsSpec
     [Fact]
     public async Task Streams_fail_over_when_their_member_is_frozen()
     {
-        await using var cluster = await EtcdCluster.StartAsync(new EtcdOptions { Arguments = ["--grpc-keepalive-min-time=500ms"] });
-        await using var reading = new QueryNode(cluster.Endpoints, "keep-alive-interval = 1s, keep-alive-timeout = 1s, attempt-timeout = 1s");
+        await using var cluster = await EtcdCluster.StartAsync(
+            new EtcdOptions { Arguments = ["--grpc-keepalive-min-time=500ms"] }
+        );
+        await using var reading = new QueryNode(
+            cluster.Endpoints,
+            "keep-alive-interval = 1s, keep-alive-timeout = 1s, attempt-timeout = 1s"
+        );
         var writer = reading.CreateWriter("a");
         await WriteAsync(writer, "1 #t", "2");
         var streams = await StartStreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
@@ -109,7 +117,10 @@ public sealed class LiveFaultsSpec
             Assert.Equal($"{i + 1} #t", (await byTag.NextAsync()).Event);
         }
 
-        Assert.Equal(Enumerable.Range(11, 190).Select(n => $"{n} #t"), (await byTag.NextAsync(190)).Select(e => e.Event));
+        Assert.Equal(
+            Enumerable.Range(11, 190).Select(n => $"{n} #t"),
+            (await byTag.NextAsync(190)).Select(e => e.Event)
+        );
         byTag.Cancel();
     }
 
@@ -128,7 +139,10 @@ public sealed class LiveFaultsSpec
         await WriteAsync(writer, "302 #t");
 
         var byTag = await streams.ByTag.NextAsync(101);
-        Assert.Equal([.. texts.Where(t => t.Contains("#t", StringComparison.Ordinal)), "302 #t"], byTag.Select(e => e.Event));
+        Assert.Equal(
+            [.. texts.Where(t => t.Contains("#t", StringComparison.Ordinal)), "302 #t"],
+            byTag.Select(e => e.Event)
+        );
         Assert.All(byTag.Zip(byTag.Skip(1)), p => Assert.True(p.Item1.Offset.CompareTo(p.Item2.Offset) < 0));
         Assert.Equal(texts, (await streams.ById.NextAsync(300)).Select(e => e.Event));
 
@@ -138,7 +152,10 @@ public sealed class LiveFaultsSpec
 
         await writer.Ask<long>(new EventWriter.Delete(150), Patience);
         var left = reading.Probe(reading.Journal.CurrentEventsByTag("t", Offset.NoOffset()));
-        Assert.Equal(byTag.Where(e => e.SequenceNr > 150).Select(e => (e.Offset, e.SequenceNr)), (await left.NextAsync(51)).Select(e => (e.Offset, e.SequenceNr)));
+        Assert.Equal(
+            byTag.Where(e => e.SequenceNr > 150).Select(e => (e.Offset, e.SequenceNr)),
+            (await left.NextAsync(51)).Select(e => (e.Offset, e.SequenceNr))
+        );
         await left.ExpectCompletionAsync();
     }
 
@@ -147,7 +164,8 @@ public sealed class LiveFaultsSpec
         var streams = new Streams(
             reading.Probe(reading.Journal.EventsByTag("t", Offset.NoOffset())),
             reading.Probe(reading.Journal.EventsByPersistenceId("a", 0, long.MaxValue)),
-            reading.Probe(reading.Journal.PersistenceIds()));
+            reading.Probe(reading.Journal.PersistenceIds())
+        );
         await ExpectAsync(streams, tagged, all, ids);
         streams.ByTag.RequestNext();
         streams.ById.RequestNext();
@@ -162,12 +180,17 @@ public sealed class LiveFaultsSpec
         Assert.Equal(ids, await streams.Ids.NextAsync(ids.Length));
     }
 
-    private static Task WriteAsync(IActorRef writer, params string[] texts) => writer.Ask<long>(new EventWriter.Write([.. texts]), Patience);
+    private static Task WriteAsync(IActorRef writer, params string[] texts) =>
+        writer.Ask<long>(new EventWriter.Write([.. texts]), Patience);
 
     private static async Task CompactAsync(EtcdServer server)
     {
         using var probe = new Probe(server.Endpoint);
-        var revision = (await probe.Kv.RangeAsync(new RangeRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("none") })).Header.Revision;
+        var revision = (
+            await probe.Kv.RangeAsync(new RangeRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("none") })
+        )
+            .Header
+            .Revision;
         await probe.Kv.CompactAsync(new CompactionRequest { Revision = revision });
     }
 

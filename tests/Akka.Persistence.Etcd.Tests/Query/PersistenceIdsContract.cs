@@ -10,7 +10,8 @@ public abstract class PersistenceIdsContract : ReadJournalContract
     public async Task Current_query_returns_each_id_once_and_completes()
     {
         string[] ids = ["a", "b/c", "a%", "ä ö"];
-        foreach (var id in ids) await CreateWriterAsync(id, "1", "2", "3");
+        foreach (var id in ids)
+            await CreateWriterAsync(id, "1", "2", "3");
         var found = await ReadAllAsync(Journal<ICurrentPersistenceIdsQuery>().CurrentPersistenceIds());
         Assert.Equal(ids.Order(StringComparer.Ordinal), found.Order(StringComparer.Ordinal));
     }
@@ -22,7 +23,8 @@ public abstract class PersistenceIdsContract : ReadJournalContract
     [Fact]
     public async Task Current_query_omits_ids_created_after_it_started()
     {
-        foreach (var id in "abc") await CreateWriterAsync(id.ToString(), "1");
+        foreach (var id in "abc")
+            await CreateWriterAsync(id.ToString(), "1");
         var probe = Probe(Journal<ICurrentPersistenceIdsQuery>().CurrentPersistenceIds());
         var found = await probe.NextAsync(2);
 

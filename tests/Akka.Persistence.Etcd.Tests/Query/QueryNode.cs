@@ -25,8 +25,15 @@ internal sealed class QueryNode : IAsyncDisposable
               event-adapters.text = "{{typeof(TextAdapter).AssemblyQualifiedName}}"
               event-adapter-bindings."System.String" = text
             }
-            """);
-        system = ActorSystem.Create("reading", ConfigurationFactory.ParseString(Client.Settings.Hocon(endpoints, more)).WithFallback(config).WithFallback(EtcdPersistence.DefaultConfiguration));
+            """
+        );
+        system = ActorSystem.Create(
+            "reading",
+            ConfigurationFactory
+                .ParseString(Client.Settings.Hocon(endpoints, more))
+                .WithFallback(config)
+                .WithFallback(EtcdPersistence.DefaultConfiguration)
+        );
         materializer = system.Materializer();
         Journal = PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
     }

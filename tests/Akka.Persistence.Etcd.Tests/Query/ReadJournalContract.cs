@@ -8,7 +8,10 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>The guarantees of Akka.Persistence.Query: current queries complete with the data that existed when they started, and live queries continue. Each journal's specs derive from the subclasses and supply the configuration.</summary>
+/// <summary>
+/// The guarantees of Akka.Persistence.Query: current queries complete with the data that existed when they started, and
+/// live queries continue. Each journal's specs derive from the subclasses and supply the configuration.
+/// </summary>
 public abstract class ReadJournalContract : IAsyncLifetime
 {
     private ActorSystem? system;
@@ -17,9 +20,13 @@ public abstract class ReadJournalContract : IAsyncLifetime
 
     protected ActorSystem System => system ?? throw new InvalidOperationException("The contract has not been started.");
 
-    protected IMaterializer Materializer => materializer ?? throw new InvalidOperationException("The contract has not been started.");
+    protected IMaterializer Materializer =>
+        materializer ?? throw new InvalidOperationException("The contract has not been started.");
 
-    /// <summary>Returns a configuration with the journal and an empty store. <see cref="TextAdapter"/> is then added to <see cref="JournalId"/>.</summary>
+    /// <summary>
+    /// Returns a configuration with the journal and an empty store. <see cref="TextAdapter"/> is then added to
+    /// <see cref="JournalId"/>.
+    /// </summary>
     protected abstract Task<Config> ConfigureAsync();
 
     /// <summary>The path of the write journal in the configuration.</summary>
@@ -37,7 +44,8 @@ public abstract class ReadJournalContract : IAsyncLifetime
               event-adapters.text = "{{typeof(TextAdapter).AssemblyQualifiedName}}"
               event-adapter-bindings."System.String" = text
             }
-            """);
+            """
+        );
         system = ActorSystem.Create("contract", adapters.WithFallback(await ConfigureAsync()));
         materializer = system.Materializer();
         // Run off the test runner's few threads, because opening a journal may block on an actor.
@@ -47,7 +55,8 @@ public abstract class ReadJournalContract : IAsyncLifetime
     public virtual async ValueTask DisposeAsync()
     {
         materializer?.Dispose();
-        if (system is not null) await system.Terminate();
+        if (system is not null)
+            await system.Terminate();
         GC.SuppressFinalize(this);
     }
 
@@ -58,7 +67,8 @@ public abstract class ReadJournalContract : IAsyncLifetime
     protected async Task<IActorRef> CreateWriterAsync(string id, params string[] texts)
     {
         var writer = System.ActorOf(Props.Create(() => new EventWriter(id)));
-        if (texts.Length > 0) await WriteAsync(writer, texts);
+        if (texts.Length > 0)
+            await WriteAsync(writer, texts);
         return writer;
     }
 
@@ -76,5 +86,6 @@ public abstract class ReadJournalContract : IAsyncLifetime
 
     private protected ReadProbe<T> Probe<T>(Source<T, NotUsed> source) => ReadProbe.Create(source, Materializer);
 
-    protected static string[] NumberedEvents(string id, int count) => [.. Enumerable.Range(1, count).Select(i => $"{id}-{i}")];
+    protected static string[] NumberedEvents(string id, int count) =>
+        [.. Enumerable.Range(1, count).Select(i => $"{id}-{i}")];
 }

@@ -11,20 +11,24 @@ internal sealed class ReadProbe<T>(ISinkQueue<T> queue, UniqueKillSwitch kill)
     public async Task<T> NextAsync()
     {
         var next = await PullAsync();
-        return next.HasValue ? next.Value : throw new InvalidOperationException("The stream has ended; one more element was expected.");
+        return next.HasValue
+            ? next.Value
+            : throw new InvalidOperationException("The stream has ended; one more element was expected.");
     }
 
     public async Task<List<T>> NextAsync(int count)
     {
         var read = new List<T>(count);
-        while (read.Count < count) read.Add(await NextAsync());
+        while (read.Count < count)
+            read.Add(await NextAsync());
         return read;
     }
 
     public async Task ExpectCompletionAsync()
     {
         var next = await PullAsync();
-        if (next.HasValue) Assert.Fail($"The stream was to end, but there is {next.Value}.");
+        if (next.HasValue)
+            Assert.Fail($"The stream was to end, but there is {next.Value}.");
     }
 
     /// <summary>Requests the next element without waiting for it, which ensures that the stream is running.</summary>

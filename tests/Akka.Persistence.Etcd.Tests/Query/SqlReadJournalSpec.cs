@@ -6,18 +6,24 @@ using Akka.Persistence.Sql.Query;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>Akka.Persistence.Sql's read journal on SQLite, which validates the contracts against another implementation.</summary>
+/// <summary>
+/// Akka.Persistence.Sql's read journal on SQLite, which validates the contracts against another implementation.
+/// </summary>
 internal sealed class SqlJournal : IDisposable
 {
     public const string Id = "akka.persistence.journal.sql";
 
     private readonly string directory = Directory.CreateTempSubdirectory("sql-journal-").FullName;
 
-    public Config Config => ConfigurationFactory.ParseString(
-        $$"""
-        akka.persistence.journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{directory}}/journal.db", auto-initialize = on }
-        akka.persistence.query.journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{directory}}/journal.db", refresh-interval = 100ms, journal-sequence-retrieval.query-delay = 50ms }
-        """).WithFallback(SqlPersistence.DefaultConfiguration);
+    public Config Config =>
+        ConfigurationFactory
+            .ParseString(
+                $$"""
+                akka.persistence.journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{directory}}/journal.db", auto-initialize = on }
+                akka.persistence.query.journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{directory}}/journal.db", refresh-interval = 100ms, journal-sequence-retrieval.query-delay = 50ms }
+                """
+            )
+            .WithFallback(SqlPersistence.DefaultConfiguration);
 
     public static IReadJournal Open(ActorSystem system)
     {
@@ -43,7 +49,8 @@ internal sealed class SqlJournal : IDisposable
         }
         catch (IOException)
         {
-            // The plugin may still be creating tables after its actor system stops. Leave those files in the temp directory.
+            // The plugin may still be creating tables after its actor system stops. Leave those files in the temp
+            // directory.
         }
     }
 }

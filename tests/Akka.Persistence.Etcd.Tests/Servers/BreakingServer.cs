@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace Akka.Persistence.Etcd.Tests.Servers;
 
-/// <summary>Implements just enough HTTP/2 to accept one byte of each connection's first request and then close the connection.</summary>
+/// <summary>
+/// Implements just enough HTTP/2 to accept one byte of each connection's first request and then close the connection.
+/// </summary>
 internal sealed class BreakingServer : IDisposable
 {
     private const int PrefaceLength = 24;
@@ -32,7 +34,8 @@ internal sealed class BreakingServer : IDisposable
     {
         try
         {
-            while (true) _ = BreakAsync(await listener.AcceptTcpClientAsync());
+            while (true)
+                _ = BreakAsync(await listener.AcceptTcpClientAsync());
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -51,8 +54,7 @@ internal sealed class BreakingServer : IDisposable
         {
             await stream.ReadExactlyAsync(header);
             await stream.ReadExactlyAsync(new byte[(header[0] << 16) | (header[1] << 8) | header[2]]);
-        }
-        while (header[3] != DataFrame);
+        } while (header[3] != DataFrame);
         Interlocked.Increment(ref broken);
     }
 }

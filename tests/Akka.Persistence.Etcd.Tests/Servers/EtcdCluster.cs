@@ -28,8 +28,10 @@ internal sealed class EtcdCluster : IAsyncDisposable
     /// <summary>Starts every member with its existing data.</summary>
     public async Task StartAllAsync()
     {
-        foreach (var member in members) member.Launch(peers);
-        foreach (var member in members) await member.UntilReadyAsync();
+        foreach (var member in members)
+            member.Launch(peers);
+        foreach (var member in members)
+            await member.UntilReadyAsync();
     }
 
     /// <summary>Restarts a killed member.</summary>
@@ -48,8 +50,12 @@ internal sealed class EtcdCluster : IAsyncDisposable
             foreach (var member in members)
             {
                 using var probe = new Probe(member.Endpoint);
-                var status = await probe.Maintenance.StatusAsync(new Etcdserverpb.StatusRequest(), cancellationToken: timeout.Token);
-                if (status.Leader == status.Header.MemberId) return member;
+                var status = await probe.Maintenance.StatusAsync(
+                    new Etcdserverpb.StatusRequest(),
+                    cancellationToken: timeout.Token
+                );
+                if (status.Leader == status.Header.MemberId)
+                    return member;
             }
         }
     }
@@ -63,6 +69,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var member in members) await member.DisposeAsync();
+        foreach (var member in members)
+            await member.DisposeAsync();
     }
 }

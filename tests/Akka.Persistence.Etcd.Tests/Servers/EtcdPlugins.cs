@@ -7,18 +7,24 @@ namespace Akka.Persistence.Etcd.Tests.Servers;
 internal static class EtcdPlugins
 {
     /// <summary>Long test kit timeouts, because an actor system can start slowly when tests run in parallel.</summary>
-    public static Config LongTimeouts { get; } = ConfigurationFactory.ParseString("akka.test { startup-timeout = 60s, single-expect-default = 60s, default-timeout = 60s }");
+    public static Config LongTimeouts { get; } =
+        ConfigurationFactory.ParseString(
+            "akka.test { startup-timeout = 60s, single-expect-default = 60s, default-timeout = 60s }"
+        );
 
     /// <param name="more">Additional root-level settings.</param>
-    public static Config Config(IEnumerable<string> endpoints, string prefix = "akka/", string more = "") => ConfigurationFactory.ParseString($$"""
-        {{more}}
-        {{Settings.Hocon(endpoints, $"key-prefix = \"{prefix}\"")}}
-        akka.extensions = ["Akka.Persistence.Etcd.EtcdPersistenceProvider, Akka.Persistence.Etcd"]
-        akka.persistence {
-          publish-plugin-commands = on
-          journal.plugin = "akka.persistence.journal.etcd"
-          snapshot-store.plugin = "akka.persistence.snapshot-store.etcd"
-        }
-        akka.loglevel = WARNING
-        """);
+    public static Config Config(IEnumerable<string> endpoints, string prefix = "akka/", string more = "") =>
+        ConfigurationFactory.ParseString(
+            $$"""
+            {{more}}
+            {{Settings.Hocon(endpoints, $"key-prefix = \"{prefix}\"")}}
+            akka.extensions = ["Akka.Persistence.Etcd.EtcdPersistenceProvider, Akka.Persistence.Etcd"]
+            akka.persistence {
+              publish-plugin-commands = on
+              journal.plugin = "akka.persistence.journal.etcd"
+              snapshot-store.plugin = "akka.persistence.snapshot-store.etcd"
+            }
+            akka.loglevel = WARNING
+            """
+        );
 }

@@ -17,7 +17,9 @@ namespace Akka.Persistence.Etcd.Tests.Servers;
 /// <param name="Token">The authentication token. Empty for an anonymous call.</param>
 internal sealed record FakeCall(string Method, string Token, byte[] Request);
 
-/// <summary>A scripted etcd member on loopback. It simulates etcd releases and states that are not available in tests.</summary>
+/// <summary>
+/// A scripted etcd member on loopback. It simulates etcd releases and states that are not available in tests.
+/// </summary>
 internal sealed class FakeMember : IAsyncDisposable
 {
     private const int FrameHeaderLength = 5;
@@ -31,12 +33,15 @@ internal sealed class FakeMember : IAsyncDisposable
 
     public string Endpoint => server.Urls.Single();
 
-    /// <param name="answer">Returns a call's response, the <see cref="Status"/> to fail with, or null to never respond.</param>
+    /// <param name="answer">Returns a call's response, the <see cref="Status"/> to fail with, or null to never
+    /// respond.</param>
     public static async Task<FakeMember> StartAsync(Func<FakeCall, object?> answer)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
+        builder.WebHost.ConfigureKestrel(kestrel =>
+            kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2)
+        );
         var member = new FakeMember(builder.Build());
         member.server.Run(context => member.AnswerAsync(context, answer));
         await member.server.StartAsync();
@@ -52,18 +57,29 @@ internal sealed class FakeMember : IAsyncDisposable
         using var request = new MemoryStream();
         await context.Request.Body.CopyToAsync(request);
         context.Response.ContentType = "application/grpc";
-        switch (answer(new FakeCall(method, context.Request.Headers.Authorization.ToString(), request.ToArray()[FrameHeaderLength..])))
+        switch (
+            answer(
+                new FakeCall(
+                    method,
+                    context.Request.Headers.Authorization.ToString(),
+                    request.ToArray()[FrameHeaderLength..]
+                )
+            )
+        )
         {
             case IMessage message:
                 await WriteAsync(context.Response, message.ToByteArray());
                 context.Response.AppendTrailer("grpc-status", "0");
                 break;
             case Status status:
-                context.Response.Headers["grpc-status"] = ((int)status.StatusCode).ToString(CultureInfo.InvariantCulture);
+                context.Response.Headers["grpc-status"] = ((int)status.StatusCode).ToString(
+                    CultureInfo.InvariantCulture
+                );
                 context.Response.Headers["grpc-message"] = status.Detail;
                 break;
             default:
-                await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 break;
         }
     }

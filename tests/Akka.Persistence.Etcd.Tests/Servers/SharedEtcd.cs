@@ -7,7 +7,9 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Servers;
 
-/// <summary>One etcd server for the whole test run. Tests that inject no faults share it, each with its own key prefix.</summary>
+/// <summary>
+/// One etcd server for the whole test run. Tests that inject no faults share it, each with its own key prefix.
+/// </summary>
 public sealed class SharedEtcd : IAsyncLifetime
 {
     private EtcdServer? server;
@@ -21,7 +23,8 @@ public sealed class SharedEtcd : IAsyncLifetime
     public Config CreatePluginConfig(string prefix, string more = "") => EtcdPlugins.Config([Endpoint], prefix, more);
 
     /// <summary>Configures the plugins under a new prefix, with the library's defaults.</summary>
-    public Config CreateIsolatedConfig(string more = "") => CreatePluginConfig(NewPrefix(), more).WithFallback(EtcdPersistence.DefaultConfiguration);
+    public Config CreateIsolatedConfig(string more = "") =>
+        CreatePluginConfig(NewPrefix(), more).WithFallback(EtcdPersistence.DefaultConfiguration);
 
     public async ValueTask InitializeAsync() => server = await EtcdServer.StartAsync();
 

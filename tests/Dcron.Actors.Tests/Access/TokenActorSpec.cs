@@ -46,7 +46,10 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     public async Task Rejects_commands_from_a_revoked_token()
     {
         var actor = Start(term: 1);
-        var asked = new OnBehalf((await SendAndConfirmAsync(actor, Adopt)).Caller, new JobCommand.Resume(JobId.Of("backup")));
+        var asked = new OnBehalf(
+            (await SendAndConfirmAsync(actor, Adopt)).Caller,
+            new JobCommand.Resume(JobId.Of("backup"))
+        );
         actor.Tell(asked, TestActor);
         Assert.Equal(asked.Caller, (await Scheduler.ExpectMsgAsync<JobCommand.Resume>()).Caller);
         await SendAndConfirmAsync(actor, Revoke);
@@ -60,7 +63,7 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     public async Task Later_terms_recover_revocations_and_hourly_usage_and_supersede_old_updates()
     {
         var actor = Start(term: 1);
-var first = clock.GetUtcNow();
+        var first = clock.GetUtcNow();
         await SendAndConfirmAsync(actor, Adopt);
         await PollAsApiNodeAsync(actor, 0, "t1");
         await WaitForMailboxAsync(actor);
@@ -73,7 +76,10 @@ var first = clock.GetUtcNow();
         copy.TryApply(await PollAsApiNodeAsync(Start(term: 3), 0));
 
         Assert.False(copy.TryApply(old));
-        Assert.Equal((first, clock.GetUtcNow()), (copy.Tokens.Find("t1")!.LastUsedAt, copy.Tokens.Find("t1")!.RevokedAt));
+        Assert.Equal(
+            (first, clock.GetUtcNow()),
+            (copy.Tokens.Find("t1")!.LastUsedAt, copy.Tokens.Find("t1")!.RevokedAt)
+        );
         clock.Advance(TokenCopy.MaxAge);
         Assert.True(copy.TryApply(old));
     }
@@ -81,7 +87,7 @@ var first = clock.GetUtcNow();
     private IActorRef Start(long term)
     {
         var api = Api.Ref;
-var scheduler = Scheduler.Ref;
+        var scheduler = Scheduler.Ref;
         Func<IReadOnlyList<ApiNode>> nodes = () => [new ApiNode("web-1", api.Path.Address, api)];
         return Sys.ActorOf(Props.Create(() => new TokenActor(term, scheduler, nodes, clock)));
     }
@@ -102,5 +108,6 @@ var scheduler = Scheduler.Ref;
     }
 
     // The reply proves that the actor has processed all earlier messages.
-    private static Task<TokenAnswer> WaitForMailboxAsync(IActorRef actor) => actor.Ask<TokenAnswer>(new TokenCommand.List(Caller.Anonymous), TimeSpan.FromSeconds(60));
+    private static Task<TokenAnswer> WaitForMailboxAsync(IActorRef actor) =>
+        actor.Ask<TokenAnswer>(new TokenCommand.List(Caller.Anonymous), TimeSpan.FromSeconds(60));
 }

@@ -8,8 +8,11 @@ using Dcron.Actors.Tests.Wire;
 
 namespace Dcron.Actors.Tests.AkkaInternals;
 
-/// <summary>Covers the minor uses of Akka's internal types, so that an Akka upgrade that changes them fails here.</summary>
-public sealed class InternalApiSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("remote"), "internals", output)
+/// <summary>
+/// Covers the minor uses of Akka's internal types, so that an Akka upgrade that changes them fails here.
+/// </summary>
+public sealed class InternalApiSpec(ITestOutputHelper output)
+    : TestKit(StrictNode.Settings("remote"), "internals", output)
 {
     [Fact]
     public async Task Quarantines_the_process_at_an_address()
@@ -19,18 +22,24 @@ public sealed class InternalApiSpec(ITestOutputHelper output) : TestKit(StrictNo
 
         RemoteProvider.Quarantine((ExtendedActorSystem)Sys, process);
 
-        var quarantined = await ExpectMsgAsync<QuarantinedEvent>(cancellationToken: TestContext.Current.CancellationToken);
+        var quarantined = await ExpectMsgAsync<QuarantinedEvent>(
+            cancellationToken: TestContext.Current.CancellationToken
+        );
         Assert.Equal((process.Address, process.Uid), (quarantined.Address, quarantined.Uid));
     }
 
     [Fact]
     public async Task Lists_the_actors_under_user_with_their_types()
     {
-        await Sys.ActorOf(SimpleEchoActor.Props(), "echo").Ask<string>("started?", Until.Patience, TestContext.Current.CancellationToken);
+        await Sys.ActorOf(SimpleEchoActor.Props(), "echo")
+            .Ask<string>("started?", Until.Patience, TestContext.Current.CancellationToken);
 
         var tree = ActorTree.FromSystem(Sys);
 
         var echo = Assert.Single(tree.Children);
-        Assert.Equal(("user", "echo", typeof(SimpleEchoActor), 0), (tree.Name, echo.Name, echo.Type, echo.PendingMessages));
+        Assert.Equal(
+            ("user", "echo", typeof(SimpleEchoActor), 0),
+            (tree.Name, echo.Name, echo.Type, echo.PendingMessages)
+        );
     }
 }

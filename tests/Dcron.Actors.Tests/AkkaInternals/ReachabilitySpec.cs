@@ -17,16 +17,31 @@ public sealed class ReachabilitySpec
     {
         var graph = typeof(Cluster).Assembly.GetType("Akka.Cluster.Reachability", throwOnError: true)!;
         var none = graph.GetField("Empty", BindingFlags.Static | BindingFlags.Public)!.GetValue(null);
-        var some = Call(Call(Call(Call(none, "Unreachable", A, B), "Unreachable", A, C), "Terminated", B, C), "Reachable", A, B);
+        var some = Call(
+            Call(Call(Call(none, "Unreachable", A, B), "Unreachable", A, C), "Terminated", B, C),
+            "Reachable",
+            A,
+            B
+        );
 
-        Assert.Equal([new UnreachablePair(A, C), new UnreachablePair(B, C)], Reachability.ReadFrom(CreateReachabilityEvent(some))!.OrderBy(u => u.Observer.Uid));
+        Assert.Equal(
+            [new UnreachablePair(A, C), new UnreachablePair(B, C)],
+            Reachability.ReadFrom(CreateReachabilityEvent(some))!.OrderBy(u => u.Observer.Uid)
+        );
         Assert.Empty(Reachability.ReadFrom(CreateReachabilityEvent(none))!);
         Assert.Null(Reachability.ReadFrom(new ClusterEvent.LeaderChanged(A.Address)));
 
-        object Call(object? on, string method, UniqueAddress by, UniqueAddress of) => graph.GetMethod(method, [typeof(UniqueAddress), typeof(UniqueAddress)])!.Invoke(on, [by, of])!;
+        object Call(object? on, string method, UniqueAddress by, UniqueAddress of) =>
+            graph.GetMethod(method, [typeof(UniqueAddress), typeof(UniqueAddress)])!.Invoke(on, [by, of])!;
     }
 
     private static ClusterEvent.IClusterDomainEvent CreateReachabilityEvent(object? reachability) =>
-        (ClusterEvent.IClusterDomainEvent)Activator.CreateInstance(
-            typeof(ClusterEvent).GetNestedType("ReachabilityChanged", BindingFlags.NonPublic)!, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic, null, [reachability], null)!;
+        (ClusterEvent.IClusterDomainEvent)
+            Activator.CreateInstance(
+                typeof(ClusterEvent).GetNestedType("ReachabilityChanged", BindingFlags.NonPublic)!,
+                BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic,
+                null,
+                [reachability],
+                null
+            )!;
 }

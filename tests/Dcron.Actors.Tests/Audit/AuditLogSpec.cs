@@ -10,7 +10,11 @@ namespace Dcron.Actors.Tests.Audit;
 /// <summary>An API node's audit log, written through two scheduler nodes. The first one's store is down.</summary>
 public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
 {
-    private static readonly AuditEntry PauseRequest = new(new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"), "job.pause", "job/backup");
+    private static readonly AuditEntry PauseRequest = new(
+        new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"),
+        "job.pause",
+        "job/backup"
+    );
 
     private readonly FakeTimeProvider clock = new();
     private readonly FakeAuditStore store = new();
@@ -18,9 +22,15 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
 
     public AuditLogSpec()
     {
-        audit = new AuditLog(new AuditLink(new[] { Start(new FakeAuditStore { IsDown = true }), Start(store) }.AsReadOnly, Patience), "a", clock, Sys.Log);
+        audit = new AuditLog(
+            new AuditLink(new[] { Start(new FakeAuditStore { IsDown = true }), Start(store) }.AsReadOnly, Patience),
+            "a",
+            clock,
+            Sys.Log
+        );
 
-        ICanTell Start(FakeAuditStore own) => Sys.ActorOf(Props.Create(() => new AuditActor(own, TimeSpan.FromDays(366), clock)));
+        ICanTell Start(FakeAuditStore own) =>
+            Sys.ActorOf(Props.Create(() => new AuditActor(own, TimeSpan.FromDays(366), clock)));
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -30,8 +40,19 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     {
         await RecordAsync(() => Assert.Equal(AuditOutcome.Unknown, Assert.Single(store.All).Outcome));
 
-        Assert.Equal(PauseRequest.AsDone() with { Id = store.All[0].Id, At = clock.GetUtcNow(), Node = "a" }, Assert.Single(store.All));
-        await Runs.Until(() => store.TrimmedBefore == clock.GetUtcNow().AddDays(-366), "what is older than a year is removed");
+        Assert.Equal(
+            PauseRequest.AsDone() with
+            {
+                Id = store.All[0].Id,
+                At = clock.GetUtcNow(),
+                Node = "a",
+            },
+            Assert.Single(store.All)
+        );
+        await Runs.Until(
+            () => store.TrimmedBefore == clock.GetUtcNow().AddDays(-366),
+            "what is older than a year is removed"
+        );
     }
 
     [Fact]
@@ -39,7 +60,9 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     {
         store.IsDown = true;
 
-        var refusal = await Assert.ThrowsAsync<SchedulerUnavailableException>(() => RecordAsync(() => Assert.Fail("It was done.")));
+        var refusal = await Assert.ThrowsAsync<SchedulerUnavailableException>(() =>
+            RecordAsync(() => Assert.Fail("It was done."))
+        );
 
         Assert.Matches("^Nothing was changed.*the disk is full", refusal.Message);
     }
@@ -60,13 +83,17 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     public async Task Logs_unwritten_entries_on_shutdown()
     {
         await RecordAsync(() => store.IsDown = true);
-        await EventFilter.Warning(contains: "\"outcome\":\"Done\"").ExpectOneAsync(Patience, () => audit.CloseAsync(Patience), Cancel);
+        await EventFilter
+            .Warning(contains: "\"outcome\":\"Done\"")
+            .ExpectOneAsync(Patience, () => audit.CloseAsync(Patience), Cancel);
     }
 
     [Fact]
     public async Task Leaves_the_outcome_unknown_if_the_scheduler_does_not_respond()
     {
-        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => RecordAsync(() => throw new SchedulerUnavailableException("no answer")));
+        await Assert.ThrowsAsync<SchedulerUnavailableException>(() =>
+            RecordAsync(() => throw new SchedulerUnavailableException("no answer"))
+        );
         Assert.Equal(AuditOutcome.Unknown, Assert.Single(store.All).Outcome);
     }
 
@@ -74,11 +101,20 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     public async Task Aggregates_a_flood_of_anonymous_denials_but_keeps_authenticated_callers()
     {
         for (var i = 0; i < 1000; i++)
-            audit.RecordEvent(new AuditEntry(new AuditCaller("anonymous", $"x{i / 2}", "", "", "api"), "request", "a\0\n").WithOutcome(AuditOutcome.Denied, ""));
+            audit.RecordEvent(
+                new AuditEntry(
+                    new AuditCaller("anonymous", $"x{i / 2}", "", "", "api"),
+                    "request",
+                    "a\0\n"
+                ).WithOutcome(AuditOutcome.Denied, "")
+            );
         audit.RecordEvent(PauseRequest.WithOutcome(AuditOutcome.Denied, "no right"));
         await audit.CloseAsync(Patience);
 
-        Assert.Equal([1, 960, .. Enumerable.Repeat(2, AuditTally.MaxEntriesPerCaller)], store.All.Select(entry => entry.Count));
+        Assert.Equal(
+            [1, 960, .. Enumerable.Repeat(2, AuditTally.MaxEntriesPerCaller)],
+            store.All.Select(entry => entry.Count)
+        );
         Assert.Equal((PauseRequest.Who, "a  "), (store.All[0].Who, store.All[^1].Thing));
     }
 
@@ -87,21 +123,42 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     {
         var start = clock.GetUtcNow();
         for (var second = 0; second < 3; second++, clock.Advance(TimeSpan.FromSeconds(1)))
-            await Task.WhenAll(Enumerable.Range(0, 300).Select(i => RecordAsync(() => { }, PauseRequest with { Action = i % 3 == 0 ? "job.run" : "jobs.x" })));
-        var query = new AuditQuery { Who = "id1", Action = "job", From = start.AddSeconds(1), To = start.AddSeconds(2) };
+            await Task.WhenAll(
+                Enumerable
+                    .Range(0, 300)
+                    .Select(i =>
+                        RecordAsync(() => { }, PauseRequest with { Action = i % 3 == 0 ? "job.run" : "jobs.x" })
+                    )
+            );
+        var query = new AuditQuery
+        {
+            Who = "id1",
+            Action = "job",
+            From = start.AddSeconds(1),
+            To = start.AddSeconds(2),
+        };
 
         var first = await audit.ListAsync(query, null, 70, Cancel);
         var rest = await audit.ListAsync(query, first.Next, 70, Cancel);
 
         Assert.Equal((70, 30, null), (first.Items.Length, rest.Items.Length, rest.Next));
-        Assert.Equal(store.All.Where(entry => entry.At == query.From && entry.Action == "job.run"), first.Items.Concat(rest.Items));
+        Assert.Equal(
+            store.All.Where(entry => entry.At == query.From && entry.Action == "job.run"),
+            first.Items.Concat(rest.Items)
+        );
     }
 
-    private Task<bool> RecordAsync(Action change, AuditEntry? asked = null) => audit.RecordAsync(asked ?? PauseRequest, () =>
-    {
-        change();
-        return Task.FromResult(true);
-    }, (entry, _) => entry.AsDone(), Cancel);
+    private Task<bool> RecordAsync(Action change, AuditEntry? asked = null) =>
+        audit.RecordAsync(
+            asked ?? PauseRequest,
+            () =>
+            {
+                change();
+                return Task.FromResult(true);
+            },
+            (entry, _) => entry.AsDone(),
+            Cancel
+        );
 
     private sealed class FakeAuditStore : IAuditStore
     {
@@ -111,19 +168,30 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
 
         public DateTimeOffset TrimmedBefore { get; private set; }
 
-        public List<AuditEntry> All => [.. entriesById.Values.OrderByDescending(entry => entry.Id, StringComparer.Ordinal)];
+        public List<AuditEntry> All =>
+            [.. entriesById.Values.OrderByDescending(entry => entry.Id, StringComparer.Ordinal)];
 
         public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel)
         {
-            if (IsDown) throw new IOException("the disk is full");
-            foreach (var entry in entries) entriesById[entry.Id] = entry;
+            if (IsDown)
+                throw new IOException("the disk is full");
+            foreach (var entry in entries)
+                entriesById[entry.Id] = entry;
             return Task.CompletedTask;
         }
 
-        public Task<IReadOnlyList<AuditEntry>> ReadAsync(string? thing, string? before, int limit, CancellationToken cancel) =>
-            Task.FromResult<IReadOnlyList<AuditEntry>>([.. All.Where(entry => string.CompareOrdinal(entry.Id, before ?? "~") < 0).Take(limit)]);
+        public Task<IReadOnlyList<AuditEntry>> ReadAsync(
+            string? thing,
+            string? before,
+            int limit,
+            CancellationToken cancel
+        ) =>
+            Task.FromResult<IReadOnlyList<AuditEntry>>([
+                .. All.Where(entry => string.CompareOrdinal(entry.Id, before ?? "~") < 0).Take(limit),
+            ]);
 
-        public Task TrimAsync(DateTimeOffset before, CancellationToken cancel) => Task.FromResult(TrimmedBefore = before);
+        public Task TrimAsync(DateTimeOffset before, CancellationToken cancel) =>
+            Task.FromResult(TrimmedBefore = before);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

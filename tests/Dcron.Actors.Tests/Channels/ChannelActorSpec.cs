@@ -14,11 +14,15 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Channels;
 
 /// <summary>The managed channel actor, with probes for two nodes, and a node's local copy of the channels.</summary>
-public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.Settings, "channels", output), IFormatMark
+public sealed class ChannelActorSpec(ITestOutputHelper output)
+    : TestKit(Store.Settings, "channels", output),
+        IFormatMark
 {
     private static readonly ChannelKey Key = ChannelKey.Create();
-    private static readonly ManagedChannel Ops =
-        Key.Seal(new ManagedChannel("ops", ChannelField.NoValues.Add("type", "slack")), ChannelField.NoValues.Add("url", "hush"));
+    private static readonly ManagedChannel Ops = Key.Seal(
+        new ManagedChannel("ops", ChannelField.NoValues.Add("type", "slack")),
+        ChannelField.NoValues.Add("url", "hush")
+    );
 
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
     private readonly string directory = Directory.CreateTempSubdirectory("dcron-channels-").FullName;
@@ -77,12 +81,16 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     public async Task Alerts_buffer_messages_until_the_channels_of_their_term_arrive()
     {
         var copy = CreateChannelCopy();
-var seen = TestActor;
+        var seen = TestActor;
         copy.Apply(new ChannelsUpdate(0, Term: 1, 1, [], []));
         var gate = Sys.ActorOf(Props.Create(() => new ChannelGate(2, ForwardActor.Props(seen), copy)));
 
         gate.Tell("early");
-        Assert.Null((await Sys.ActorSelection(gate.Path / "loaded").Ask<ActorIdentity>(new Identify(null), Until.Patience)).Subject);
+        Assert.Null(
+            (
+                await Sys.ActorSelection(gate.Path / "loaded").Ask<ActorIdentity>(new Identify(null), Until.Patience)
+            ).Subject
+        );
         copy.Apply(new ChannelsUpdate(0, Term: 2, 2, [Ops], []));
         gate.Tell("late");
 
@@ -99,14 +107,20 @@ var seen = TestActor;
 
         Assert.Equal("hush", ChannelKey.Open(Assert.Single(channels), keys)!["url"]);
         if (!OperatingSystem.IsWindows())
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(directory, "keys", $"{Key.Id}.key")));
+            Assert.Equal(
+                UnixFileMode.UserRead | UnixFileMode.UserWrite,
+                File.GetUnixFileMode(Path.Combine(directory, "keys", $"{Key.Id}.key"))
+            );
     }
 
     [Fact]
     public void A_damaged_cache_or_key_file_does_not_stop_the_node()
     {
         File.WriteAllText(Path.Combine(directory, "channels.cache"), "damaged");
-        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(directory, "keys")).FullName, "a.key"), "short");
+        File.WriteAllText(
+            Path.Combine(Directory.CreateDirectory(Path.Combine(directory, "keys")).FullName, "a.key"),
+            "short"
+        );
 
         Assert.Equal(Key, Assert.Single(CreateChannelCopy().Apply(new ChannelsUpdate(0, 1, 1, [Ops], [Key])).Keys));
     }
@@ -115,7 +129,7 @@ var seen = TestActor;
     public void Accepts_an_earlier_terms_update_only_after_the_later_term_goes_silent()
     {
         var copy = CreateChannelCopy();
-var earlier = new ChannelsUpdate(0, Term: 1, 3, [], []);
+        var earlier = new ChannelsUpdate(0, Term: 1, 3, [], []);
         copy.Apply(new ChannelsUpdate(0, Term: 2, 5, [Ops], []));
 
         Assert.Equal(5, copy.Apply(earlier).Version);
@@ -136,14 +150,25 @@ var earlier = new ChannelsUpdate(0, Term: 1, 3, [], []);
     }
 
     // The reply proves that the actor has processed all earlier messages.
-    private static Task<BackupPage> WaitForMailboxAsync(IActorRef actor) => actor.Ask<BackupPage>(new ReadBackup(BackupPart.Channels), Until.Patience);
+    private static Task<BackupPage> WaitForMailboxAsync(IActorRef actor) =>
+        actor.Ask<BackupPage>(new ReadBackup(BackupPart.Channels), Until.Patience);
 
-    private ChannelCopy CreateChannelCopy() => new(new ChannelFiles(directory, () => Path.Combine(directory, "keys"), NullLogger.Instance), clock);
+    private ChannelCopy CreateChannelCopy() =>
+        new(new ChannelFiles(directory, () => Path.Combine(directory, "keys"), NullLogger.Instance), clock);
 
     private IActorRef Start(long term, bool otherIsCurrent = true)
     {
-        IReadOnlyList<ChannelNode> all = [new(1, "own", true, true, OwnNode.Ref), new(2, "other", true, otherIsCurrent, OtherNode.Ref)];
-        var roles = new HashSet<string> { "scheduler", "name:other", otherIsCurrent ? "setting:formats-3=on" : "setting:formats-2=on" };
+        IReadOnlyList<ChannelNode> all =
+        [
+            new(1, "own", true, true, OwnNode.Ref),
+            new(2, "other", true, otherIsCurrent, OtherNode.Ref),
+        ];
+        var roles = new HashSet<string>
+        {
+            "scheduler",
+            "name:other",
+            otherIsCurrent ? "setting:formats-3=on" : "setting:formats-2=on",
+        };
         var formats = new FormatGate(this, () => [roles], NullLogger.Instance, clock);
         Func<IReadOnlyList<ChannelNode>> nodes = () => all;
         return Sys.ActorOf(Props.Create(() => new ChannelActor(term, nodes, formats, clock)));

@@ -20,7 +20,8 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     private readonly TestProbe service;
     private AttemptView? storedAttempt;
 
-    public AttemptOutputSpec(ITestOutputHelper output) : base(LongTimeouts.Settings + "akka.loggers = []", "output", output) => service = CreateTestProbe();
+    public AttemptOutputSpec(ITestOutputHelper output)
+        : base(LongTimeouts.Settings + "akka.loggers = []", "output", output) => service = CreateTestProbe();
 
     [Fact]
     public async Task Requests_the_next_part_only_after_the_previous_one_is_consumed()
@@ -120,11 +121,16 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     public ICanTell? OutputReader(string node) => node == "n1" ? service.Ref : null;
 
     private IAsyncEnumerator<OutputPart> Read(bool follow, long offset = 0) =>
-        new AttemptOutput(this, FindAsync, clock).ReadAsync(Attempt, offset, follow, CancellationToken.None).GetAsyncEnumerator();
+        new AttemptOutput(this, FindAsync, clock)
+            .ReadAsync(Attempt, offset, follow, CancellationToken.None)
+            .GetAsyncEnumerator();
 
     private Task<ExecutionView?> FindAsync(ExecutionId id, CancellationToken cancel) =>
         Task.FromResult(storedAttempt is null ? null : new ExecutionView(id, Trigger.Schedule, 1, [storedAttempt]));
 
     private static AttemptView View(AttemptState state, Outcome? outcome, string? output) =>
-        new(Attempt, state, Noon, null, outcome is { } end ? new AttemptResult(end, null, "", null, Noon) : null) { Output = output };
+        new(Attempt, state, Noon, null, outcome is { } end ? new AttemptResult(end, null, "", null, Noon) : null)
+        {
+            Output = output,
+        };
 }

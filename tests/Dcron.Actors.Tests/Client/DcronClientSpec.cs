@@ -32,30 +32,47 @@ public sealed class DcronClientSpec : TestKit
     private readonly TestProbe history2;
     private readonly TestProbe remoteDirectory;
 
-    public DcronClientSpec(ITestOutputHelper output) : base(LongTimeouts.Settings + "akka.loggers = []", "client", output) 
-{
-scheduler = CreateTestProbe();
-directory = CreateTestProbe();
-history1 = CreateTestProbe();
-history2 = CreateTestProbe();
-remoteDirectory = CreateTestProbe();
-}
+    public DcronClientSpec(ITestOutputHelper output)
+        : base(LongTimeouts.Settings + "akka.loggers = []", "client", output)
+    {
+        scheduler = CreateTestProbe();
+        directory = CreateTestProbe();
+        history1 = CreateTestProbe();
+        history2 = CreateTestProbe();
+        remoteDirectory = CreateTestProbe();
+    }
 
     [Fact]
     public async Task Sends_an_older_scheduler_nothing_that_needs_format_3()
     {
-        var peers = new Peers([], []) { Roles = [new HashSet<string>(StringComparer.Ordinal) { "scheduler", "name:old" }] };
-        var client = new DcronClient(scheduler.Ref, directory.Ref, peers, TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon));
+        var peers = new Peers([], [])
+        {
+            Roles = [new HashSet<string>(StringComparer.Ordinal) { "scheduler", "name:old" }],
+        };
+        var client = new DcronClient(
+            scheduler.Ref,
+            directory.Ref,
+            peers,
+            TimeSpan.FromSeconds(60),
+            new FakeTimeProvider(Noon)
+        );
         var job = CreateJobView().Definition;
         var window = new CalendarWindow(ScheduleParser.Parse("H(0-7) * * * *", null, Name), TimeSpan.FromMinutes(1));
         var calendar = new CalendarDefinition { Name = CalendarId.Of("freeze"), Windows = [window] };
         SetAutoReply(scheduler, new JobReply.Accepted(JobChange.Created, 1, []));
 
-        var ofJob = await client.SendAsync(new JobCommand.Put(job with { Cooldown = TimeSpan.FromMinutes(5) }), CancellationToken.None);
+        var ofJob = await client.SendAsync(
+            new JobCommand.Put(job with { Cooldown = TimeSpan.FromMinutes(5) }),
+            CancellationToken.None
+        );
         var ofCalendar = await client.SendAsync(new CalendarCommand.Put(calendar), CancellationToken.None);
 
         Assert.Contains("held back by old", Assert.IsType<JobReply.Refused>(ofJob).Reason, StringComparison.Ordinal);
-        Assert.Contains("held back by old", Assert.IsType<CalendarReply.Refused>(ofCalendar).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "held back by old",
+            Assert.IsType<CalendarReply.Refused>(ofCalendar).Reason,
+            StringComparison.Ordinal
+        );
         Assert.IsType<JobReply.Accepted>(await client.SendAsync(new JobCommand.Put(job), CancellationToken.None));
     }
 
@@ -73,8 +90,9 @@ remoteDirectory = CreateTestProbe();
     [Fact]
     public async Task Reports_a_scheduler_timeout_as_safe_to_retry()
     {
-        var error = await Assert.ThrowsAsync<SchedulerUnavailableException>(
-            () => CreateClient(TimeSpan.FromMilliseconds(50)).SendAsync(new JobCommand.Resume(Name), CancellationToken.None));
+        var error = await Assert.ThrowsAsync<SchedulerUnavailableException>(() =>
+            CreateClient(TimeSpan.FromMilliseconds(50)).SendAsync(new JobCommand.Resume(Name), CancellationToken.None)
+        );
 
         Assert.Contains("No scheduler responded within", error.Message);
         Assert.Contains("safe to retry", error.Message);
@@ -96,7 +114,8 @@ remoteDirectory = CreateTestProbe();
         SetAutoReply(scheduler, new JobFound(null));
         SetAutoReply(history2, new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon)], null)));
 
-        var listed = await CreateClient(TimeSpan.FromSeconds(4)).ListExecutionsAsync(Name, null, 10, CancellationToken.None);
+        var listed = await CreateClient(TimeSpan.FromSeconds(4))
+            .ListExecutionsAsync(Name, null, 10, CancellationToken.None);
 
         await history1.ExpectMsgAsync<ListExecutions>();
         Assert.Equal(Noon, Assert.Single(listed.Items).Id.Due);
@@ -125,18 +144,25 @@ remoteDirectory = CreateTestProbe();
         var listing = CreateClient().ListExecutionsAsync(Name, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<ListExecutions>();
         // In a multi-node execution, some attempts have finished while others still run.
-        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon.AddMinutes(1)), SucceededExecution(Noon)], null)));
+        history1.Reply(
+            new ExecutionsListed(
+                new Page<RecordedExecution>([SucceededExecution(Noon.AddMinutes(1)), SucceededExecution(Noon)], null)
+            )
+        );
         await scheduler.ExpectMsgAsync<FindJob>();
         scheduler.Reply(new JobFound(CreateJobView() with { Open = [OpenExecution(Noon.AddMinutes(1))] }));
 
-        Assert.Equal([(Noon.AddMinutes(1), false), (Noon, true)], (await listing).Items.Select(e => (e.Id.Due, e.Outcome is not null)));
+        Assert.Equal(
+            [(Noon.AddMinutes(1), false), (Noon, true)],
+            (await listing).Items.Select(e => (e.Id.Due, e.Outcome is not null))
+        );
     }
 
     [Fact]
     public async Task Reads_all_summary_pages_from_a_history_that_supports_summaries()
     {
         var reading = CreateClient().SummarizeAsync(Noon, Noon.AddHours(1), CancellationToken.None);
-var health = new HistoryHealth(null, null, 0, 0);
+        var health = new HistoryHealth(null, null, 0, 0);
         await history1.ExpectMsgAsync<AskHistoryHealth>();
         history1.Reply(health);
         await history2.ExpectMsgAsync<AskHistoryHealth>();
@@ -154,10 +180,16 @@ var health = new HistoryHealth(null, null, 0, 0);
     public async Task Finds_and_counts_executions_across_jobs_without_the_scheduler()
     {
         var finding = CreateClient().FindExecutionsAsync(ExecutionQuery.All, "a cursor", 10, CancellationToken.None);
-        Assert.Equal(new SearchExecutions(ExecutionQuery.All, "a cursor", 10), await history1.ExpectMsgAsync<SearchExecutions>());
-        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon.AddHours(-1))], "next")));
+        Assert.Equal(
+            new SearchExecutions(ExecutionQuery.All, "a cursor", 10),
+            await history1.ExpectMsgAsync<SearchExecutions>()
+        );
+        history1.Reply(
+            new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon.AddHours(-1))], "next"))
+        );
 
-        var counting = CreateClient().ChartAsync(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), null, CancellationToken.None);
+        var counting = CreateClient()
+            .ChartAsync(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), null, CancellationToken.None);
         await history1.ExpectMsgAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), null));
         var chart = new ChartBuilder(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1)).Build();
         history1.Reply(new ChartRead(chart));
@@ -184,12 +216,24 @@ var health = new HistoryHealth(null, null, 0, 0);
     public async Task Asks_the_scheduler_when_an_attempt_record_may_be_missing()
     {
         var recorded = SucceededExecution(Noon.AddHours(-1));
-        var finding = CreateClientWithOpenExecutions(OpenExecution(recorded.Id.Due)).FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
+        var finding = CreateClientWithOpenExecutions(OpenExecution(recorded.Id.Due))
+            .FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<SearchExecutions>();
         history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([recorded], null)));
         await scheduler.ExpectMsgAsync<AskOpen>();
         var failed = new AttemptResult(Outcome.Failed, 1, "", Noon, Noon);
-        scheduler.Reply(new OpenFound(null) { Closed = OpenExecution(recorded.Id.Due) with { Attempts = [new AttemptView(new AttemptId(recorded.Id, "n2", 1), AttemptState.Ended, Noon, Noon, failed)] } });
+        scheduler.Reply(
+            new OpenFound(null)
+            {
+                Closed = OpenExecution(recorded.Id.Due) with
+                {
+                    Attempts =
+                    [
+                        new AttemptView(new AttemptId(recorded.Id, "n2", 1), AttemptState.Ended, Noon, Noon, failed),
+                    ],
+                },
+            }
+        );
 
         Assert.Equal(Outcome.Failed, Assert.Single((await finding).Items).Outcome);
     }
@@ -198,11 +242,26 @@ var health = new HistoryHealth(null, null, 0, 0);
     public async Task Excludes_unfinished_executions_from_chart_counts()
     {
         var open = OpenExecution(Noon);
-var waits = OpenExecution(Noon.AddMinutes(1));
-        var client = CreateClientWithOpenExecutions(open, OpenExecution(Noon.AddHours(1)), waits with { Attempts = [waits.Attempts[0] with { State = AttemptState.Unplaced }] });
-        foreach (var (job, except) in new[] { ((JobId?)null, new[] { open.Id }), (Name, [open.Id]), (JobId.Of("b"), []) })
+        var waits = OpenExecution(Noon.AddMinutes(1));
+        var client = CreateClientWithOpenExecutions(
+            open,
+            OpenExecution(Noon.AddHours(1)),
+            waits with
+            {
+                Attempts = [waits.Attempts[0] with { State = AttemptState.Unplaced }],
+            }
+        );
+        foreach (
+            var (job, except) in new[] { ((JobId?)null, new[] { open.Id }), (Name, [open.Id]), (JobId.Of("b"), []) }
+        )
         {
-            var counting = client.ChartAsync(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), job, CancellationToken.None);
+            var counting = client.ChartAsync(
+                Noon,
+                Noon.AddHours(1),
+                TimeSpan.FromMinutes(1),
+                job,
+                CancellationToken.None
+            );
             Assert.Equal(except, (await history1.ExpectMsgAsync<ReadChart>()).Except);
             history1.Reply(new ChartRead(new ChartBuilder(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1)).Build()));
             await counting;
@@ -215,11 +274,17 @@ var waits = OpenExecution(Noon.AddMinutes(1));
         var wanted = ExecutionQuery.All with { Outcomes = [Outcome.Succeeded] };
         var finding = CreateClient().FindExecutionsAsync(wanted, null, 2, CancellationToken.None);
         await history1.ExpectMsgAsync(new SearchExecutions(wanted, null, 2));
-        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon), SucceededExecution(Noon.AddHours(-1))], "next")));
+        history1.Reply(
+            new ExecutionsListed(
+                new Page<RecordedExecution>([SucceededExecution(Noon), SucceededExecution(Noon.AddHours(-1))], "next")
+            )
+        );
         await scheduler.ExpectMsgAsync<AskOpen>();
         scheduler.Reply(new OpenFound(OpenExecution(Noon)));
         await history1.ExpectMsgAsync(new SearchExecutions(wanted, "next", 1));
-        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon.AddHours(-2))], "last")));
+        history1.Reply(
+            new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon.AddHours(-2))], "last"))
+        );
 
         var page = await finding;
 
@@ -234,7 +299,10 @@ var waits = OpenExecution(Noon.AddMinutes(1));
         var due = TimeProvider.System.GetUtcNow();
         due = due.AddTicks(-(due.Ticks % TimeSpan.TicksPerSecond));
         var attempt = SucceededExecution(due).Attempts[0];
-        var ended = OpenExecution(due) with { Attempts = [new AttemptView(attempt.Id, AttemptState.Ended, due, due, attempt.Result)] };
+        var ended = OpenExecution(due) with
+        {
+            Attempts = [new AttemptView(attempt.Id, AttemptState.Ended, due, due, attempt.Result)],
+        };
         var finding = CreateClientWithClock(TimeProvider.System).FindExecutionAsync(ended.Id, CancellationToken.None);
         foreach (var recorded in new[] { null, SucceededExecution(due) })
         {
@@ -271,12 +339,17 @@ var waits = OpenExecution(Noon.AddMinutes(1));
         await history1.ExpectMsgAsync<ReadRange>();
         history1.Reply(new HistoryFailed("ask for a shorter time") { TooMuch = true });
 
-        Assert.Equal("ask for a shorter time", (await Assert.ThrowsAsync<TooManyDueTimesException>(() => finding)).Message);
+        Assert.Equal(
+            "ask for a shorter time",
+            (await Assert.ThrowsAsync<TooManyDueTimesException>(() => finding)).Message
+        );
     }
 
     [Fact]
     public async Task Rejects_a_chart_with_too_many_steps_before_querying() =>
-        await Assert.ThrowsAsync<ArgumentException>(() => CreateClient().ChartAsync(Noon, Noon.AddDays(1), TimeSpan.FromSeconds(1), null, CancellationToken.None));
+        await Assert.ThrowsAsync<ArgumentException>(() =>
+            CreateClient().ChartAsync(Noon, Noon.AddDays(1), TimeSpan.FromSeconds(1), null, CancellationToken.None)
+        );
 
     [Fact]
     public async Task Returns_no_due_time_account_for_an_unknown_job()
@@ -292,13 +365,41 @@ var waits = OpenExecution(Noon.AddMinutes(1));
     public async Task Why_combines_the_job_roster_nodes_history_and_queue()
     {
         var open = OpenExecution(Noon);
-        SetAutoReply(remoteDirectory, new NodesShown([new NodeView("s1", "10.0.0.1:4053", ["scheduler"], System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty, "up", null, null, null, null)]));
-        var asking = CreateClient().ExplainRunsAsync(Name, new WhyQuestion(null, Noon.AddMinutes(-1), Noon), CancellationToken.None);
+        SetAutoReply(
+            remoteDirectory,
+            new NodesShown([
+                new NodeView(
+                    "s1",
+                    "10.0.0.1:4053",
+                    ["scheduler"],
+                    System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty,
+                    "up",
+                    null,
+                    null,
+                    null,
+                    null
+                ),
+            ])
+        );
+        var asking = CreateClient()
+            .ExplainRunsAsync(Name, new WhyQuestion(null, Noon.AddMinutes(-1), Noon), CancellationToken.None);
         Assert.True((await scheduler.ExpectMsgAsync<FindJob>()).WithRoster);
         const string reason = "waiting for a slot under the concurrency limit pool=db";
         var waits = open with { Attempts = [open.Attempts[0] with { State = AttemptState.Unplaced, Reason = reason }] };
         var found = new JobFound(CreateJobView() with { Open = [waits] });
-        scheduler.Reply(found with { Roster = Roster.None.Add([new RosterChange(Noon, "n1", NodeStanding.Able, System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty)]) });
+        scheduler.Reply(
+            found with
+            {
+                Roster = Roster.None.Add([
+                    new RosterChange(
+                        Noon,
+                        "n1",
+                        NodeStanding.Able,
+                        System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty
+                    ),
+                ]),
+            }
+        );
         await history1.ExpectMsgAsync<ReadRange>();
         history1.Reply(new RangeRead(new RecordedRange([], [])));
         Assert.True((await scheduler.ExpectMsgAsync<FindJob>()).WithRuns);
@@ -334,38 +435,89 @@ var waits = OpenExecution(Noon.AddMinutes(1));
     }
 
     // Replies immediately on the sender's thread, because some of the client's timeouts are short.
-    private static void SetAutoReply(TestProbe probe, object answer) => probe.SetAutoPilot(new DelegateAutoPilot((asker, _) =>
-    {
-        asker.Tell(answer, probe.Ref);
-        return AutoPilot.KeepRunning;
-    }));
+    private static void SetAutoReply(TestProbe probe, object answer) =>
+        probe.SetAutoPilot(
+            new DelegateAutoPilot(
+                (asker, _) =>
+                {
+                    asker.Tell(answer, probe.Ref);
+                    return AutoPilot.KeepRunning;
+                }
+            )
+        );
 
-    private DcronClient CreateClient(TimeSpan? timeout = null) => CreateClientWithClock(new FakeTimeProvider(Noon), timeout);
+    private DcronClient CreateClient(TimeSpan? timeout = null) =>
+        CreateClientWithClock(new FakeTimeProvider(Noon), timeout);
 
     private DcronClient CreateClientWithOpenExecutions(params ExecutionView[] open)
     {
         var projection = new JobProjection(TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon));
         projection.Publish(JobReadModel.Create([], 1, complete: true, staleSince: null, open), long.MaxValue);
-        return new DcronClient(scheduler.Ref, directory.Ref, new Peers([remoteDirectory.Ref], [history1.Ref]), TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon), projection);
+        return new DcronClient(
+            scheduler.Ref,
+            directory.Ref,
+            new Peers([remoteDirectory.Ref], [history1.Ref]),
+            TimeSpan.FromSeconds(60),
+            new FakeTimeProvider(Noon),
+            projection
+        );
     }
 
     private DcronClient CreateClientWithClock(TimeProvider clock, TimeSpan? timeout = null) =>
-        new(scheduler.Ref, directory.Ref, new Peers([remoteDirectory.Ref], [history1.Ref, history2.Ref]), timeout ?? TimeSpan.FromSeconds(60), clock);
+        new(
+            scheduler.Ref,
+            directory.Ref,
+            new Peers([remoteDirectory.Ref], [history1.Ref, history2.Ref]),
+            timeout ?? TimeSpan.FromSeconds(60),
+            clock
+        );
 
-    private static JobView CreateJobView() => new(
-        new JobDefinition { Name = Name, Schedule = ScheduleParser.Parse("@every 1m", null, Name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [], [], []);
+    private static JobView CreateJobView() =>
+        new(
+            new JobDefinition
+            {
+                Name = Name,
+                Schedule = ScheduleParser.Parse("@every 1m", null, Name),
+                Work = new NoopWork(),
+            },
+            1,
+            Noon,
+            Noon,
+            null,
+            Noon,
+            [],
+            [],
+            []
+        );
 
     private static ExecutionView OpenExecution(DateTimeOffset due)
     {
         var id = ExecutionId.Scheduled(Name, due);
-        return new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, "n2", 1), AttemptState.Running, due, due, null)]);
+        return new ExecutionView(
+            id,
+            Trigger.Schedule,
+            1,
+            [new AttemptView(new AttemptId(id, "n2", 1), AttemptState.Running, due, due, null)]
+        );
     }
 
     private static RecordedExecution SucceededExecution(DateTimeOffset due)
     {
         var id = ExecutionId.Scheduled(Name, due);
-        return new RecordedExecution(id, [new AttemptRecord(
-            new AttemptId(id, "n1", 1), Trigger.Schedule, 1, new AttemptResult(Outcome.Succeeded, 0, "", due, due), "", 0, HistoryPolicy.Default)]);
+        return new RecordedExecution(
+            id,
+            [
+                new AttemptRecord(
+                    new AttemptId(id, "n1", 1),
+                    Trigger.Schedule,
+                    1,
+                    new AttemptResult(Outcome.Succeeded, 0, "", due, due),
+                    "",
+                    0,
+                    HistoryPolicy.Default
+                ),
+            ]
+        );
     }
 
     private sealed record Peers(IReadOnlyList<ICanTell> DirectoryList, IReadOnlyList<ICanTell> HistoryList) : IPeers

@@ -101,6 +101,7 @@ public sealed class AcknowledgementsSpec
 
     private void AcknowledgeAll(long version)
     {
-        for (var i = 0; i < 3; i++) acks.Acknowledge(i, version, []);
+        for (var i = 0; i < 3; i++)
+            acks.Acknowledge(i, version, []);
     }
 }

@@ -16,7 +16,10 @@ public sealed class CrontabScanSpec
         using var crontabs = new NodeCrontabs();
         using var watcher = new GatedWatcher();
         using var system = ActorSystem.Create("scan", "akka.loglevel = off");
-        var scanning = Task.Run(() => CrontabHosting.ScanAsync(() => watcher, crontabs, system, clock), TestContext.Current.CancellationToken);
+        var scanning = Task.Run(
+            () => CrontabHosting.ScanAsync(() => watcher, crontabs, system, clock),
+            TestContext.Current.CancellationToken
+        );
         await watcher.ScanStarted.Task;
 
         clock.Advance(TimeSpan.FromSeconds(29));

@@ -10,14 +10,17 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Crontabs;
 
-/// <summary>Across a node restart, every due time of a per-node line either runs once or is skipped with a reason.</summary>
+/// <summary>
+/// Across a node restart, every due time of a per-node line either runs once or is skipped with a reason.
+/// </summary>
 public sealed class LocalDowntimeSpec : IDisposable
 {
     private static readonly Line Tick = new("tick", "*/10 * * * * *");
 
     private readonly CrontabWorld world = new();
 
-    private IEnumerable<string> SkipReasons => world.Events.OfType<JobEvent.DueTimesSkipped>().Select(skip => skip.Reason).Distinct();
+    private IEnumerable<string> SkipReasons =>
+        world.Events.OfType<JobEvent.DueTimesSkipped>().Select(skip => skip.Reason).Distinct();
 
     public void Dispose() => world.Dispose();
 

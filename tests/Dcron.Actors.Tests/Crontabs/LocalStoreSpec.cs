@@ -59,10 +59,13 @@ public sealed class LocalStoreSpec : IDisposable
     [UnsupportedOSPlatform("windows")]
     public void The_state_on_disk_is_outdated_without_the_memory_copy(string memory)
     {
-        if (memory == "unusable") File.WriteAllText(MemoryDirectory, "");
+        if (memory == "unusable")
+            File.WriteAllText(MemoryDirectory, "");
         SaveOnFailingDisk();
-        if (memory == "emptied") Directory.Delete(MemoryDirectory, recursive: true);
-        if (memory == "open to others") File.SetUnixFileMode(Assert.Single(Directory.GetDirectories(MemoryDirectory)), (UnixFileMode)0b111_111_111);
+        if (memory == "emptied")
+            Directory.Delete(MemoryDirectory, recursive: true);
+        if (memory == "open to others")
+            File.SetUnixFileMode(Assert.Single(Directory.GetDirectories(MemoryDirectory)), (UnixFileMode)0b111_111_111);
 
         using var next = Open();
 
@@ -72,25 +75,32 @@ public sealed class LocalStoreSpec : IDisposable
     [Fact]
     public void Corrupt_files_are_logged_and_ignored()
     {
-        using (var store = Open()) store.Commit(State, [Result(1)], 0, readsHead: false);
-        foreach (var file in Directory.GetFiles(directory, "*", SearchOption.AllDirectories)) File.WriteAllBytes(file, [0xFF, 0xFF]);
+        using (var store = Open())
+            store.Commit(State, [Result(1)], 0, readsHead: false);
+        foreach (var file in Directory.GetFiles(directory, "*", SearchOption.AllDirectories))
+            File.WriteAllBytes(file, [0xFF, 0xFF]);
 
         using var next = Open();
 
         Assert.Null(next.State);
         Assert.Equal([2], AttemptNumbers(next.Commit(null, [Result(2)], 0, readsHead: true).Head!));
-        Assert.Equal(2, warnings.Count(warning => warning.StartsWith($"Cannot read {directory}", StringComparison.Ordinal)));
+        Assert.Equal(
+            2,
+            warnings.Count(warning => warning.StartsWith($"Cannot read {directory}", StringComparison.Ordinal))
+        );
     }
 
     [Fact]
     public void A_full_outbox_drops_the_oldest_output_before_any_result()
     {
         var outbox = new LocalOutbox(directory, warnings.Add, bound: 20_000);
-        for (var i = 1; i <= 3; i++) outbox.Add(Result(i, outputBytes: 10_000));
+        for (var i = 1; i <= 3; i++)
+            outbox.Add(Result(i, outputBytes: 10_000));
         Assert.Equal([10_000, 10_000, 0], outbox.ReadHead().Results.Records.Select(record => record.OutputCut));
         Assert.Empty(warnings);
 
-        for (var i = 4; i <= 6; i++) outbox.Add(Result(i));
+        for (var i = 4; i <= 6; i++)
+            outbox.Add(Result(i));
 
         Assert.Equal([3, 4, 5, 6], AttemptNumbers(outbox.ReadHead()));
         Assert.Equal(4, Directory.GetFiles(directory).Length);
@@ -101,7 +111,8 @@ public sealed class LocalStoreSpec : IDisposable
     public void A_backlog_is_read_in_parts_that_fit_a_message()
     {
         var outbox = new LocalOutbox(directory, warnings.Add);
-        for (var i = 1; i <= 3; i++) outbox.Add(Result(i, outputBytes: 250_000));
+        for (var i = 1; i <= 3; i++)
+            outbox.Add(Result(i, outputBytes: 250_000));
 
         var first = outbox.ReadHead();
         outbox.RemoveThrough(first.Through);
@@ -126,14 +137,20 @@ public sealed class LocalStoreSpec : IDisposable
         Assert.False(File.Exists(store.StateFile));
     }
 
-    private static IEnumerable<int> AttemptNumbers(OutboxHead head) => head.Results.Records.Select(record => record.Id.Number);
+    private static IEnumerable<int> AttemptNumbers(OutboxHead head) =>
+        head.Results.Records.Select(record => record.Id.Number);
 
     private static LocalResults Result(int number, int outputBytes = 1)
     {
         var id = new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), Noon), "n", number);
-var result = new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon);
-        return new([], [], [new AttemptRecord(id, Trigger.Schedule, 1, result, new string('x', outputBytes), 0, HistoryPolicy.Default)]);
+        var result = new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon);
+        return new(
+            [],
+            [],
+            [new AttemptRecord(id, Trigger.Schedule, 1, result, new string('x', outputBytes), 0, HistoryPolicy.Default)]
+        );
     }
 
-    private LocalStore Open() => new(directory, new FallbackFolder(directory) { Parent = MemoryDirectory }, warnings.Add);
+    private LocalStore Open() =>
+        new(directory, new FallbackFolder(directory) { Parent = MemoryDirectory }, warnings.Add);
 }

@@ -16,7 +16,8 @@ public sealed class RenamedLinesSpec : IDisposable
 {
     private readonly CrontabWorld world = new();
 
-    public static MatrixTheoryData<bool, bool, string> Changes => new([false, true], [false, true], ["running", "answer in flight", "offline", "stopped"]);
+    public static MatrixTheoryData<bool, bool, string> Changes =>
+        new([false, true], [false, true], ["running", "answer in flight", "offline", "stopped"]);
 
     public void Dispose() => world.Dispose();
 
@@ -30,9 +31,12 @@ public sealed class RenamedLinesSpec : IDisposable
         world.Ask(new JobCommand.Pause(before.IdOn("a"), "audit"));
         world.Run(2);
 
-        if (node == "offline") a.SetOnline(false);
-        if (node == "stopped") a.Crash();
-        if (node == "answer in flight") a.WriteCrontab(before);
+        if (node == "offline")
+            a.SetOnline(false);
+        if (node == "stopped")
+            a.Crash();
+        if (node == "answer in flight")
+            a.WriteCrontab(before);
         world.Run(0.25);
         a.WriteCrontab(after);
         a.Start();
@@ -62,7 +66,11 @@ public sealed class RenamedLinesSpec : IDisposable
         a.WriteCrontab(after);
         world.Run(10);
 
-        world.Scheduler.Tell(isDrain ? Drains.None : new ApplyPauses(new PauseRules(paused.Version + 1, []), new CallbackActorRef("pauses", _ => { })));
+        world.Scheduler.Tell(
+            isDrain
+                ? Drains.None
+                : new ApplyPauses(new PauseRules(paused.Version + 1, []), new CallbackActorRef("pauses", _ => { }))
+        );
         world.Run(10);
 
         Assert.Equal([20], world.GetStartedSeconds(after.IdOn("a")));
@@ -90,24 +98,41 @@ public sealed class RenamedLinesSpec : IDisposable
     [InlineData(OverlapPolicy.Skip, false, true)]
     [InlineData(OverlapPolicy.Allow, false, false)]
     [InlineData(OverlapPolicy.Skip, true, false)]
-    public void A_run_under_the_old_name_counts_for_the_overlap_policy(OverlapPolicy overlap, bool oldLineRemains, bool isSkipped)
+    public void A_run_under_the_old_name_counts_for_the_overlap_policy(
+        OverlapPolicy overlap,
+        bool oldLineRemains,
+        bool isSkipped
+    )
     {
         var old = new Line("old").ToWatchedLine("a");
         var renamed = old with { Job = old.Job with { Name = JobId.Of("new") } };
         using var crontabs = new NodeCrontabs();
         crontabs.Publish(new WatchedCrontabs(oldLineRemains ? [old, renamed] : [renamed], []));
         var running = IdOf(old);
-var digest = old.Job.Crontab!.Digest;
+        var digest = old.Job.Crontab!.Digest;
         crontabs.Running[running] = digest;
-        var attempt = new ArmedAttempt(IdOf(renamed), CrontabWorld.Origin, Trigger.Schedule, 1, old.Job.Work, null, TimeSpan.Zero, HistoryPolicy.Default);
+        var attempt = new ArmedAttempt(
+            IdOf(renamed),
+            CrontabWorld.Origin,
+            Trigger.Schedule,
+            1,
+            old.Job.Work,
+            null,
+            TimeSpan.Zero,
+            HistoryPolicy.Default
+        );
 
         crontabs.Resolve(attempt with { LineDigest = digest, Overlap = overlap }, out var why);
 
         Assert.Equal(isSkipped ? $"overlap: {running.Execution} was still open" : "", why);
 
-        static AttemptId IdOf(WatchedLine line) => new(ExecutionId.Scheduled(line.Job.Name, CrontabWorld.Origin), "a", 1);
+        static AttemptId IdOf(WatchedLine line) =>
+            new(ExecutionId.Scheduled(line.Job.Name, CrontabWorld.Origin), "a", 1);
     }
 
     private static (Line Before, Line After) Lines(bool wasOnce, bool isOnce) =>
-        (new("old", "*/10 * * * * *") { IsOnce = wasOnce }, new(wasOnce == isOnce ? "new" : "old", "*/10 * * * * *") { IsOnce = isOnce });
+        (
+            new("old", "*/10 * * * * *") { IsOnce = wasOnce },
+            new(wasOnce == isOnce ? "new" : "old", "*/10 * * * * *") { IsOnce = isOnce }
+        );
 }

@@ -17,16 +17,26 @@ namespace Dcron.Actors.Tests.Executor;
 /// <summary>The shutdown phase that waits for the executor, with a probe for the executor.</summary>
 public sealed class DrainingSpec : TestKit
 {
-    private static readonly DcronSettings Settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
+    private static readonly DcronSettings Settings = DcronSettings.From(DcronSettings.Reference) with
+    {
+        NodeName = "n1",
+    };
 
     // Prevents another drain when the test terminates the actor system.
-    private const string ExtraConfig = "akka.loggers = []\nakka.coordinated-shutdown.run-by-actor-system-terminate = off";
+    private const string ExtraConfig =
+        "akka.loggers = []\nakka.coordinated-shutdown.run-by-actor-system-terminate = off";
 
     private readonly FakeTimeProvider clock = new();
     private readonly TestProbe executor;
 
     public DrainingSpec(ITestOutputHelper output)
-        : base(Draining.Config(Settings).WithFallback(ConfigurationFactory.ParseString(LongTimeouts.Settings + ExtraConfig)), "draining", output)
+        : base(
+            Draining
+                .Config(Settings)
+                .WithFallback(ConfigurationFactory.ParseString(LongTimeouts.Settings + ExtraConfig)),
+            "draining",
+            output
+        )
     {
         executor = CreateTestProbe();
         Sys.ActorOf(ForwardActor.Props(executor.Ref), "executor");
@@ -68,7 +78,11 @@ public sealed class DrainingSpec : TestKit
         var asker = executor.LastSender;
         await executor.ExpectMsgAsync<EndAll>();
 
-        Assert.InRange(await AdvanceUntilAsync(() => executor.HasMessages), TimeSpan.FromSeconds(10), TimeSpan.MaxValue);
+        Assert.InRange(
+            await AdvanceUntilAsync(() => executor.HasMessages),
+            TimeSpan.FromSeconds(10),
+            TimeSpan.MaxValue
+        );
         await executor.ExpectMsgAsync<KillAll>();
         Assert.False(ending.IsCompleted);
         asker.Tell(WorkStopped.Instance);
@@ -129,7 +143,8 @@ public sealed class DrainingSpec : TestKit
         await skipping;
 
         Assert.Equal(skips, CoordinatedShutdown.Get(Sys).ShutdownReason is not null);
-        if (skips) await RunShutdownAsync();
+        if (skips)
+            await RunShutdownAsync();
     }
 
     [Fact]
@@ -148,22 +163,30 @@ public sealed class DrainingSpec : TestKit
 
     [Fact]
     public void The_shutdown_phase_timeout_exceeds_the_longest_drain() =>
-        Assert.True(CoordinatedShutdown.Get(Sys).Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind) >= Settings.DrainTimeout + TimeSpan.FromSeconds(15));
+        Assert.True(
+            CoordinatedShutdown.Get(Sys).Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind)
+                >= Settings.DrainTimeout + TimeSpan.FromSeconds(15)
+        );
 
     private Task RunShutdownAsync() => RunShutdownAsync(CoordinatedShutdown.UnknownReason.Instance);
 
-    private Task RunShutdownAsync(CoordinatedShutdown.Reason reason) => CoordinatedShutdown.Get(Sys).Run(reason).WaitAsync(Patience, TimeProvider.System);
+    private Task RunShutdownAsync(CoordinatedShutdown.Reason reason) =>
+        CoordinatedShutdown.Get(Sys).Run(reason).WaitAsync(Patience, TimeProvider.System);
 
     // Advances in steps, because the code under test may not have started its timer yet.
     private async Task<TimeSpan> AdvanceUntilAsync(Func<bool> condition)
     {
         var start = clock.GetUtcNow();
-        await Runs.Until(() =>
-        {
-            if (condition()) return true;
-            clock.Advance(TimeSpan.FromSeconds(1));
-            return condition();
-        }, "the shutdown goes on");
+        await Runs.Until(
+            () =>
+            {
+                if (condition())
+                    return true;
+                clock.Advance(TimeSpan.FromSeconds(1));
+                return condition();
+            },
+            "the shutdown goes on"
+        );
         return clock.GetUtcNow() - start;
     }
 }

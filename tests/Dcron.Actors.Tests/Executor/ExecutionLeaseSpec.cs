@@ -7,35 +7,44 @@ namespace Dcron.Actors.Tests.Executor;
 
 public sealed class ExecutionLeaseSpec
 {
-    private static readonly Address A = CreateAddress("a"), B = CreateAddress("b"), C = CreateAddress("c"), D = CreateAddress("d");
+    private static readonly Address A = CreateAddress("a"),
+        B = CreateAddress("b"),
+        C = CreateAddress("c"),
+        D = CreateAddress("d");
 
     private readonly ManualClock clock = new() { Milliseconds = 100_000 };
     private readonly ExecutionLease lease;
 
     public ExecutionLeaseSpec() => lease = new ExecutionLease(TimeSpan.FromSeconds(3), clock);
 
-    public static TheoryData<string, string, bool> Cases => new()
-    {
-        { "a", "", false },
-        { "a", "a", true },
-        { "ab", "a", true }, // exactly half suffices with the lowest address
-        { "ab", "b", false },
-        { "ab", "ab", true },
-        { "abc", "a", false },
-        { "abc", "bc", true },
-        { "abcd", "cd", false },
-        { "abcd", "ad", true },
-        { "abcd", "bcd", true },
-        { "abc", "ad", false }, // a non-scheduler's confirmation does not count
-        { "", "a", false },
-    };
+    public static TheoryData<string, string, bool> Cases =>
+        new()
+        {
+            { "a", "", false },
+            { "a", "a", true },
+            { "ab", "a", true }, // exactly half suffices with the lowest address
+            { "ab", "b", false },
+            { "ab", "ab", true },
+            { "abc", "a", false },
+            { "abc", "bc", true },
+            { "abcd", "cd", false },
+            { "abcd", "ad", true },
+            { "abcd", "bcd", true },
+            { "abc", "ad", false }, // a non-scheduler's confirmation does not count
+            { "", "a", false },
+        };
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Requires_confirmations_from_enough_schedulers_to_survive_a_split(string schedulers, string confirming, bool valid)
+    public void Requires_confirmations_from_enough_schedulers_to_survive_a_split(
+        string schedulers,
+        string confirming,
+        bool valid
+    )
     {
         var stamp = lease.BeginRequest(ToAddresses(schedulers));
-        foreach (var by in ToAddresses(confirming)) lease.Confirm(by, stamp);
+        foreach (var by in ToAddresses(confirming))
+            lease.Confirm(by, stamp);
         Assert.Equal(valid, lease.IsValid);
     }
 
@@ -59,11 +68,13 @@ public sealed class ExecutionLeaseSpec
         Assert.False(lease.IsValid);
     }
 
-    // The node was frozen for 25 s and downed meanwhile. Its own scheduler does not know that yet, and the others do not respond.
+    // The node was frozen for 25 s and downed meanwhile. Its own scheduler does not know that yet, and the others do
+    // not respond.
     [Fact]
     public void Is_not_granted_by_the_local_scheduler_alone()
     {
-        foreach (var by in (Address[])[A, B, C]) lease.Confirm(by, lease.BeginRequest([A, B, C]));
+        foreach (var by in (Address[])[A, B, C])
+            lease.Confirm(by, lease.BeginRequest([A, B, C]));
         clock.Milliseconds += 25_000;
 
         lease.Confirm(A, lease.BeginRequest([A, B, C]));
@@ -108,7 +119,8 @@ public sealed class ExecutionLeaseSpec
         Assert.False(lease.IsMissing);
     }
 
-    // One character per scheduler: no reply (-), has not downed the node (s), has downed it (o), or a digit for a confirmation from the membership table, read that many tenths of a second ago.
+    // One character per scheduler: no reply (-), has not downed the node (s), has downed it (o), or a digit for a
+    // confirmation from the membership table, read that many tenths of a second ago.
     [Theory]
     [InlineData("abc", "1--", true)] // one recent read of the table suffices
     [InlineData("abc", "ss-", false)] // the third may have downed the node
@@ -117,14 +129,26 @@ public sealed class ExecutionLeaseSpec
     [InlineData("abc", "oo1", true)] // the first two have an older table
     [InlineData("abc", "9s-", true)]
     [InlineData("ab", "s-", false)] // half is not enough with a membership table
-    public void Requires_one_membership_table_read_or_confirmation_from_all_schedulers(string schedulers, string words, bool valid)
+    public void Requires_one_membership_table_read_or_confirmation_from_all_schedulers(
+        string schedulers,
+        string words,
+        bool valid
+    )
     {
         var stamp = lease.BeginRequest(ToAddresses(schedulers));
         foreach (var (by, word) in ToAddresses(schedulers).Zip(words))
         {
-            if (word == '-') continue;
-            lease.Confirm(by, stamp,
-                new MembershipVerdict(HasList: true, KeepsExecutor: word != 'o', char.IsDigit(word) ? TimeSpan.FromMilliseconds(100 * (word - '0')) : null));
+            if (word == '-')
+                continue;
+            lease.Confirm(
+                by,
+                stamp,
+                new MembershipVerdict(
+                    HasList: true,
+                    KeepsExecutor: word != 'o',
+                    char.IsDigit(word) ? TimeSpan.FromMilliseconds(100 * (word - '0')) : null
+                )
+            );
         }
 
         Assert.Equal(valid, lease.IsValid);
@@ -149,7 +173,18 @@ public sealed class ExecutionLeaseSpec
 
     private static Address CreateAddress(string host) => new("akka.tcp", "dcron", host, 4053);
 
-    private static Address[] ToAddresses(string names) => [.. names.Select(n => n switch { 'a' => A, 'b' => B, 'c' => C, _ => D })];
+    private static Address[] ToAddresses(string names) =>
+        [
+            .. names.Select(n =>
+                n switch
+                {
+                    'a' => A,
+                    'b' => B,
+                    'c' => C,
+                    _ => D,
+                }
+            ),
+        ];
 
     private sealed class ManualClock : IBootClock
     {

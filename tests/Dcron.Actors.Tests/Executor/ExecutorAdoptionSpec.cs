@@ -19,7 +19,8 @@ namespace Dcron.Actors.Tests.Executor;
 public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     private static readonly Incarnation Owner = new(100);
-    private static readonly ArmedAttempt NonExclusive = Attempt("free", Noon), Exclusive = Attempt("exclusive", Noon) with { Exclusive = true };
+    private static readonly ArmedAttempt NonExclusive = Attempt("free", Noon),
+        Exclusive = Attempt("exclusive", Noon) with { Exclusive = true };
 
     private readonly string directory = System.IO.Directory.CreateTempSubdirectory("dcron-held").FullName;
 
@@ -27,8 +28,10 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     public async Task Reports_an_adopted_commands_owner_that_a_crash_loop_evicted_from_the_ledger()
     {
         var shim = CreateShimWithCommands(NonExclusive);
-        for (var i = 1; i <= 60; i++) OpenLedger(new Incarnation(Owner.Value + i)).Dispose();
-        using (var last = OpenLedger(new Incarnation(Owner.Value + 61))) Assert.DoesNotContain(Owner, last.Predecessors);
+        for (var i = 1; i <= 60; i++)
+            OpenLedger(new Incarnation(Owner.Value + i)).Dispose();
+        using (var last = OpenLedger(new Incarnation(Owner.Value + 61)))
+            Assert.DoesNotContain(Owner, last.Predecessors);
         var executor = await StartAdoptingExecutorAsync();
 
         var report = await SendHelloAsync(executor, 1, awaitsReturn: true);
@@ -58,7 +61,9 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
 
         await SendHelloAsync(executor, 1, awaitsReturn: false);
 
-        var batch = await Scheduler.FishForMessageAsync<ReportBatch>(told => told.Reports.OfType<Report.Finished>().Any());
+        var batch = await Scheduler.FishForMessageAsync<ReportBatch>(told =>
+            told.Reports.OfType<Report.Finished>().Any()
+        );
         var finished = Assert.Single(batch.Reports.OfType<Report.Finished>());
         Assert.Equal((Exclusive.Id, Outcome.Lost), (finished.Attempt, finished.Result.Outcome));
         Assert.Equal([(Exclusive.Id, Outcome.Lost)], shim.Stops);
@@ -93,17 +98,28 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs shims");
         // These specs start no command, so the executor's own shim need not work.
-        Settings = Settings with { StartsFile = Path.Combine(directory, "n1.starts"), Orphans = OrphanPolicy.Adopt, ShimProgram = ["/usr/bin/false"] };
+        Settings = Settings with
+        {
+            StartsFile = Path.Combine(directory, "n1.starts"),
+            Orphans = OrphanPolicy.Adopt,
+            ShimProgram = ["/usr/bin/false"],
+        };
         using var ledger = OpenLedger(Owner);
         ledger.TryRecordStarts([.. commands.Select(command => new DueStart(command, Noon))]);
         return new ScriptedShim(Settings.ShimFolder!, Owner, commands);
     }
 
-    private StartLedger OpenLedger(Incarnation process) => StartLedger.Open(Settings.StartsFile, process, BootId.Current(Clock, BootClock), NoLogger.Instance);
+    private StartLedger OpenLedger(Incarnation process) =>
+        StartLedger.Open(Settings.StartsFile, process, BootId.Current(Clock, BootClock), NoLogger.Instance);
 
     private async Task<IActorRef> StartAdoptingExecutorAsync()
     {
-        Shims = new Shims(new ShimOptions(Settings.ShimProgram, "n1", Self, Settings.ShimFolder, Adopts: false), Clock, BootClock, _ => { });
+        Shims = new Shims(
+            new ShimOptions(Settings.ShimProgram, "n1", Self, Settings.ShimFolder, Adopts: false),
+            Clock,
+            BootClock,
+            _ => { }
+        );
         await Shims.OpenAsync().WaitAsync(Patience, TimeProvider.System);
         return Start();
     }

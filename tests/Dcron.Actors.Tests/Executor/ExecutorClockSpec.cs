@@ -16,15 +16,24 @@ public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(o
             new Order.Arm(Attempt("unwanted", Due) with { StartBy = Due.AddMinutes(1) }),
             new Order.Arm(Attempt("wanted", Due) with { StartBy = Due.AddHours(2) }),
             new Order.Arm(Attempt("by-hand", Due)),
-            new Order.Arm(Attempt("later", Noon.AddHours(2)) with { StartBy = Noon.AddHours(3) }));
+            new Order.Arm(Attempt("later", Noon.AddHours(2)) with { StartBy = Noon.AddHours(3) })
+        );
 
         await JumpClockAsync(executor, hours: 1);
 
-        var runs = new[] { (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value, (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value };
+        var runs = new[]
+        {
+            (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value,
+            (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value,
+        };
         Assert.Equal(["by-hand", "wanted"], runs.Order(StringComparer.Ordinal));
         var skipped = Assert.Single((await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.OfType<Report.Finished>());
         Assert.Equal(("unwanted", Outcome.Skipped), (skipped.Attempt.Execution.Job.Value, skipped.Result.Outcome));
-        Assert.StartsWith("misfire: its time passed unseen on node n1, which slept from 2026-11-24T12:00:00Z to", skipped.Result.Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "misfire: its time passed unseen on node n1, which slept from 2026-11-24T12:00:00Z to",
+            skipped.Result.Reason,
+            StringComparison.Ordinal
+        );
     }
 
     // Waiting for a lease or a free slot does not count as a time jump.
@@ -34,7 +43,8 @@ public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(o
         var executor = await StartConnectedAsync();
         await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due) with { StartBy = Due.AddMinutes(1) }));
 
-        for (var i = 0; i < 20; i++) await AdvanceAsync(executor, TimeSpan.FromSeconds(10));
+        for (var i = 0; i < 20; i++)
+            await AdvanceAsync(executor, TimeSpan.FromSeconds(10));
         await GrantLeaseAsync(executor);
 
         Assert.Equal("a", (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value);

@@ -41,15 +41,17 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Per_node_lines_start_until_the_awaited_run_ends_or_the_timeout_nears(bool ends)
     {
         IsLocal = true;
-Settings = Settings with { DrainTimeout = TimeSpan.FromSeconds(35) };
+        Settings = Settings with { DrainTimeout = TimeSpan.FromSeconds(35) };
         var executor = await StartConnectedAsync();
         var awaited = await StartAttemptAsync(executor, Attempt("long", Noon));
 
         executor.Tell(StopWork.Instance, TestActor);
         await StartAttemptAsync(executor, Attempt("next", Noon));
 
-        if (ends) awaited.Complete(RunEnd.Succeeded(0));
-        else await AdvanceAsync(executor, TimeSpan.FromSeconds(5));
+        if (ends)
+            awaited.Complete(RunEnd.Succeeded(0));
+        else
+            await AdvanceAsync(executor, TimeSpan.FromSeconds(5));
         await Scheduler.FishForMessageAsync(message => message is DrainNotice);
         Assert.Equal(2, Runner.StartedCount);
     }
@@ -143,7 +145,9 @@ Settings = Settings with { DrainTimeout = TimeSpan.FromSeconds(35) };
 
         executor.Tell(downed ? StopWork.AfterDowning : StopWork.Instance, TestActor);
 
-        var logged = await log.FishForMessageAsync<Info>(info => $"{info.Message}".Contains(" running attempts", StringComparison.Ordinal));
+        var logged = await log.FishForMessageAsync<Info>(info =>
+            $"{info.Message}".Contains(" running attempts", StringComparison.Ordinal)
+        );
         Assert.StartsWith(line, $"{logged.Message}", StringComparison.Ordinal);
     }
 

@@ -35,8 +35,12 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
 
         Assert.Equal((2, Self, 1, 11), (ledger.Term, ledger.From, ledger.PreviousTerm, ledger.Session));
         Assert.Equal(
-            [new LedgerEntry(Attempt("a", Noon).Id, LedgerPhase.Running, Noon), new LedgerEntry(Attempt("b", Due).Id, LedgerPhase.Armed, null)],
-            ledger.Entries);
+            [
+                new LedgerEntry(Attempt("a", Noon).Id, LedgerPhase.Running, Noon),
+                new LedgerEntry(Attempt("b", Due).Id, LedgerPhase.Armed, null),
+            ],
+            ledger.Entries
+        );
     }
 
     [Fact]
@@ -69,7 +73,7 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     {
         var executor = await StartConnectedAsync();
         var first = Attempt("a", Due);
-var second = Attempt("b", Due);
+        var second = Attempt("b", Due);
 
         await SendBatchAsync(executor, 2, taken: 0, new Order.Arm(second));
         await SendBatchAsync(executor, 1, taken: 1, new Order.Arm(first));

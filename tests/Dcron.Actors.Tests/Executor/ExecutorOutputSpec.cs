@@ -17,7 +17,10 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
         var (_, service, run) = await StartWorkAsync();
         run.Run.Output.Append("hello");
 
-        Assert.Equal(new OutputRead(true, false, 5, new OutputPart(0, "hello", 5, 0)), await ReadOutputAsync(service, 0, wait: true));
+        Assert.Equal(
+            new OutputRead(true, false, 5, new OutputPart(0, "hello", 5, 0)),
+            await ReadOutputAsync(service, 0, wait: true)
+        );
         Assert.Equal(new OutputRead(true, false, 5, null), await ReadOutputAsync(service, 5, wait: false));
     }
 
@@ -57,7 +60,10 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
         await ExpectResultAsync();
         await WaitUntilIdleAsync(executor);
 
-        Assert.Equal(new OutputRead(true, true, 3, new OutputPart(1, "ye", 3, 0)), await ReadOutputAsync(service, 1, wait: true));
+        Assert.Equal(
+            new OutputRead(true, true, 3, new OutputPart(1, "ye", 3, 0)),
+            await ReadOutputAsync(service, 1, wait: true)
+        );
         // A new reader gets the history's copy, which may have been deleted.
         Assert.Equal(OutputRead.Nothing, await ReadOutputAsync(service, 0, wait: true));
         Clock.Advance(TimeSpan.FromSeconds(30));
@@ -80,7 +86,8 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
         return (executor, await ResolveOutputActorAsync(executor), run);
     }
 
-    private Task<IActorRef> ResolveOutputActorAsync(IActorRef executor) => Sys.ActorSelection(executor.Path / LiveOutputActor.Name).ResolveOne(TimeSpan.FromSeconds(60));
+    private Task<IActorRef> ResolveOutputActorAsync(IActorRef executor) =>
+        Sys.ActorSelection(executor.Path / LiveOutputActor.Name).ResolveOne(TimeSpan.FromSeconds(60));
 
     private static Task<OutputRead> ReadOutputAsync(IActorRef service, long offset, bool wait) =>
         service.Ask<OutputRead>(new AskOutput(Work.Id, offset, wait), TimeSpan.FromSeconds(60));

@@ -19,7 +19,10 @@ public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest
 
         await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(10));
 
-        Assert.Equal(new AttemptResult(Outcome.Skipped, null, "overlap: a.20261124T120000Z was still open", null, Due), await ExpectResultAsync());
+        Assert.Equal(
+            new AttemptResult(Outcome.Skipped, null, "overlap: a.20261124T120000Z was still open", null, Due),
+            await ExpectResultAsync()
+        );
         Assert.Equal(1, Runner.StartedCount);
     }
 
@@ -78,7 +81,8 @@ public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest
         await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(10));
         Assert.Equal(1, Runner.StartedCount);
 
-        // Send directly: the failure has been resent meanwhile, so the next message is not this batch's acknowledgement.
+        // Send directly: the failure has been resent meanwhile, so the next message is not this batch's
+        // acknowledgement.
         executor.Tell(new OrderBatch(1, Self, 3, [new Order.Acknowledge(first.Id)]), Scheduler.Ref);
 
         Assert.Equal(Due, (await Runner.WaitForStartAsync()).Run.Attempt.StartAt);

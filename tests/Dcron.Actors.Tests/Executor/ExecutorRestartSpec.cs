@@ -35,7 +35,10 @@ public sealed class ExecutorRestartSpec : ExecutorTest
         Assert.Equal((Outcome.Lost, Noon), (result.Outcome, result.StartedAt));
         Assert.Contains("crashed while it ran", result.Reason);
         var record = Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records);
-        Assert.Equal((running.Id, Outcome.Lost, running.Revision, running.History), (record.Id, record.Result.Outcome, record.Revision, record.Keep));
+        Assert.Equal(
+            (running.Id, Outcome.Lost, running.Revision, running.History),
+            (record.Id, record.Result.Outcome, record.Revision, record.Keep)
+        );
     }
 
     [Fact]

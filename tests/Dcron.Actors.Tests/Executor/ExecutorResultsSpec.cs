@@ -23,7 +23,13 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
         var result = new AttemptResult(Outcome.Failed, 3, "exit code 3", Noon, Noon.AddMilliseconds(1500));
         Assert.Equal(result, await ExpectResultAsync());
         var record = Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records);
-        Assert.Equal(new AttemptRecord(attempt.Id, attempt.Trigger, attempt.Revision, result, "hello", 0, attempt.History) { ToStartAt = Noon }, record);
+        Assert.Equal(
+            new AttemptRecord(attempt.Id, attempt.Trigger, attempt.Revision, result, "hello", 0, attempt.History)
+            {
+                ToStartAt = Noon,
+            },
+            record
+        );
     }
 
     [Fact]
@@ -146,7 +152,11 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
     [InlineData(true, false, 1)]
     [InlineData(false, true, 1)]
     [InlineData(true, true, 0)]
-    public async Task Forgets_an_attempt_only_after_scheduler_and_history_acknowledge_it(bool scheduler, bool history, int held)
+    public async Task Forgets_an_attempt_only_after_scheduler_and_history_acknowledge_it(
+        bool scheduler,
+        bool history,
+        int held
+    )
     {
         var executor = await StartConnectedAsync();
         var attempt = Attempt("a", Noon);
@@ -154,8 +164,10 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
         await ExpectResultAsync();
         var told = await History.ExpectMsgAsync<RecordAttempts>();
 
-        if (scheduler) await SendOrdersAsync(executor, new Order.Acknowledge(attempt.Id));
-        if (history) executor.Tell(new AttemptsRecorded(Self, told.Number));
+        if (scheduler)
+            await SendOrdersAsync(executor, new Order.Acknowledge(attempt.Id));
+        if (history)
+            executor.Tell(new AttemptsRecorded(Self, told.Number));
 
         Assert.Equal(held, (await SendHelloAsync(executor, 1)).Entries.Length);
     }

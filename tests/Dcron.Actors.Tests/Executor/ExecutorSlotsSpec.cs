@@ -20,16 +20,28 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     [InlineData("dcron.executor { max-running = 200, reserved-slots = 10 }", 190)]
     public async Task Limits_one_job_to_its_share_of_the_slots(string hocon, int share)
     {
-        Settings = DcronSettings.From(ConfigurationFactory.ParseString(hocon).WithFallback(DcronSettings.Reference)) with { NodeName = "n1" };
+        Settings = DcronSettings.From(
+            ConfigurationFactory.ParseString(hocon).WithFallback(DcronSettings.Reference)
+        ) with
+        {
+            NodeName = "n1",
+        };
         MeasureOpenFiles = _ => null;
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);
 
-        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 250).Select(i => new Order.Arm(Attempt("hung", Noon.AddSeconds(-i))))]);
+        await SendOrdersAsync(
+            executor,
+            [.. Enumerable.Range(0, 250).Select(i => new Order.Arm(Attempt("hung", Noon.AddSeconds(-i))))]
+        );
 
         var hung = await GetAttemptsAsync(executor, "hung");
         Assert.Equal((share, 250 - share), (hung.Running, hung.Queued));
-        Assert.StartsWith($"waiting for a free slot on n1, {share} of 200 in use", hung.WaitReason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"waiting for a free slot on n1, {share} of 200 in use",
+            hung.WaitReason,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -40,7 +52,10 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
         Settings = Settings with { MaxRunning = 1 };
         var executor = await StartConnectedAsync();
         var first = await StartAttemptAsync(executor, Attempt("first", Noon));
-        var waiting = Enumerable.Range(0, ExecutorActor.BatchingThreshold + 2).Select(i => Attempt($"job-{i}", Noon)).ToList();
+        var waiting = Enumerable
+            .Range(0, ExecutorActor.BatchingThreshold + 2)
+            .Select(i => Attempt($"job-{i}", Noon))
+            .ToList();
         await SendOrdersAsync(executor, [.. waiting.Select(attempt => new Order.Arm(attempt))]);
 
         first.Complete(RunEnd.Succeeded(0));
@@ -49,11 +64,21 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
         await AssertNoMessageAsync(Scheduler);
         await AssertNoMessageAsync(History);
 
-        if (disarms) executor.Tell(new OrderBatch(1, Self, 3, [new Order.Disarm(waiting[^1].Id, 1)]), ActorRefs.NoSender);
-        else await AdvanceAsync(executor, ExecutorActor.MaxBatchDelay);
+        if (disarms)
+            executor.Tell(new OrderBatch(1, Self, 3, [new Order.Disarm(waiting[^1].Id, 1)]), ActorRefs.NoSender);
+        else
+            await AdvanceAsync(executor, ExecutorActor.MaxBatchDelay);
 
-        Type[] gathered = [typeof(Report.Finished), typeof(Report.Started), .. disarms ? [typeof(Report.Disarmed)] : Type.EmptyTypes];
-        Assert.Equal(gathered, (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.Select(report => report.GetType()));
+        Type[] gathered =
+        [
+            typeof(Report.Finished),
+            typeof(Report.Started),
+            .. disarms ? [typeof(Report.Disarmed)] : Type.EmptyTypes,
+        ];
+        Assert.Equal(
+            gathered,
+            (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.Select(report => report.GetType())
+        );
         Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records);
     }
 
@@ -64,13 +89,19 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
         var executor = await StartConnectedAsync();
         var hung = await StartAttemptAsync(executor, Attempt("a", Noon));
         var times = Enumerable.Range(1, 3).Select(i => Noon.AddSeconds(i)).ToList();
-        await SendOrdersAsync(executor, [.. times.Select(at => new Order.Arm(Attempt("a", at) with { StartBy = at.AddMinutes(1) }))]);
+        await SendOrdersAsync(
+            executor,
+            [.. times.Select(at => new Order.Arm(Attempt("a", at) with { StartBy = at.AddMinutes(1) }))]
+        );
 
-        for (var i = 0; i < 3; i++) await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(30));
+        for (var i = 0; i < 3; i++)
+            await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(30));
         hung.Complete(RunEnd.Succeeded(0));
 
         Assert.Equal(times[2], (await Runner.WaitForStartAsync()).Run.Attempt.StartAt);
-        var skipped = (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.OfType<Report.Finished>().Where(r => r.Result.Outcome == Outcome.Skipped);
+        var skipped = (await Scheduler.ExpectMsgAsync<ReportBatch>())
+            .Reports.OfType<Report.Finished>()
+            .Where(r => r.Result.Outcome == Outcome.Skipped);
         Assert.Equal(times[..2], skipped.Select(r => r.Attempt.Execution.Due));
     }
 
@@ -83,11 +114,15 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);
 
-        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 12).Select(i => new Order.Arm(Attempt($"j{i}", Noon)))]);
+        await SendOrdersAsync(
+            executor,
+            [.. Enumerable.Range(0, 12).Select(i => new Order.Arm(Attempt($"j{i}", Noon)))]
+        );
 
         Assert.Equal(
             "waiting for a free slot on n1, 10 of 10 in use; the open file limit of 1024 (LimitNOFILE, ulimit -n) allows no more slots",
-            (await GetAttemptsAsync(executor, "j11")).WaitReason);
+            (await GetAttemptsAsync(executor, "j11")).WaitReason
+        );
         Volatile.Write(ref limit, 4096);
         await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(1));
         Assert.Equal(1, (await GetAttemptsAsync(executor, "j11")).Running);
@@ -97,7 +132,10 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     [InlineData("Max open files            1024                 524288               files", 1024L)]
     [InlineData("Max open files            unlimited            unlimited            files", null)]
     public void Reads_the_soft_open_file_limit(string line, long? expected) =>
-        Assert.Equal(expected, FileDescriptors.SoftLimit(["Max processes             63                63                processes", line]));
+        Assert.Equal(
+            expected,
+            FileDescriptors.SoftLimit(["Max processes             63                63                processes", line])
+        );
 
     private static Task<NodeAttempts> GetAttemptsAsync(IActorRef executor, string job) =>
         executor.Ask<NodeAttempts>(new AskAttempts(0) { Job = JobId.Of(job) }, Patience);

@@ -44,14 +44,20 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     {
         IActorRef executor = ActorRefs.Nobody;
         // The order arrives while the first attempt is starting.
-        var counting = new CountingRunner(onFirst: () => executor.Tell(new OrderBatch(1, Self, 2, [new Order.Disarm(Attempt("j10499", Due).Id)]), Scheduler.Ref));
+        var counting = new CountingRunner(onFirst: () =>
+            executor.Tell(new OrderBatch(1, Self, 2, [new Order.Disarm(Attempt("j10499", Due).Id)]), Scheduler.Ref)
+        );
         Noop = counting;
         executor = await StartConnectedAsync();
-        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 10_500).Select(i => new Order.Arm(Attempt($"j{i}", Due, new NoopWork())))]);
+        await SendOrdersAsync(
+            executor,
+            [.. Enumerable.Range(0, 10_500).Select(i => new Order.Arm(Attempt($"j{i}", Due, new NoopWork())))]
+        );
         await AdvanceAsync(executor, TimeSpan.FromSeconds(10) - TimeSpan.FromMilliseconds(1));
         await GrantLeaseAsync(executor);
 
-        for (var i = 0; i < 3; i++) await AdvanceAsync(executor, TimeSpan.FromMilliseconds(1));
+        for (var i = 0; i < 3; i++)
+            await AdvanceAsync(executor, TimeSpan.FromMilliseconds(1));
 
         Assert.Equal(10_499, counting.Count);
     }
@@ -60,11 +66,14 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Sends_a_long_ledger_in_parts()
     {
         var executor = await StartConnectedAsync();
-        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 5001).Select(i => new Order.Arm(Attempt($"j{i}", Due)))]);
+        await SendOrdersAsync(
+            executor,
+            [.. Enumerable.Range(0, 5001).Select(i => new Order.Arm(Attempt($"j{i}", Due)))]
+        );
 
         executor.Tell(new Hello(2, Self, Session: 12), Scheduler.Ref);
         var first = await Scheduler.ExpectMsgAsync<LedgerReport>();
-var second = await Scheduler.ExpectMsgAsync<LedgerReport>();
+        var second = await Scheduler.ExpectMsgAsync<LedgerReport>();
 
         Assert.Equal((0, true, 5000, 12), (first.Part, first.More, first.Entries.Length, first.Session));
         Assert.Equal((1, false, 1, 12), (second.Part, second.More, second.Entries.Length, second.Session));
@@ -123,8 +132,24 @@ var second = await Scheduler.ExpectMsgAsync<LedgerReport>();
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
 
         var asked = await Directory.ExpectMsgAsync<PulseRequest>();
-        var expected = new PulseRequest("n1", Self, BootClock.Milliseconds, Noon.AddSeconds(1), Armed: 2, Running: 0, Queued: 1);
-        Assert.Equal(expected with { Capacity = Settings.MaxRunning, MaxRequests = 2000, InheritsAllVariables = true }, asked);
+        var expected = new PulseRequest(
+            "n1",
+            Self,
+            BootClock.Milliseconds,
+            Noon.AddSeconds(1),
+            Armed: 2,
+            Running: 0,
+            Queued: 1
+        );
+        Assert.Equal(
+            expected with
+            {
+                Capacity = Settings.MaxRunning,
+                MaxRequests = 2000,
+                InheritsAllVariables = true,
+            },
+            asked
+        );
     }
 
     [Fact]
@@ -147,7 +172,12 @@ var second = await Scheduler.ExpectMsgAsync<LedgerReport>();
         Settings = Settings with { MaxRunning = 1 };
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);
-        await SendOrdersAsync(executor, new Order.Arm(Attempt("c", Noon.AddSeconds(1))), new Order.Arm(Attempt("a", Noon)), new Order.Arm(Attempt("b", Noon)));
+        await SendOrdersAsync(
+            executor,
+            new Order.Arm(Attempt("c", Noon.AddSeconds(1))),
+            new Order.Arm(Attempt("a", Noon)),
+            new Order.Arm(Attempt("b", Noon))
+        );
 
         foreach (var job in new[] { "a", "b", "c" })
         {
@@ -218,7 +248,10 @@ var second = await Scheduler.ExpectMsgAsync<LedgerReport>();
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);
 
-        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 10).Select(i => new Order.Arm(Attempt($"a{i}", Noon, new NoopWork())))]);
+        await SendOrdersAsync(
+            executor,
+            [.. Enumerable.Range(0, 10).Select(i => new Order.Arm(Attempt($"a{i}", Noon, new NoopWork())))]
+        );
 
         var reports = (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports;
         Assert.Equal(10, reports.OfType<Report.Finished>().Count());
@@ -232,7 +265,8 @@ var second = await Scheduler.ExpectMsgAsync<LedgerReport>();
 
         public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
         {
-            if (++Count == 1) onFirst();
+            if (++Count == 1)
+                onFirst();
             return new(RunEnd.Succeeded());
         }
     }

@@ -5,7 +5,9 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>The scheduler runs every attempt after the stop time elsewhere, so none of them may have started here.</summary>
+/// <summary>
+/// The scheduler runs every attempt after the stop time elsewhere, so none of them may have started here.
+/// </summary>
 public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Theory]
@@ -39,10 +41,11 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
     public void The_stop_time_survives_serialization()
     {
         var row = WireTable.ByType[typeof(DrainNotice)];
-var notice = new DrainNotice(0, Self) { StoppedBy = Noon };
+        var notice = new DrainNotice(0, Self) { StoppedBy = Noon };
 
         Assert.Equal(notice, row.Read(row.Write(notice)));
     }
 
-    private static Task<DateTimeOffset> GetStopTimeAsync(IActorRef executor) => executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience);
+    private static Task<DateTimeOffset> GetStopTimeAsync(IActorRef executor) =>
+        executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience);
 }

@@ -27,7 +27,11 @@ public sealed class ExecutorTagsSpec(ITestOutputHelper output) : ExecutorTest(ou
         await AdvanceAsync(executor, Second);
         await AdvanceAsync(executor, Second);
 
-        Assert.Contains("ignores reloaded tags", $"{(await log.ExpectMsgAsync<Warning>()).Message}", StringComparison.Ordinal);
+        Assert.Contains(
+            "ignores reloaded tags",
+            $"{(await log.ExpectMsgAsync<Warning>()).Message}",
+            StringComparison.Ordinal
+        );
         await AssertNoMessageAsync(log);
         Assert.Equal(profile, (await SendHelloAsync(executor, 2, awaitsReturn: true)).Profile);
     }

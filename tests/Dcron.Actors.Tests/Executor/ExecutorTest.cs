@@ -19,8 +19,15 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>One executor with fake clocks and scripted work, and probes for the scheduler, the node directory and the history.</summary>
-public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(LongTimeouts.Settings + "akka.loglevel = WARNING\nakka.loggers = []\nakka.log-dead-letters = off", "executor", output)
+/// <summary>
+/// One executor with fake clocks and scripted work, and probes for the scheduler, the node directory and the history.
+/// </summary>
+public abstract class ExecutorTest(ITestOutputHelper output)
+    : TestKit(
+        LongTimeouts.Settings + "akka.loglevel = WARNING\nakka.loggers = []\nakka.log-dead-letters = off",
+        "executor",
+        output
+    )
 {
     private protected static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private protected static readonly DateTimeOffset Due = Noon.AddSeconds(10);
@@ -35,7 +42,11 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(LongTimeo
     private protected TestProbe Scheduler => field ??= CreateTestProbe("scheduler");
     private protected TestProbe Directory => field ??= CreateTestProbe("directory");
     private protected TestProbe History => field ??= CreateTestProbe("history");
-    private protected DcronSettings Settings { get; set; } = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
+    private protected DcronSettings Settings { get; set; } =
+        DcronSettings.From(DcronSettings.Reference) with
+        {
+            NodeName = "n1",
+        };
 
     private protected Func<long, OpenFiles?> MeasureOpenFiles { get; set; } = FileDescriptors.Measure;
 
@@ -50,10 +61,12 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(LongTimeo
     private protected IActorRef Start(Incarnation self)
     {
         var settings = Settings;
-var peers = new Peers([Directory.Ref], [History.Ref], IsLocal);
-var clock = Clock;
-var boot = BootClock;
-        var runners = Shims is null ? new RunnerSet(Runner, Noop) { MeasureOpenFiles = MeasureOpenFiles } : RunnerSet.All(NodeRules.Default, [], Shims);
+        var peers = new Peers([Directory.Ref], [History.Ref], IsLocal);
+        var clock = Clock;
+        var boot = BootClock;
+        var runners = Shims is null
+            ? new RunnerSet(Runner, Noop) { MeasureOpenFiles = MeasureOpenFiles }
+            : RunnerSet.All(NodeRules.Default, [], Shims);
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)));
     }
 
@@ -112,13 +125,16 @@ var boot = BootClock;
     }
 
     /// <summary>Expects the next batch to contain exactly one report.</summary>
-    private protected async Task<Report> ExpectReportAsync() => Assert.Single((await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports);
+    private protected async Task<Report> ExpectReportAsync() =>
+        Assert.Single((await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports);
 
-    private protected async Task<AttemptResult> ExpectResultAsync() => Assert.IsType<Report.Finished>(await ExpectReportAsync()).Result;
+    private protected async Task<AttemptResult> ExpectResultAsync() =>
+        Assert.IsType<Report.Finished>(await ExpectReportAsync()).Result;
 
     private protected static async Task WaitUntilIdleAsync(IActorRef executor)
     {
-        for (var i = 0; i < 3; i++) await executor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
+        for (var i = 0; i < 3; i++)
+            await executor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
     }
 
     private protected static async Task AssertNoMessageAsync(TestProbe probe)
@@ -128,11 +144,28 @@ var boot = BootClock;
         Assert.Same(fence, await probe.ReceiveOneAsync(TimeSpan.FromSeconds(60), CancellationToken.None));
     }
 
-    private protected static ArmedAttempt Attempt(string job, DateTimeOffset at, WorkSpec? work = null, TimeSpan? timeout = null) => new(
-        new AttemptId(ExecutionId.Scheduled(JobId.Of(job), at), "n1", 1), at, Trigger.Schedule, 1, work ?? new ShellWork { Command = "true" },
-        timeout, TimeSpan.FromSeconds(10), HistoryPolicy.Default);
+    private protected static ArmedAttempt Attempt(
+        string job,
+        DateTimeOffset at,
+        WorkSpec? work = null,
+        TimeSpan? timeout = null
+    ) =>
+        new(
+            new AttemptId(ExecutionId.Scheduled(JobId.Of(job), at), "n1", 1),
+            at,
+            Trigger.Schedule,
+            1,
+            work ?? new ShellWork { Command = "true" },
+            timeout,
+            TimeSpan.FromSeconds(10),
+            HistoryPolicy.Default
+        );
 
-    private sealed record Peers(IReadOnlyList<ICanTell> DirectoryList, IReadOnlyList<ICanTell> HistoryList, bool AreLocal) : IPeers
+    private sealed record Peers(
+        IReadOnlyList<ICanTell> DirectoryList,
+        IReadOnlyList<ICanTell> HistoryList,
+        bool AreLocal
+    ) : IPeers
     {
         public IReadOnlyList<ICanTell> Directories() => DirectoryList;
 
@@ -148,7 +181,9 @@ var boot = BootClock;
     }
 }
 
-/// <summary>A clock whose wall time can jump, as after a manual or NTP adjustment. Timers and timestamps are unaffected.</summary>
+/// <summary>
+/// A clock whose wall time can jump, as after a manual or NTP adjustment. Timers and timestamps are unaffected.
+/// </summary>
 internal sealed class SteppedClock(DateTimeOffset now) : FakeTimeProvider(now)
 {
     private long offsetTicks;
@@ -165,7 +200,8 @@ internal sealed class SteppedBootClock(FakeTimeProvider clock) : IBootClock
 {
     private long suspended;
 
-    public long Milliseconds => (clock.GetTimestamp() / (clock.TimestampFrequency / 1000)) + Volatile.Read(ref suspended);
+    public long Milliseconds =>
+        (clock.GetTimestamp() / (clock.TimestampFrequency / 1000)) + Volatile.Read(ref suspended);
 
     public void Suspend(TimeSpan length) => Interlocked.Add(ref suspended, (long)length.TotalMilliseconds);
 }

@@ -16,7 +16,13 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Executor;
 
 /// <summary>Orders and results of another process of a node are ignored, and logged without secrets.</summary>
-public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(LongTimeouts.Settings + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]", "foreign", output)
+public sealed class ForeignOrdersSpec(ITestOutputHelper output)
+    : TestKit(
+        LongTimeouts.Settings
+            + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]",
+        "foreign",
+        output
+    )
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private static readonly Incarnation Old = new(0xa1);
@@ -29,23 +35,56 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(LongTi
     public async Task An_executor_ignores_the_orders_for_an_earlier_process_of_its_node()
     {
         var settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
-var time = clock;
-var boot = new SteppedBootClock(clock);
-        var executor = Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, Self, new NoPeers(), RunnerSet.All(), time, boot)));
-        var armed = new ArmedAttempt(Attempt, Noon, Trigger.Schedule, 1, new ShellWork { Command = "hush" }, null, TimeSpan.Zero, HistoryPolicy.Default);
+        var time = clock;
+        var boot = new SteppedBootClock(clock);
+        var executor = Sys.ActorOf(
+            Props.Create(() => new ExecutorActor(settings, Self, new NoPeers(), RunnerSet.All(), time, boot))
+        );
+        var armed = new ArmedAttempt(
+            Attempt,
+            Noon,
+            Trigger.Schedule,
+            1,
+            new ShellWork { Command = "hush" },
+            null,
+            TimeSpan.Zero,
+            HistoryPolicy.Default
+        );
 
-        await EventFilter.Info("Ignoring orders addressed to another process of this node (incarnation a1; this is b2): "
-            + $"arm {Attempt}, kill {Attempt}, disarm {Attempt} and 1 more.").ExpectOneAsync(() =>
-        {
-            executor.Tell(new OrderBatch(1, Old, 1, [new Order.Arm(armed), new Order.Kill(Attempt, ""), new Order.Disarm(Attempt), new Order.Acknowledge(Attempt)]), TestActor);
-            return Task.CompletedTask;
-        });
+        await EventFilter
+            .Info(
+                "Ignoring orders addressed to another process of this node (incarnation a1; this is b2): "
+                    + $"arm {Attempt}, kill {Attempt}, disarm {Attempt} and 1 more."
+            )
+            .ExpectOneAsync(() =>
+            {
+                executor.Tell(
+                    new OrderBatch(
+                        1,
+                        Old,
+                        1,
+                        [
+                            new Order.Arm(armed),
+                            new Order.Kill(Attempt, ""),
+                            new Order.Disarm(Attempt),
+                            new Order.Acknowledge(Attempt),
+                        ]
+                    ),
+                    TestActor
+                );
+                return Task.CompletedTask;
+            });
 
-        await EventFilter.Info(contains: $"cut off {Attempt}, SyncCrontabs.").ExpectOneAsync(() =>
-        {
-            executor.Tell(new OrderBatch(1, Old, 2, [new Order.CutOff(Attempt), new Order.SyncCrontabs()]), TestActor);
-            return Task.CompletedTask;
-        });
+        await EventFilter
+            .Info(contains: $"cut off {Attempt}, SyncCrontabs.")
+            .ExpectOneAsync(() =>
+            {
+                executor.Tell(
+                    new OrderBatch(1, Old, 2, [new Order.CutOff(Attempt), new Order.SyncCrontabs()]),
+                    TestActor
+                );
+                return Task.CompletedTask;
+            });
         await ExpectNoMsgAsync(TimeSpan.Zero);
     }
 
@@ -53,19 +92,33 @@ var boot = new SteppedBootClock(clock);
     public async Task A_link_drops_and_logs_results_from_another_process_of_its_node()
     {
         var partition = CreateTestProbe();
-var executor = CreateTestProbe();
-var time = clock;
-        var node = new NodeInfo("n1", Self, System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty);
+        var executor = CreateTestProbe();
+        var time = clock;
+        var node = new NodeInfo(
+            "n1",
+            Self,
+            System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty
+        );
         IReadOnlyList<IActorRef> partitions = [partition.Ref];
         var link = Sys.ActorOf(Props.Create(() => new ExecutorLink(1, node, executor.Ref, partitions, time)));
         await executor.ExpectMsgAsync<Hello>();
 
-        await EventFilter.Warning($"Ignoring a result for attempt {Attempt} from another process of node n1 (incarnation a1; "
-            + "current is b2), which reported Succeeded.").ExpectOneAsync(() =>
-        {
-            link.Tell(new ReportBatch(1, Old, [new Report.Finished(Attempt, new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon))]));
-            return Task.CompletedTask;
-        });
+        await EventFilter
+            .Warning(
+                $"Ignoring a result for attempt {Attempt} from another process of node n1 (incarnation a1; "
+                    + "current is b2), which reported Succeeded."
+            )
+            .ExpectOneAsync(() =>
+            {
+                link.Tell(
+                    new ReportBatch(
+                        1,
+                        Old,
+                        [new Report.Finished(Attempt, new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon))]
+                    )
+                );
+                return Task.CompletedTask;
+            });
 
         await partition.ExpectNoMsgAsync(TimeSpan.Zero);
     }

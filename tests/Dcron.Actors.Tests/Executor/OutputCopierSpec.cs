@@ -39,7 +39,10 @@ public sealed class OutputCopierSpec() : TestKit(LongTimeouts.Settings)
         var ended = await CopyAsync(CreateResult("hallo ü", new OutputCopy(OutputPlace.File, logs, inHistory)));
 
         Assert.Equal("hallo ü", await System.IO.File.ReadAllTextAsync(Path.Combine(logs, LogFileName)));
-        Assert.Equal(kept.Replace("<path>", Path.Combine(logs, LogFileName), StringComparison.Ordinal), ended.Output.ToText());
+        Assert.Equal(
+            kept.Replace("<path>", Path.Combine(logs, LogFileName), StringComparison.Ordinal),
+            ended.Output.ToText()
+        );
     }
 
     [Fact]
@@ -58,9 +61,14 @@ public sealed class OutputCopierSpec() : TestKit(LongTimeouts.Settings)
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such sockets.");
         using var service = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         service.Bind(new UnixDomainSocketEndPoint(Path.Combine(directory, "log")));
-        var ended = await CopyAsync(CreateResult("one\r\n\ntwo\n", new OutputCopy(OutputPlace.Syslog, null, InHistory: false)));
+        var ended = await CopyAsync(
+            CreateResult("one\r\n\ntwo\n", new OutputCopy(OutputPlace.Syslog, null, InHistory: false))
+        );
 
-        Assert.Equal([$"<78>dcron[{Environment.ProcessId}]: backup: one", $"<78>dcron[{Environment.ProcessId}]: backup: two"], [Receive(service), Receive(service)]);
+        Assert.Equal(
+            [$"<78>dcron[{Environment.ProcessId}]: backup: one", $"<78>dcron[{Environment.ProcessId}]: backup: two"],
+            [Receive(service), Receive(service)]
+        );
         Assert.Equal("Output in syslog", ended.Output.ToText());
     }
 
@@ -69,16 +77,28 @@ public sealed class OutputCopierSpec() : TestKit(LongTimeouts.Settings)
     {
         var copy = new OutputCopy(OutputPlace.Log, null, InHistory: false);
         await EventFilter.Info(contains: "hallo").ExpectOneAsync(() => CopyAsync(CreateResult("hallo", copy)));
-        await EventFilter.Warning(contains: "ended as Failed").ExpectOneAsync(() => CopyAsync(CreateResult("hallo", copy) with { Outcome = Outcome.Failed }));
+        await EventFilter
+            .Warning(contains: "ended as Failed")
+            .ExpectOneAsync(() => CopyAsync(CreateResult("hallo", copy) with { Outcome = Outcome.Failed }));
     }
 
     [Fact]
     public async Task Keeps_the_output_in_the_history_with_the_reason_when_copying_fails()
     {
         await System.IO.File.WriteAllTextAsync(Path.Combine(directory, "taken"), "");
-        var ended = await CopyAsync(CreateResult("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false), new OutputCopy(OutputPlace.File, Path.Combine(directory, "taken"), InHistory: false)));
+        var ended = await CopyAsync(
+            CreateResult(
+                "hallo",
+                new OutputCopy(OutputPlace.Log, null, InHistory: false),
+                new OutputCopy(OutputPlace.File, Path.Combine(directory, "taken"), InHistory: false)
+            )
+        );
 
-        Assert.StartsWith($"hallo\n[not copied to a file in {Path.Combine(directory, "taken")}: ", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"hallo\n[not copied to a file in {Path.Combine(directory, "taken")}: ",
+            ended.Output.ToText(),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -86,28 +106,54 @@ public sealed class OutputCopierSpec() : TestKit(LongTimeouts.Settings)
     {
         Sys.EventStream.SetLogLevel(LogLevel.ErrorLevel);
         var quiet = Logging.GetLogger(Sys.EventStream, this); // a logger keeps its initial level
-        var ended = await CopyAsync(CreateResult("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false)), quiet);
+        var ended = await CopyAsync(
+            CreateResult("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false)),
+            quiet
+        );
 
-        Assert.StartsWith("hallo\n[not copied to the node's log: it is filtered out by dcron.log.level", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "hallo\n[not copied to the node's log: it is filtered out by dcron.log.level",
+            ended.Output.ToText(),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task Does_not_wait_for_copies_during_shutdown()
     {
-        var ended = await CopyAsync(CreateResult("hallo", new OutputCopy(OutputPlace.File, directory, InHistory: false)), shutdown: new CancellationToken(canceled: true));
+        var ended = await CopyAsync(
+            CreateResult("hallo", new OutputCopy(OutputPlace.File, directory, InHistory: false)),
+            shutdown: new CancellationToken(canceled: true)
+        );
 
         Assert.EndsWith(": the node is shutting down]\n", ended.Output.ToText(), StringComparison.Ordinal);
     }
 
-    private Task<WorkEnded> CopyAsync(WorkEnded ended, ILoggingAdapter? log = null, CancellationToken shutdown = default) =>
+    private Task<WorkEnded> CopyAsync(
+        WorkEnded ended,
+        ILoggingAdapter? log = null,
+        CancellationToken shutdown = default
+    ) =>
         new OutputCopier(log ?? Sys.Log, TimeProvider.System, new SystemLog(Path.Combine(directory, "log")))
-            .CopyAsync(ended, NodeRules.Default.Allow, shutdown).AsTask().WaitAsync(Patience, TimeProvider.System);
+            .CopyAsync(ended, NodeRules.Default.Allow, shutdown)
+            .AsTask()
+            .WaitAsync(Patience, TimeProvider.System);
 
     private static WorkEnded CreateResult(string output, params OutputCopy[] copies)
     {
         var run = Runs.Create(new NoopWork());
         run.Output.Append(output);
-        return new WorkEnded(run.Attempt with { CopyOutput = [.. copies] }, Outcome.Succeeded, 0, "", run.Attempt.StartAt, run.Output);
+        return new WorkEnded(
+            run.Attempt with
+            {
+                CopyOutput = [.. copies],
+            },
+            Outcome.Succeeded,
+            0,
+            "",
+            run.Attempt.StartAt,
+            run.Output
+        );
     }
 
     private static string Receive(Socket socket)

@@ -22,7 +22,8 @@ internal sealed class ScriptedRunner(string kind = "shell") : IWorkRunner
         return await scripted.Completion;
     }
 
-    public Task<ScriptedRun> WaitForStartAsync() => started.Reader.ReadAsync().AsTask().WaitAsync(Patience, TimeProvider.System);
+    public Task<ScriptedRun> WaitForStartAsync() =>
+        started.Reader.ReadAsync().AsTask().WaitAsync(Patience, TimeProvider.System);
 }
 
 internal sealed class ScriptedRun

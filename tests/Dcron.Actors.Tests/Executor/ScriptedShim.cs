@@ -11,7 +11,10 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>Simulates an earlier node process's shim without real processes. It serves one successor, and its commands run until they are stopped.</summary>
+/// <summary>
+/// Simulates an earlier node process's shim without real processes. It serves one successor, and its commands run until
+/// they are stopped.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class ScriptedShim
 {
@@ -24,9 +27,13 @@ internal sealed class ScriptedShim
         Detached = Task.Factory.StartNew(
             () =>
             {
-                using (listener) Serve(ShimChannel.FromSocket(listener.Accept()), owner, commands);
+                using (listener)
+                    Serve(ShimChannel.FromSocket(listener.Accept()), owner, commands);
             },
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
     }
 
     public IReadOnlyCollection<(AttemptId, Outcome)> Stops => stops;
@@ -38,18 +45,34 @@ internal sealed class ScriptedShim
     {
         foreach (var (key, command) in commands.Index())
         {
-            var held = new Held { Key = (ulong)key, Attempt = command.Id.ToString(), StartedAt = command.Id.Execution.Due.ToUnixTimeMilliseconds() };
+            var held = new Held
+            {
+                Key = (ulong)key,
+                Attempt = command.Id.ToString(),
+                StartedAt = command.Id.Execution.Due.ToUnixTimeMilliseconds(),
+            };
             held.OutputLimit = 1024;
-held.Context = ByteString.CopyFrom(AttemptContext.Encode(command));
+            held.Context = ByteString.CopyFrom(AttemptContext.Encode(command));
             node.Send(new Frame { Held = held });
         }
 
         node.Send(new Frame { Welcome = new() { Owner = owner.Value } });
         while (node.Receive() is { } frame)
         {
-            if (frame.Stop is not { } stop) continue;
+            if (frame.Stop is not { } stop)
+                continue;
             stops.Enqueue((commands[(int)stop.Key].Id, (Outcome)stop.Outcome));
-            node.Send(new Frame { Ended = new() { Key = stop.Key, Outcome = stop.Outcome, Reason = stop.Reason } });
+            node.Send(
+                new Frame
+                {
+                    Ended = new()
+                    {
+                        Key = stop.Key,
+                        Outcome = stop.Outcome,
+                        Reason = stop.Reason,
+                    },
+                }
+            );
         }
 
         node.Close();

@@ -14,7 +14,8 @@ namespace Dcron.Actors.Tests.History;
 internal sealed class FakeStore : IExecutionStore
 {
     private readonly Channel<Write> writes = Channel.CreateUnbounded<Write>();
-    private readonly Channel<(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs, DateTimeOffset Now)> trims = Channel.CreateUnbounded<(IReadOnlyDictionary<JobId, HistoryPolicy>, DateTimeOffset)>();
+    private readonly Channel<(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs, DateTimeOffset Now)> trims =
+        Channel.CreateUnbounded<(IReadOnlyDictionary<JobId, HistoryPolicy>, DateTimeOffset)>();
     private readonly Channel<DateTimeOffset> olderTrims = Channel.CreateUnbounded<DateTimeOffset>();
 
     public ConcurrentQueue<Exception> FailingOpens { get; } = new();
@@ -39,7 +40,8 @@ internal sealed class FakeStore : IExecutionStore
 
     public Task<Write> NextWriteAsync() => NextAsync(writes);
 
-    public Task<(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs, DateTimeOffset Now)> NextTrimAsync() => NextAsync(trims);
+    public Task<(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs, DateTimeOffset Now)> NextTrimAsync() =>
+        NextAsync(trims);
 
     public Task<DateTimeOffset> NextOlderTrimAsync() => NextAsync(olderTrims);
 
@@ -49,7 +51,11 @@ internal sealed class FakeStore : IExecutionStore
         return FailingOpens.TryDequeue(out var failure) ? Task.FromException(failure) : Task.CompletedTask;
     }
 
-    public Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
+    public Task WriteAsync(
+        IReadOnlyCollection<AttemptRecord> attempts,
+        IReadOnlyCollection<SkipRecord> skips,
+        CancellationToken cancel
+    )
     {
         var write = new Write([.. attempts], [.. skips]);
         writes.Writer.TryWrite(write);
@@ -59,29 +65,55 @@ internal sealed class FakeStore : IExecutionStore
     public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel) =>
         Task.FromResult(new Page<RecordedExecution>(ReadResult() is { } found ? [found] : [], $"{cursor}+{limit}"));
 
-    public Task<Page<RecordedExecution>> SearchAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel) =>
-        Task.FromResult(new Page<RecordedExecution>(ReadResult() is { } found && query.Matches(found) ? [found] : [], $"{cursor}+{limit}"));
+    public Task<Page<RecordedExecution>> SearchAsync(
+        ExecutionQuery query,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    ) =>
+        Task.FromResult(
+            new Page<RecordedExecution>(
+                ReadResult() is { } found && query.Matches(found) ? [found] : [],
+                $"{cursor}+{limit}"
+            )
+        );
 
     public Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel)
     {
         var chart = new ChartBuilder(asked.From, asked.To, asked.Step);
-        if (ReadResult() is { } found) chart.Add(found);
+        if (ReadResult() is { } found)
+            chart.Add(found);
         return Task.FromResult(chart.Build());
     }
 
-    public Task<ImmutableArray<JobSummary>> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
+    public Task<ImmutableArray<JobSummary>> SummarizeAsync(
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    )
     {
         var summary = new SummaryBuilder(after, through);
-        if (ReadResult() is { } found) summary.Add(found);
+        if (ReadResult() is { } found)
+            summary.Add(found);
         return Task.FromResult(summary.Build());
     }
 
-    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => Task.FromResult(ReadResult());
+    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) =>
+        Task.FromResult(ReadResult());
 
-    public Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
-        Task.FromResult(new RecordedRange(ReadResult() is { } found ? [found] : [], []));
+    public Task<RecordedRange> ReadRangeAsync(
+        JobId job,
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    ) => Task.FromResult(new RecordedRange(ReadResult() is { } found ? [found] : [], []));
 
-    public Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
+    public Task<IReadOnlyCollection<JobId>> TrimAsync(
+        IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
+        DateTimeOffset now,
+        int most,
+        CancellationToken cancel
+    )
     {
         var fault = TrimFault;
         trims.Writer.TryWrite((jobs, now));
@@ -97,7 +129,8 @@ internal sealed class FakeStore : IExecutionStore
 
     public Task RunMaintenanceAsync(CancellationToken cancel) => OnTidy();
 
-    private static Task<T> NextAsync<T>(Channel<T> channel) => channel.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);
+    private static Task<T> NextAsync<T>(Channel<T> channel) =>
+        channel.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);
 
     internal sealed record Write(AttemptRecord[] Attempts, SkipRecord[] Skips)
     {

@@ -61,7 +61,8 @@ public sealed class HistoryActorSpec : TestKit
         Assert.Equal([Skip(3)], second.Skips);
         second.Completion.SetResult();
 
-        for (var number = 1; number <= 3; number++) Assert.Equal(number, (await ExpectAsync<AttemptsRecorded>()).Number);
+        for (var number = 1; number <= 3; number++)
+            Assert.Equal(number, (await ExpectAsync<AttemptsRecorded>()).Number);
         Assert.Equal(new SchedulerRecorded(9), await ExpectAsync<SchedulerRecorded>());
     }
 
@@ -93,7 +94,8 @@ public sealed class HistoryActorSpec : TestKit
     public async Task Writes_once_an_unavailable_store_can_be_opened()
     {
         var unavailable = new FakeStore();
-        for (var i = 0; i < 2; i++) unavailable.FailingOpens.Enqueue(new IOException("server down"));
+        for (var i = 0; i < 2; i++)
+            unavailable.FailingOpens.Enqueue(new IOException("server down"));
         var late = Sys.ActorOf(Props.Create(() => new HistoryActor(unavailable, clock, TimeSpan.Zero)));
         late.Tell(new RecordAttempts(Node, 1, [Attempt(0)]), sender);
         await AwaitFailingAsync(late, "server down");
@@ -116,7 +118,10 @@ public sealed class HistoryActorSpec : TestKit
         var job = Attempt(0).Id.Execution.Job;
         history.Tell(new DeleteHistory(job), sender);
 
-        Assert.Equal((job, new HistoryPolicy(0, null)), Assert.Single((await store.NextTrimAsync()).Jobs.Select(j => (j.Key, j.Value))));
+        Assert.Equal(
+            (job, new HistoryPolicy(0, null)),
+            Assert.Single((await store.NextTrimAsync()).Jobs.Select(j => (j.Key, j.Value)))
+        );
         Assert.Equal(new HistoryDeleted(job), await ExpectAsync<HistoryDeleted>());
     }
 
@@ -172,10 +177,17 @@ public sealed class HistoryActorSpec : TestKit
         }
 
         await ExpectAsync<AttemptsRecorded>();
-        Assert.Equal([("done", 0), ("", 9), ("done", 0)], written.OrderBy(a => a.Id.Execution.Due).Select(a => (a.Output, (int)a.OutputCut)));
+        Assert.Equal(
+            [("done", 0), ("", 9), ("done", 0)],
+            written.OrderBy(a => a.Id.Execution.Due).Select(a => (a.Output, (int)a.OutputCut))
+        );
         var health = await GetHealthAsync();
         Assert.Equal((null, 1L), (health.Failing, health.Refused));
-        Assert.EndsWith("was recorded in the history without its output. No room.", health.LatestRefusal, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "was recorded in the history without its output. No room.",
+            health.LatestRefusal,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -227,7 +239,7 @@ public sealed class HistoryActorSpec : TestKit
     public async Task Periodic_cleanup_does_not_block_writes()
     {
         var began = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-var ends = new TaskCompletionSource();
+        var ends = new TaskCompletionSource();
         store.OnTidy = () => began.TrySetResult() ? ends.Task : Task.CompletedTask;
         await GetHealthAsync();
         clock.Advance(TimeSpan.FromMinutes(1));
@@ -246,8 +258,16 @@ var ends = new TaskCompletionSource();
     {
         Assert.Equal("", (await GetHealthAsync()).Eviction);
 
-        store.LastEviction = new HistoryEviction(clock.GetUtcNow().AddHours(-23), HistoryLimit.ForEtcd(1), "older output or runs of chatty");
-        Assert.Contains("dcron.history.etcd.max-size, and older output or runs of chatty were", (await GetHealthAsync()).Eviction, StringComparison.Ordinal);
+        store.LastEviction = new HistoryEviction(
+            clock.GetUtcNow().AddHours(-23),
+            HistoryLimit.ForEtcd(1),
+            "older output or runs of chatty"
+        );
+        Assert.Contains(
+            "dcron.history.etcd.max-size, and older output or runs of chatty were",
+            (await GetHealthAsync()).Eviction,
+            StringComparison.Ordinal
+        );
 
         store.LastEviction = store.LastEviction with { At = clock.GetUtcNow().AddHours(-25) };
         Assert.Equal("", (await GetHealthAsync()).Eviction);
@@ -265,7 +285,8 @@ var ends = new TaskCompletionSource();
         Assert.False(await asking);
     }
 
-    private void SendRecords(long number, params AttemptRecord[] attempts) => history.Tell(new RecordAttempts(Node, number, [.. attempts]), sender);
+    private void SendRecords(long number, params AttemptRecord[] attempts) =>
+        history.Tell(new RecordAttempts(Node, number, [.. attempts]), sender);
 
     private async Task FailWriteAsync(FakeStore.Write write, string reason)
     {
@@ -273,14 +294,19 @@ var ends = new TaskCompletionSource();
         await AwaitFailingAsync(history, reason, minFailures: ++failures);
     }
 
-    private async Task AwaitFailingAsync(IActorRef actor, string reason, int minFailures = 1) => await AwaitAssertAsync(async () =>
-    {
-        var health = await actor.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(30));
-        Assert.Equal(reason, health.Failing);
-        Assert.True(health.Failures >= minFailures);
-    }, TimeSpan.FromSeconds(30));
+    private async Task AwaitFailingAsync(IActorRef actor, string reason, int minFailures = 1) =>
+        await AwaitAssertAsync(
+            async () =>
+            {
+                var health = await actor.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(30));
+                Assert.Equal(reason, health.Failing);
+                Assert.True(health.Failures >= minFailures);
+            },
+            TimeSpan.FromSeconds(30)
+        );
 
-    private Task<HistoryHealth> GetHealthAsync() => history.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(30));
+    private Task<HistoryHealth> GetHealthAsync() =>
+        history.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(30));
 
     private async Task<T> ExpectAsync<T>() => await sender.ExpectMsgAsync<T>(TimeSpan.FromSeconds(30));
 }

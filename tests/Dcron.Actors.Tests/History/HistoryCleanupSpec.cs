@@ -87,9 +87,13 @@ public sealed class HistoryCleanupSpec() : TestKit(LongTimeouts.Settings + "akka
         return history;
     }
 
-    private async Task AwaitWarningAsync(IActorRef history, string warning) => await AwaitAssertAsync(async () =>
-    {
-        var health = await history.Ask<HistoryHealth>(AskHistoryHealth.Instance, Patience);
-        Assert.Equal((warning, null), (health.CleanupFailure, health.Failing));
-    }, Patience);
+    private async Task AwaitWarningAsync(IActorRef history, string warning) =>
+        await AwaitAssertAsync(
+            async () =>
+            {
+                var health = await history.Ask<HistoryHealth>(AskHistoryHealth.Instance, Patience);
+                Assert.Equal((warning, null), (health.CleanupFailure, health.Failing));
+            },
+            Patience
+        );
 }

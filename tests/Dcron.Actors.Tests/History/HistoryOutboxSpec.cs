@@ -61,7 +61,8 @@ public sealed class HistoryOutboxSpec
     [Fact]
     public void Limits_the_batch_size_and_the_batches_in_flight()
     {
-        for (var i = 0; i < 6_000; i++) outbox.Add(Attempt(i, output: new string('x', 500)));
+        for (var i = 0; i < 6_000; i++)
+            outbox.Add(Attempt(i, output: new string('x', 500)));
         var sends = outbox.TakeDue(Noon);
         Assert.Equal(HistoryOutbox.MaxInFlight, sends.Count);
         Assert.All(sends, s => Assert.Equal(HistoryOutbox.MaxBatchRecords, s.Batch.Attempts.Length));
@@ -73,14 +74,16 @@ public sealed class HistoryOutboxSpec
     [Fact]
     public void Sends_thousands_of_records_without_output_in_one_batch()
     {
-        for (var i = 0; i < 8_000; i++) outbox.Add(Attempt(i, output: ""));
+        for (var i = 0; i < 8_000; i++)
+            outbox.Add(Attempt(i, output: ""));
         Assert.Equal(2, outbox.TakeDue(Noon).Count);
     }
 
     [Fact]
     public void Keeps_batches_below_the_byte_limit()
     {
-        for (var i = 0; i < 10; i++) outbox.Add(Attempt(i, output: new string('x', 400_000)));
+        for (var i = 0; i < 10; i++)
+            outbox.Add(Attempt(i, output: new string('x', 400_000)));
         Assert.All(outbox.TakeDue(Noon), s => Assert.Equal(2, s.Batch.Attempts.Length));
     }
 
@@ -88,7 +91,10 @@ public sealed class HistoryOutboxSpec
     public void Drops_the_oldest_output_with_a_reason_but_keeps_the_records()
     {
         var small = new HistoryOutbox(outputBound: 5_000);
-        for (var i = 0; i < 4; i++) small.Add(Attempt(i, output: new string('é', 1_000), outcome: Outcome.Failed, reason: i == 0 ? "" : "exit code 1"));
+        for (var i = 0; i < 4; i++)
+            small.Add(
+                Attempt(i, output: new string('é', 1_000), outcome: Outcome.Failed, reason: i == 0 ? "" : "exit code 1")
+            );
 
         var records = small.TakeDue(Noon).SelectMany(s => s.Batch.Attempts).ToList();
 
@@ -115,43 +121,63 @@ public sealed class HistoryOutboxSpec
     {
         outbox.Add(Attempt(0, output: new string('x', 4_000_000)));
         var record = Assert.Single(Assert.Single(outbox.TakeDue(Noon)).Batch.Attempts);
-        Assert.Equal(("", 4_000_000L, "output dropped: it was too large to send"), (record.Output, record.OutputCut, record.Result.Reason));
+        Assert.Equal(
+            ("", 4_000_000L, "output dropped: it was too large to send"),
+            (record.Output, record.OutputCut, record.Result.Reason)
+        );
     }
 
     [Fact]
     public void Delivers_every_record_despite_message_loss() =>
-        Gen.Select(Gen.Int[0, 3], Gen.Int[0, 9]).List[1, 60].Seeded().Sample(steps =>
-        {
-            var tried = new HistoryOutbox();
-            var now = Noon;
-var added = 0;
-            var delivered = new List<AttemptId>();
-            var inFlight = new Queue<long>();
-            foreach (var (what, amount) in steps)
-            {
-                if (what == 0) for (var i = 0; i < amount * 200; i++) tried.Add(Attempt(added++));
-                else if (what == 1) now = now.AddSeconds(amount);
-                else if (what == 2) inFlight.Clear();
-                else Deliver(amount);
-                foreach (var send in tried.TakeDue(now)) inFlight.Enqueue(send.Batch.Number);
-            }
+        Gen.Select(Gen.Int[0, 3], Gen.Int[0, 9])
+            .List[1, 60]
+            .Seeded()
+            .Sample(
+                steps =>
+                {
+                    var tried = new HistoryOutbox();
+                    var now = Noon;
+                    var added = 0;
+                    var delivered = new List<AttemptId>();
+                    var inFlight = new Queue<long>();
+                    foreach (var (what, amount) in steps)
+                    {
+                        if (what == 0)
+                            for (var i = 0; i < amount * 200; i++)
+                                tried.Add(Attempt(added++));
+                        else if (what == 1)
+                            now = now.AddSeconds(amount);
+                        else if (what == 2)
+                            inFlight.Clear();
+                        else
+                            Deliver(amount);
+                        foreach (var send in tried.TakeDue(now))
+                            inFlight.Enqueue(send.Batch.Number);
+                    }
 
-            while (tried.Count > 0)
-            {
-                Deliver(int.MaxValue);
-                now = now.AddSeconds(5);
-                foreach (var send in tried.TakeDue(now)) inFlight.Enqueue(send.Batch.Number);
-            }
+                    while (tried.Count > 0)
+                    {
+                        Deliver(int.MaxValue);
+                        now = now.AddSeconds(5);
+                        foreach (var send in tried.TakeDue(now))
+                            inFlight.Enqueue(send.Batch.Number);
+                    }
 
-            Assert.Equal(Enumerable.Range(0, added).Select(i => Attempt(i).Id), delivered.OrderBy(id => id.Execution.Due));
-            Assert.Equal(0, tried.Bytes);
+                    Assert.Equal(
+                        Enumerable.Range(0, added).Select(i => Attempt(i).Id),
+                        delivered.OrderBy(id => id.Execution.Due)
+                    );
+                    Assert.Equal(0, tried.Bytes);
 
-            void Deliver(int most)
-            {
-                while (most-- > 0 && inFlight.TryDequeue(out var number))
-                    if (tried.Acknowledge(number) is { } batch) delivered.AddRange(batch.Attempts.Select(a => a.Id));
-            }
-        }, iter: 50);
+                    void Deliver(int most)
+                    {
+                        while (most-- > 0 && inFlight.TryDequeue(out var number))
+                            if (tried.Acknowledge(number) is { } batch)
+                                delivered.AddRange(batch.Attempts.Select(a => a.Id));
+                    }
+                },
+                iter: 50
+            );
 
     private (int, long) SingleSendAt(DateTimeOffset now)
     {

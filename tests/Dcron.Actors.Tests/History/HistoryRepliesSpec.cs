@@ -15,9 +15,14 @@ public sealed class HistoryRepliesSpec
     public void Truncates_an_oversized_page_and_returns_a_cursor()
     {
         var long1 = Attempt(0, reason: new string('x', 1_000_000));
-        var items = Enumerable.Range(0, 5).Select(i => new RecordedExecution(ExecutionId.Scheduled(Backup, Noon.AddSeconds(-i)), [long1])).ToImmutableArray();
+        var items = Enumerable
+            .Range(0, 5)
+            .Select(i => new RecordedExecution(ExecutionId.Scheduled(Backup, Noon.AddSeconds(-i)), [long1]))
+            .ToImmutableArray();
 
-        var page = HistoryReplies.ForPage(new Page<RecordedExecution>(items, null), id => ExecutionCursor.After(id).ToString()).Page;
+        var page = HistoryReplies
+            .ForPage(new Page<RecordedExecution>(items, null), id => ExecutionCursor.After(id).ToString())
+            .Page;
 
         Assert.Equal(items.Take(3), page.Items);
         Assert.Equal(ExecutionCursor.After(items[2].Id), ExecutionCursor.Parse(page.Next!));
@@ -40,14 +45,21 @@ public sealed class HistoryRepliesSpec
         static JobSummary Failed(string job, int megabytes)
         {
             var attempt = Attempt(1, outcome: Outcome.Failed, reason: new string('x', megabytes * 1_000_000));
-            return new JobSummary(JobId.Of(job), [], new RecordedRange([new RecordedExecution(attempt.Id.Execution, [attempt])], []));
+            return new JobSummary(
+                JobId.Of(job),
+                [],
+                new RecordedRange([new RecordedExecution(attempt.Id.Execution, [attempt])], [])
+            );
         }
     }
 
     [Fact]
     public void Drops_the_output_of_earlier_attempts_to_fit_the_message()
     {
-        var attempts = Enumerable.Range(0, 5).Select(i => Attempt(i, output: new string('x', 1_000_000))).ToImmutableArray();
+        var attempts = Enumerable
+            .Range(0, 5)
+            .Select(i => Attempt(i, output: new string('x', 1_000_000)))
+            .ToImmutableArray();
         var found = HistoryReplies.ForExecution(new RecordedExecution(attempts[0].Id.Execution, attempts)).Execution!;
         Assert.Equal([0, 0, 1_000_000, 1_000_000, 1_000_000], found.Attempts.Select(a => a.Output.Length));
         Assert.Equal([1_000_000, 1_000_000, 0, 0, 0], found.Attempts.Select(a => a.OutputCut));
@@ -58,23 +70,40 @@ public sealed class HistoryRepliesSpec
     [InlineData(10, 64_000)]
     public void An_execution_with_many_large_attempts_fits_and_keeps_its_request(int argumentLength, int reasonLength)
     {
-        var request = RunRequest.None with { Overrides = RunOverrides.None with { Arguments = [new string('x', argumentLength)] } };
+        var request = RunRequest.None with
+        {
+            Overrides = RunOverrides.None with { Arguments = [new string('x', argumentLength)] },
+        };
         var reason = new string('x', reasonLength);
         var attempts = Enumerable.Range(0, 100).Select(i => Attempt(i, reason: reason) with { Request = request });
         var execution = new RecordedExecution(Attempt(0).Id.Execution, [.. attempts]);
 
         var found = HistoryReplies.ForExecution(execution);
-var listed = HistoryReplies.ForPage(new Page<RecordedExecution>([execution], null), id => id.ToString());
+        var listed = HistoryReplies.ForPage(new Page<RecordedExecution>([execution], null), id => id.ToString());
 
-        Assert.All<object>([found, listed], answer => Assert.InRange(MessageSize.OfMessage(answer), 1, MessageSize.MaxBytes));
+        Assert.All<object>([found, listed], answer =>
+            Assert.InRange(MessageSize.OfMessage(answer), 1, MessageSize.MaxBytes)
+        );
         Assert.Equal((100, request), (found.Execution!.Attempts.Length, found.Execution.Attempts[0].Request));
     }
 
     [Fact]
     public void Rejects_a_range_that_exceeds_the_message_size_limit()
     {
-        var wide = new RecordedRange([.. Enumerable.Range(0, 4).Select(i => new RecordedExecution(Attempt(i).Id.Execution, [Attempt(i, reason: new string('x', 1_000_000))]))], []);
-        var failed = Assert.IsType<HistoryFailed>(HistoryReplies.ForRange(new ReadRange(Backup, Noon, Noon.AddDays(1)), wide));
+        var wide = new RecordedRange(
+            [
+                .. Enumerable
+                    .Range(0, 4)
+                    .Select(i => new RecordedExecution(
+                        Attempt(i).Id.Execution,
+                        [Attempt(i, reason: new string('x', 1_000_000))]
+                    )),
+            ],
+            []
+        );
+        var failed = Assert.IsType<HistoryFailed>(
+            HistoryReplies.ForRange(new ReadRange(Backup, Noon, Noon.AddDays(1)), wide)
+        );
         Assert.True(failed.TooMuch);
         Assert.Contains("request a shorter time range", failed.Reason, StringComparison.Ordinal);
     }

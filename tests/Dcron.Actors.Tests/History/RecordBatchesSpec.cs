@@ -17,13 +17,34 @@ public sealed class RecordBatchesSpec
     [Fact]
     public void Matches_Protobufs_encoding_and_leaks_no_fields_between_records()
     {
-        var result = new AttemptResult(Outcome.Failed, 3, "why", Noon, Noon) { Usage = new(TimeSpan.FromSeconds(1), 9) };
-        var full = new AttemptRecord(new(new(Backup, Noon, "m1"), "n1", 2), Trigger.Manual, 4, result, "größer", 5, HistoryPolicy.Default)
+        var result = new AttemptResult(Outcome.Failed, 3, "why", Noon, Noon)
         {
-            PlannedAt = Noon, ToStartAt = Noon.AddSeconds(1), Request = new RunRequest(true, RunOverrides.None),
+            Usage = new(TimeSpan.FromSeconds(1), 9),
+        };
+        var full = new AttemptRecord(
+            new(new(Backup, Noon, "m1"), "n1", 2),
+            Trigger.Manual,
+            4,
+            result,
+            "größer",
+            5,
+            HistoryPolicy.Default
+        )
+        {
+            PlannedAt = Noon,
+            ToStartAt = Noon.AddSeconds(1),
+            Request = new RunRequest(true, RunOverrides.None),
         };
         var zero = DateTimeOffset.UnixEpoch;
-        var bare = new AttemptRecord(new(new(Backup, zero, ""), "", 0), Trigger.Schedule, 0, new(Outcome.Lost, null, "", null, zero), "", 0, new(0, null));
+        var bare = new AttemptRecord(
+            new(new(Backup, zero, ""), "", 0),
+            Trigger.Schedule,
+            0,
+            new(Outcome.Lost, null, "", null, zero),
+            "",
+            0,
+            new(0, null)
+        );
         var batch = new RecordAttempts(new(-7), 8, [full, bare, full]);
 
         var bytes = Row.Write(batch);
@@ -37,7 +58,9 @@ public sealed class RecordBatchesSpec
     {
         var batch = new RecordAttempts(new(7), 8, [.. Enumerable.Range(0, 2_000).Select(i => Attempt(i, output: ""))]);
         var ours = MeasureBytesPerRecord(() => Row.Read(Row.Write(batch)));
-        var plain = MeasureBytesPerRecord(() => Proto.RecordAttempts.Parser.ParseFrom(AsProtobuf(batch)).Records.Select(r => r.ToCore()).ToList());
+        var plain = MeasureBytesPerRecord(() =>
+            Proto.RecordAttempts.Parser.ParseFrom(AsProtobuf(batch)).Records.Select(r => r.ToCore()).ToList()
+        );
         TestContext.Current.TestOutputHelper?.WriteLine($"{ours} bytes an end, against {plain}");
         Assert.InRange(ours, 0, plain * 2 / 3);
 
@@ -51,5 +74,10 @@ public sealed class RecordBatchesSpec
     }
 
     private static byte[] AsProtobuf(RecordAttempts batch) =>
-        new Proto.RecordAttempts { From = batch.From.Value, Number = batch.Number, Records = { batch.Records.Select(r => r.ToProto()) } }.ToByteArray();
+        new Proto.RecordAttempts
+        {
+            From = batch.From.Value,
+            Number = batch.Number,
+            Records = { batch.Records.Select(r => r.ToProto()) },
+        }.ToByteArray();
 }

@@ -14,7 +14,8 @@ public sealed class TrimPlanSpec
     [Fact]
     public void A_job_is_trimmed_after_writing_a_tenth_of_its_retention_count()
     {
-        for (var i = 0; i < 99; i++) plan.RecordAttempt(Attempt(i), Noon);
+        for (var i = 0; i < 99; i++)
+            plan.RecordAttempt(Attempt(i), Noon);
         Assert.False(PlansTrimAt(Noon.AddMinutes(1)));
         plan.RecordAttempt(Attempt(99), Noon);
         Assert.True(PlansTrimAt(Noon.AddMinutes(2)));
@@ -55,7 +56,8 @@ public sealed class TrimPlanSpec
     [Fact]
     public void Skips_without_a_retention_policy_do_not_trigger_trimming()
     {
-        for (var i = 0; i < 500; i++) plan.RecordSkip(Skip(i) with { Keep = null }, Noon);
+        for (var i = 0; i < 500; i++)
+            plan.RecordSkip(Skip(i) with { Keep = null }, Noon);
         Assert.False(PlansTrimAt(Noon.AddDays(1)));
     }
 
@@ -63,7 +65,8 @@ public sealed class TrimPlanSpec
     [Fact]
     public void Skips_with_a_retention_policy_trigger_trimming()
     {
-        for (var i = 0; i < 50; i++) plan.RecordSkip(Skip(i) with { Keep = new HistoryPolicy(500, null) }, Noon);
+        for (var i = 0; i < 50; i++)
+            plan.RecordSkip(Skip(i) with { Keep = new HistoryPolicy(500, null) }, Noon);
         Assert.True(PlansTrimAt(Noon.AddMinutes(1)));
         Assert.Equal(500, plan.Dequeue(10).Values.Single().Keep);
     }
@@ -71,7 +74,8 @@ public sealed class TrimPlanSpec
     [Fact]
     public void Returns_jobs_in_batches_and_requeues_unfinished_ones()
     {
-        for (var i = 0; i < 5; i++) plan.RecordAttempt(CreateRecord("job-" + i), Noon);
+        for (var i = 0; i < 5; i++)
+            plan.RecordAttempt(CreateRecord("job-" + i), Noon);
         plan.Plan(Noon);
         Assert.Equal(2, plan.Dequeue(2).Count);
         Assert.Equal(3, plan.Dequeue(9).Count);
@@ -83,7 +87,8 @@ public sealed class TrimPlanSpec
     [Fact]
     public void Postponed_jobs_return_in_the_next_plan()
     {
-        for (var i = 0; i < 5; i++) plan.RecordAttempt(CreateRecord("job-" + i), Noon);
+        for (var i = 0; i < 5; i++)
+            plan.RecordAttempt(CreateRecord("job-" + i), Noon);
         plan.Plan(Noon);
         plan.Postpone(plan.Dequeue(2).Keys);
         Assert.False(plan.HasQueuedJobs);
@@ -105,10 +110,12 @@ public sealed class TrimPlanSpec
     [Fact]
     public void Groups_jobs_by_bucket_and_defers_excluded_jobs_to_a_later_plan()
     {
-        for (var i = 0; i < 2_000; i++) plan.RecordAttempt(CreateRecord("job-" + i), Noon);
+        for (var i = 0; i < 2_000; i++)
+            plan.RecordAttempt(CreateRecord("job-" + i), Noon);
         plan.Plan(Noon, shouldPostpone: job => job.Value == "job-7", hasPacks: true);
         var steps = new List<Dictionary<JobId, HistoryPolicy>>();
-        while (plan.HasQueuedJobs) steps.Add(plan.TakeStep(20));
+        while (plan.HasQueuedJobs)
+            steps.Add(plan.TakeStep(20));
 
         Assert.Equal(1_999, steps.Sum(step => step.Count));
         Assert.Distinct(steps.SelectMany(step => step.Keys.Select(Shelves.BucketOf).Distinct()));
@@ -119,7 +126,8 @@ public sealed class TrimPlanSpec
     [Fact]
     public void Without_packs_groups_jobs_by_due_time_and_then_by_name()
     {
-        foreach (var i in new[] { 5, 2, 4, 1, 0, 3 }) plan.RecordAttempt(CreateRecord("job-" + i, second: i % 2), Noon);
+        foreach (var i in new[] { 5, 2, 4, 1, 0, 3 })
+            plan.RecordAttempt(CreateRecord("job-" + i, second: i % 2), Noon);
         plan.Plan(Noon);
 
         Assert.Equal(["job-0", "job-2", "job-4"], plan.TakeStep(3).Keys.Select(job => job.Value));
@@ -133,5 +141,8 @@ public sealed class TrimPlanSpec
     }
 
     private static AttemptRecord CreateRecord(string job, int second = 0) =>
-        Attempt(0, keep: new HistoryPolicy(5, null)) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Noon.AddSeconds(second)), "n1", 1) };
+        Attempt(0, keep: new HistoryPolicy(5, null)) with
+        {
+            Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Noon.AddSeconds(second)), "n1", 1),
+        };
 }

@@ -34,10 +34,15 @@ public sealed class WriteQueueSpec
     public void Writes_at_most_a_few_thousand_rows_at_once()
     {
         var queue = new WriteQueue(maxBytes: long.MaxValue);
-        for (var i = 0; i < 10; i++) queue.TryEnqueue(sender, i, "ack", [.. Enumerable.Range(0, 1_000).Select(n => Attempt(n))], []);
-        Assert.Equal([4, 4, 2], [queue.DequeueForWrite().Count, queue.DequeueForWrite().Count, queue.DequeueForWrite().Count]);
+        for (var i = 0; i < 10; i++)
+            queue.TryEnqueue(sender, i, "ack", [.. Enumerable.Range(0, 1_000).Select(n => Attempt(n))], []);
+        Assert.Equal(
+            [4, 4, 2],
+            [queue.DequeueForWrite().Count, queue.DequeueForWrite().Count, queue.DequeueForWrite().Count]
+        );
         Assert.True(queue.IsEmpty);
     }
 
-    private bool Offer(WriteQueue queue, long number, int bytes) => queue.TryEnqueue(sender, number, "ack", [Attempt(0, output: new string('x', bytes))], []);
+    private bool Offer(WriteQueue queue, long number, int bytes) =>
+        queue.TryEnqueue(sender, number, "ack", [Attempt(0, output: new string('x', bytes))], []);
 }

@@ -32,7 +32,8 @@ public sealed class UplinkSpec : IAsyncDisposable
 
     public UplinkSpec()
     {
-        foreach (var hub in gateways) hub.Start();
+        foreach (var hub in gateways)
+            hub.Start();
         contact = new ClusterContact([$"{gateways[0].LocalEndpoint}"]);
     }
 
@@ -41,13 +42,24 @@ public sealed class UplinkSpec : IAsyncDisposable
     {
         var self = Start();
         var old = await AcceptConnectionAsync(0, LinkOffer.Open);
-var present = await AcceptConnectionAsync(1, LinkOffer.Open);
-        Assert.Equal(self, Assert.IsType<LinkCall>((await present.ReadAsync(NodeRoles.Executor, timeout.Token)).Message).Node.Process);
+        var present = await AcceptConnectionAsync(1, LinkOffer.Open);
+        Assert.Equal(
+            self,
+            Assert.IsType<LinkCall>((await present.ReadAsync(NodeRoles.Executor, timeout.Token)).Message).Node.Process
+        );
         present.Send(new LinkAdmitted(5));
         present.Send(new Hello(1, self, Session: 2));
         Assert.Equal(new Hello(1, self, Session: 2), await received.Reader.ReadAsync(timeout.Token));
 
-        foreach (var late in new object[] { new LinkAdmitted(5), new Hello(1, self, Session: 1), new OrderBatch(1, self, 1, []), new Pulse(1, self, 0) })
+        foreach (
+            var late in new object[]
+            {
+                new LinkAdmitted(5),
+                new Hello(1, self, Session: 1),
+                new OrderBatch(1, self, 1, []),
+                new Pulse(1, self, 0),
+            }
+        )
             old.Send(late);
         Assert.IsType<Pulse>(await received.Reader.ReadAsync(timeout.Token));
 
@@ -64,16 +76,33 @@ var present = await AcceptConnectionAsync(1, LinkOffer.Open);
     public async Task Links_only_if_all_scheduler_and_API_nodes_support_links(string other, bool links)
     {
         var asking = LinkHosting.WhyNoLinkAsync(contact, _ => { }, new FakeTimeProvider(), timeout.Token);
-        await AcceptConnectionAsync(0, GatewayViewBuilder.GetOffer([["scheduler", "setting:links=on"], other.Split(' ')]));
+        await AcceptConnectionAsync(
+            0,
+            GatewayViewBuilder.GetOffer([
+                ["scheduler", "setting:links=on"],
+                other.Split(' '),
+            ])
+        );
         Assert.Equal(links, await asking is null);
     }
 
     [Fact]
     public async Task Falls_back_to_membership_if_the_seeds_have_the_older_transport()
     {
-        system = ActorSystem.Create("dcron", "akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }");
+        system = ActorSystem.Create(
+            "dcron",
+            "akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }"
+        );
         var seed = $"127.0.0.1:{((ExtendedActorSystem)system).Provider.DefaultAddress.Port}";
-        var why = await LinkHosting.WhyNoLinkAsync(contact with { Seeds = [seed] }, _ => { }, TimeProvider.System, timeout.Token);
+        var why = await LinkHosting.WhyNoLinkAsync(
+            contact with
+            {
+                Seeds = [seed],
+            },
+            _ => { },
+            TimeProvider.System,
+            timeout.Token
+        );
         Assert.Equal("none of its seed nodes accepts links", why);
     }
 
@@ -85,10 +114,14 @@ var present = await AcceptConnectionAsync(1, LinkOffer.Open);
         var hub = await AcceptConnectionAsync(0, LinkOffer.Open);
         using var executor = Assert.IsType<Dial.Answered>(await dialling).Connection;
         executor.Send(order);
-        await Assert.ThrowsAsync<InvalidDataException>(async () => await hub.ReadAsync(NodeRoles.Executor, timeout.Token));
+        await Assert.ThrowsAsync<InvalidDataException>(async () =>
+            await hub.ReadAsync(NodeRoles.Executor, timeout.Token)
+        );
 
         var row = WireTable.ByType[typeof(AskLinked)];
-        Assert.Throws<System.Runtime.Serialization.SerializationException>(() => row.Read(row.Write(new AskLinked("web", order))));
+        Assert.Throws<System.Runtime.Serialization.SerializationException>(() =>
+            row.Read(row.Write(new AskLinked("web", order)))
+        );
     }
 
     [Theory]
@@ -99,7 +132,8 @@ var present = await AcceptConnectionAsync(1, LinkOffer.Open);
         Start();
         var line = await AcceptConnectionAsync(0, LinkOffer.Open);
         line.PulseIntervalSeconds = pace;
-        for (var second = 0; second < 7; second++) line.Tick(brokenAfter: 9);
+        for (var second = 0; second < 7; second++)
+            line.Tick(brokenAfter: 9);
         Assert.Equal(quiet, line.SilentSeconds);
     }
 
@@ -107,21 +141,29 @@ var present = await AcceptConnectionAsync(1, LinkOffer.Open);
     public async Task Logs_the_seed_nodes_setting_when_it_cannot_link()
     {
         Start(logLevel: "WARNING");
-        var subscriber = new ForwardingRef(system!, new RootActorPath(Address.AllSystems) / "log", (message, _) => received.Writer.TryWrite(message));
+        var subscriber = new ForwardingRef(system!, new RootActorPath(Address.AllSystems) / "log", (message, _) =>
+            received.Writer.TryWrite(message)
+        );
         system!.EventStream.Subscribe(subscriber, typeof(Warning));
 
         await Until.TrueAsync("the executor logs the advice", () =>
         {
             clock.Advance(TimeSpan.FromSeconds(1));
-            return received.Reader.TryRead(out var line) && line is Warning warning
-                && $"{warning.Message}".Contains("add one to akka.cluster.seed-nodes and restart", StringComparison.Ordinal);
+            return received.Reader.TryRead(out var line)
+                && line is Warning warning
+                && $"{warning.Message}".Contains(
+                    "add one to akka.cluster.seed-nodes and restart",
+                    StringComparison.Ordinal
+                );
         });
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (system is not null) await system.Terminate();
-        foreach (var open in connections.Concat<IDisposable>(gateways).Append(timeout)) open.Dispose();
+        if (system is not null)
+            await system.Terminate();
+        foreach (var open in connections.Concat<IDisposable>(gateways).Append(timeout))
+            open.Dispose();
     }
 
     private Incarnation Start(string logLevel = "OFF")
@@ -131,11 +173,25 @@ var present = await AcceptConnectionAsync(1, LinkOffer.Open);
             $$"""
             akka.loglevel = {{logLevel}}
             akka.cluster { failure-detector.acceptable-heartbeat-pause = 3s, split-brain-resolver.stable-after = 5s }
-            """);
-        var self = LinkHosting.NewProcess(DcronSettings.From(DcronSettings.Reference) with { NodeName = "web" },
-            ImmutableSortedDictionary<string, string>.Empty);
-        var executor = new ForwardingRef(system, new RootActorPath(Address.AllSystems), (message, _) => received.Writer.TryWrite(message));
-        var uplink = new Uplink(executor, new LinkedPeers(), () => { }, reason => received.Writer.TryWrite(reason), _ => { });
+            """
+        );
+        var self = LinkHosting.NewProcess(
+            DcronSettings.From(DcronSettings.Reference) with
+            {
+                NodeName = "web",
+            },
+            ImmutableSortedDictionary<string, string>.Empty
+        );
+        var executor = new ForwardingRef(system, new RootActorPath(Address.AllSystems), (message, _) =>
+            received.Writer.TryWrite(message)
+        );
+        var uplink = new Uplink(
+            executor,
+            new LinkedPeers(),
+            () => { },
+            reason => received.Writer.TryWrite(reason),
+            _ => { }
+        );
         system.ActorOf(Props.Create<UplinkActor>(contact, new LinkCall(self, 0, 0), uplink, clock));
         return self.Process;
     }
@@ -145,7 +201,17 @@ var present = await AcceptConnectionAsync(1, LinkOffer.Open);
         var peer = new PeerSocket(await gateways[gateway].AcceptSocketAsync(timeout.Token), trust: null);
         await peer.Stream.ReadExactlyAsync(new byte[LinkConnection.Preamble.Length], timeout.Token);
         connections.Add(new LinkConnection(peer));
-        connections[^1].Send(new GatewayView($"{gateways[gateway].LocalEndpoint}", 1, offer, [.. gateways.Select(h => $"{h.LocalEndpoint}")], [], TimeSpan.Zero));
+        connections[^1]
+            .Send(
+                new GatewayView(
+                    $"{gateways[gateway].LocalEndpoint}",
+                    1,
+                    offer,
+                    [.. gateways.Select(h => $"{h.LocalEndpoint}")],
+                    [],
+                    TimeSpan.Zero
+                )
+            );
         return connections[^1];
     }
 }

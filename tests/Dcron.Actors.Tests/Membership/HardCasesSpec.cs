@@ -2,7 +2,10 @@ using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>Precisely timed faults that random scenarios rarely find. There are scheduler nodes a (active), b and c, and one executor. The simulation checks its invariants at each step, and finally that all nodes form one cluster.</summary>
+/// <summary>
+/// Precisely timed faults that random scenarios rarely find. There are scheduler nodes a (active), b and c, and one
+/// executor. The simulation checks its invariants at each step, and finally that all nodes form one cluster.
+/// </summary>
 public abstract class HardCasesSpec : IDisposable
 {
     private static readonly TimeSpan LongFault = TimeSpan.FromSeconds(25);
@@ -18,9 +21,9 @@ public abstract class HardCasesSpec : IDisposable
         world = new(schedulers: 3, executors: 1, seed: 1, hasCertificates);
         Advance(15);
         a = world.FindNodeOn(0)!;
-b = world.FindNodeOn(1)!;
-c = world.FindNodeOn(2)!;
-executor = world.FindNodeOn(3)!;
+        b = world.FindNodeOn(1)!;
+        c = world.FindNodeOn(2)!;
+        executor = world.FindNodeOn(3)!;
         Assert.Same(a, world.Scheduler);
     }
 
@@ -106,7 +109,9 @@ executor = world.FindNodeOn(3)!;
     public void A_newly_joined_node_continues_alone_when_the_others_lose_the_store()
     {
         world.Kill(c.Host, isMachine: false, SimulatedWorld.Second);
-        world.AdvanceUntil(() => world.FindNodeOn(c.Host) is { IsMember: true } next && world.Store.List!.Contains(next.Self.Process));
+        world.AdvanceUntil(() =>
+            world.FindNodeOn(c.Host) is { IsMember: true } next && world.Store.List!.Contains(next.Self.Process)
+        );
         var newcomer = world.FindNodeOn(c.Host);
 
         Partition(withStore: false, a, b, executor);
@@ -118,7 +123,8 @@ executor = world.FindNodeOn(3)!;
     [Fact]
     public void A_founder_frozen_after_its_write_joins_the_next_founders_cluster()
     {
-        foreach (var node in new[] { a, b, c }) world.Kill(node.Host, isMachine: false, SimulatedWorld.Second);
+        foreach (var node in new[] { a, b, c })
+            world.Kill(node.Host, isMachine: false, SimulatedWorld.Second);
         world.AdvanceUntil(() => GetChanges(ListChangeKind.Founded).Count == 2);
         var founder = LastWriter;
 
@@ -132,7 +138,8 @@ executor = world.FindNodeOn(3)!;
     [Fact]
     public void Connection_refusals_do_not_down_nodes_with_a_live_heartbeat()
     {
-        foreach (var other in new[] { a, b }) c.Coordinator!.RecordRefusal(other.Self.Process, isCertain: false, world.Now);
+        foreach (var other in new[] { a, b })
+            c.Coordinator!.RecordRefusal(other.Self.Process, isCertain: false, world.Now);
         c.PollStoreNow();
 
         Advance(10);
@@ -197,11 +204,14 @@ executor = world.FindNodeOn(3)!;
 
     private void Advance(double seconds) => world.Advance(TimeSpan.FromSeconds(seconds));
 
-    private void Partition(bool withStore, params SimulatedNode[] part) => world.Partition([.. part.Select(n => n.Host)], isOneWay: false, withStore, LongFault);
+    private void Partition(bool withStore, params SimulatedNode[] part) =>
+        world.Partition([.. part.Select(n => n.Host)], isOneWay: false, withStore, LongFault);
 
-    private void AdvanceUntilDowned(SimulatedNode node) => world.AdvanceUntil(() => world.Store.List!.FindDowning(node.Self.Process) is not null);
+    private void AdvanceUntilDowned(SimulatedNode node) =>
+        world.AdvanceUntil(() => world.Store.List!.FindDowning(node.Self.Process) is not null);
 
-    private List<ListChange> GetChanges(ListChangeKind kind) => [.. world.Store.Written.Select(w => w.List.Changes[^1]).Where(change => change.Kind == kind)];
+    private List<ListChange> GetChanges(ListChangeKind kind) =>
+        [.. world.Store.Written.Select(w => w.List.Changes[^1]).Where(change => change.Kind == kind)];
 
     public sealed class WithoutCertificates() : HardCasesSpec(hasCertificates: false);
 

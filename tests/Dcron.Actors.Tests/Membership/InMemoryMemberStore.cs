@@ -16,31 +16,40 @@ internal sealed class InMemoryMemberStore : IMemberStore
 
     public MemberList? List
     {
-        get { lock (gate) return list; }
+        get
+        {
+            lock (gate)
+                return list;
+        }
     }
 
     /// <summary>Simulates a failover to a replica that never received the membership table.</summary>
     public void RollBack()
     {
-        lock (gate) list = null;
+        lock (gate)
+            list = null;
     }
 
     public Task<StoredMembers> HeartbeatAndReadAsync(StoreHeartbeat? own, CancellationToken cancel)
     {
-        if (IsUnavailable) return Task.FromException<StoredMembers>(new TimeoutException("it is away"));
+        if (IsUnavailable)
+            return Task.FromException<StoredMembers>(new TimeoutException("it is away"));
         lock (gate)
         {
-            if (own is not null) heartbeats[own.Node.Name] = own;
+            if (own is not null)
+                heartbeats[own.Node.Name] = own;
             return Task.FromResult(new StoredMembers(list, [.. heartbeats.Values], IsNew: list is null));
         }
     }
 
     public Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel)
     {
-        if (IsUnavailable) return Task.FromException<bool>(new TimeoutException("it is away"));
+        if (IsUnavailable)
+            return Task.FromException<bool>(new TimeoutException("it is away"));
         lock (gate)
         {
-            if ((list?.Number ?? 0) != next.Number - 1) return Task.FromResult(false);
+            if ((list?.Number ?? 0) != next.Number - 1)
+                return Task.FromResult(false);
             list = next;
             return Task.FromResult(true);
         }

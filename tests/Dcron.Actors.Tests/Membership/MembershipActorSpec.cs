@@ -14,13 +14,17 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>Two real scheduler nodes. The first maintains the membership table in a store that the spec can make unavailable.</summary>
+/// <summary>
+/// Two real scheduler nodes. The first maintains the membership table in a store that the spec can make unavailable.
+/// </summary>
 [SystemTest]
 public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Settings("a"), "members", output)
 {
     private readonly ActorSystem other = ActorSystem.Create("members", Settings("b"));
     private readonly InMemoryMemberStore store = new();
-    private readonly RollbackFile rollback = new(Path.Combine(Path.GetTempPath(), $"dcron-{Guid.NewGuid():n}.rollback"));
+    private readonly RollbackFile rollback = new(
+        Path.Combine(Path.GetTempPath(), $"dcron-{Guid.NewGuid():n}.rollback")
+    );
 
     [Fact]
     public async Task Founds_a_cluster_that_others_join_and_deregisters_on_leaving()
@@ -46,14 +50,23 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
         store.IsUnavailable = true;
 
-        Sys.EventStream.Publish(new SchedulerPortClosed(new Incarnation(Cluster.Get(other).SelfUniqueAddress.Uid), IsCertain: true, StoppedBy: null));
+        Sys.EventStream.Publish(
+            new SchedulerPortClosed(
+                new Incarnation(Cluster.Get(other).SelfUniqueAddress.Uid),
+                IsCertain: true,
+                StoppedBy: null
+            )
+        );
         membership.Tell(new VerifyMembership(), TestActor);
         await ExpectNoMsgAsync(TimeSpan.FromSeconds(1));
         Assert.Equal(2, Cluster.Get(Sys).State.Members.Count);
 
         store.IsUnavailable = false;
         await ExpectMsgAsync<MembershipVerified>(Patience);
-        await AwaitAssertAsync(() => Assert.Equal([Cluster.Get(Sys).SelfAddress], Cluster.Get(Sys).State.Members.Select(m => m.Address)), Patience);
+        await AwaitAssertAsync(
+            () => Assert.Equal([Cluster.Get(Sys).SelfAddress], Cluster.Get(Sys).State.Members.Select(m => m.Address)),
+            Patience
+        );
         var change = store.List!.Changes[^1];
         Assert.Equal((ListChangeKind.TakenOut, "a", "it has crashed"), (change.Kind, change.By, change.Why));
         Assert.Equal(["b"], Names(change.Nodes));
@@ -78,16 +91,25 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     {
         var membership = await StartAsync();
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
-        var directory = Sys.ActorOf(Props.Create(() => new NodeDirectoryActor(TimeProvider.System, membership)), ClusterPeers.DirectoryName);
+        var directory = Sys.ActorOf(
+            Props.Create(() => new NodeDirectoryActor(TimeProvider.System, membership)),
+            ClusterPeers.DirectoryName
+        );
         await AwaitBothNodesListedAsync(directory);
         Sys.EventStream.Publish(new MembershipMode(TableDecides: true));
-        var asked = other.ActorOf(Props.Create(() => new NodeDirectoryActor(TimeProvider.System, null)), ClusterPeers.DirectoryName);
+        var asked = other.ActorOf(
+            Props.Create(() => new NodeDirectoryActor(TimeProvider.System, null)),
+            ClusterPeers.DirectoryName
+        );
         await AwaitBothNodesListedAsync(asked);
 
         await asked.Ask<Departing>(new DownNodes(["b"], "its power is gone"), Patience);
 
         await AwaitAssertAsync(() => Assert.Equal(["a"], Names(store.List!.Members)), Patience);
-        Assert.Equal((ListChangeKind.TakenOut, "its power is gone"), (store.List!.Changes[^1].Kind, store.List.Changes[^1].Why));
+        Assert.Equal(
+            (ListChangeKind.TakenOut, "its power is gone"),
+            (store.List!.Changes[^1].Kind, store.List.Changes[^1].Why)
+        );
     }
 
     protected override void AfterAll()
@@ -97,30 +119,58 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         base.AfterAll();
     }
 
-    private static Config Settings(string name) => ConfigurationFactory.ParseString(
-        $"akka.cluster.roles = [{string.Join(", ", NodeRoles.Encode([NodeRoles.Scheduler], name, ImmutableSortedDictionary<string, string>.Empty, MembershipTableSetting).Select(r => $"\"{r}\""))}]")
-        .WithFallback(StrictNode.Settings("cluster"));
+    private static Config Settings(string name) =>
+        ConfigurationFactory
+            .ParseString(
+                $"akka.cluster.roles = [{string.Join(", ", NodeRoles.Encode([NodeRoles.Scheduler], name, ImmutableSortedDictionary<string, string>.Empty, MembershipTableSetting).Select(r => $"\"{r}\""))}]"
+            )
+            .WithFallback(StrictNode.Settings("cluster"));
 
-    private static ImmutableSortedDictionary<string, string> MembershipTableSetting => ImmutableSortedDictionary<string, string>.Empty.Add(NodeRoles.MembershipTableCapability.Key, NodeRoles.MembershipTableCapability.Value);
+    private static ImmutableSortedDictionary<string, string> MembershipTableSetting =>
+        ImmutableSortedDictionary<string, string>.Empty.Add(
+            NodeRoles.MembershipTableCapability.Key,
+            NodeRoles.MembershipTableCapability.Value
+        );
 
     private static IEnumerable<string> Names(IEnumerable<ListedNode> nodes) => nodes.Select(n => n.Name);
 
     private Task AwaitBothNodesListedAsync(IActorRef directory) =>
-        AwaitAssertAsync(async () => Assert.Equal(2, (await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes.Length), Patience);
+        AwaitAssertAsync(
+            async () => Assert.Equal(2, (await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes.Length),
+            Patience
+        );
 
     private async Task<IActorRef> StartAsync()
     {
         using var timeout = new CancellationTokenSource(Patience);
         var address = Cluster.Get(Sys).SelfAddress;
-        var self = new ListedNode(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), "a", ClusterMembers.AddressOf(address));
+        var self = new ListedNode(
+            new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid),
+            "a",
+            ClusterMembers.AddressOf(address)
+        );
         var coordinator = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
         var stableAfter = TimeSpan.FromSeconds(2);
         var effects = new MembershipEffects(Sys, trust: null, rollback, TimeProvider.System);
         var membership = Sys.ActorOf(
-            Props.Create(() => new MembershipActor(self, coordinator, store, effects, stableAfter, TimeProvider.System, new BootClock())),
-            ClusterPeers.MembershipName);
+            Props.Create(() =>
+                new MembershipActor(
+                    self,
+                    coordinator,
+                    store,
+                    effects,
+                    stableAfter,
+                    TimeProvider.System,
+                    new BootClock()
+                )
+            ),
+            ClusterPeers.MembershipName
+        );
         await Cluster.Get(other).JoinAsync(address, timeout.Token);
-        await AwaitAssertAsync(() => Assert.Equal(2, Cluster.Get(Sys).State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
+        await AwaitAssertAsync(
+            () => Assert.Equal(2, Cluster.Get(Sys).State.Members.Count(m => m.Status == MemberStatus.Up)),
+            Patience
+        );
         return membership;
     }
 }

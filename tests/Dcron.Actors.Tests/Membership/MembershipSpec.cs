@@ -5,13 +5,22 @@ using Dcron.Actors.Tests.Simulation;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>The membership table's guarantees under node, network and store faults: no armed attempt starts in two places, one side of a partition survives, no revoked node founds or joins a cluster, and one scheduler node that reaches the store is enough.</summary>
+/// <summary>
+/// The membership table's guarantees under node, network and store faults: no armed attempt starts in two places, one
+/// side of a partition survives, no revoked node founds or joins a cluster, and one scheduler node that reaches the
+/// store is enough.
+/// </summary>
 // Like SchedulingSpec, this spec uses all processors.
 [Collection(nameof(SchedulingSpec))]
 public sealed class MembershipSpec
 {
-    private static readonly Gen<Fault[]> Scenarios =
-        Gen.Select(Gen.Int[0, 150], Gen.Int[0, 12], Gen.Int[0, 63], Gen.Int[5, 250], (wait, kind, where, time) => new Fault(wait, kind, where, time)).Array[1, 12];
+    private static readonly Gen<Fault[]> Scenarios = Gen.Select(
+        Gen.Int[0, 150],
+        Gen.Int[0, 12],
+        Gen.Int[0, 63],
+        Gen.Int[5, 250],
+        (wait, kind, where, time) => new Fault(wait, kind, where, time)
+    ).Array[1, 12];
 
     [Fact]
     public void Upholds_its_guarantees_in_seeded_fault_scenarios()
@@ -30,10 +39,13 @@ public sealed class MembershipSpec
             }
         });
 
-        if (broken.IsEmpty) return;
+        if (broken.IsEmpty)
+            return;
         var (shortest, promise) = broken.MinBy(b => b.Scenario.Length);
         var others = broken.Select(b => $"{Describe(b.Scenario)}: {b.Promise.Message.Split('\n')[0]}");
-        Assert.Fail($"{broken.Count} scenarios break a promise:\n{string.Join('\n', others)}\nThe shortest is {Describe(shortest)}:\n{promise.Message}");
+        Assert.Fail(
+            $"{broken.Count} scenarios break a promise:\n{string.Join('\n', others)}\nThe shortest is {Describe(shortest)}:\n{promise.Message}"
+        );
     }
 
     /// <summary>Generates new scenarios on every run, for the number of seconds in CsCheck_Time.</summary>
@@ -43,15 +55,22 @@ public sealed class MembershipSpec
 
     private static string Describe(Fault[] scenario) => string.Join(' ', scenario.Select(f => f.ToString()));
 
-    /// <param name="faultsResetGap">Measures the 15 s limit without a scheduler from the latest fault. Each failure takes time to detect, so some scenarios hit every successor just before it takes over.</param>
+    /// <param name="faultsResetGap">Measures the 15 s limit without a scheduler from the latest fault. Each failure
+    /// takes time to detect, so some scenarios hit every successor just before it takes over.</param>
     private static void Run(Fault[] scenario, bool faultsResetGap)
     {
-        var world = new SimulatedWorld(schedulers: 1 + scenario.Length % 5, executors: scenario.Length % 3, seed: scenario[0].Time, hasCertificates: true);
+        var world = new SimulatedWorld(
+            schedulers: 1 + scenario.Length % 5,
+            executors: scenario.Length % 3,
+            seed: scenario[0].Time,
+            hasCertificates: true
+        );
         world.Advance(TimeSpan.FromSeconds(20));
         foreach (var fault in scenario)
         {
             InjectFault(world, fault);
-            if (faultsResetGap) world.ResetSchedulingGap();
+            if (faultsResetGap)
+                world.ResetSchedulingGap();
             world.Advance(TimeSpan.FromMilliseconds(100 * fault.Wait));
         }
 
@@ -63,29 +82,54 @@ public sealed class MembershipSpec
     private static void InjectFault(SimulatedWorld world, Fault fault)
     {
         var host = fault.Where % world.HostCount;
-var time = TimeSpan.FromMilliseconds(100 * fault.Time);
+        var time = TimeSpan.FromMilliseconds(100 * fault.Time);
         var part = Enumerable.Range(0, world.HostCount).Where(h => (fault.Where >> h & 1) == 1).ToList();
         switch (fault.Kind)
         {
-            case 0 or 1: world.Kill(host, isMachine: false, time / 10); break;
-            case 2 when fault.Time % 2 == 0: world.RevokeOffline(host, time); break;
-            case 2: world.Kill(host, isMachine: true, time); break;
-            case 3 or 4: foreach (var one in part) world.Kill(one, isMachine: false, time / 5); break;
-            case 5: world.Freeze(host, time); break;
-            case 6: foreach (var one in part) world.Freeze(one, time); break;
-            case 7 or 8: world.Partition(part, isOneWay: false, withStore: true, time); break;
-            case 9: world.Partition(part, isOneWay: false, withStore: false, time); break;
-            case 10: world.Partition(part, isOneWay: true, withStore: true, time); break;
-            case 11: world.StartStoreOutage(time); break;
+            case 0 or 1:
+                world.Kill(host, isMachine: false, time / 10);
+                break;
+            case 2 when fault.Time % 2 == 0:
+                world.RevokeOffline(host, time);
+                break;
+            case 2:
+                world.Kill(host, isMachine: true, time);
+                break;
+            case 3 or 4:
+                foreach (var one in part)
+                    world.Kill(one, isMachine: false, time / 5);
+                break;
+            case 5:
+                world.Freeze(host, time);
+                break;
+            case 6:
+                foreach (var one in part)
+                    world.Freeze(one, time);
+                break;
+            case 7 or 8:
+                world.Partition(part, isOneWay: false, withStore: true, time);
+                break;
+            case 9:
+                world.Partition(part, isOneWay: false, withStore: false, time);
+                break;
+            case 10:
+                world.Partition(part, isOneWay: true, withStore: true, time);
+                break;
+            case 11:
+                world.StartStoreOutage(time);
+                break;
             default:
-                if (fault.Time % 2 == 0) world.DelayStoreResponses(host, TimeSpan.FromSeconds(2), time);
-                else world.RefuseConnections(host);
+                if (fault.Time % 2 == 0)
+                    world.DelayStoreResponses(host, TimeSpan.FromSeconds(2), time);
+                else
+                    world.RefuseConnections(host);
                 break;
         }
     }
 
     private readonly record struct Fault(int Wait, int Kind, int Where, int Time)
     {
-        public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"({Wait}, {Kind}, {Where}, {Time})");
+        public override string ToString() =>
+            string.Create(CultureInfo.InvariantCulture, $"({Wait}, {Kind}, {Where}, {Time})");
     }
 }

@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>Two scheduler nodes, one of which is revoked while offline. The simulation fails if that node founds or joins a cluster.</summary>
+/// <summary>
+/// Two scheduler nodes, one of which is revoked while offline. The simulation fails if that node founds or joins a
+/// cluster.
+/// </summary>
 public sealed class RevokedNodeSpec
 {
     private readonly SimulatedWorld world = new(schedulers: 2, executors: 1, seed: 1, hasCertificates: true);
@@ -20,7 +23,8 @@ public sealed class RevokedNodeSpec
     public void A_revoked_node_stops_permanently_with_or_without_another_node(bool otherRuns)
     {
         world.RevokeOffline(revokedHost, backAfter: TimeSpan.FromSeconds(5));
-        if (!otherRuns) world.Kill(trustedHost, isMachine: false, backAfter: TimeSpan.FromSeconds(40));
+        if (!otherRuns)
+            world.Kill(trustedHost, isMachine: false, backAfter: TimeSpan.FromSeconds(40));
 
         world.Advance(TimeSpan.FromSeconds(80));
 

@@ -10,7 +10,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>One node process: its gossip state, the real membership coordinator and execution lease, and a minimal model of the scheduler.</summary>
+/// <summary>
+/// One node process: its gossip state, the real membership coordinator and execution lease, and a minimal model of the
+/// scheduler.
+/// </summary>
 internal sealed class SimulatedNode(SimulatedWorld world, string name, int host, bool schedules, Incarnation process)
 {
     private readonly ExecutionLease lease = new(SimulatedWorld.Lease, world);
@@ -48,7 +51,10 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     public IReadOnlyDictionary<long, SimulatedStatus> Members => members;
 
     /// <summary>The members that have not been removed.</summary>
-    public IReadOnlyDictionary<Incarnation, SimulatedStatus> View => view ??= members.Where(m => m.Value < SimulatedStatus.Removed).ToDictionary(m => new Incarnation(m.Key), m => m.Value);
+    public IReadOnlyDictionary<Incarnation, SimulatedStatus> View =>
+        view ??= members
+            .Where(m => m.Value < SimulatedStatus.Removed)
+            .ToDictionary(m => new Incarnation(m.Key), m => m.Value);
 
     /// <summary>Null if the node is not the active scheduler.</summary>
     public Term? Term { get; set; }
@@ -60,8 +66,11 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
 
     public void Start()
     {
-        if (schedules) Coordinator = new MembershipCoordinator(Self, "sim", world.Seeds, () =>
-            $"{process}-{++lastChangeId}") { ChecksRevocations = world.ChecksRevocations(host) };
+        if (schedules)
+            Coordinator = new MembershipCoordinator(Self, "sim", world.Seeds, () => $"{process}-{++lastChangeId}")
+            {
+                ChecksRevocations = world.ChecksRevocations(host),
+            };
     }
 
     public void SetStatus(long member, SimulatedStatus standing)
@@ -78,15 +87,22 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
 
     /// <summary>Members that have been silent for longer than the failure detector's timeout.</summary>
     public IEnumerable<Incarnation> GetUnreachableMembers() =>
-        View.Keys.Where(m => m != process && View[m] != SimulatedStatus.Down && lastHeardAt.TryGetValue(m, out var at) && world.Now - at > world.GetDetectionDelay(process, m));
+        View.Keys.Where(m =>
+            m != process
+            && View[m] != SimulatedStatus.Down
+            && lastHeardAt.TryGetValue(m, out var at)
+            && world.Now - at > world.GetDetectionDelay(process, m)
+        );
 
     public void Tick()
     {
-        if (IsMember) UpdateReachability();
+        if (IsMember)
+            UpdateReachability();
         if (schedules)
         {
             Coordinator!.RecordGossip(BuildGossipView(), world.Now);
-            if (world.Now >= nextStorePoll && !isPolling) PollStore();
+            if (world.Now >= nextStorePoll && !isPolling)
+                PollStore();
             world.ExecuteSteps(this, Coordinator.Decide(world.Now, world.Clock));
         }
         else if (!IsMember)
@@ -94,32 +110,53 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
             world.JoinViaAnyScheduler(this);
         }
 
-        if (IsMember && world.Now >= nextLeaseRequest) RequestLease();
+        if (IsMember && world.Now >= nextLeaseRequest)
+            RequestLease();
     }
 
     public void PollStoreNow() => nextStorePoll = world.Now;
 
     private void PollStore()
     {
-        nextStorePoll = world.Now + (Coordinator!.IsBusy || !reachability.AllReachable ? MembershipActor.BusyPollInterval : MembershipActor.PollInterval);
+        nextStorePoll =
+            world.Now
+            + (
+                Coordinator!.IsBusy || !reachability.AllReachable
+                    ? MembershipActor.BusyPollInterval
+                    : MembershipActor.PollInterval
+            );
         var asked = world.Now;
-var own = new StoreHeartbeat(Self, ++heartbeatCount, IsMember);
+        var own = new StoreHeartbeat(Self, ++heartbeatCount, IsMember);
         isPolling = true;
-        world.AskStore(this, store => store.WriteHeartbeatAndRead(own), (answer, took) =>
-        {
-            isPolling = false;
-            Coordinator!.RecordObservation(new MembershipObservation(answer.List, answer.Beats, asked, took, !world.Store.HasTerms));
-        }, () => isPolling = false);
+        world.AskStore(
+            this,
+            store => store.WriteHeartbeatAndRead(own),
+            (answer, took) =>
+            {
+                isPolling = false;
+                Coordinator!.RecordObservation(
+                    new MembershipObservation(answer.List, answer.Beats, asked, took, !world.Store.HasTerms)
+                );
+            },
+            () => isPolling = false
+        );
     }
 
     private void RequestLease()
     {
         nextLeaseRequest = world.Now + SimulatedWorld.Second;
-        var voters = View.Where(m => m.Value is SimulatedStatus.Up && world.IsSchedulerNode(m.Key)).Select(m => GetAddress(m.Key)).ToList();
-        var joining = View.Where(m => m.Value is SimulatedStatus.Joining && world.IsSchedulerNode(m.Key)).Select(m => GetAddress(m.Key)).ToList();
+        var voters = View.Where(m => m.Value is SimulatedStatus.Up && world.IsSchedulerNode(m.Key))
+            .Select(m => GetAddress(m.Key))
+            .ToList();
+        var joining = View.Where(m => m.Value is SimulatedStatus.Joining && world.IsSchedulerNode(m.Key))
+            .Select(m => GetAddress(m.Key))
+            .ToList();
         var stamp = lease.BeginRequest(voters, joining);
         var isStranger = false;
-        foreach (var scheduler in View.Where(m => m.Value != SimulatedStatus.Down && world.IsSchedulerNode(m.Key)).Select(m => m.Key))
+        foreach (
+            var scheduler in View.Where(m => m.Value != SimulatedStatus.Down && world.IsSchedulerNode(m.Key))
+                .Select(m => m.Key)
+        )
         {
             world.AskNode(this, scheduler, other =>
             {
@@ -138,35 +175,68 @@ var own = new StoreHeartbeat(Self, ++heartbeatCount, IsMember);
         }
 
         // Detect eviction: the processes that replaced this executor's schedulers do not know it.
-        if (!schedules) isStranger = world.IsEvicted(this);
+        if (!schedules)
+            isStranger = world.IsEvicted(this);
         evictedSince = isStranger ? evictedSince ?? world.Now : null;
-        if (evictedSince is { } since && world.Now - since > EvictionDetector.RequiredEvictedRounds * SimulatedWorld.Second) world.Terminate(this, "a stranger here");
+        if (
+            evictedSince is { } since
+            && world.Now - since > EvictionDetector.RequiredEvictedRounds * SimulatedWorld.Second
+        )
+            world.Terminate(this, "a stranger here");
     }
 
-    private void UpdateReachability() => reachability.Update([.. world.GetUnreachabilityReports(this).Select(ToUnreachabilityReport)], world.Now);
+    private void UpdateReachability() =>
+        reachability.Update([.. world.GetUnreachabilityReports(this).Select(ToUnreachabilityReport)], world.Now);
 
     private GossipView BuildGossipView()
     {
-        if (!IsMember) return GossipView.None;
+        if (!IsMember)
+            return GossipView.None;
         var view = View;
-        ImmutableArray<SeenNode> nodes = [.. view.Select(m => new SeenNode(world.NodeOf(m.Key), world.IsSchedulerNode(m.Key), true, m.Value switch
+        ImmutableArray<SeenNode> nodes =
+        [
+            .. view.Select(m => new SeenNode(
+                world.NodeOf(m.Key),
+                world.IsSchedulerNode(m.Key),
+                true,
+                m.Value switch
+                {
+                    SimulatedStatus.Joining => SeenStatus.Joining,
+                    SimulatedStatus.Up => SeenStatus.Up,
+                    _ => SeenStatus.Down,
+                }
+            )),
+        ];
+        var voters = view.Where(m => m.Value != SimulatedStatus.Down)
+            .Select(m => new Voter(GetUniqueAddress(m.Key), world.IsSchedulerNode(m.Key), m.Value == SimulatedStatus.Up)
+            {
+                IsWarmedUp = CanDetectFailures(m.Key),
+            })
+            .OrderBy(v => v.Id.Address.Host, StringComparer.Ordinal)
+            .ToList();
+        var oldest = view.Where(m => m.Value != SimulatedStatus.Joining && world.IsSchedulerNode(m.Key))
+            .OrderBy(m => m.Key.Value)
+            .Select(m => GetUniqueAddress(m.Key));
+        unreachableTracker ??= new UnreachableTracker(
+            GetUniqueAddress(process),
+            reachability,
+            SimulatedWorld.StableAfter,
+            watchers: 9
+        );
+        return new GossipView(nodes, unreachableTracker.FindLostMembers(voters, oldest.FirstOrDefault(), world.Now))
         {
-            SimulatedStatus.Joining => SeenStatus.Joining,
-            SimulatedStatus.Up => SeenStatus.Up,
-            _ => SeenStatus.Down,
-        }))];
-        var voters = view.Where(m => m.Value != SimulatedStatus.Down).Select(m => new Voter(GetUniqueAddress(m.Key), world.IsSchedulerNode(m.Key), m.Value == SimulatedStatus.Up) { IsWarmedUp = CanDetectFailures(m.Key) }).OrderBy(v => v.Id.Address.Host, StringComparer.Ordinal).ToList();
-        var oldest = view.Where(m => m.Value != SimulatedStatus.Joining && world.IsSchedulerNode(m.Key)).OrderBy(m => m.Key.Value).Select(m => GetUniqueAddress(m.Key));
-        unreachableTracker ??= new UnreachableTracker(GetUniqueAddress(process), reachability, SimulatedWorld.StableAfter, watchers: 9);
-        return new GossipView(nodes, unreachableTracker.FindLostMembers(voters, oldest.FirstOrDefault(), world.Now)) { Unreachable = unreachableTracker.Unreachable };
+            Unreachable = unreachableTracker.Unreachable,
+        };
     }
 
-    private UnreachablePair ToUnreachabilityReport((Incarnation By, Incarnation Of) unheard) => new(GetUniqueAddress(unheard.By), GetUniqueAddress(unheard.Of));
+    private UnreachablePair ToUnreachabilityReport((Incarnation By, Incarnation Of) unheard) =>
+        new(GetUniqueAddress(unheard.By), GetUniqueAddress(unheard.Of));
 
     private bool CanDetectFailures(Incarnation member)
     {
         var isFirst = firstSeenAt.Count == 0;
-        foreach (var known in View.Keys) firstSeenAt.TryAdd(known, isFirst && known != process ? TimeSpan.MinValue / 2 : world.Now);
+        foreach (var known in View.Keys)
+            firstSeenAt.TryAdd(known, isFirst && known != process ? TimeSpan.MinValue / 2 : world.Now);
         return world.Now - firstSeenAt[member] > 2 * SimulatedWorld.StableAfter;
     }
 

@@ -19,8 +19,10 @@ internal sealed partial class SimulatedWorld
     /// <summary>The machine fails, is revoked while offline without being notified, and boots again later.</summary>
     public void RevokeOffline(int host, TimeSpan backAfter)
     {
-        if (FindNodeOn(host) is not { HasSchedulerRole: true } || Scheduler is not { IsRunning: true } scheduler) return;
-        if (scheduler.Host == host || hostsWithoutStore.Contains(scheduler.Host) || revoked.ContainsKey(host)) return;
+        if (FindNodeOn(host) is not { HasSchedulerRole: true } || Scheduler is not { IsRunning: true } scheduler)
+            return;
+        if (scheduler.Host == host || hostsWithoutStore.Contains(scheduler.Host) || revoked.ContainsKey(host))
+            return;
         Kill(host, isMachine: true, backAfter);
         Log($"host{host} is revoked");
         revoked[host] = lastProcess;
@@ -32,13 +34,16 @@ internal sealed partial class SimulatedWorld
     private void CheckFounder(SimulatedNode node, MemberList next) =>
         Require(!IsRevokedSinceStart(node), $"{node.Self.Name} writes list {next.Number} though it is revoked");
 
-    private void ReadRevocations(SimulatedNode node) => AskStore(
-        node,
-        _ => new RevokedNodes(revoked.ContainsKey(node.Host), [.. revoked.Keys.Select(host => $"s{host}")]),
-        (read, _) =>
-        {
-            if (read.IncludesSelf) hostsAwareOfRevocation.Add(node.Host);
-            node.Coordinator!.RecordRevocations(read, Now);
-        },
-        () => node.Coordinator!.RecordRevocations(null, Now));
+    private void ReadRevocations(SimulatedNode node) =>
+        AskStore(
+            node,
+            _ => new RevokedNodes(revoked.ContainsKey(node.Host), [.. revoked.Keys.Select(host => $"s{host}")]),
+            (read, _) =>
+            {
+                if (read.IncludesSelf)
+                    hostsAwareOfRevocation.Add(node.Host);
+                node.Coordinator!.RecordRevocations(read, Now);
+            },
+            () => node.Coordinator!.RecordRevocations(null, Now)
+        );
 }

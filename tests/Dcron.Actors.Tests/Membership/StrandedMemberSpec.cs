@@ -13,7 +13,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>Real nodes. The executor knows only scheduler node s1, which admits s2 and dies before the executor learns of it.</summary>
+/// <summary>
+/// Real nodes. The executor knows only scheduler node s1, which admits s2 and dies before the executor learns of it.
+/// </summary>
 [SystemTest]
 public sealed class StrandedMemberSpec : IAsyncDisposable
 {
@@ -26,8 +28,8 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
     public async Task A_stranded_executor_terminates_so_that_the_new_scheduler_can_come_up()
     {
         var first = Cluster.Get(s1);
-var second = Cluster.Get(s2);
-var stranded = Cluster.Get(executor);
+        var second = Cluster.Get(s2);
+        var stranded = Cluster.Get(executor);
         // A long timeout, so that s1 never downs the executor on a slow machine.
         StartMembership(s1, "s1", stableAfter: TimeSpan.FromHours(1));
         await UntilAsync("s1 is up", () => first.SelfMember.Status == MemberStatus.Up);
@@ -35,7 +37,11 @@ var stranded = Cluster.Get(executor);
         await UntilAsync("the executor is up", () => stranded.SelfMember.Status == MemberStatus.Up);
 
         var transport = ((IRemoteActorRefProvider)((ExtendedActorSystem)executor).Provider).Transport;
-        Assert.True(await transport.ManagementCommand(new SetThrottle(first.SelfAddress, ThrottleTransportAdapter.Direction.Both, Blackhole.Instance)));
+        Assert.True(
+            await transport.ManagementCommand(
+                new SetThrottle(first.SelfAddress, ThrottleTransportAdapter.Direction.Both, Blackhole.Instance)
+            )
+        );
         await UntilAsync("the executor misses s1", () => stranded.State.Unreachable.Count == 1);
         second.Join(first.SelfAddress);
         await UntilAsync("s2 is admitted", () => second.State.Members.Count == 3 && store.List!.Members.Length == 2);
@@ -60,17 +66,28 @@ var stranded = Cluster.Get(executor);
     private static ActorSystem Start(string name, string role)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty;
-        var roles = NodeRoles.Encode([role], name, none, none.Add(NodeRoles.MembershipTableCapability.Key, NodeRoles.MembershipTableCapability.Value));
-        return ActorSystem.Create("stranded", ConfigurationFactory.ParseString(
-            $$"""
-            akka { loglevel = WARNING, loggers = [] }
-            akka.remote.dot-netty.tcp.applied-adapters = [trttl]
-            akka.cluster {
-              roles = [{{string.Join(", ", roles.Select(r => $"\"{r}\""))}}]
-              downing-provider-class = "Akka.Cluster.NoDowning, Akka.Cluster"
-              failure-detector { heartbeat-interval = 500ms, acceptable-heartbeat-pause = 4s }
-            }
-            """).WithFallback(StrictNode.Settings("cluster")));
+        var roles = NodeRoles.Encode(
+            [role],
+            name,
+            none,
+            none.Add(NodeRoles.MembershipTableCapability.Key, NodeRoles.MembershipTableCapability.Value)
+        );
+        return ActorSystem.Create(
+            "stranded",
+            ConfigurationFactory
+                .ParseString(
+                    $$"""
+                    akka { loglevel = WARNING, loggers = [] }
+                    akka.remote.dot-netty.tcp.applied-adapters = [trttl]
+                    akka.cluster {
+                      roles = [{{string.Join(", ", roles.Select(r => $"\"{r}\""))}}]
+                      downing-provider-class = "Akka.Cluster.NoDowning, Akka.Cluster"
+                      failure-detector { heartbeat-interval = 500ms, acceptable-heartbeat-pause = 4s }
+                    }
+                    """
+                )
+                .WithFallback(StrictNode.Settings("cluster"))
+        );
     }
 
     private void StartMembership(ActorSystem node, string name, TimeSpan stableAfter)
@@ -80,7 +97,18 @@ var stranded = Cluster.Get(executor);
         var coordinator = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
         var effects = new MembershipEffects(node, trust: null, rollbackFile: null, TimeProvider.System);
         node.ActorOf(
-            Props.Create(() => new MembershipActor(self, coordinator, store, effects, stableAfter, TimeProvider.System, new BootClock())),
-            ClusterPeers.MembershipName);
+            Props.Create(() =>
+                new MembershipActor(
+                    self,
+                    coordinator,
+                    store,
+                    effects,
+                    stableAfter,
+                    TimeProvider.System,
+                    new BootClock()
+                )
+            ),
+            ClusterPeers.MembershipName
+        );
     }
 }

@@ -6,7 +6,10 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>From node b's view. a (the oldest), b and c are scheduler nodes, and x and y are executors. "cx" means that c cannot reach x.</summary>
+/// <summary>
+/// From node b's view. a (the oldest), b and c are scheduler nodes, and x and y are executors. "cx" means that c cannot
+/// reach x.
+/// </summary>
 public sealed class UnreachableTrackerSpec
 {
     [Theory]
@@ -20,7 +23,7 @@ public sealed class UnreachableTrackerSpec
     public void Counts_persistent_reports_and_recent_ones_that_confirm_them(string lasting, string young, string silent)
     {
         var reachability = new ReachabilityTracker();
-var stableAfter = TimeSpan.FromSeconds(5);
+        var stableAfter = TimeSpan.FromSeconds(5);
         var tracker = new UnreachableTracker(Id('b'), reachability, stableAfter, watchers: 9);
         var voters = "abcxy".Select(name => new Voter(Id(name), IsScheduler: name < 'x', IsUp: true)).ToList();
         reachability.Update(ParseReports(lasting), TimeSpan.Zero);
@@ -28,11 +31,20 @@ var stableAfter = TimeSpan.FromSeconds(5);
 
         reachability.Update(ParseReports($"{lasting} {young}"), stableAfter);
 
-        Assert.Equal(silent, string.Concat(tracker.FindLostMembers(voters, Id('a'), stableAfter)!.Select(process => (char)process.Value).Order()));
+        Assert.Equal(
+            silent,
+            string.Concat(
+                tracker.FindLostMembers(voters, Id('a'), stableAfter)!.Select(process => (char)process.Value).Order()
+            )
+        );
     }
 
     private static UniqueAddress Id(char name) => new(new Address("akka.tcp", "dcron", $"{name}", 4053), name);
 
     private static List<UnreachablePair> ParseReports(string pairs) =>
-        [.. pairs.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pair => new UnreachablePair(Id(pair[0]), Id(pair[1])))];
+        [
+            .. pairs
+                .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(pair => new UnreachablePair(Id(pair[0]), Id(pair[1]))),
+        ];
 }

@@ -12,8 +12,11 @@ public sealed class ClockOffsetsSpec
     public void Warns_once_about_a_steady_clock_offset(int warnings, params int[] milliseconds)
     {
         var clocks = new ClockOffsets();
-var node = new Incarnation(1);
+        var node = new Incarnation(1);
 
-        Assert.Equal(warnings, milliseconds.Count(offset => clocks.ShouldWarn(node, clocks.Add(node, TimeSpan.FromMilliseconds(offset)))));
+        Assert.Equal(
+            warnings,
+            milliseconds.Count(offset => clocks.ShouldWarn(node, clocks.Add(node, TimeSpan.FromMilliseconds(offset))))
+        );
     }
 }

@@ -9,12 +9,18 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Nodes;
 
-/// <summary>A scheduler node gets a simulated disassociation from an executor node. Nothing else downs that node.</summary>
-public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "crash", output)
+/// <summary>
+/// A scheduler node gets a simulated disassociation from an executor node. Nothing else downs that node.
+/// </summary>
+public sealed class CrashDetectorSpec(ITestOutputHelper output)
+    : TestKit(StrictNode.Settings("cluster"), "crash", output)
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
-    private readonly ActorSystem other = ActorSystem.Create("crash", ConfigurationFactory.ParseString("akka.cluster.roles = [executor]").WithFallback(StrictNode.Settings("cluster")));
+    private readonly ActorSystem other = ActorSystem.Create(
+        "crash",
+        ConfigurationFactory.ParseString("akka.cluster.roles = [executor]").WithFallback(StrictNode.Settings("cluster"))
+    );
 
     private Incarnation OtherIncarnation => new(Cluster.Get(other).SelfUniqueAddress.Uid);
 
@@ -30,7 +36,10 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
 
         var died = new NodeDied(OtherIncarnation, Noon + TimeSpan.FromMinutes(1) + TimeSpan.FromMilliseconds(8));
         Assert.Equal(died, await ExpectMsgAsync<NodeDied>(Patience));
-        await AwaitAssertAsync(() => Assert.Equal([Cluster.Get(Sys).SelfAddress], Cluster.Get(Sys).State.Members.Select(m => m.Address)), Patience);
+        await AwaitAssertAsync(
+            () => Assert.Equal([Cluster.Get(Sys).SelfAddress], Cluster.Get(Sys).State.Members.Select(m => m.Address)),
+            Patience
+        );
         watch.Tell(new AskDead(), TestActor);
         Assert.Equal(died, await ExpectMsgAsync<NodeDied>(Patience));
     }
@@ -55,7 +64,8 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
 
         PublishDisassociation();
         await probe.Probed.WaitAsync(Patience, TimeProvider.System);
-        for (var i = 0; i < 3; i++) await watch.Ask<ActorIdentity>(new Identify(null), Patience);
+        for (var i = 0; i < 3; i++)
+            await watch.Ask<ActorIdentity>(new Identify(null), Patience);
 
         Assert.All(Cluster.Get(Sys).State.Members, m => Assert.Equal(MemberStatus.Up, m.Status));
         Assert.Equal(2, Cluster.Get(Sys).State.Members.Count);
@@ -73,13 +83,22 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
         var seed = Cluster.Get(Sys).SelfAddress;
         await Cluster.Get(Sys).JoinAsync(seed, timeout.Token);
         await Cluster.Get(other).JoinAsync(seed, timeout.Token);
-        await AwaitAssertAsync(() => Assert.Equal(2, Cluster.Get(Sys).State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
-        var watch = Sys.ActorOf(Props.Create(() => new CrashDetector(probe, TimeProvider.System)), ClusterPeers.CrashDetectorName);
+        await AwaitAssertAsync(
+            () => Assert.Equal(2, Cluster.Get(Sys).State.Members.Count(m => m.Status == MemberStatus.Up)),
+            Patience
+        );
+        var watch = Sys.ActorOf(
+            Props.Create(() => new CrashDetector(probe, TimeProvider.System)),
+            ClusterPeers.CrashDetectorName
+        );
         await watch.Ask<ActorIdentity>(new Identify(null), Patience);
         return watch;
     }
 
-    private void PublishDisassociation() => Sys.EventStream.Publish(new DisassociatedEvent(Cluster.Get(Sys).SelfAddress, Cluster.Get(other).SelfAddress, false));
+    private void PublishDisassociation() =>
+        Sys.EventStream.Publish(
+            new DisassociatedEvent(Cluster.Get(Sys).SelfAddress, Cluster.Get(other).SelfAddress, false)
+        );
 
     private sealed class FakePortProbe(bool refused) : IPortProbe
     {

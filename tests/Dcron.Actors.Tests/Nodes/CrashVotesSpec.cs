@@ -7,12 +7,14 @@ namespace Dcron.Actors.Tests.Nodes;
 public sealed class CrashVotesSpec
 {
     private static readonly Incarnation Executor = new(9);
+
     // Enough members that a few votes are not a majority.
     private static readonly Incarnation[] AllMembers = [.. Enumerable.Range(1, 40).Select(i => new Incarnation(i))];
 
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
-    // The schedulers are 1..n. Columns: n, the suspected node, the voters, and the number of votes that confirms the crash (0 for never).
+    // The schedulers are 1..n. Columns: n, the suspected node, the voters, and the number of votes that confirms the
+    // crash (0 for never).
     [Theory]
     [InlineData(1, 9, new long[] { 1 }, 1)]
     [InlineData(2, 9, new long[] { 1 }, 0)]
@@ -62,7 +64,9 @@ public sealed class CrashVotesSpec
         Add(votes, Vote(9, 1), members, AllMembers, Noon);
 
         Assert.Null(Add(votes, Vote(9, 2), members, AllMembers, Noon + CrashVotes.VoteLifetime));
-        Assert.NotNull(Add(votes, Vote(9, 1), members, AllMembers, Noon + CrashVotes.VoteLifetime + TimeSpan.FromSeconds(1)));
+        Assert.NotNull(
+            Add(votes, Vote(9, 1), members, AllMembers, Noon + CrashVotes.VoteLifetime + TimeSpan.FromSeconds(1))
+        );
     }
 
     [Fact]
@@ -95,17 +99,25 @@ public sealed class CrashVotesSpec
     public void Remembers_the_twenty_latest_crashes()
     {
         var votes = new CrashVotes();
-        for (var i = 100; i < 150; i++) Add(votes, Vote(i, 1), [new Incarnation(1)], AllMembers, Noon);
+        for (var i = 100; i < 150; i++)
+            Add(votes, Vote(i, 1), [new Incarnation(1)], AllMembers, Noon);
 
         Assert.Equal(20, votes.Dead.Count);
         Assert.Contains(votes.Dead, d => d.Node == new Incarnation(149));
     }
 
     // Certifies a confirmed crash immediately, as happens when nothing else has to approve it.
-    private static NodeDied? Add(CrashVotes votes, PortRefused vote, IReadOnlyCollection<Incarnation> schedulers, IReadOnlyCollection<Incarnation> members, DateTimeOffset now)
+    private static NodeDied? Add(
+        CrashVotes votes,
+        PortRefused vote,
+        IReadOnlyCollection<Incarnation> schedulers,
+        IReadOnlyCollection<Incarnation> members,
+        DateTimeOffset now
+    )
     {
         var died = votes.Add(vote, schedulers, members, now);
-        if (died is not null) votes.RecordDeath(died);
+        if (died is not null)
+            votes.RecordDeath(died);
         return died;
     }
 

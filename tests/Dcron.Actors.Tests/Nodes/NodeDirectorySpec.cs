@@ -17,7 +17,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Nodes;
 
 /// <summary>The node directory of a single-node cluster.</summary>
-public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSettings.WithFallback(StrictNode.Settings("cluster")), "directory", output)
+public sealed class NodeDirectorySpec(ITestOutputHelper output)
+    : TestKit(NodeSettings.WithFallback(StrictNode.Settings("cluster")), "directory", output)
 {
     private static readonly Config NodeSettings = ConfigurationFactory.ParseString(
         """
@@ -25,7 +26,8 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSe
         akka.loglevel = WARNING
         akka.loggers = []
         akka.log-dead-letters = off
-        """);
+        """
+    );
 
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
 
@@ -64,7 +66,10 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSe
         var directory = await StartAsync();
         ClusterEvent.IMemberEvent gone = downed
             ? new ClusterEvent.MemberDowned(Self.Copy(MemberStatus.Down))
-            : new ClusterEvent.MemberRemoved(Self.Copy(MemberStatus.Down).Copy(MemberStatus.Removed), MemberStatus.Down);
+            : new ClusterEvent.MemberRemoved(
+                Self.Copy(MemberStatus.Down).Copy(MemberStatus.Removed),
+                MemberStatus.Down
+            );
 
         directory.Tell(gone);
         directory.Tell(Request(OwnIncarnation, stamp: 17));
@@ -77,18 +82,36 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSe
     public async Task Learns_the_term_from_published_updates()
     {
         var directory = await StartAsync();
-        await AwaitAssertAsync(async () =>
-        {
-            DistributedPubSub.Get(Sys).Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([new Update.TermBegan(clock.GetUtcNow(), 6, "n1")])));
-            Assert.Equal(new TermKnown(6), await directory.Ask<TermKnown>(new AskTerm(), Patience));
-        }, Patience);
+        await AwaitAssertAsync(
+            async () =>
+            {
+                DistributedPubSub
+                    .Get(Sys)
+                    .Mediator.Tell(
+                        new Publish(
+                            UpdatesTopic.Name,
+                            new UpdateBatch([new Update.TermBegan(clock.GetUtcNow(), 6, "n1")])
+                        )
+                    );
+                Assert.Equal(new TermKnown(6), await directory.Ask<TermKnown>(new AskTerm(), Patience));
+            },
+            Patience
+        );
     }
 
     [Fact]
     public async Task Lists_a_node_with_its_roles_tags_and_load()
     {
         var directory = await StartAsync();
-        directory.Tell(Request(OwnIncarnation, stamp: 1) with { Clock = clock.GetUtcNow().AddMilliseconds(40), Armed = 3, Running = 2, Queued = 1 });
+        directory.Tell(
+            Request(OwnIncarnation, stamp: 1) with
+            {
+                Clock = clock.GetUtcNow().AddMilliseconds(40),
+                Armed = 3,
+                Running = 2,
+                Queued = 1,
+            }
+        );
         await ExpectMsgAsync<Pulse>();
 
         var node = Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes);
@@ -97,7 +120,10 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSe
         Assert.Equal(("n1", $"{address.Host}:{address.Port}", "up"), (node.Name, node.Address, node.Status));
         Assert.Equal(["executor", "scheduler"], node.Roles);
         Assert.Equal("eu", node.Tags["dc"]);
-        Assert.Equal((3, 2, 1, TimeSpan.FromMilliseconds(40)), (node.Armed, node.Running, node.Queued, node.ClockOffset));
+        Assert.Equal(
+            (3, 2, 1, TimeSpan.FromMilliseconds(40)),
+            (node.Armed, node.Running, node.Queued, node.ClockOffset)
+        );
     }
 
     [Fact]
@@ -106,15 +132,26 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSe
         var directory = await StartAsync();
         foreach (var late in (int[])[0, 300, 900, 2000, 100, 700])
         {
-            directory.Tell(Request(OwnIncarnation, stamp: 1) with { Clock = clock.GetUtcNow().AddMilliseconds(600 - late) });
+            directory.Tell(
+                Request(OwnIncarnation, stamp: 1) with
+                {
+                    Clock = clock.GetUtcNow().AddMilliseconds(600 - late),
+                }
+            );
             await ExpectMsgAsync<Pulse>();
         }
 
         var node = Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes);
         Assert.Equal(TimeSpan.FromMilliseconds(500), node.ClockOffset);
         Assert.Null(node.Warning);
-        Assert.StartsWith("its clock is 501 ms ahead of the scheduler node's", (node with { ClockOffset = TimeSpan.FromMilliseconds(501) }).Warning);
-        Assert.StartsWith("its clock is 2000 ms behind the scheduler node's", (node with { ClockOffset = TimeSpan.FromSeconds(-2) }).Warning);
+        Assert.StartsWith(
+            "its clock is 501 ms ahead of the scheduler node's",
+            (node with { ClockOffset = TimeSpan.FromMilliseconds(501) }).Warning
+        );
+        Assert.StartsWith(
+            "its clock is 2000 ms behind the scheduler node's",
+            (node with { ClockOffset = TimeSpan.FromSeconds(-2) }).Warning
+        );
     }
 
     [Fact]
@@ -143,10 +180,13 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSe
                 "its dcron.limits.cluster is 10, but 20 on n2; set the same value on all of these nodes",
                 "its dcron.limits.cluster is 20, but 10 on n1; set the same value on all of these nodes",
             ],
-            nodes.Select(n => n.Warning));
+            nodes.Select(n => n.Warning)
+        );
         Assert.Equal(["executor"], nodes[1].Roles);
 
-        directory.Tell(new ClusterEvent.MemberRemoved(other.Copy(MemberStatus.Down).Copy(MemberStatus.Removed), MemberStatus.Down));
+        directory.Tell(
+            new ClusterEvent.MemberRemoved(other.Copy(MemberStatus.Down).Copy(MemberStatus.Removed), MemberStatus.Down)
+        );
 
         Assert.Null(Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Warning);
     }
@@ -155,11 +195,22 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSe
     public async Task A_reloaded_members_latest_profile_overrides_its_roles()
     {
         var directory = await StartAsync();
-        var reloaded = new NodeProfile(2, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf(["setting:dcron.limits.cluster=20"]));
+        var reloaded = new NodeProfile(
+            2,
+            NodeRoles.TagsOf(["tag:dc=us"]),
+            NodeRoles.SettingsOf(["setting:dcron.limits.cluster=20"])
+        );
 
         directory.Tell(new MemberReloaded(OwnIncarnation, reloaded));
-        directory.Tell(new MemberReloaded(OwnIncarnation, new NodeProfile(1, NodeRoles.TagsOf(Self.Roles), NodeRoles.SettingsOf(Self.Roles))));
-        directory.Tell(new ClusterEvent.MemberUp(CreateMember("scheduler", "name:restarted", "setting:dcron.limits.cluster=20")));
+        directory.Tell(
+            new MemberReloaded(
+                OwnIncarnation,
+                new NodeProfile(1, NodeRoles.TagsOf(Self.Roles), NodeRoles.SettingsOf(Self.Roles))
+            )
+        );
+        directory.Tell(
+            new ClusterEvent.MemberUp(CreateMember("scheduler", "name:restarted", "setting:dcron.limits.cluster=20"))
+        );
 
         var nodes = (await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes;
         Assert.Equal("us", nodes[0].Tags["dc"]);
@@ -170,8 +221,19 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSe
     private Member CreateMember(params string[] roles)
     {
         var address = new UniqueAddress(new Address("akka.tcp", Sys.Name, "10.0.0.9", 4053), 99);
-        var create = typeof(Member).GetMethod("Create", BindingFlags.Static | BindingFlags.NonPublic, [typeof(UniqueAddress), typeof(int), typeof(MemberStatus), typeof(ImmutableHashSet<string>), typeof(AppVersion)])!;
-        return (Member)create.Invoke(null, [address, 2, MemberStatus.Up, ImmutableHashSet.Create(roles), AppVersion.Zero])!;
+        var create = typeof(Member).GetMethod(
+            "Create",
+            BindingFlags.Static | BindingFlags.NonPublic,
+            [
+                typeof(UniqueAddress),
+                typeof(int),
+                typeof(MemberStatus),
+                typeof(ImmutableHashSet<string>),
+                typeof(AppVersion),
+            ]
+        )!;
+        return (Member)
+            create.Invoke(null, [address, 2, MemberStatus.Up, ImmutableHashSet.Create(roles), AppVersion.Zero])!;
     }
 
     private static async Task<string> GetStatusAsync(IActorRef directory) =>

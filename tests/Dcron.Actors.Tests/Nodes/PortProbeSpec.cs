@@ -9,7 +9,8 @@ public sealed class PortProbeSpec
     private readonly PortProbe probe = new(TimeProvider.System);
 
     [Fact]
-    public async Task A_port_without_a_listener_is_refused() => Assert.NotNull(await probe.RefusedSinceAsync("127.0.0.1", 1));
+    public async Task A_port_without_a_listener_is_refused() =>
+        Assert.NotNull(await probe.RefusedSinceAsync("127.0.0.1", 1));
 
     [Fact]
     public async Task A_listening_port_that_never_accepts_is_not_refused()

@@ -6,7 +6,9 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Tests.Nodes;
 
-/// <summary>Names starting with s are scheduler nodes, and those with e are executors. They are listed in address order.</summary>
+/// <summary>
+/// Names starting with s are scheduler nodes, and those with e are executors. They are listed in address order.
+/// </summary>
 public sealed class SurvivorsSpec
 {
     private const string EightNodes = "s1 s2 s3 e1 e2 e3 e4 e5";
@@ -22,7 +24,8 @@ public sealed class SurvivorsSpec
     [InlineData("", "s1,e1 > s2,s3,e2,e3,e4,e5", "s2 > s3", "s3 > s2")]
     // A node that has not detected the partition yet does not connect the sides.
     [InlineData("s1 s2 e1 e2", "s1,s2,e1 > s3,e3,e4,e5")]
-    public void Keeps_the_side_with_a_majority_of_scheduler_nodes(string survivors, params string[] complaints) => Assert.Equal(survivors, GetSurvivors(EightNodes, complaints));
+    public void Keeps_the_side_with_a_majority_of_scheduler_nodes(string survivors, params string[] complaints) =>
+        Assert.Equal(survivors, GetSurvivors(EightNodes, complaints));
 
     [Theory]
     // Some nodes cannot reach an executor, but they all reach other nodes that can.
@@ -41,7 +44,10 @@ public sealed class SurvivorsSpec
     [InlineData("s1 s2 s3 e3 e4 e5", "e1 = s1,s2", "e2 > e3", "s1,s2,s3,e3,e4,e5 > e2")]
     // Two scheduler nodes are cut off from the rest. The side with fewer broken links would have no majority.
     [InlineData("s1 s2", "s1,s2 = s3,e1,e2,e3,e4,e5")]
-    public void Downs_the_node_with_the_most_broken_links_and_not_its_reporters(string survivors, params string[] complaints) => Assert.Equal(survivors, GetSurvivors(EightNodes, complaints));
+    public void Downs_the_node_with_the_most_broken_links_and_not_its_reporters(
+        string survivors,
+        params string[] complaints
+    ) => Assert.Equal(survivors, GetSurvivors(EightNodes, complaints));
 
     [Theory]
     // A node may receive no responses while others still reach it.
@@ -50,7 +56,10 @@ public sealed class SurvivorsSpec
     [InlineData("s2 s3 e1 e2 e3 e4 e5", "s1 > s2,s3")]
     // Observed on a machine whose nodes were all starved of CPU.
     [InlineData("s1 s2 s3 e3 e5", "e4 > e3,s1,e2,e5,s3", "e1 > e3,e2,e5,s3,e4", "e2 > e3,e5,s3,e4,e1")]
-    public void Downs_a_node_that_cannot_reach_members_that_others_reach(string survivors, params string[] complaints) => Assert.Equal(survivors, GetSurvivors(EightNodes, complaints));
+    public void Downs_a_node_that_cannot_reach_members_that_others_reach(
+        string survivors,
+        params string[] complaints
+    ) => Assert.Equal(survivors, GetSurvivors(EightNodes, complaints));
 
     [Fact]
     public void Trusts_any_report_when_members_monitor_only_some_others()
@@ -64,40 +73,86 @@ public sealed class SurvivorsSpec
     [InlineData("s1 e1", "s1,e1 > s2")]
     [InlineData("s1", "s2,e1 > s1")]
     [InlineData("s1 e1", "s1 = s2")]
-    public void Breaks_a_tie_between_scheduler_nodes_by_lowest_address(string survivors, string complaint) => Assert.Equal(survivors, GetSurvivors("s1 s2 e1", complaint));
+    public void Breaks_a_tie_between_scheduler_nodes_by_lowest_address(string survivors, string complaint) =>
+        Assert.Equal(survivors, GetSurvivors("s1 s2 e1", complaint));
 
     [Fact]
-    public void Ignores_reports_involving_non_members_or_the_reporter_itself() => Assert.Equal("e1 e2", GetSurvivors("e1 e2", "e1 > e7", "e7 > e2", "e1 > e1"));
+    public void Ignores_reports_involving_non_members_or_the_reporter_itself() =>
+        Assert.Equal("e1 e2", GetSurvivors("e1 e2", "e1 > e7", "e7 > e2", "e1 > e1"));
 
     // The other side may have seen the node come up or leave.
     [Theory]
     [InlineData("s1 s2? s3 s4?", "", "s1,s2 > s3,s4")]
     [InlineData("s1? s2 s3?", "", "s1,s3 > s2")]
     [InlineData("s1 s2 s3?", "s1 s2", "s1,s2 > s3")]
-    public void Counts_a_joining_or_leaving_scheduler_node_against_a_side(string members, string survivors, string complaint) => Assert.Equal(survivors, GetSurvivors(members, complaint));
+    public void Counts_a_joining_or_leaving_scheduler_node_against_a_side(
+        string members,
+        string survivors,
+        string complaint
+    ) => Assert.Equal(survivors, GetSurvivors(members, complaint));
 
     [Fact]
     public void Never_lets_both_sides_of_a_partition_survive() =>
-        Gen.Select(Gen.Int[1, 5], Gen.Int[0, 4], Gen.Int[0, 255].Array[2], Gen.Bool.Array[81]).Seeded().Sample((schedulers, executors, sides, heard) =>
-        {
-            var members = ParseMembers(string.Join(' ', [.. Enumerable.Range(1, schedulers).Select(i => $"s{i}"), .. Enumerable.Range(1, executors).Select(i => $"e{i}")]));
-            // A clean split: each side knows only its own members' reports.
-            var split = members.Where((_, i) => (sides[0] >> i & 1) == 1).ToList();
-            var others = members.Except(split).ToList();
+        Gen.Select(Gen.Int[1, 5], Gen.Int[0, 4], Gen.Int[0, 255].Array[2], Gen.Bool.Array[81])
+            .Seeded()
+            .Sample(
+                (schedulers, executors, sides, heard) =>
+                {
+                    var members = ParseMembers(
+                        string.Join(
+                            ' ',
+                            [
+                                .. Enumerable.Range(1, schedulers).Select(i => $"s{i}"),
+                                .. Enumerable.Range(1, executors).Select(i => $"e{i}"),
+                            ]
+                        )
+                    );
+                    // A clean split: each side knows only its own members' reports.
+                    var split = members.Where((_, i) => (sides[0] >> i & 1) == 1).ToList();
+                    var others = members.Except(split).ToList();
 
-            var one = Survivors.Find(members, from a in split from b in others select new UnreachablePair(a.Id, b.Id), watchers: 9);
-            var two = Survivors.Find(members, from a in others from b in split select new UnreachablePair(a.Id, b.Id), watchers: 9);
+                    var one = Survivors.Find(
+                        members,
+                        from a in split
+                        from b in others
+                        select new UnreachablePair(a.Id, b.Id),
+                        watchers: 9
+                    );
+                    var two = Survivors.Find(
+                        members,
+                        from a in others
+                        from b in split
+                        select new UnreachablePair(a.Id, b.Id),
+                        watchers: 9
+                    );
 
-            Assert.True(split.Count == 0 || others.Count == 0 || one.Intersect(split.Select(m => m.Id)).IsEmpty || two.Intersect(others.Select(m => m.Id)).IsEmpty);
+                    Assert.True(
+                        split.Count == 0
+                            || others.Count == 0
+                            || one.Intersect(split.Select(m => m.Id)).IsEmpty
+                            || two.Intersect(others.Select(m => m.Id)).IsEmpty
+                    );
 
-            // Arbitrary reports: the survivors reach each other and include at least half of the scheduler nodes.
-            var any = members.SelectMany((a, i) => members.Where((_, j) => heard[(9 * i) + j]).Select(b => new UnreachablePair(a.Id, b.Id))).Where(u => u.Observer != u.Subject).ToList();
-            var survivors = Survivors.Find(members, any, watchers: 9);
-            Assert.DoesNotContain(any, u => survivors.Contains(u.Observer) && survivors.Contains(u.Subject));
-            Assert.True(survivors.IsEmpty || 2 * members.Count(m => m.IsScheduler && survivors.Contains(m.Id)) >= schedulers);
-        });
+                    // Arbitrary reports: the survivors reach each other and include at least half of the scheduler
+                    // nodes.
+                    var any = members
+                        .SelectMany(
+                            (a, i) =>
+                                members.Where((_, j) => heard[(9 * i) + j]).Select(b => new UnreachablePair(a.Id, b.Id))
+                        )
+                        .Where(u => u.Observer != u.Subject)
+                        .ToList();
+                    var survivors = Survivors.Find(members, any, watchers: 9);
+                    Assert.DoesNotContain(any, u => survivors.Contains(u.Observer) && survivors.Contains(u.Subject));
+                    Assert.True(
+                        survivors.IsEmpty
+                            || 2 * members.Count(m => m.IsScheduler && survivors.Contains(m.Id)) >= schedulers
+                    );
+                }
+            );
 
-    /// <param name="complaints"><c>a,b &gt; c</c> means that a and b cannot reach c. <c>a = b</c> means that neither reaches the other.</param>
+    /// <param name="complaints"><c>a,b &gt; c</c> means that a and b cannot reach c. <c>a = b</c> means that neither
+    /// reaches the other.</param>
     private static string GetSurvivors(string names, params string[] complaints)
     {
         var members = ParseMembers(names);
@@ -105,7 +160,8 @@ public sealed class SurvivorsSpec
         return string.Join(' ', members.Where(m => survivors.Contains(m.Id)).Select(m => m.Id.Address.Host));
     }
 
-    private static List<Voter> ParseMembers(string names) => [.. names.Split(' ').Select(n => new Voter(Id(n.TrimEnd('?')), n[0] == 's', !n.EndsWith('?')))];
+    private static List<Voter> ParseMembers(string names) =>
+        [.. names.Split(' ').Select(n => new Voter(Id(n.TrimEnd('?')), n[0] == 's', !n.EndsWith('?')))];
 
     private static IEnumerable<UnreachablePair> ParseReports(string complaint)
     {
@@ -115,10 +171,12 @@ public sealed class SurvivorsSpec
             foreach (var of in sides[1])
             {
                 yield return new UnreachablePair(Id(by), Id(of));
-                if (complaint.Contains('=')) yield return new UnreachablePair(Id(of), Id(by));
+                if (complaint.Contains('='))
+                    yield return new UnreachablePair(Id(of), Id(by));
             }
         }
     }
 
-    private static UniqueAddress Id(string name) => new(new Address("akka.tcp", "dcron", name, 4053), name[1] + (100 * name[0]));
+    private static UniqueAddress Id(string name) =>
+        new(new Address("akka.tcp", "dcron", name, 4053), name[1] + (100 * name[0]));
 }

@@ -13,13 +13,18 @@ public sealed class DedicatedThreadsSpec
     public async Task Uses_the_configured_thread_type_and_survives_a_failed_task(string type, bool isBackground)
     {
         var system = ActorSystem.Create("dedicated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
-        var config = ConfigurationFactory.ParseString($"dedicated-thread-pool {{ thread-count = 1, threadtype = {type} }}");
-        // Akka stops a dispatcher by a timer, which may not fire before the system terminates. A foreground thread would then outlive the test run.
+        var config = ConfigurationFactory.ParseString(
+            $"dedicated-thread-pool {{ thread-count = 1, threadtype = {type} }}"
+        );
+        // Akka stops a dispatcher by a timer, which may not fire before the system terminates. A foreground thread
+        // would then outlive the test run.
         var pool = new DedicatedThreads(config, system.Dispatchers.Prerequisites).Produce("own");
         var thread = new TaskCompletionSource<(string?, bool)>(TaskCreationOptions.RunContinuationsAsynchronously);
 
         pool.Execute(new ActionRunnable(() => throw new InvalidOperationException()));
-        pool.Execute(new ActionRunnable(() => thread.SetResult((Thread.CurrentThread.Name, Thread.CurrentThread.IsBackground))));
+        pool.Execute(
+            new ActionRunnable(() => thread.SetResult((Thread.CurrentThread.Name, Thread.CurrentThread.IsBackground)))
+        );
         pool.Shutdown();
 
         var seen = await thread.Task;

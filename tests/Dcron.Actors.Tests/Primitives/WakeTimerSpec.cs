@@ -13,7 +13,8 @@ public sealed class WakeTimerSpec : TestKit
     private readonly TestProbe actor;
     private readonly WakeTimer timer;
 
-    public WakeTimerSpec(ITestOutputHelper output) : base(LongTimeouts.Settings + "akka.loggers = []", "wake", output)
+    public WakeTimerSpec(ITestOutputHelper output)
+        : base(LongTimeouts.Settings + "akka.loggers = []", "wake", output)
     {
         actor = CreateTestProbe();
         timer = new WakeTimer(clock, actor.Ref);

@@ -11,11 +11,17 @@ namespace Dcron.Actors.Tests.Projection;
 public sealed class JobReadModelSpec
 {
     private static readonly JobReadModel SampleModel = CreateReadModel(
-        Job("alpha", "pg_dump --all | gzip", "Nightly BACKUP", ("team", "pay")).WithNextDueIn(30).WithLastOutcome(Outcome.Failed, 5),
-        Job("bravo", null, "", ("team", "web")).WithNextDueIn(10).WithLastOutcome(Outcome.Succeeded, 1).WithAttemptOn("n1", AttemptState.Running),
+        Job("alpha", "pg_dump --all | gzip", "Nightly BACKUP", ("team", "pay"))
+            .WithNextDueIn(30)
+            .WithLastOutcome(Outcome.Failed, 5),
+        Job("bravo", null, "", ("team", "web"))
+            .WithNextDueIn(10)
+            .WithLastOutcome(Outcome.Succeeded, 1)
+            .WithAttemptOn("n1", AttemptState.Running),
         Job("charlie").WithNextDueIn(20).Paused().WithAttemptOn("n2", AttemptState.Running),
         Job("delta", "backup.sh").WithLastOutcome(Outcome.Succeeded, 9),
-        Job("echo").WithNextDueIn(20).WithAttemptOn("n2", AttemptState.Armed));
+        Job("echo").WithNextDueIn(20).WithAttemptOn("n2", AttemptState.Armed)
+    );
 
     [Theory]
     [InlineData("backup", "alpha delta")]
@@ -53,37 +59,56 @@ public sealed class JobReadModelSpec
         Assert.Equal(expected, SelectNames(JobQuery.All with { Sort = sort, Descending = descending }));
 
     [Fact]
-    public void Running_jobs_include_paused_jobs_with_a_running_attempt() => Assert.Equal("bravo charlie", Names(SampleModel.Running));
+    public void Running_jobs_include_paused_jobs_with_a_running_attempt() =>
+        Assert.Equal("bravo charlie", Names(SampleModel.Running));
 
     [Fact]
     public void Finds_a_job_only_by_its_exact_name()
     {
-        foreach (var job in SampleModel.Jobs) Assert.Same(job, SampleModel.Find(job.Definition.Name));
-        foreach (var name in (string[])["a", "bravo-2", "zulu"]) Assert.Null(SampleModel.Find(JobId.Of(name)));
+        foreach (var job in SampleModel.Jobs)
+            Assert.Same(job, SampleModel.Find(job.Definition.Name));
+        foreach (var name in (string[])["a", "bravo-2", "zulu"])
+            Assert.Null(SampleModel.Find(JobId.Of(name)));
     }
 
     [Fact]
     public void Paging_by_offset_or_by_cursor_returns_the_whole_list() =>
-        Gen.Select(Gen.Int[0, 30], Gen.Int[0, 3], Gen.Bool, Gen.Int[1, 7], Gen.Int[0, 3]).Seeded().Sample((count, sort, descending, limit, distinct) =>
-        {
-            var readModel = CreateReadModel([.. Enumerable.Range(0, count).Select(i => distinct == 0 ? Job($"j{i}") : Job($"j{i}").WithNextDueIn(i % distinct).WithLastOutcome(Outcome.Failed, i / distinct))]);
-            var query = JobQuery.All with { Sort = (JobSort)sort, Descending = descending };
-            var whole = Names(readModel.Select(query, 0, 100).Items);
+        Gen.Select(Gen.Int[0, 30], Gen.Int[0, 3], Gen.Bool, Gen.Int[1, 7], Gen.Int[0, 3])
+            .Seeded()
+            .Sample(
+                (count, sort, descending, limit, distinct) =>
+                {
+                    var readModel = CreateReadModel([
+                        .. Enumerable
+                            .Range(0, count)
+                            .Select(i =>
+                                distinct == 0
+                                    ? Job($"j{i}")
+                                    : Job($"j{i}")
+                                        .WithNextDueIn(i % distinct)
+                                        .WithLastOutcome(Outcome.Failed, i / distinct)
+                            ),
+                    ]);
+                    var query = JobQuery.All with { Sort = (JobSort)sort, Descending = descending };
+                    var whole = Names(readModel.Select(query, 0, 100).Items);
 
-            var byOffset = new List<JobView>();
-var byPlace = new List<JobView>();
-            for (var offset = 0; offset < count; offset += limit) byOffset.AddRange(readModel.Select(query, offset, limit).Items);
-            for (JobPlace? place = null; place is not null || byPlace.Count == 0;)
-            {
-                var part = readModel.Select(query, place, limit);
-                Assert.Equal(count, part.Total);
-                byPlace.AddRange(part.Items);
-                if ((place = part.Next) is null) break;
-            }
+                    var byOffset = new List<JobView>();
+                    var byPlace = new List<JobView>();
+                    for (var offset = 0; offset < count; offset += limit)
+                        byOffset.AddRange(readModel.Select(query, offset, limit).Items);
+                    for (JobPlace? place = null; place is not null || byPlace.Count == 0; )
+                    {
+                        var part = readModel.Select(query, place, limit);
+                        Assert.Equal(count, part.Total);
+                        byPlace.AddRange(part.Items);
+                        if ((place = part.Next) is null)
+                            break;
+                    }
 
-            Assert.Equal(whole, Names(byOffset));
-            Assert.Equal(whole, Names(byPlace));
-        });
+                    Assert.Equal(whole, Names(byOffset));
+                    Assert.Equal(whole, Names(byPlace));
+                }
+            );
 
     [Theory]
     [InlineData(false, "charlie delta")]
@@ -95,7 +120,8 @@ var byPlace = new List<JobView>();
         Assert.Equal(expected, Names(left.Select(JobQuery.All with { Descending = descending }, place, 10).Items));
     }
 
-    private static JobReadModel CreateReadModel(params JobView[] jobs) => JobReadModel.Create(jobs.Reverse(), 1, complete: true, staleSince: null);
+    private static JobReadModel CreateReadModel(params JobView[] jobs) =>
+        JobReadModel.Create(jobs.Reverse(), 1, complete: true, staleSince: null);
 
     private static string SelectNames(JobQuery query)
     {

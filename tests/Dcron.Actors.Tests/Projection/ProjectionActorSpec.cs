@@ -22,13 +22,14 @@ public sealed class ProjectionActorSpec : TestKit
     private readonly IActorRef actor;
     private long updateNumber;
 
-    public ProjectionActorSpec(ITestOutputHelper output) : base(Store.Settings, "projection", output)
+    public ProjectionActorSpec(ITestOutputHelper output)
+        : base(Store.Settings, "projection", output)
     {
         projection = new JobProjection(TimeSpan.FromSeconds(10), clock);
         scheduler = CreateTestProbe();
         var shown = projection;
-var told = scheduler.Ref;
-var time = clock;
+        var told = scheduler.Ref;
+        var time = clock;
         actor = Sys.ActorOf(Props.Create(() => new ProjectionActor(shown, told, time)));
     }
 
@@ -38,7 +39,7 @@ var time = clock;
     public async Task Is_complete_once_every_partition_has_sent_all_its_jobs()
     {
         var first = JobsInPartition(0);
-var second = JobsInPartition(1);
+        var second = JobsInPartition(1);
         SendUpdate(1, second, partition: 1, partitions: 2);
         await AwaitReadModelAsync(p => p.Count == second.Length && !p.Complete);
         SendUpdate(1, first[..1], partition: 0, partitions: 2, whole: false);
@@ -46,7 +47,8 @@ var second = JobsInPartition(1);
 
         Assert.Equal("a b c d e f", Names((await AwaitReadModelAsync(p => p.Complete)).Jobs));
 
-        static JobView[] JobsInPartition(int partition) => [.. "abcdef".Select(c => Job($"{c}")).Where(j => j.Definition.Name.PartitionOf(2) == partition)];
+        static JobView[] JobsInPartition(int partition) =>
+            [.. "abcdef".Select(c => Job($"{c}")).Where(j => j.Definition.Name.PartitionOf(2) == partition)];
     }
 
     [Fact]
@@ -80,9 +82,12 @@ var second = JobsInPartition(1);
     {
         await LoadJobsAsync(Job("a"));
         var a = ExecutionId.Scheduled(JobId.Of("a"), Noon);
-var gone = ExecutionId.Scheduled(JobId.Of("gone"), Noon);
+        var gone = ExecutionId.Scheduled(JobId.Of("gone"), Noon);
 
-        actor.Tell(new JobsUpdate(3, 0, 1, ++updateNumber, [Job("a")], [gone.Job]) { Whole = true, Unrecorded = [a, gone] }, TestActor);
+        actor.Tell(
+            new JobsUpdate(3, 0, 1, ++updateNumber, [Job("a")], [gone.Job]) { Whole = true, Unrecorded = [a, gone] },
+            TestActor
+        );
         Assert.True((await AwaitReadModelAsync(p => p.IsUnsettled(a))).IsUnsettled(gone));
         SendUpdate(++updateNumber, [Job("a")], gone: ["gone"]);
 
@@ -93,7 +98,7 @@ var gone = ExecutionId.Scheduled(JobId.Of("gone"), Noon);
     public async Task A_partition_can_delete_only_its_own_jobs()
     {
         var mine = Job("a");
-var others = Job("b");
+        var others = Job("b");
         Assert.NotEqual(PartitionOf(mine), PartitionOf(others));
         SendUpdate(1, [mine], partition: PartitionOf(mine), partitions: 2);
         SendUpdate(1, [others], partition: PartitionOf(others), partitions: 2);
@@ -118,7 +123,10 @@ var others = Job("b");
         SendUpdate(1, [Job("b")], whole: false);
         SendUpdate(2, [Job("c")]);
 
-        Assert.Equal("b c", Names((await AwaitReadModelAsync(p => p.Find(JobId.Of("c")) is not null && p.Count == 2)).Jobs));
+        Assert.Equal(
+            "b c",
+            Names((await AwaitReadModelAsync(p => p.Find(JobId.Of("c")) is not null && p.Count == 2)).Jobs)
+        );
     }
 
     [Fact]
@@ -192,7 +200,15 @@ var others = Job("b");
 
         var reading = projection.FreshAsync(Cancel);
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Mark: 1 });
-        actor.Tell(new JobsUpdate(3, 0, 1, ++updateNumber, [Job("b")], []) { Whole = true, Withheld = 100, Mark = 1 }, TestActor);
+        actor.Tell(
+            new JobsUpdate(3, 0, 1, ++updateNumber, [Job("b")], [])
+            {
+                Whole = true,
+                Withheld = 100,
+                Mark = 1,
+            },
+            TestActor
+        );
 
         Assert.Equal("a b", Names((await reading).Jobs));
         Assert.True(projection.FreshAsync(Cancel).IsCompleted);
@@ -202,8 +218,8 @@ var others = Job("b");
     public async Task Serves_a_reader_that_waited_before_the_actor_started()
     {
         var early = new JobProjection(TimeSpan.FromSeconds(10), clock);
-var partition = CreateTestProbe();
-var time = clock;
+        var partition = CreateTestProbe();
+        var time = clock;
         var reading = early.LatestAsync(Cancel);
 
         var late = Sys.ActorOf(Props.Create(() => new ProjectionActor(early, partition.Ref, time)));
@@ -214,8 +230,16 @@ var time = clock;
     }
 
     private void SendUpdate(
-        long count, JobView[] jobs, string[]? gone = null, int partition = 0, int partitions = 1, long term = 3, bool whole = true, long mark = 0,
-        ImmutableArray<ExecutionView>? left = null)
+        long count,
+        JobView[] jobs,
+        string[]? gone = null,
+        int partition = 0,
+        int partitions = 1,
+        long term = 3,
+        bool whole = true,
+        long mark = 0,
+        ImmutableArray<ExecutionView>? left = null
+    )
     {
         var update = new JobsUpdate(term, partition, partitions, count, [.. jobs], [.. (gone ?? []).Select(JobId.Of)]);
         actor.Tell(update with { Whole = whole, Mark = mark, Left = left ?? [] }, TestActor);
@@ -234,7 +258,8 @@ var time = clock;
         {
             Assert.True(steps < 100, "No such picture came.");
             await actor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
-            if (condition(projection.Current)) break;
+            if (condition(projection.Current))
+                break;
             clock.Advance(TimeSpan.FromMilliseconds(250));
         }
 

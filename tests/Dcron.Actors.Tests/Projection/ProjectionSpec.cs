@@ -25,10 +25,17 @@ public sealed class ProjectionSpec(ITestOutputHelper output) : SingleNodeTest(ou
         var scheduler = StartScheduler();
         await GetSchedulerStatusAsync(scheduler);
         var projection = new JobProjection(TimeSpan.FromSeconds(60), Clock);
-var clock = Clock;
+        var clock = Clock;
         var proxy = Sys.ActorOf(Props.Create(() => new Proxy(scheduler)));
         Sys.ActorOf(Props.Create(() => new ProjectionActor(projection, proxy, clock)));
-        var client = new DcronClient(proxy, ActorRefs.Nobody, new ClusterPeers(Sys), TimeSpan.FromSeconds(60), Clock, projection);
+        var client = new DcronClient(
+            proxy,
+            ActorRefs.Nobody,
+            new ClusterPeers(Sys),
+            TimeSpan.FromSeconds(60),
+            Clock,
+            projection
+        );
 
         for (var i = 0; i < 10; i++)
         {
@@ -40,12 +47,21 @@ var clock = Clock;
         scheduler = StartScheduler();
         proxy.Tell(scheduler);
         Assert.IsType<JobReply.Accepted>(await client.SendAsync(new JobCommand.Delete(JobId.Of("j3")), Cancel));
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(projection.Current is { Complete: true, StaleSince: null, Count: 9 }), "the picture is that of the new term");
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(projection.Current is { Complete: true, StaleSince: null, Count: 9 }),
+            "the picture is that of the new term"
+        );
         Assert.Equal("j0 j1 j2 j4 j5 j6 j7 j8 j9", Names(projection.Current.Jobs));
     }
 
     private static JobDefinition Definition(string name) =>
-        new() { Name = JobId.Of(name), Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)), Work = new NoopWork() };
+        new()
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)),
+            Work = new NoopWork(),
+        };
 
     /// <summary>Forwards to the current scheduler, like the singleton proxy.</summary>
     private sealed class Proxy : ReceiveActor

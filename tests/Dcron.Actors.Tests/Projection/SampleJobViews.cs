@@ -13,28 +13,68 @@ internal static class SampleJobViews
 {
     public static readonly DateTimeOffset Noon = new(2026, 12, 17, 12, 0, 0, TimeSpan.Zero);
 
-    public static JobView Job(string name, string? command = null, string description = "", params (string, string)[] labels) => new(
-        new JobDefinition
-        {
-            Name = JobId.Of(name),
-            Description = description,
-            Labels = labels.ToImmutableSortedDictionary(l => l.Item1, l => l.Item2),
-            Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)),
-            Work = command is null ? new NoopWork() : new ShellWork { Command = command },
-        },
-        1, Noon, Noon, null, Noon, [], [], []);
+    public static JobView Job(
+        string name,
+        string? command = null,
+        string description = "",
+        params (string, string)[] labels
+    ) =>
+        new(
+            new JobDefinition
+            {
+                Name = JobId.Of(name),
+                Description = description,
+                Labels = labels.ToImmutableSortedDictionary(l => l.Item1, l => l.Item2),
+                Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)),
+                Work = command is null ? new NoopWork() : new ShellWork { Command = command },
+            },
+            1,
+            Noon,
+            Noon,
+            null,
+            Noon,
+            [],
+            [],
+            []
+        );
 
-    public static JobView WithNextDueIn(this JobView job, int minutes) => job with { Next = [Noon.AddMinutes(minutes)] };
+    public static JobView WithNextDueIn(this JobView job, int minutes) =>
+        job with
+        {
+            Next = [Noon.AddMinutes(minutes)],
+        };
 
     public static JobView WithLastOutcome(this JobView job, Outcome outcome, int minutesAgo) =>
-        job with { Last = [new LastOutcome(ExecutionId.Scheduled(job.Definition.Name, Noon), outcome, "", Noon.AddMinutes(-minutesAgo))] };
+        job with
+        {
+            Last =
+            [
+                new LastOutcome(
+                    ExecutionId.Scheduled(job.Definition.Name, Noon),
+                    outcome,
+                    "",
+                    Noon.AddMinutes(-minutesAgo)
+                ),
+            ],
+        };
 
     public static JobView Paused(this JobView job) => job with { Pause = new Pause(Noon, "") };
 
     public static JobView WithAttemptOn(this JobView job, string node, AttemptState state)
     {
         var id = ExecutionId.Scheduled(job.Definition.Name, Noon);
-        return job with { Open = [new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, node, 1), state, Noon, null, null)])] };
+        return job with
+        {
+            Open =
+            [
+                new ExecutionView(
+                    id,
+                    Trigger.Schedule,
+                    1,
+                    [new AttemptView(new AttemptId(id, node, 1), state, Noon, null, null)]
+                ),
+            ],
+        };
     }
 
     public static string Names(IEnumerable<JobView> jobs) => string.Join(' ', jobs.Select(j => j.Definition.Name));

@@ -11,7 +11,9 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>A peer without a valid cluster certificate can neither join nor send, and does not disturb the node.</summary>
+/// <summary>
+/// A peer without a valid cluster certificate can neither join nor send, and does not disturb the node.
+/// </summary>
 public sealed class BadPeersSpec : TlsTest
 {
     /// <summary>A truncated TLS record.</summary>
@@ -24,7 +26,10 @@ public sealed class BadPeersSpec : TlsTest
         (NodeCredentials? Credentials, string Why)[] strangers =
         [
             (null, "If that node has no certificate, add it with dcrond join"),
-            (IssueCredentials("foreign", "scheduler", by: CertificateAuthority.Create("other", Now)), ": its certificate was issued by an untrusted CA"),
+            (
+                IssueCredentials("foreign", "scheduler", by: CertificateAuthority.Create("other", Now)),
+                ": its certificate was issued by an untrusted CA"
+            ),
             (IssueCredentials("old", "scheduler", daysAgo: 100), ": the certificate of old expired"),
         ];
         foreach (var (credentials, why) in strangers)
@@ -32,7 +37,9 @@ public sealed class BadPeersSpec : TlsTest
             var stranger = Start(credentials);
             stranger.Cluster.Join(first.Address);
             await first.UntilRefusedAsync(why, () => stranger.SelectActor(first).Tell(new AskNodes()));
-            await first.UntilRefusedAsync($"The peer at 127.0.0.1:{stranger.Port}", () => first.SelectActor(stranger).Tell(new AskNodes()));
+            await first.UntilRefusedAsync($"The peer at 127.0.0.1:{stranger.Port}", () =>
+                first.SelectActor(stranger).Tell(new AskNodes())
+            );
             Assert.Empty(stranger.Received);
             await stranger.System.Terminate();
         }
@@ -66,9 +73,11 @@ public sealed class BadPeersSpec : TlsTest
     {
         var first = Start("first", "scheduler", "akka.remote.dot-netty.tcp.connection-timeout = 10m");
         Assert.Null(await new PortProbe(TimeProvider.System).RefusedSinceAsync("127.0.0.1", first.Port));
-        using (var dying = await ConnectAsync(first)) await AbortHandshakeAsync(dying);
+        using (var dying = await ConnectAsync(first))
+            await AbortHandshakeAsync(dying);
         List<Socket> silent = [];
-        while (silent.Count <= SocketTransport.MaxPendingHandshakes) silent.Add(await ConnectAsync(first));
+        while (silent.Count <= SocketTransport.MaxPendingHandshakes)
+            silent.Add(await ConnectAsync(first));
 
         await ExpectDisconnectAsync(new NetworkStream(silent[0]));
         await Start("second", "executor").PingAsync(first);
@@ -89,7 +98,8 @@ public sealed class BadPeersSpec : TlsTest
         using (var stranger = new TcpListener(IPAddress.Loopback, dead.Port))
         {
             stranger.Start();
-            using (var dying = await AcceptClientHelloAsync(stranger)) await AbortHandshakeAsync(dying);
+            using (var dying = await AcceptClientHelloAsync(stranger))
+                await AbortHandshakeAsync(dying);
             await first.UntilRefusedAsync($"{dead.Port} did not complete the TLS handshake");
             using var web = await AcceptClientHelloAsync(stranger);
             await web.SendAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray());
@@ -97,7 +107,9 @@ public sealed class BadPeersSpec : TlsTest
         }
 
         var other = Start("web", "executor", there);
-        await first.UntilRefusedAsync("Rejected node web (127.0.0.1): it would replace node second", () => first.SelectActor(dead).Tell(new AskNodes()));
+        await first.UntilRefusedAsync("Rejected node web (127.0.0.1): it would replace node second", () =>
+            first.SelectActor(dead).Tell(new AskNodes())
+        );
         Assert.Empty(other.Received);
         await other.System.Terminate();
 
@@ -130,11 +142,15 @@ public sealed class BadPeersSpec : TlsTest
         await using var tls = new SslStream(new NetworkStream(await ConnectAsync(node), ownsSocket: true));
         try
         {
-            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
-            {
-                ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
-                RemoteCertificateValidationCallback = (_, shown, _, _) => node.Trust.Certificate.Equals(shown),
-            });
+            await tls.AuthenticateAsClientAsync(
+                new SslClientAuthenticationOptions
+                {
+                    ClientCertificateContext = certificate is null
+                        ? null
+                        : SslStreamCertificateContext.Create(certificate, null, offline: true),
+                    RemoteCertificateValidationCallback = (_, shown, _, _) => node.Trust.Certificate.Equals(shown),
+                }
+            );
             await tls.WriteAsync(bytes);
         }
         catch (Exception e) when (e is IOException or AuthenticationException)
@@ -146,5 +162,7 @@ public sealed class BadPeersSpec : TlsTest
     }
 
     private static async Task ExpectDisconnectAsync(Stream stream) =>
-        await Assert.ThrowsAnyAsync<IOException>(() => stream.ReadExactlyAsync(new byte[1]).AsTask().WaitAsync(Patience, TimeProvider.System));
+        await Assert.ThrowsAnyAsync<IOException>(() =>
+            stream.ReadExactlyAsync(new byte[1]).AsTask().WaitAsync(Patience, TimeProvider.System)
+        );
 }

@@ -15,13 +15,19 @@ namespace Dcron.Actors.Tests.Remoting;
 public sealed class ForgeriesSpec : TlsTest
 {
     [Theory]
-    [InlineData("""akka.cluster.roles = [executor, scheduler, "name:web"]""", "(Join): it has the role scheduler, which its certificate does not allow")]
+    [InlineData(
+        """akka.cluster.roles = [executor, scheduler, "name:web"]""",
+        "(Join): it has the role scheduler, which its certificate does not allow"
+    )]
     [InlineData("""akka.cluster.roles = [executor, "name:payroll"]""", "(Join): it identifies as 'payroll'")]
-    [InlineData("""akka.remote.dot-netty.tcp.public-hostname = "127.0.0.2" """, "its certificate does not include its host name 127.0.0.2")]
+    [InlineData(
+        """akka.remote.dot-netty.tcp.public-hostname = "127.0.0.2" """,
+        "its certificate does not include its host name 127.0.0.2"
+    )]
     public async Task Rejects_a_join_with_an_uncertified_role_name_or_host(string lie, string why)
     {
         var first = await BootstrapClusterAsync();
-var liar = Start("web", "executor", lie);
+        var liar = Start("web", "executor", lie);
 
         liar.Cluster.Join(first.Address);
 
@@ -33,42 +39,83 @@ var liar = Start("web", "executor", lie);
     [Fact]
     public async Task Disconnects_a_member_whose_forged_role_arrived_by_gossip()
     {
-        var (liar, honest) = (Start("web", "executor", """akka.cluster.roles = [scheduler, "name:web"]"""), Start("door", "api"));
+        var (liar, honest) = (
+            Start("web", "executor", """akka.cluster.roles = [scheduler, "name:web"]"""),
+            Start("door", "api")
+        );
         await liar.JoinAsync(liar);
 
         honest.Cluster.Join(liar.Address);
 
         await honest.UntilRefusedAsync("Rejected node web (127.0.0.1): it has the role scheduler");
-        await liar.UntilRefusedAsync("closed the connection without responding", () => liar.SelectActor(honest).Tell(new Departing()));
+        await liar.UntilRefusedAsync("closed the connection without responding", () =>
+            liar.SelectActor(honest).Tell(new Departing())
+        );
     }
 
     [Fact]
     public async Task Accepts_only_an_executors_own_reports_regardless_of_wrapping()
     {
         var first = await BootstrapClusterAsync();
-var web = Start("web", "executor");
+        var web = Start("web", "executor");
         var manager = ClusterSingletonManagerSettings.Create(first.System).WithRole("scheduler");
-        first.System.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new TlsNode.InboxActor(first)), PoisonPill.Instance, manager), "scheduler");
-        first.System.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(first.System).WithRole("scheduler")), "proxy");
+        first.System.ActorOf(
+            ClusterSingletonManager.Props(
+                Props.Create(() => new TlsNode.InboxActor(first)),
+                PoisonPill.Instance,
+                manager
+            ),
+            "scheduler"
+        );
+        first.System.ActorOf(
+            ClusterSingletonProxy.Props(
+                "/user/scheduler",
+                ClusterSingletonProxySettings.Create(first.System).WithRole("scheduler")
+            ),
+            "proxy"
+        );
         var mediator = DistributedPubSub.Get(first.System).Mediator;
         mediator.Tell(new Put(first.Inbox));
         await mediator.Ask<SubscribeAck>(new Subscribe("updates", first.Inbox), Patience);
         await web.JoinAsync(first);
         var own = new Incarnation(web.Cluster.SelfUniqueAddress.Uid);
-var inbox = (IInternalActorRef)web.ResolveInbox(first);
-var proxy = web.SelectActor(first, "user/proxy");
+        var inbox = (IInternalActorRef)web.ResolveInbox(first);
+        var proxy = web.SelectActor(first, "user/proxy");
         var order = new OrderBatch(1, own, 1, []);
-var report = new OrdersTaken(1, own, 1);
+        var report = new OrdersTaken(1, own, 1);
 
         object[] forged =
         [
-            order, new JobCommand.Delete(JobId.Of("payroll")), new LeaveCluster(Rejoin: false, "forged"), report with { From = new Incarnation(7) },
-            PoisonPill.Instance, Kill.Instance, new Status.Success(order), new Identify(order), new ActorIdentity("id", web.Inbox), "text",
-            new ActorSelectionMessage(order, []), new Publish("updates", order), new Send("/user/inbox", order), new SendToAll("/user/inbox", order),
+            order,
+            new JobCommand.Delete(JobId.Of("payroll")),
+            new LeaveCluster(Rejoin: false, "forged"),
+            report with
+            {
+                From = new Incarnation(7),
+            },
+            PoisonPill.Instance,
+            Kill.Instance,
+            new Status.Success(order),
+            new Identify(order),
+            new ActorIdentity("id", web.Inbox),
+            "text",
+            new ActorSelectionMessage(order, []),
+            new Publish("updates", order),
+            new Send("/user/inbox", order),
+            new SendToAll("/user/inbox", order),
         ];
         DistributedPubSub.Get(web.System);
-        foreach (var way in new ICanTell[] { inbox, web.SelectActor(first), proxy, web.SelectActor(first, $"system/{mediator.Path.Name}") })
-            foreach (var message in forged) way.Tell(message, web.Inbox);
+        foreach (
+            var way in new ICanTell[]
+            {
+                inbox,
+                web.SelectActor(first),
+                proxy,
+                web.SelectActor(first, $"system/{mediator.Path.Name}"),
+            }
+        )
+        foreach (var message in forged)
+            way.Tell(message, web.Inbox);
         inbox.Tell(report with { Number = 2 }, sender: inbox);
         inbox.SendSystemMessage(new Terminate());
         inbox.SendSystemMessage(new DeathWatchNotification(inbox, existenceConfirmed: true, addressTerminated: false));
@@ -77,20 +124,38 @@ var report = new OrdersTaken(1, own, 1);
         await web.AskUntilAnsweredAsync(proxy);
         await web.PingAsync(first);
         Assert.Equal([report], first.Received);
-        Assert.Single(first.Refusals, "Rejected a message from node web (OrderBatch): its certificate lacks the role scheduler.");
+        Assert.Single(
+            first.Refusals,
+            "Rejected a message from node web (OrderBatch): its certificate lacks the role scheduler."
+        );
         string[] expectedRefusals =
         [
-            "Delete): its certificate lacks the role api", "OrdersTaken): it impersonates another node", "OrdersTaken): its sender is an actor on another node",
-            "'PP' of", "'K' of", "'ID' of", "'AID' of", "'C' of", "'D' of", "'E' of", "SysMsg.Terminate", "Terminated): it impersonates another node",
+            "Delete): its certificate lacks the role api",
+            "OrdersTaken): it impersonates another node",
+            "OrdersTaken): its sender is an actor on another node",
+            "'PP' of",
+            "'K' of",
+            "'ID' of",
+            "'AID' of",
+            "'C' of",
+            "'D' of",
+            "'E' of",
+            "SysMsg.Terminate",
+            "Terminated): it impersonates another node",
         ];
-        foreach (var words in expectedRefusals) await first.UntilRefusedAsync(words);
+        foreach (var words in expectedRefusals)
+            await first.UntilRefusedAsync(words);
     }
 
     [Fact]
     public async Task Rejects_remote_actor_deployment()
     {
         var first = Start("first", "scheduler");
-        var web = Start("web", "executor", """akka.actor.serializers.daemon-create = "Akka.Remote.Serialization.DaemonMsgCreateSerializer, Akka.Remote" """);
+        var web = Start(
+            "web",
+            "executor",
+            """akka.actor.serializers.daemon-create = "Akka.Remote.Serialization.DaemonMsgCreateSerializer, Akka.Remote" """
+        );
 
         web.System.ActorOf(Props.Create<Idle>().WithDeploy(new Deploy(new RemoteScope(first.Address))));
 
@@ -101,24 +166,33 @@ var report = new OrdersTaken(1, own, 1);
     public async Task Accepts_a_quarantine_notice_only_from_a_scheduler_node()
     {
         var joining = Start("door", "api");
-var web = Start("web", "executor");
-var first = Start("first", "scheduler");
+        var web = Start("web", "executor");
+        var first = Start("first", "scheduler");
         joining.System.EventStream.Subscribe(joining.Inbox, typeof(ThisActorSystemQuarantinedEvent));
         joining.System.EventStream.Subscribe(joining.Inbox, typeof(DisassociatedEvent));
         foreach (var other in new[] { web, first })
         {
             await joining.PingAsync(other);
-            ((IRemoteActorRefProvider)other.System.Provider).Quarantine(joining.Address, joining.Cluster.SelfUniqueAddress.Uid);
+            ((IRemoteActorRefProvider)other.System.Provider).Quarantine(
+                joining.Address,
+                joining.Cluster.SelfUniqueAddress.Uid
+            );
             await joining.UntilAsync(
                 "it was turned away thrice",
                 () => joining.Received.OfType<DisassociatedEvent>().Count(e => e.RemoteAddress == other.Address) >= 3,
-                () => joining.SelectActor(other).Tell(new Departing()));
+                () => joining.SelectActor(other).Tell(new Departing())
+            );
         }
 
-        await joining.UntilAsync("it knows", () => QuarantiningNodes().Any(), () => joining.SelectActor(first).Tell(new Departing()));
+        await joining.UntilAsync(
+            "it knows",
+            () => QuarantiningNodes().Any(),
+            () => joining.SelectActor(first).Tell(new Departing())
+        );
         Assert.Equal([first.Address], QuarantiningNodes());
 
-        IEnumerable<Address> QuarantiningNodes() => joining.Received.OfType<ThisActorSystemQuarantinedEvent>().Select(e => e.RemoteAddress).Distinct();
+        IEnumerable<Address> QuarantiningNodes() =>
+            joining.Received.OfType<ThisActorSystemQuarantinedEvent>().Select(e => e.RemoteAddress).Distinct();
     }
 
     private sealed class Idle : ReceiveActor;

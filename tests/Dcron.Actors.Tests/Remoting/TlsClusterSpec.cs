@@ -15,34 +15,51 @@ public sealed class TlsClusterSpec : TlsTest
     public async Task Accepts_all_Akka_messages_from_every_role_between_join_and_leave()
     {
         var first = await BootstrapClusterAsync();
-var executor = Start("web", "executor");
-var api = Start("door", "api");
+        var executor = Start("web", "executor");
+        var api = Start("door", "api");
         TlsNode[] all = [first, executor, api];
-        foreach (var node in all) DistributedPubSub.Get(node.System).Mediator.Tell(new Subscribe("updates", node.Inbox));
+        foreach (var node in all)
+            DistributedPubSub.Get(node.System).Mediator.Tell(new Subscribe("updates", node.Inbox));
         await executor.JoinAsync(first);
         api.Cluster.JoinSeedNodes([executor.Address]);
 
         var manager = ClusterSingletonManagerSettings.Create(first.System).WithRole("scheduler");
-        first.System.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new TlsNode.InboxActor(first)), PoisonPill.Instance, manager), "scheduler");
-        var proxy = ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(api.System).WithRole("scheduler"));
+        first.System.ActorOf(
+            ClusterSingletonManager.Props(
+                Props.Create(() => new TlsNode.InboxActor(first)),
+                PoisonPill.Instance,
+                manager
+            ),
+            "scheduler"
+        );
+        var proxy = ClusterSingletonProxy.Props(
+            "/user/scheduler",
+            ClusterSingletonProxySettings.Create(api.System).WithRole("scheduler")
+        );
         await api.AskUntilAnsweredAsync(api.System.ActorOf(proxy));
         await first.UntilAsync(
             "all have an update",
             () => all.All(node => node.Received.OfType<UpdateBatch>().Any()),
-            () => DistributedPubSub.Get(first.System).Mediator.Tell(new Publish("updates", new UpdateBatch([]))));
+            () => DistributedPubSub.Get(first.System).Mediator.Tell(new Publish("updates", new UpdateBatch([])))
+        );
 
         await CoordinatedShutdown.Get(api.System).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
         await first.UntilAsync("it has left", () => first.Cluster.State.Members.Count == 2);
-        Assert.DoesNotContain(all.SelectMany(node => node.Refusals), line => line.Contains("rejected", StringComparison.OrdinalIgnoreCase));
+        Assert.DoesNotContain(all.SelectMany(node => node.Refusals), line =>
+            line.Contains("rejected", StringComparison.OrdinalIgnoreCase)
+        );
     }
 
     [Fact]
     public async Task Delivers_a_burst_of_small_and_large_messages_in_order()
     {
         var first = Start("first", "scheduler");
-var second = Start("second", "api");
+        var second = Start("second", "api");
         await first.PingAsync(second);
-        var sent = Enumerable.Range(0, 100).Select(i => new HistoryFailed(new string('x', i % 10 == 0 ? 3_900_000 + i : i))).ToList();
+        var sent = Enumerable
+            .Range(0, 100)
+            .Select(i => new HistoryFailed(new string('x', i % 10 == 0 ? 3_900_000 + i : i)))
+            .ToList();
 
         sent.ForEach(message => first.ResolveInbox(second).Tell(message));
 
@@ -54,7 +71,7 @@ var second = Start("second", "api");
     public async Task Presents_a_renewed_certificate_without_restarting_or_disconnecting()
     {
         var first = Start("first", "scheduler");
-var late = Start(IssueCredentials("late", "executor", daysAgo: 100));
+        var late = Start(IssueCredentials("late", "executor", daysAgo: 100));
         await first.UntilRefusedAsync("expired", () => late.SelectActor(first).Tell(new Departing()));
 
         late.Trust.Replace(IssueCredentials("late", "executor"));
@@ -71,16 +88,27 @@ var late = Start(IssueCredentials("late", "executor", daysAgo: 100));
     public async Task Closes_the_connections_of_a_revoked_node_and_rejects_new_ones()
     {
         var first = Start("first", "scheduler");
-var revoked = Start("door", "api");
-var other = Start("other", "api");
+        var revoked = Start("door", "api");
+        var other = Start("other", "api");
         await Task.WhenAll(revoked.PingAsync(first), other.PingAsync(first));
         var before = first.Trust.Current;
-        var entry = new TrustedNode("door", NodeKeys.ExportPublicKey(revoked.Trust.Certificate), ["api"], "", "", RevokedAt: Now);
+        var entry = new TrustedNode(
+            "door",
+            NodeKeys.ExportPublicKey(revoked.Trust.Certificate),
+            ["api"],
+            "",
+            "",
+            RevokedAt: Now
+        );
 
         first.Trust.Replace(before with { Cluster = before.Cluster with { Nodes = [entry] } });
 
-        await first.UntilRefusedAsync("from 127.0.0.1: the certificate of door was revoked", () => revoked.SelectActor(first).Tell(new AskNodes()));
-        await first.UntilRefusedAsync($"{revoked.Port} was rejected: the certificate of door was revoked", () => first.SelectActor(revoked).Tell(new AskNodes()));
+        await first.UntilRefusedAsync("from 127.0.0.1: the certificate of door was revoked", () =>
+            revoked.SelectActor(first).Tell(new AskNodes())
+        );
+        await first.UntilRefusedAsync($"{revoked.Port} was rejected: the certificate of door was revoked", () =>
+            first.SelectActor(revoked).Tell(new AskNodes())
+        );
         await revoked.UntilRefusedAsync("Node first (127.0.0.1) closed the connection without responding");
         await other.PingAsync(first);
         Assert.Empty(first.Received.Concat(revoked.Received));

@@ -17,12 +17,28 @@ public abstract class TlsTest : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <param name="by">A CA that signs instead of the cluster's. The credentials still trust only the cluster's CA.</param>
-    private protected NodeCredentials IssueCredentials(string name, string role, CertificateAuthority? by = null, int daysAgo = 0) => NodeCredentials.ForBuiltInAuthority(
-        Pem.ReadCertificateWithKey((by ?? authority).IssuePem(new NodeIdentity("c1", name, [role]), [], Now.AddDays(-daysAgo), CertificateAuthority.Lifetime)),
-        new ClusterTrust("c1", 1, Pem.Export([authority.Certificate]), []));
+    /// <param name="by">A CA that signs instead of the cluster's. The credentials still trust only the cluster's
+    /// CA.</param>
+    private protected NodeCredentials IssueCredentials(
+        string name,
+        string role,
+        CertificateAuthority? by = null,
+        int daysAgo = 0
+    ) =>
+        NodeCredentials.ForBuiltInAuthority(
+            Pem.ReadCertificateWithKey(
+                (by ?? authority).IssuePem(
+                    new NodeIdentity("c1", name, [role]),
+                    [],
+                    Now.AddDays(-daysAgo),
+                    CertificateAuthority.Lifetime
+                )
+            ),
+            new ClusterTrust("c1", 1, Pem.Export([authority.Certificate]), [])
+        );
 
-    private protected TlsNode Start(string name, string role, string settings = "") => Start(IssueCredentials(name, role), settings);
+    private protected TlsNode Start(string name, string role, string settings = "") =>
+        Start(IssueCredentials(name, role), settings);
 
     private protected TlsNode Start(NodeCredentials? credentials, string settings = "")
     {

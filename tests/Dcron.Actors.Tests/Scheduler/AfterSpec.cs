@@ -13,7 +13,12 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
     // One job name per partition.
-    private static readonly string[] Names = [.. Enumerable.Range(0, 3).Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(3) == p))];
+    private static readonly string[] Names =
+    [
+        .. Enumerable
+            .Range(0, 3)
+            .Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(3) == p)),
+    ];
 
     [Fact]
     public async Task Runs_a_chain_and_a_join_with_the_due_time_of_the_root_job()
@@ -23,11 +28,21 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
         await PutAsync(scheduler, Job(Names[2], RunAfter(Names[0], Names[1])));
 
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[2]).Count >= 2), "the join has run twice");
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(EndedExecutions(Names[2]).Count >= 2),
+            "the join has run twice"
+        );
 
-        Assert.Equal(EndedExecutions(Names[0]).Take(2).Select(e => e.Due), EndedExecutions(Names[2]).Take(2).Select(e => e.Due));
+        Assert.Equal(
+            EndedExecutions(Names[0]).Take(2).Select(e => e.Due),
+            EndedExecutions(Names[2]).Take(2).Select(e => e.Due)
+        );
         Assert.Equal(EndedExecutions(Names[1]).Count, EndedExecutions(Names[1]).Distinct().Count());
-        Assert.Equal([JobId.Of(Names[1]), JobId.Of(Names[2])], (await FindAsync(scheduler, Names[0]))!.Dependents.Order());
+        Assert.Equal(
+            [JobId.Of(Names[1]), JobId.Of(Names[2])],
+            (await FindAsync(scheduler, Names[0]))!.Dependents.Order()
+        );
     }
 
     [Fact]
@@ -38,7 +53,11 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
 
         await RunAsync(scheduler, Names[0]);
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[1]).Count == 1), "the follower has run");
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(EndedExecutions(Names[1]).Count == 1),
+            "the follower has run"
+        );
 
         Assert.Equal("m1", EndedExecutions(Names[1])[0].Suffix);
     }
@@ -51,7 +70,13 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
     public async Task Runs_a_dependent_job_once_if_a_failover_interrupts_a_journal_write(int held, bool written)
     {
         var scheduler = await StartAllAsync();
-        await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Of(Names[0]))) with { Work = new ShellWork { Command = "true" } });
+        await PutAsync(
+            scheduler,
+            Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Of(Names[0]))) with
+            {
+                Work = new ShellWork { Command = "true" },
+            }
+        );
         await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
         await RunAsync(scheduler, Names[0]);
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the parent runs");
@@ -61,11 +86,17 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         (await Runner.WaitForStartAsync()).Complete(RunEnd.Succeeded(0));
         await Journal.WaitForHeldWriteAsync();
         await StopAsync(scheduler);
-        if (written) Journal.ReleaseWrites();
-        else Journal.FailHeld();
+        if (written)
+            Journal.ReleaseWrites();
+        else
+            Journal.FailHeld();
 
         scheduler = StartScheduler();
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[1]).Count > 0), "the follower has run");
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(EndedExecutions(Names[1]).Count > 0),
+            "the follower has run"
+        );
         await AdvanceAsync(scheduler, TimeSpan.FromSeconds(6));
 
         Assert.Single(EndedExecutions(Names[1]));
@@ -78,10 +109,16 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
     {
         var scheduler = await StartAllAsync();
 
-        var halves = await Task.WhenAll(PutAsync(scheduler, Job(Names[0], RunAfter(Names[1]))), PutAsync(scheduler, Job(Names[1], RunAfter(Names[0]))));
+        var halves = await Task.WhenAll(
+            PutAsync(scheduler, Job(Names[0], RunAfter(Names[1]))),
+            PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])))
+        );
 
         Assert.Single(halves.OfType<JobReply.Accepted>());
-        Assert.Contains($"{Names[1]} -> {Names[0]} -> {Names[1]}", Assert.Single(halves.OfType<JobReply.Refused>()).Reason);
+        Assert.Contains(
+            $"{Names[1]} -> {Names[0]} -> {Names[1]}",
+            Assert.Single(halves.OfType<JobReply.Refused>()).Reason
+        );
     }
 
     [Fact]
@@ -148,19 +185,40 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Of(Names[0]))));
         await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
         await PutAsync(scheduler, Job(Names[2], RunAfter(Names[0])));
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[2]).Count > 0), "the followers have run");
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(EndedExecutions(Names[2]).Count > 0),
+            "the followers have run"
+        );
         await StopAsync(scheduler);
         var before = EndedExecutions(Names[1]).Count;
 
         Journal.Hold("partition-2");
         scheduler = StartScheduler();
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[1]).Count > before + 1), "the chain in the other partitions has run again", syncJob: Names[0]);
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(EndedExecutions(Names[1]).Count > before + 1),
+            "the chain in the other partitions has run again",
+            syncJob: Names[0]
+        );
         Assert.True(EndedExecutions(Names[2]).Count < EndedExecutions(Names[1]).Count);
 
         Journal.ReleaseWrites();
-        await AdvanceUntilAsync(scheduler, async () => (await GetSchedulerStatusAsync(scheduler)).PartitionsDown == 0, "the other partition has recovered", syncJob: Names[0]);
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[2]).Count > before + 1), "the follower in the partition that was away has run for what ended meanwhile");
-        Assert.Equal(EndedExecutions(Names[0]).Take(before + 2), EndedExecutions(Names[2]).Take(before + 2).Select(e => e with { Job = JobId.Of(Names[0]) }));
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => (await GetSchedulerStatusAsync(scheduler)).PartitionsDown == 0,
+            "the other partition has recovered",
+            syncJob: Names[0]
+        );
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(EndedExecutions(Names[2]).Count > before + 1),
+            "the follower in the partition that was away has run for what ended meanwhile"
+        );
+        Assert.Equal(
+            EndedExecutions(Names[0]).Take(before + 2),
+            EndedExecutions(Names[2]).Take(before + 2).Select(e => e with { Job = JobId.Of(Names[0]) })
+        );
     }
 
     private async Task<IActorRef> StartAllAsync()
@@ -177,15 +235,31 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
     private async Task RunAsync(IActorRef scheduler, string job)
     {
         var run = new JobCommand.Run(JobId.Of(job), "m1");
-        await AdvanceUntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(run) is JobReply.RunAccepted, "the run is accepted");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => await scheduler.Ask<JobReply>(run) is JobReply.RunAccepted,
+            "the run is accepted"
+        );
     }
 
-    private static AfterSchedule RunAfter(params string[] parents) => new([.. parents.Select(JobId.Of)], AfterOn.Success, AfterJoin.All);
+    private static AfterSchedule RunAfter(params string[] parents) =>
+        new([.. parents.Select(JobId.Of)], AfterOn.Success, AfterJoin.All);
 
-    private static JobDefinition Job(string name, Schedule schedule) => new() { Name = JobId.Of(name), Schedule = schedule, Work = new NoopWork() };
+    private static JobDefinition Job(string name, Schedule schedule) =>
+        new()
+        {
+            Name = JobId.Of(name),
+            Schedule = schedule,
+            Work = new NoopWork(),
+        };
 
     private IEnumerable<JobEvent> Events(string job) =>
-        Journal.Entries($"partition-{JobId.Of(job).PartitionOf(3)}").OfType<PartitionEvents>().SelectMany(e => e.Events).Where(e => e.Job.Value == job);
+        Journal
+            .Entries($"partition-{JobId.Of(job).PartitionOf(3)}")
+            .OfType<PartitionEvents>()
+            .SelectMany(e => e.Events)
+            .Where(e => e.Job.Value == job);
 
-    private List<ExecutionId> EndedExecutions(string job) => [.. Events(job).OfType<JobEvent.ExecutionEnded>().Select(e => e.Execution)];
+    private List<ExecutionId> EndedExecutions(string job) =>
+        [.. Events(job).OfType<JobEvent.ExecutionEnded>().Select(e => e.Execution)];
 }

@@ -18,7 +18,9 @@ public sealed class AnswerLimitSpec
     [Fact]
     public void A_page_of_jobs_is_cut_at_the_message_size_limit()
     {
-        var page = FitAndAssertSize<JobsListed>(new JobsListed([.. "abcde".Select(name => Job($"{name}", 1_000_000))], More: false));
+        var page = FitAndAssertSize<JobsListed>(
+            new JobsListed([.. "abcde".Select(name => Job($"{name}", 1_000_000))], More: false)
+        );
 
         Assert.Equal(("a b c", true), (SampleJobViews.Names(page.Items), page.More));
     }
@@ -26,7 +28,10 @@ public sealed class AnswerLimitSpec
     [Fact]
     public void A_page_of_deleted_jobs_is_cut_at_the_message_size_limit()
     {
-        ImmutableArray<EarlierDefinition> document = [new EarlierDefinition(1, SampleJobViews.Noon, ImmutableArray.Create(new byte[1_000_000]))];
+        ImmutableArray<EarlierDefinition> document =
+        [
+            new EarlierDefinition(1, SampleJobViews.Noon, ImmutableArray.Create(new byte[1_000_000])),
+        ];
         var deleted = "abcde".Select(name => new DeletedJob(JobId.Of($"{name}"), SampleJobViews.Noon, null, document));
 
         var page = FitAndAssertSize<JobsListed>(new JobsListed([], More: false) { Deleted = [.. deleted] });
@@ -37,13 +42,22 @@ public sealed class AnswerLimitSpec
     [Fact]
     public void An_oversized_job_does_not_block_the_list_or_the_feed()
     {
-        Assert.Equal("a z", SampleJobViews.Names(FitAndAssertSize<JobsListed>(new JobsListed([Job("a", 1), Oversized, Job("z", 1)], More: false)).Items));
+        Assert.Equal(
+            "a z",
+            SampleJobViews.Names(
+                FitAndAssertSize<JobsListed>(new JobsListed([Job("a", 1), Oversized, Job("z", 1)], More: false)).Items
+            )
+        );
         Assert.Empty(AnswerLimit.Fit(new JobsUpdate(1, 0, 1, 1, [Oversized], []), NoLogger.Instance).Jobs);
     }
 
     [Fact]
     public void A_query_for_an_oversized_job_is_rejected_with_advice() =>
-        Assert.Contains("node of the active scheduler", FitAndAssertSize<JobReply.Refused>(new JobFound(Oversized)).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "node of the active scheduler",
+            FitAndAssertSize<JobReply.Refused>(new JobFound(Oversized)).Reason,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Truncates_long_execution_reasons_and_keeps_the_definition_intact()
@@ -53,8 +67,13 @@ public sealed class AnswerLimitSpec
         ImmutableArray<ExecutionView> executions =
         [
             .. from second in Enumerable.Range(0, 100)
-               let id = ExecutionId.Scheduled(job.Definition.Name, SampleJobViews.Noon.AddSeconds(second))
-               select new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, "n1", 1), AttemptState.Ended, id.Due, null, result)]),
+            let id = ExecutionId.Scheduled(job.Definition.Name, SampleJobViews.Noon.AddSeconds(second))
+            select new ExecutionView(
+                id,
+                Trigger.Schedule,
+                1,
+                [new AttemptView(new AttemptId(id, "n1", 1), AttemptState.Ended, id.Due, null, result)]
+            ),
         ];
 
         var found = FitAndAssertSize<JobFound>(new JobFound(job with { Open = executions }) { Closed = executions });
@@ -67,12 +86,17 @@ public sealed class AnswerLimitSpec
     {
         var result = new AttemptResult(Outcome.Failed, null, new string('語', 20_000), null, SampleJobViews.Noon);
         var id = ExecutionId.Scheduled(JobId.Of("a"), SampleJobViews.Noon);
-        List<Report> reports = [.. Enumerable.Range(1, 100).Select(number => new Report.Finished(new AttemptId(id, "n1", number), result))];
+        List<Report> reports =
+        [
+            .. Enumerable.Range(1, 100).Select(number => new Report.Finished(new AttemptId(id, "n1", number), result)),
+        ];
 
         var batches = MessageBudget.Split(reports, 500, MessageSize.Of).ToList();
 
         Assert.Equal(reports, batches.SelectMany(batch => batch));
-        Assert.All(batches, batch => Assert.InRange(MessageSize.OfMessage(new ReportBatch(1, default, batch)), 1, MessageSize.BatchBytes));
+        Assert.All(batches, batch =>
+            Assert.InRange(MessageSize.OfMessage(new ReportBatch(1, default, batch)), 1, MessageSize.BatchBytes)
+        );
     }
 
     private static JobView Job(string name, int bytes) => SampleJobViews.Job(name, new string('x', bytes));

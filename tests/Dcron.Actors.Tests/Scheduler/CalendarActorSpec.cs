@@ -72,7 +72,8 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     public async Task Recovers_calendars_from_the_snapshot_and_journal_after_a_failover()
     {
         var keeper = await StartAsync();
-        for (var i = 1; i <= 25; i++) await ApplyCommandAsync(keeper, new CalendarCommand.Put(Sundays with { Description = $"{i}" }), i);
+        for (var i = 1; i <= 25; i++)
+            await ApplyCommandAsync(keeper, new CalendarCommand.Put(Sundays with { Description = $"{i}" }), i);
         await AwaitAssertAsync(() => Assert.NotEmpty(Journal.Snapshots("calendars")));
         await WatchAsync(keeper);
         Sys.Stop(keeper);
@@ -112,7 +113,9 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         keeper.Tell(new CalendarUsers(1, Name, 1, [JobId.Of("a")]));
 
         Assert.Equal(
-            "calendar 'c' is used by 7 jobs: a, b1, b2, b3, b4, ...; remove it from them first", (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason);
+            "calendar 'c' is used by 7 jobs: a, b1, b2, b3, b4, ...; remove it from them first",
+            (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason
+        );
         // The update allows jobs to reference the calendar again.
         await FirstPartition.ExpectMsgAsync<CalendarsUpdate>();
     }
@@ -152,7 +155,10 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         keeper.Tell(new CalendarUsers(1, Name, 0, []));
         keeper.Tell(new CalendarUsers(0, Name, 1, [JobId.Of("a")]));
 
-        Assert.Equal("calendar 'c' is used by 1 job: a; remove it from it first", (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason);
+        Assert.Equal(
+            "calendar 'c' is used by 1 job: a; remove it from it first",
+            (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason
+        );
     }
 
     [Fact]
@@ -171,11 +177,12 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     public async Task Stops_if_the_snapshot_is_from_a_later_term()
     {
         var keeper = await StartAsync(term: 2);
-        for (var i = 1; i <= 25; i++) await ApplyCommandAsync(keeper, new CalendarCommand.Put(Sundays with { Description = $"{i}" }), i);
+        for (var i = 1; i <= 25; i++)
+            await ApplyCommandAsync(keeper, new CalendarCommand.Put(Sundays with { Description = $"{i}" }), i);
         await AwaitAssertAsync(() => Assert.NotEmpty(Journal.Snapshots("calendars")));
 
         var partitions = (IReadOnlyList<IActorRef>)[FirstPartition.Ref, SecondPartition.Ref];
-var time = clock;
+        var time = clock;
         var old = Sys.ActorOf(Props.Create(() => new CalendarActor(1, partitions, time, null)));
         await WatchAsync(old);
 
@@ -186,7 +193,7 @@ var time = clock;
     private async Task<IActorRef> StartAsync(long term = 1, long version = 0)
     {
         var partitions = (IReadOnlyList<IActorRef>)[FirstPartition.Ref, SecondPartition.Ref];
-var time = clock;
+        var time = clock;
         var keeper = Sys.ActorOf(Props.Create(() => new CalendarActor(term, partitions, time, null)));
         await AcknowledgeUpdateAsync(keeper, version);
         return keeper;
@@ -215,5 +222,6 @@ var time = clock;
         return asker;
     }
 
-    private static Task DrainMailboxAsync(IActorRef keeper) => keeper.Ask<CalendarsListed>(new ListCalendars(), TimeSpan.FromSeconds(60));
+    private static Task DrainMailboxAsync(IActorRef keeper) =>
+        keeper.Ask<CalendarsListed>(new ListCalendars(), TimeSpan.FromSeconds(60));
 }

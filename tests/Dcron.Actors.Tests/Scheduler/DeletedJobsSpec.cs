@@ -16,7 +16,8 @@ public sealed class DeletedJobsSpec
     [Fact]
     public void Keeps_the_latest_deletion_of_each_name_sorted_by_name()
     {
-        foreach (var (name, at) in new[] { ("b", 0), ("a", 1), ("b", 2) }) deleted.Add(Job(name, at));
+        foreach (var (name, at) in new[] { ("b", 0), ("a", 1), ("b", 2) })
+            deleted.Add(Job(name, at));
 
         var (jobs, more) = deleted.ListAfter(null, 10, Noon);
 
@@ -42,7 +43,8 @@ public sealed class DeletedJobsSpec
     public void Evicts_the_oldest_jobs_above_the_size_limit()
     {
         const int size = DeletedJobs.MaxBytes / 10;
-        for (var i = 0; i < 100; i++) deleted.Add(Job($"j{i:00}", i, size));
+        for (var i = 0; i < 100; i++)
+            deleted.Add(Job($"j{i:00}", i, size));
 
         var kept = deleted.Snapshot(Noon);
 
@@ -53,24 +55,33 @@ public sealed class DeletedJobsSpec
     public void A_team_that_fills_the_trash_evicts_only_its_own_jobs()
     {
         deleted.Add(Job("payroll", 0, team: "b"));
-        for (var i = 1; i < 100; i++) deleted.Add(Job($"j{i}", i, DeletedJobs.MaxBytes / 10));
+        for (var i = 1; i < 100; i++)
+            deleted.Add(Job($"j{i}", i, DeletedJobs.MaxBytes / 10));
 
-        Assert.Equal([true, false, true], new[] { "payroll", "j1", "j99" }.Select(name => deleted.Find(JobId.Of(name), Noon) is not null));
+        Assert.Equal(
+            [true, false, true],
+            new[] { "payroll", "j1", "j99" }.Select(name => deleted.Find(JobId.Of(name), Noon) is not null)
+        );
     }
 
     [Fact]
     public void Keeps_the_entry_of_another_team_through_any_number_of_deletions_and_a_snapshot()
     {
         deleted.Add(Job("shared", 0, team: "b"));
-        for (var i = 1; i <= 30; i++) deleted.Add(Job("shared", i, team: $"a{i}"));
+        for (var i = 1; i <= 30; i++)
+            deleted.Add(Job("shared", i, team: $"a{i}"));
         var recovered = new DeletedJobs(Retention);
 
-        foreach (var job in deleted.Snapshot(Noon)) recovered.Add(job);
+        foreach (var job in deleted.Snapshot(Noon))
+            recovered.Add(job);
 
         var found = recovered.Find(JobId.Of("shared"), Noon)!;
         Assert.Equal((Noon.AddMinutes(30), Noon), (found.At, found.Predecessors[^1].At));
         Assert.InRange(found.Predecessors.Length, 1, 8);
-        Assert.DoesNotContain(recovered.Find(JobId.Of("shared"), Noon + Retention + TimeSpan.FromSeconds(1))!.Entries(), job => job.At == Noon);
+        Assert.DoesNotContain(
+            recovered.Find(JobId.Of("shared"), Noon + Retention + TimeSpan.FromSeconds(1))!.Entries(),
+            job => job.At == Noon
+        );
     }
 
     private static DeletedJob Job(string name, int minute, int size = 100, string team = "a")

@@ -5,7 +5,9 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>The dependency graph, as the partitions report it and as the journal stores it for the next scheduler.</summary>
+/// <summary>
+/// The dependency graph, as the partitions report it and as the journal stores it for the next scheduler.
+/// </summary>
 public sealed class DependencyStateSpec
 {
     private static readonly JobId Parent = JobId.Of("parent");
@@ -92,7 +94,8 @@ public sealed class DependencyStateSpec
     public void A_snapshot_is_due_after_many_dependency_changes()
     {
         journaled.Recover([]);
-        for (var i = 0; i < 1000; i++) journaled.Add(new ParentsNoted(JobId.Of($"j{i}"), [Parent]));
+        for (var i = 0; i < 1000; i++)
+            journaled.Add(new ParentsNoted(JobId.Of($"j{i}"), [Parent]));
         Assert.True(journaled.IsSaveDue);
 
         journaled.KeepOnly([]);

@@ -13,7 +13,12 @@ public sealed class DrainRulesSpec
 
     [Fact]
     public void A_drain_restored_from_a_backup_keeps_its_start_time() =>
-        Assert.Equal(ExistingDrain, DrainRules.Decide(Drains.None, new DrainNode("n1", "new disk", "ada") { At = Noon }, Noon.AddDays(1)).Answer.Drain);
+        Assert.Equal(
+            ExistingDrain,
+            DrainRules
+                .Decide(Drains.None, new DrainNode("n1", "new disk", "ada") { At = Noon }, Noon.AddDays(1))
+                .Answer.Drain
+        );
 
     [Fact]
     public void Drains_and_undrains_a_node()
@@ -32,13 +37,22 @@ public sealed class DrainRulesSpec
     {
         var again = DrainRules.Decide(Drains, new DrainNode("n1", "two disks", "ada"), Noon.AddHours(1));
 
-        Assert.Equal((JobChange.Updated, ExistingDrain with { Reason = "two disks" }), (again.Answer.Change, again.Answer.Drain));
+        Assert.Equal(
+            (JobChange.Updated, ExistingDrain with { Reason = "two disks" }),
+            (again.Answer.Change, again.Answer.Drain)
+        );
     }
 
     [Fact]
     public void Records_nothing_if_nothing_changes()
     {
-        Assert.Equal(new DrainRules.Decision(new DrainAnswer(JobChange.None, ExistingDrain), null), DrainRules.Decide(Drains, new DrainNode("n1", "new disk", "ada"), Noon.AddHours(1)));
-        Assert.Equal(new DrainRules.Decision(new DrainAnswer(JobChange.None, null), null), DrainRules.Decide(Drains, new UndrainNode("n2")));
+        Assert.Equal(
+            new DrainRules.Decision(new DrainAnswer(JobChange.None, ExistingDrain), null),
+            DrainRules.Decide(Drains, new DrainNode("n1", "new disk", "ada"), Noon.AddHours(1))
+        );
+        Assert.Equal(
+            new DrainRules.Decision(new DrainAnswer(JobChange.None, null), null),
+            DrainRules.Decide(Drains, new UndrainNode("n2"))
+        );
     }
 }

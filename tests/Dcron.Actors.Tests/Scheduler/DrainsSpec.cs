@@ -21,21 +21,42 @@ public sealed class DrainsSpec(ITestOutputHelper output) : SingleNodeTest(output
         var scheduler = StartScheduler();
         var drained = await scheduler.Ask<DrainAnswer>(new DrainNode("n1", "new disk", "ada"), Patience);
         Assert.Equal(JobChange.Created, drained.Change);
-        Assert.Equal(JobChange.None, (await scheduler.Ask<DrainAnswer>(new DrainNode("n1", "new disk", "ada"), Patience)).Change);
-        Assert.Equal(JobChange.Updated, (await scheduler.Ask<DrainAnswer>(new DrainNode("n1", "new disks", "ada"), Patience)).Change);
+        Assert.Equal(
+            JobChange.None,
+            (await scheduler.Ask<DrainAnswer>(new DrainNode("n1", "new disk", "ada"), Patience)).Change
+        );
+        Assert.Equal(
+            JobChange.Updated,
+            (await scheduler.Ask<DrainAnswer>(new DrainNode("n1", "new disks", "ada"), Patience)).Change
+        );
 
         await StopAsync(scheduler);
         scheduler = StartScheduler();
-        await PutAsync(scheduler, new JobDefinition { Name = JobId.Of("a"), Schedule = ScheduleParser.Parse("@every 1s", null, JobId.Of("a")), Work = new ShellWork { Command = "true" } });
+        await PutAsync(
+            scheduler,
+            new JobDefinition
+            {
+                Name = JobId.Of("a"),
+                Schedule = ScheduleParser.Parse("@every 1s", null, JobId.Of("a")),
+                Work = new ShellWork { Command = "true" },
+            }
+        );
         await AdvanceAsync(scheduler, TimeSpan.FromSeconds(5));
         Assert.Equal(0, Runner.StartedCount);
-        await AwaitAssertAsync(async () => Assert.Equal("new disks", (await GetDrainAsync(directory))?.Reason), Patience);
+        await AwaitAssertAsync(
+            async () => Assert.Equal("new disks", (await GetDrainAsync(directory))?.Reason),
+            Patience
+        );
 
         Assert.Equal(JobChange.Deleted, (await scheduler.Ask<DrainAnswer>(new UndrainNode("n1"), Patience)).Change);
-        Assert.Equal(new DrainAnswer(JobChange.None, null), await scheduler.Ask<DrainAnswer>(new UndrainNode("n1"), Patience));
+        Assert.Equal(
+            new DrainAnswer(JobChange.None, null),
+            await scheduler.Ask<DrainAnswer>(new UndrainNode("n1"), Patience)
+        );
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount > 0), "the job runs");
         await AwaitAssertAsync(async () => Assert.Null(await GetDrainAsync(directory)), Patience);
     }
 
-    private static async Task<Drain?> GetDrainAsync(IActorRef directory) => Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Drain;
+    private static async Task<Drain?> GetDrainAsync(IActorRef directory) =>
+        Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Drain;
 }

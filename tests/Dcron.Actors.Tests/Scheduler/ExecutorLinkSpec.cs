@@ -18,10 +18,19 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class ExecutorLinkSpec : TestKit
 {
     private const long Term = 3;
-    private static readonly NodeInfo Node = new("n1", new Incarnation(7), ImmutableSortedDictionary<string, string>.Empty);
+    private static readonly NodeInfo Node = new(
+        "n1",
+        new Incarnation(7),
+        ImmutableSortedDictionary<string, string>.Empty
+    );
 
     // One job for each of the two partitions.
-    private static readonly JobId[] JobByPartition = [.. Enumerable.Range(0, 2).Select(p => Enumerable.Range(0, 99).Select(i => JobId.Of($"j{i}")).First(j => j.PartitionOf(2) == p))];
+    private static readonly JobId[] JobByPartition =
+    [
+        .. Enumerable
+            .Range(0, 2)
+            .Select(p => Enumerable.Range(0, 99).Select(i => JobId.Of($"j{i}")).First(j => j.PartitionOf(2) == p)),
+    ];
 
     private readonly FakeTimeProvider clock = new();
     private readonly TestProbe owner;
@@ -30,14 +39,15 @@ public sealed class ExecutorLinkSpec : TestKit
     private readonly IActorRef link;
     private long session;
 
-    public ExecutorLinkSpec(ITestOutputHelper output) : base(Store.Settings, "link", output)
+    public ExecutorLinkSpec(ITestOutputHelper output)
+        : base(Store.Settings, "link", output)
     {
         owner = CreateTestProbe("owner");
-executor = CreateTestProbe("executor");
-partitions = [CreateTestProbe("p0"), CreateTestProbe("p1")];
+        executor = CreateTestProbe("executor");
+        partitions = [CreateTestProbe("p0"), CreateTestProbe("p1")];
         var to = executor.Ref;
-var parts = partitions.Select(p => p.Ref).ToList();
-var time = clock;
+        var parts = partitions.Select(p => p.Ref).ToList();
+        var time = clock;
         link = owner.ChildActorOf(Props.Create(() => new ExecutorLink(Term, Node, to, parts, time)));
     }
 
@@ -80,7 +90,8 @@ var time = clock;
 
         link.Tell(Ledger([Entry(0) with { Adopted = true }]) with { ReturnGrace = TimeSpan.FromMinutes(1) });
 
-        foreach (var partition in partitions) Assert.Equal(TimeSpan.FromMinutes(1), (await partition.ExpectMsgAsync<NodeReady>()).ReturnGrace);
+        foreach (var partition in partitions)
+            Assert.Equal(TimeSpan.FromMinutes(1), (await partition.ExpectMsgAsync<NodeReady>()).ReturnGrace);
         var batch = await executor.ExpectMsgAsync<OrderBatch>();
         Assert.Equal((1, 0), (batch.Number, batch.Orders.Length));
     }
@@ -159,7 +170,12 @@ var time = clock;
     {
         await ConnectAsLinkedExecutorAsync();
 
-        link.Tell(new SendOrders(session, [Arm(1, 200_000), Arm(2, 200_000), Arm(3, 200_000), Arm(4, 900_000), Disarm(5), Arm(6, 10)]));
+        link.Tell(
+            new SendOrders(
+                session,
+                [Arm(1, 200_000), Arm(2, 200_000), Arm(3, 200_000), Arm(4, 900_000), Disarm(5), Arm(6, 10)]
+            )
+        );
 
         Assert.Equal([(1, 2), (2, 1), (3, 1), (4, 2)], await ExpectBatchesAsync(4));
     }
@@ -170,7 +186,12 @@ var time = clock;
         await ConnectAsLinkedExecutorAsync();
         var labels = Enumerable.Range(0, 20).ToImmutableSortedDictionary(i => $"note{i}", _ => new string('語', 5000));
 
-        link.Tell(new SendOrders(session, [.. Enumerable.Range(1, 3).Select(i => new Order.Arm(Arm(i, 0).Attempt with { Labels = labels }))]));
+        link.Tell(
+            new SendOrders(
+                session,
+                [.. Enumerable.Range(1, 3).Select(i => new Order.Arm(Arm(i, 0).Attempt with { Labels = labels }))]
+            )
+        );
 
         Assert.Equal([(1, 1), (2, 1), (3, 1)], await ExpectBatchesAsync(3));
     }
@@ -180,14 +201,18 @@ var time = clock;
     {
         await ConnectAsLinkedExecutorAsync();
         var huge = Arm(1, 5_000_000);
-var small = Arm(2, 10);
+        var small = Arm(2, 10);
 
         link.Tell(new SendOrders(session, [huge, small]));
 
         var orders = (await executor.ExpectMsgAsync<OrderBatch>()).Orders;
         var failing = Assert.IsType<Order.Arm>(orders[0]).Attempt;
         Assert.Equal((huge.Attempt.Id, huge.Attempt.StartAt), (failing.Id, failing.StartAt));
-        Assert.Contains("too large to send to node n1", Assert.IsType<ForeignWork>(failing.Work).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "too large to send to node n1",
+            Assert.IsType<ForeignWork>(failing.Work).Reason,
+            StringComparison.Ordinal
+        );
         Assert.Same(small, orders[1]);
     }
 
@@ -282,10 +307,19 @@ var small = Arm(2, 10);
     {
         await ConnectAsync();
 
-        link.Tell(new ReportBatch(Term, Node.Incarnation, [new Report.DisarmRefused(Entry(1).Id), new Report.DisarmRefused(Entry(0).Id)]));
+        link.Tell(
+            new ReportBatch(
+                Term,
+                Node.Incarnation,
+                [new Report.DisarmRefused(Entry(1).Id), new Report.DisarmRefused(Entry(0).Id)]
+            )
+        );
 
         foreach (var p in new[] { 0, 1 })
-            Assert.Equal(Entry(p).Id, Assert.Single((await partitions[p].ExpectMsgAsync<NodeReports>()).Reports).Attempt);
+            Assert.Equal(
+                Entry(p).Id,
+                Assert.Single((await partitions[p].ExpectMsgAsync<NodeReports>()).Reports).Attempt
+            );
     }
 
     private async Task<Hello> ExpectHelloAsync()
@@ -299,17 +333,21 @@ var small = Arm(2, 10);
     {
         await ExpectHelloAsync();
         link.Tell(Ledger());
-        foreach (var partition in partitions) await partition.ExpectMsgAsync<NodeReady>();
+        foreach (var partition in partitions)
+            await partition.ExpectMsgAsync<NodeReady>();
         await owner.ExpectMsgAsync<NodeReady>();
     }
 
     private async Task ConnectAsLinkedExecutorAsync()
     {
         await ConnectAsync();
-        link.Tell(new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), executor.Ref));
+        link.Tell(
+            new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), executor.Ref)
+        );
     }
 
-    private void SendDisarmOrders(int orders) => link.Tell(new SendOrders(session, [.. Enumerable.Range(1, orders).Select(i => Disarm(i))]));
+    private void SendDisarmOrders(int orders) =>
+        link.Tell(new SendOrders(session, [.. Enumerable.Range(1, orders).Select(i => Disarm(i))]));
 
     private void AcknowledgeBatches(long through) => link.Tell(new OrdersTaken(Term, Node.Incarnation, through));
 
@@ -343,8 +381,10 @@ var small = Arm(2, 10);
     public async Task Reconnects_through_a_new_gateway_and_ignores_the_previous_one()
     {
         var before = await ExpectHelloAsync();
-var hub = CreateTestProbe();
-        link.Tell(new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), hub.Ref));
+        var hub = CreateTestProbe();
+        link.Tell(
+            new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), hub.Ref)
+        );
         session = (await hub.ExpectMsgAsync<Hello>()).Session;
         link.Tell(Ledger(previousTerm: 1), executor.Ref);
         link.Tell(Ledger(previousTerm: 2), hub.Ref);
@@ -355,7 +395,8 @@ var hub = CreateTestProbe();
 
     private async Task DrainMailboxAsync()
     {
-        for (var i = 0; i < 2; i++) await link.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
+        for (var i = 0; i < 2; i++)
+            await link.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
     }
 
     private static async Task AssertNoMessageAsync(TestProbe probe)
@@ -365,14 +406,30 @@ var hub = CreateTestProbe();
         Assert.Same(fence, await probe.ReceiveOneAsync(TimeSpan.FromSeconds(60), CancellationToken.None));
     }
 
-    private static Order.Disarm Disarm(int number) => new(new AttemptId(ExecutionId.Scheduled(JobByPartition[0], DateTimeOffset.UnixEpoch), "n1", number), 0);
+    private static Order.Disarm Disarm(int number) =>
+        new(new AttemptId(ExecutionId.Scheduled(JobByPartition[0], DateTimeOffset.UnixEpoch), "n1", number), 0);
 
-    private static Order.Arm Arm(int number, int size) => new(new ArmedAttempt(
-        Disarm(number).Attempt, DateTimeOffset.UnixEpoch, Trigger.Schedule, 1, new ShellWork { Command = "cat", Stdin = new string('x', size) }, null, TimeSpan.Zero, HistoryPolicy.Default));
+    private static Order.Arm Arm(int number, int size) =>
+        new(
+            new ArmedAttempt(
+                Disarm(number).Attempt,
+                DateTimeOffset.UnixEpoch,
+                Trigger.Schedule,
+                1,
+                new ShellWork { Command = "cat", Stdin = new string('x', size) },
+                null,
+                TimeSpan.Zero,
+                HistoryPolicy.Default
+            )
+        );
 
     private LedgerReport Ledger(ImmutableArray<LedgerEntry> entries = default, long previousTerm = 0) =>
         new(Term, Node.Incarnation, previousTerm, entries.IsDefault ? [] : entries, session);
 
     private static LedgerEntry Entry(int partition) =>
-        new(new AttemptId(ExecutionId.Scheduled(JobByPartition[partition], DateTimeOffset.UnixEpoch), "n1", 1), LedgerPhase.Armed, null);
+        new(
+            new AttemptId(ExecutionId.Scheduled(JobByPartition[partition], DateTimeOffset.UnixEpoch), "n1", 1),
+            LedgerPhase.Armed,
+            null
+        );
 }

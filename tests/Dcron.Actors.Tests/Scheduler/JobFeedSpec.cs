@@ -17,7 +17,8 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     {
         const int count = JobFeed.MaxJobs + 20;
         var partition = await StartAsync();
-        for (var i = 0; i < count - 1; i++) SendCommand(partition, new JobCommand.Put(Job($"j{i:000}", "@manually")));
+        for (var i = 0; i < count - 1; i++)
+            SendCommand(partition, new JobCommand.Put(Job($"j{i:000}", "@manually")));
         // Wait for the last save, because a job that is saved after the subscription arrives as a change.
         await PutAsync(partition, Job($"j{count - 1:000}", "@manually"));
         var projection = Subscribe(partition);
@@ -28,7 +29,10 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
 
         Assert.Equal(Enumerable.Range(1, told.Count).Select(n => (long)n), told.Select(t => t.Number));
         Assert.All(told, t => Assert.True(t.Jobs.Length <= JobFeed.MaxJobs));
-        Assert.Equal(Enumerable.Range(0, count).Select(i => $"j{i:000}"), told.SelectMany(t => t.Jobs).Select(j => j.Definition.Name.Value));
+        Assert.Equal(
+            Enumerable.Range(0, count).Select(i => $"j{i:000}"),
+            told.SelectMany(t => t.Jobs).Select(j => j.Definition.Name.Value)
+        );
         Assert.All(told, t => Assert.Equal((1L, 0, 8), (t.Term, t.Partition, t.Partitions)));
     }
 
@@ -38,7 +42,8 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         var partition = await StartAsync();
         var projection = await SubscribeAndSyncAsync(partition);
 
-        for (var i = 0; i < 20; i++) await PutAsync(partition, Job("a", "@manually") with { Description = $"{i}" });
+        for (var i = 0; i < 20; i++)
+            await PutAsync(partition, Job("a", "@manually") with { Description = $"{i}" });
 
         Assert.Equal("0", Assert.Single((await projection.ExpectMsgAsync<JobsUpdate>()).Jobs).Definition.Description);
         await AssertNoMessageAsync(projection);
@@ -96,7 +101,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         await PutAsync(partition, Job("a"));
         var projection = await SubscribeAndSyncAsync(partition);
         var a = JobId.Of("a");
-var x = JobId.Of("x");
+        var x = JobId.Of("x");
 
         partition.Tell(new DependentsKnown(Dependents.Add(a, [x]).Add(JobId.Of("of-another-partition"), [x])));
 
@@ -155,7 +160,7 @@ var x = JobId.Of("x");
     {
         var partition = await StartAsync();
         var stays = await SubscribeAndSyncAsync(partition);
-var leaves = await SubscribeAndSyncAsync(partition);
+        var leaves = await SubscribeAndSyncAsync(partition);
         await AdvanceToAsync(partition, Noon + JobFeed.SubscriptionTimeout - TimeSpan.FromSeconds(1));
         partition.Tell(new ProjectionSubscribed(stays.Ref, 8, Reload: false, 0));
         await stays.ExpectMsgAsync<JobsUpdate>();
@@ -183,5 +188,8 @@ var leaves = await SubscribeAndSyncAsync(partition);
     }
 
     private static async Task<JobsUpdate> ExpectChangesAsync(TestProbe projection) =>
-        (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate told && !(told.Jobs.IsEmpty && told.Gone.IsEmpty));
+        (JobsUpdate)
+            await projection.FishForMessageAsync(m =>
+                m is JobsUpdate told && !(told.Jobs.IsEmpty && told.Gone.IsEmpty)
+            );
 }

@@ -26,19 +26,27 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
         var scheduler = await StartAsync("scheduler", "name:old");
         var after = new AfterSchedule([JobId.Of("parent")], AfterOn.Success, AfterJoin.All);
 
-        foreach (var (job, feature) in ((JobDefinition, string)[])
-        [
-            (Format3Job, "work.jetstream"),
-            (Job(ConnectorKind.Nats, "credentials", "x") with { Schedule = after }, "work.credentials"),
-            (Job(ConnectorKind.RabbitMq, "routingKey", ""), "an empty work.routingKey"),
-        ])
+        foreach (
+            var (job, feature) in ((JobDefinition, string)[])
+                [
+                    (Format3Job, "work.jetstream"),
+                    (Job(ConnectorKind.Nats, "credentials", "x") with { Schedule = after }, "work.credentials"),
+                    (Job(ConnectorKind.RabbitMq, "routingKey", ""), "an empty work.routingKey"),
+                ]
+        )
         {
             var refused = Assert.IsType<JobReply.Refused>(await PutAsync(scheduler, job));
-            Assert.Contains($"uses {feature}, which needs storage format 3. That format is held back by old.", refused.Reason, StringComparison.Ordinal);
+            Assert.Contains(
+                $"uses {feature}, which needs storage format 3. That format is held back by old.",
+                refused.Reason,
+                StringComparison.Ordinal
+            );
         }
 
         Assert.Null(await FindAsync(scheduler, "a"));
-        Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(ConnectorKind.RabbitMq, "routingKey", "payroll")));
+        Assert.IsType<JobReply.Accepted>(
+            await PutAsync(scheduler, Job(ConnectorKind.RabbitMq, "routingKey", "payroll"))
+        );
         Assert.False(formatMarker.WasRead);
     }
 
@@ -46,7 +54,9 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
     public async Task A_format_3_job_waits_for_the_storage_upgrade()
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
-        Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s") with { Name = JobId.Of("plain") }));
+        Assert.IsType<JobReply.Accepted>(
+            await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s") with { Name = JobId.Of("plain") })
+        );
         Assert.False(formatMarker.WasRead);
 
         var put = PutAsync(scheduler, Format3Job);
@@ -64,7 +74,11 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
         var put = PutAsync(scheduler, Format3Job);
         formatMarker.Upgrade.SetException(new IOException("the disk is full"));
 
-        Assert.Contains("could not be upgraded", Assert.IsType<JobReply.Refused>(await put).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "could not be upgraded",
+            Assert.IsType<JobReply.Refused>(await put).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -75,7 +89,11 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
         var put = PutAsync(scheduler, Format3Job);
         Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s")));
 
-        Assert.Contains("changed by a later request", Assert.IsType<JobReply.Refused>(await put).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "changed by a later request",
+            Assert.IsType<JobReply.Refused>(await put).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -83,10 +101,19 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
     {
         var scheduler = await StartAsync("scheduler", "name:old");
 
-        var refused = Assert.IsType<CalendarReply.Refused>(await PutCalendarAsync(scheduler, "@every 2w from 2027-01-08"));
+        var refused = Assert.IsType<CalendarReply.Refused>(
+            await PutCalendarAsync(scheduler, "@every 2w from 2027-01-08")
+        );
 
-        Assert.Contains("calendar 'c' uses a schedule with '@every ... from', which needs storage format 3", refused.Reason, StringComparison.Ordinal);
-        Assert.Equal(JobChange.Created, Assert.IsType<CalendarReply.Accepted>(await PutCalendarAsync(scheduler, "@every 2w")).Change);
+        Assert.Contains(
+            "calendar 'c' uses a schedule with '@every ... from', which needs storage format 3",
+            refused.Reason,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(
+            JobChange.Created,
+            Assert.IsType<CalendarReply.Accepted>(await PutCalendarAsync(scheduler, "@every 2w")).Change
+        );
         Assert.False(formatMarker.WasRead);
     }
 
@@ -110,7 +137,11 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
 
         var refused = Assert.IsType<JobReply.Refused>(await await SendMarkSucceededAsync(scheduler));
 
-        Assert.Contains("succeeded needs storage format 3. That format is held back by old.", refused.Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "succeeded needs storage format 3. That format is held back by old.",
+            refused.Reason,
+            StringComparison.Ordinal
+        );
         Assert.Empty((await FindAsync(scheduler, "a"))!.Last);
         Assert.False(formatMarker.WasRead);
     }
@@ -124,8 +155,10 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
 
         var reply = await SendMarkSucceededAsync(scheduler);
         Assert.Empty((await FindAsync(scheduler, "a"))!.Last);
-        if (isUpgraded) formatMarker.Upgrade.SetResult();
-        else formatMarker.Upgrade.SetException(new IOException("the disk is full"));
+        if (isUpgraded)
+            formatMarker.Upgrade.SetResult();
+        else
+            formatMarker.Upgrade.SetException(new IOException("the disk is full"));
 
         Assert.Equal(isUpgraded, await reply is JobReply.Accepted);
         Assert.Equal(isUpgraded ? 1 : 0, (await FindAsync(scheduler, "a"))!.Last.Length);
@@ -134,28 +167,43 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
     private async Task<Task<JobReply>> SendMarkSucceededAsync(IActorRef scheduler)
     {
         await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s"));
-        return scheduler.Ask<JobReply>(new JobCommand.MarkSucceeded(ExecutionId.Parse("a.20200101T000000Z"), "s1", "repaired"), Patience);
+        return scheduler.Ask<JobReply>(
+            new JobCommand.MarkSucceeded(ExecutionId.Parse("a.20200101T000000Z"), "s1", "repaired"),
+            Patience
+        );
     }
 
     private static Task<CalendarReply> PutCalendarAsync(IActorRef scheduler, string start)
     {
         var window = new CalendarWindow(ScheduleParser.Parse(start, null, JobId.Of("c")), TimeSpan.FromHours(1));
-        return scheduler.Ask<CalendarReply>(new CalendarCommand.Put(new CalendarDefinition { Name = CalendarId.Of("c"), Windows = [window] }), Patience);
+        return scheduler.Ask<CalendarReply>(
+            new CalendarCommand.Put(new CalendarDefinition { Name = CalendarId.Of("c"), Windows = [window] }),
+            Patience
+        );
     }
 
     private async Task<IActorRef> StartAsync(params string[] roles)
     {
-        Options = Options with { Formats = new FormatGate(formatMarker, () => [roles.ToHashSet(StringComparer.Ordinal)], NullLogger.Instance, Clock) };
+        Options = Options with
+        {
+            Formats = new FormatGate(
+                formatMarker,
+                () => [roles.ToHashSet(StringComparer.Ordinal)],
+                NullLogger.Instance,
+                Clock
+            ),
+        };
         await JoinAsync();
         return StartScheduler();
     }
 
-    private static JobDefinition Job(string connector, string field, string value) => new()
-    {
-        Name = JobId.Of("a"),
-        Schedule = ScheduleParser.Parse("@manually", null, JobId.Of("a")),
-        Work = new ConnectorWork { Connector = connector }.With(field, value),
-    };
+    private static JobDefinition Job(string connector, string field, string value) =>
+        new()
+        {
+            Name = JobId.Of("a"),
+            Schedule = ScheduleParser.Parse("@manually", null, JobId.Of("a")),
+            Work = new ConnectorWork { Connector = connector }.With(field, value),
+        };
 
     private sealed class BlockingFormatMarker : IFormatMark
     {

@@ -16,12 +16,21 @@ public sealed class JobViewsSpec(ITestOutputHelper output) : PartitionTest(outpu
         ConnectNode1(partition);
         await PutAsync(partition, Job("a", "@manually"));
         var few = RunOverrides.None with { Arguments = ["--full"] };
-var many = RunOverrides.None with { Arguments = [new string('x', 100_000)] };
-        await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = few });
-        var run = await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m2") { Overrides = many });
+        var many = RunOverrides.None with { Arguments = [new string('x', 100_000)] };
+        await AskAndExpectAsync<JobReply.RunAccepted>(
+            partition,
+            new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = few }
+        );
+        var run = await AskAndExpectAsync<JobReply.RunAccepted>(
+            partition,
+            new JobCommand.Run(JobId.Of("a"), "m2") { Overrides = many }
+        );
 
         var open = (await FindAsync(partition, "a"))!.Open;
-        Assert.Equal(["--full", "(too long to be shown here)"], open.Select(o => Assert.Single(o.Request.Overrides.Arguments)));
+        Assert.Equal(
+            ["--full", "(too long to be shown here)"],
+            open.Select(o => Assert.Single(o.Request.Overrides.Arguments))
+        );
         Assert.Equal(many, (await FindAsync(partition, run.Execution))!.Request.Overrides);
     }
 

@@ -10,7 +10,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Recovery of an entry for a job that the journal lacks, which happens if a scheduler keeps writing after its store is restored.</summary>
+/// <summary>
+/// Recovery of an entry for a job that the journal lacks, which happens if a scheduler keeps writing after its store is
+/// restored.
+/// </summary>
 public sealed class JournalGapSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -18,7 +21,8 @@ public sealed class JournalGapSpec
 
     private static readonly PartitionEvents Entry = new([
         new JobEvent.Paused(JobId.Of("missing"), Noon, ""),
-        new JobEvent.Put(Kept, Noon, Job(Kept), 1)]);
+        new JobEvent.Put(Kept, Noon, Job(Kept), 1),
+    ]);
 
     private readonly Partition partition = new(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);
 
@@ -31,7 +35,14 @@ public sealed class JournalGapSpec
     }
 
     [Fact]
-    public void Rejects_events_of_missing_jobs_if_the_journal_has_no_gap() => Assert.Throws<InvalidOperationException>(() => partition.Recover(Entry));
+    public void Rejects_events_of_missing_jobs_if_the_journal_has_no_gap() =>
+        Assert.Throws<InvalidOperationException>(() => partition.Recover(Entry));
 
-    private static JobDefinition Job(JobId name) => new() { Name = name, Schedule = ScheduleParser.Parse("* * * * *", null, name), Work = new NoopWork() };
+    private static JobDefinition Job(JobId name) =>
+        new()
+        {
+            Name = name,
+            Schedule = ScheduleParser.Parse("* * * * *", null, name),
+            Work = new NoopWork(),
+        };
 }

@@ -17,7 +17,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>A result for a finished attempt, or from a process that does not own the attempt, is logged but does not affect scheduling.</summary>
+/// <summary>
+/// A result for a finished attempt, or from a process that does not own the attempt, is logged but does not affect
+/// scheduling.
+/// </summary>
 public sealed class LateResultsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -34,7 +37,19 @@ public sealed class LateResultsSpec
         partition = new Partition(DcronSettings.From(DcronSettings.Reference), log);
         partition.BeginTerm(Noon);
         ReportNodeReady(Old);
-        RunRound(Noon, r => r.Handle(new RoutedCommand(new JobCommand.Put(new JobDefinition { Name = Job, Schedule = ScheduleParser.Parse("@at 2026-11-24T12:00:10Z", null, Job), Work = new NoopWork() }), new CallbackActorRef("client", _ => { }))));
+        RunRound(Noon, r => r.Handle(
+                new RoutedCommand(
+                    new JobCommand.Put(
+                        new JobDefinition
+                        {
+                            Name = Job,
+                            Schedule = ScheduleParser.Parse("@at 2026-11-24T12:00:10Z", null, Job),
+                            Work = new NoopWork(),
+                        }
+                    ),
+                    new CallbackActorRef("client", _ => { })
+                )
+            ));
     }
 
     private AttemptId Attempt => new(ExecutionId.Scheduled(Job, Due), "n1", 1);
@@ -69,7 +84,10 @@ public sealed class LateResultsSpec
         round.Handle(Finished(Old));
 
         Assert.Empty(round.Events);
-        Assert.Contains("it was already recorded as Lost", Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text);
+        Assert.Contains(
+            "it was already recorded as Lost",
+            Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text
+        );
     }
 
     [Fact]
@@ -80,8 +98,13 @@ public sealed class LateResultsSpec
         Assert.Empty(RunRound(Due.AddSeconds(2), r => r.Handle(Finished(Old))));
 
         Assert.DoesNotContain(log.Lines, l => l.Level >= LogLevel.WarningLevel);
-        Assert.Contains(log.Lines, l => l.Level == LogLevel.DebugLevel && l.Text.StartsWith(
-            $"Ignoring a duplicate or unexpected result for attempt {Attempt}: node n1 (incarnation a1)", StringComparison.Ordinal));
+        Assert.Contains(log.Lines, l =>
+            l.Level == LogLevel.DebugLevel
+            && l.Text.StartsWith(
+                $"Ignoring a duplicate or unexpected result for attempt {Attempt}: node n1 (incarnation a1)",
+                StringComparison.Ordinal
+            )
+        );
     }
 
     [Fact]
@@ -99,30 +122,62 @@ public sealed class LateResultsSpec
 
         Assert.False(partition.HasStarted(Attempt));
         var line = Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text;
-        Assert.Equal($"Ignoring a result for attempt {Attempt} from a process of node n1 that does not own it (incarnation a1; "
-            + "the owner is b2), which reported Succeeded.", line);
-        Assert.Contains(RunRound(Due.AddSeconds(3), r => r.Handle(Finished(Newer))), e => e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded });
+        Assert.Equal(
+            $"Ignoring a result for attempt {Attempt} from a process of node n1 that does not own it (incarnation a1; "
+                + "the owner is b2), which reported Succeeded.",
+            line
+        );
+        Assert.Contains(RunRound(Due.AddSeconds(3), r => r.Handle(Finished(Newer))), e =>
+            e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded }
+        );
     }
 
     [Fact]
     public void Accepts_a_result_from_the_process_that_adopted_the_attempt()
     {
-        RunRound(Due.AddSeconds(1), r => r.Handle(new NodeReady(Node(Newer), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Finished, Due)], 0, 1, [Old])));
+        RunRound(Due.AddSeconds(1), r =>
+            r.Handle(
+                new NodeReady(
+                    Node(Newer),
+                    ActorRefs.Nobody,
+                    [new LedgerEntry(Attempt, LedgerPhase.Finished, Due)],
+                    0,
+                    1,
+                    [Old]
+                )
+            )
+        );
 
-        Assert.Contains(RunRound(Due.AddSeconds(2), r => r.Handle(Finished(Newer))), e => e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded });
+        Assert.Contains(RunRound(Due.AddSeconds(2), r => r.Handle(Finished(Newer))), e =>
+            e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded }
+        );
         Assert.DoesNotContain(log.Lines, l => l.Level >= LogLevel.WarningLevel);
     }
 
-    // After a failover the scheduler does not know that the attempt has started, so an edit revokes it. The node then returns with the attempt still running.
+    // After a failover the scheduler does not know that the attempt has started, so an edit revokes it. The node then
+    // returns with the attempt still running.
     [Fact]
     public void Cancels_a_revocation_if_the_adopting_process_reports_the_attempt_as_running()
     {
         RunRound(Due.AddSeconds(1), r => r.Handle(new NodeGone(Old)));
         var edited = partition.Jobs.Find(Job)!.Definition with { Timeout = TimeSpan.FromHours(1) };
-        RunRound(Due.AddSeconds(2), r => r.Handle(new RoutedCommand(new JobCommand.Put(edited), new CallbackActorRef("client", _ => { }))));
+        RunRound(Due.AddSeconds(2), r =>
+            r.Handle(new RoutedCommand(new JobCommand.Put(edited), new CallbackActorRef("client", _ => { })))
+        );
         Assert.True(partition.Jobs.Find(Job)!.IsRevoking);
 
-        RunRound(Due.AddSeconds(3), r => r.Handle(new NodeReady(Node(Newer), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Running, Due)], 0, 1, [Old])));
+        RunRound(Due.AddSeconds(3), r =>
+            r.Handle(
+                new NodeReady(
+                    Node(Newer),
+                    ActorRefs.Nobody,
+                    [new LedgerEntry(Attempt, LedgerPhase.Running, Due)],
+                    0,
+                    1,
+                    [Old]
+                )
+            )
+        );
 
         Assert.False(partition.Jobs.Find(Job)!.IsRevoking);
         Assert.True(partition.HasStarted(Attempt));
@@ -131,12 +186,27 @@ public sealed class LateResultsSpec
     [Fact]
     public void Routes_orders_for_a_dead_process_to_its_successor()
     {
-        RunRound(Due.AddSeconds(1), r => r.Handle(new NodeReady(Node(Newer), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Running, Due)], 0, 1, [Old])));
+        RunRound(Due.AddSeconds(1), r =>
+            r.Handle(
+                new NodeReady(
+                    Node(Newer),
+                    ActorRefs.Nobody,
+                    [new LedgerEntry(Attempt, LedgerPhase.Running, Due)],
+                    0,
+                    1,
+                    [Old]
+                )
+            )
+        );
 
-        Assert.Equal((Newer, Newer), (partition.Nodes.GetResponsibleProcess(Old), partition.Nodes.GetResponsibleProcess(Newer)));
+        Assert.Equal(
+            (Newer, Newer),
+            (partition.Nodes.GetResponsibleProcess(Old), partition.Nodes.GetResponsibleProcess(Newer))
+        );
     }
 
-    private void ReportNodeReady(Incarnation on) => RunRound(Noon, r => r.Handle(new NodeReady(Node(on), ActorRefs.Nobody, [], 0, 1, [])));
+    private void ReportNodeReady(Incarnation on) =>
+        RunRound(Noon, r => r.Handle(new NodeReady(Node(on), ActorRefs.Nobody, [], 0, 1, [])));
 
     private IReadOnlyList<JobEvent> RunRound(DateTimeOffset at, Action<PartitionRound> action)
     {
@@ -148,7 +218,8 @@ public sealed class LateResultsSpec
 
     private NodeReports Started(Incarnation on) => new(on, [new Report.Started(Attempt, Due)]);
 
-    private NodeReports Finished(Incarnation on) => new(on, [new Report.Finished(Attempt, new AttemptResult(Outcome.Succeeded, 0, "", Due, Due.AddSeconds(1)))]);
+    private NodeReports Finished(Incarnation on) =>
+        new(on, [new Report.Finished(Attempt, new AttemptResult(Outcome.Succeeded, 0, "", Due, Due.AddSeconds(1)))]);
 
     private static NodeInfo Node(Incarnation on) => new("n1", on, ImmutableSortedDictionary<string, string>.Empty);
 }

@@ -13,7 +13,14 @@ public sealed class ListedJobsSpec
     [InlineData("a c", "b", 3, false, "a b c", false)]
     [InlineData("a c", "b", 3, true, "a b c", true)]
     [InlineData("", "", 3, false, "", false)]
-    public void Merges_the_partition_lists_into_one_sorted_page(string one, string two, int limit, bool more, string page, bool thereIsMore)
+    public void Merges_the_partition_lists_into_one_sorted_page(
+        string one,
+        string two,
+        int limit,
+        bool more,
+        string page,
+        bool thereIsMore
+    )
     {
         var merged = ListedJobs.Merge([JobPage(one, more), JobPage(two, more: false)], new ListJobs(null, limit));
 
@@ -24,16 +31,23 @@ public sealed class ListedJobsSpec
     [Fact]
     public void A_page_of_deleted_jobs_ends_at_the_last_name_of_a_truncated_list()
     {
-        var merged = ListedJobs.Merge([DeletedJobPage("a c", more: true), DeletedJobPage("b d", more: false)], new ListJobs(null, 10) { Deleted = true });
+        var merged = ListedJobs.Merge(
+            [DeletedJobPage("a c", more: true), DeletedJobPage("b d", more: false)],
+            new ListJobs(null, 10) { Deleted = true }
+        );
 
         Assert.Equal("a b c", string.Join(' ', merged.Deleted.Select(d => d.Name)));
         Assert.True(merged.More);
     }
 
-    private static JobsListed JobPage(string names, bool more) => new([.. Split(names).Select(name => SampleJobViews.Job(name))], more);
+    private static JobsListed JobPage(string names, bool more) =>
+        new([.. Split(names).Select(name => SampleJobViews.Job(name))], more);
 
     private static JobsListed DeletedJobPage(string names, bool more) =>
-        new([], more) { Deleted = [.. Split(names).Select(name => new DeletedJob(JobId.Of(name), SampleJobViews.Noon, null, []))] };
+        new([], more)
+        {
+            Deleted = [.. Split(names).Select(name => new DeletedJob(JobId.Of(name), SampleJobViews.Noon, null, []))],
+        };
 
     private static string[] Split(string names) => names.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }

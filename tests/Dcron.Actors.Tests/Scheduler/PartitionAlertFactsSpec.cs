@@ -22,14 +22,26 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
     [InlineData(5, false, true)]
     [InlineData(4, false, false)]
     [InlineData(5, true, false)]
-    public async Task Detects_a_hung_run_without_an_SLA_from_durations_of_an_earlier_term(int successes, bool hasOwnLimit, bool fires)
+    public async Task Detects_a_hung_run_without_an_SLA_from_durations_of_an_earlier_term(
+        int successes,
+        bool hasOwnLimit,
+        bool fires
+    )
     {
         var partition = await StartAsync();
         ConnectNode1(partition);
-        var expect = hasOwnLimit ? new Expectations { RunsAtMost = new RunLength(TimeSpan.FromHours(1)) } : Expectations.None;
+        var expect = hasOwnLimit
+            ? new Expectations { RunsAtMost = new RunLength(TimeSpan.FromHours(1)) }
+            : Expectations.None;
         await PutAsync(partition, Job("a", "@manually") with { Expect = expect });
         for (var i = 0; i < successes; i++)
-            SendReports(partition, new Report.Finished(await RunAsync(partition, $"m{i}"), new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(-20), Noon)));
+            SendReports(
+                partition,
+                new Report.Finished(
+                    await RunAsync(partition, $"m{i}"),
+                    new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(-20), Noon)
+                )
+            );
         await FindAsync(partition, "a");
         partition = await FailOverAsync(partition);
         ConnectNode1(partition);
@@ -42,7 +54,10 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
 
         Assert.Equal(fires ? [Name] : [], await facts.FindStuckJobsAsync(Cancel));
         var found = JobIncidents.Evaluate((await facts.ReadAsync([Name], Cancel))[Name], null, Noon, Clock.GetUtcNow());
-        Assert.Equal(fires ? ["it was still running after 5m30s; its longest successful run took 20s"] : [], found.Alerts.Select(alert => alert.Cause));
+        Assert.Equal(
+            fires ? ["it was still running after 5m30s; its longest successful run took 20s"] : [],
+            found.Alerts.Select(alert => alert.Cause)
+        );
     }
 
     [Fact]
@@ -51,8 +66,14 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
         var partition = await StartAsync();
         await PutAsync(partition, Job("a", "@manually"));
         var facts = new PartitionAlertFacts([partition], Until.Patience);
-        var watch = new Watch("a", Noon, [new Alert(AlertKind.Failed, "a", Noon.AddDays(-1), "old"), new Alert(AlertKind.TooLong, "a", Noon, "slow")]);
-        var watches = ImmutableDictionary<string, Watch>.Empty.Add("a", watch).Add("node/n1", new Watch("node/n1", Noon, []));
+        var watch = new Watch(
+            "a",
+            Noon,
+            [new Alert(AlertKind.Failed, "a", Noon.AddDays(-1), "old"), new Alert(AlertKind.TooLong, "a", Noon, "slow")]
+        );
+        var watches = ImmutableDictionary<string, Watch>
+            .Empty.Add("a", watch)
+            .Add("node/n1", new Watch("node/n1", Noon, []));
 
         facts.PublishAll(0, watches);
         Assert.Equal([new JobAlert("too-long", Noon, "slow")], (await FindAsync(partition, "a"))!.Alerts);
@@ -63,5 +84,9 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
     }
 
     private async Task<AttemptId> RunAsync(IActorRef partition, string suffix) =>
-        new((await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, suffix))).Execution, "n1", 1);
+        new(
+            (await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, suffix))).Execution,
+            "n1",
+            1
+        );
 }

@@ -17,7 +17,16 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     private static readonly CalendarDefinition EmptyCalendar = new() { Name = Name };
 
     // Excludes the minute from 12:01, when the jobs of these tests are due.
-    private static readonly CalendarDefinition OneMinuteCalendar = EmptyCalendar with { Windows = [new CalendarWindow(ScheduleParser.Parse("@at 2026-11-24T12:01:00Z", null, JobId.Of("c")), TimeSpan.FromMinutes(1))] };
+    private static readonly CalendarDefinition OneMinuteCalendar = EmptyCalendar with
+    {
+        Windows =
+        [
+            new CalendarWindow(
+                ScheduleParser.Parse("@at 2026-11-24T12:01:00Z", null, JobId.Of("c")),
+                TimeSpan.FromMinutes(1)
+            ),
+        ],
+    };
 
     private TestProbe CalendarProbe => field ??= CreateTestProbe("keeper");
 
@@ -73,7 +82,10 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
         Assert.Empty((await FindAsync(partition, "a"))!.Open);
         await AdvanceToAsync(partition, Due);
         await WaitForWritesAsync(partition);
-        Assert.Equal("calendar 'c': its window from 2026-11-24T12:01:00Z, 1m long", Assert.Single(Events.OfType<JobEvent.DueTimesSkipped>()).Reason);
+        Assert.Equal(
+            "calendar 'c': its window from 2026-11-24T12:01:00Z, 1m long",
+            Assert.Single(Events.OfType<JobEvent.DueTimesSkipped>()).Reason
+        );
     }
 
     [Fact]
@@ -115,7 +127,8 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
         var partition = await StartAsync();
         SendCalendars(partition, 1, OneMinuteCalendar);
         await ExpectRecordedAsync();
-        for (var i = 0; i < 5; i++) await PutAsync(partition, JobWithCalendar("a") with { Description = $"{i}" });
+        for (var i = 0; i < 5; i++)
+            await PutAsync(partition, JobWithCalendar("a") with { Description = $"{i}" });
         await AwaitAssertAsync(() => Assert.True(Journal.Snapshots("partition-0").Length >= 2));
 
         partition = await FailOverAsync(partition);
@@ -127,13 +140,19 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     public async Task Rejects_a_job_whose_calendar_is_missing_or_being_deleted()
     {
         var partition = await StartAsync();
-        Assert.Contains("does not exist", (await AskAndExpectAsync<JobReply.Refused>(partition, new JobCommand.Put(JobWithCalendar("a")))).Reason);
+        Assert.Contains(
+            "does not exist",
+            (await AskAndExpectAsync<JobReply.Refused>(partition, new JobCommand.Put(JobWithCalendar("a")))).Reason
+        );
         SendCalendars(partition, 1, EmptyCalendar);
         await ExpectRecordedAsync();
 
         partition.Tell(new AskCalendarUsers(Name, CalendarProbe.Ref));
         Assert.Equal(0, (await CalendarProbe.ExpectMsgAsync<CalendarUsers>()).Count);
-        Assert.Contains("is being deleted", (await AskAndExpectAsync<JobReply.Refused>(partition, new JobCommand.Put(JobWithCalendar("a")))).Reason);
+        Assert.Contains(
+            "is being deleted",
+            (await AskAndExpectAsync<JobReply.Refused>(partition, new JobCommand.Put(JobWithCalendar("a")))).Reason
+        );
 
         SendCalendars(partition, 1, EmptyCalendar);
         await ExpectRecordedAsync();
@@ -175,5 +194,9 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     // A query is answered only after all earlier decisions are in the journal.
     private async Task WaitForWritesAsync(IActorRef partition) => await FindAsync(partition, "a");
 
-    private static JobDefinition JobWithCalendar(string name, string schedule = "0 1 12 * * *") => Job(name, schedule) with { Calendars = [Name] };
+    private static JobDefinition JobWithCalendar(string name, string schedule = "0 1 12 * * *") =>
+        Job(name, schedule) with
+        {
+            Calendars = [Name],
+        };
 }

@@ -24,7 +24,10 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         var partition = await StartWithFinishedParentAsync();
 
         var told = await Owner.ExpectMsgAsync<ParentResults>();
-        Assert.Equal((X, A, Due, Outcome.Succeeded), (told.Dependent, told.Parent, Assert.Single(told.Ends).Due, told.Ends[0].Outcome));
+        Assert.Equal(
+            (X, A, Due, Outcome.Succeeded),
+            (told.Dependent, told.Parent, Assert.Single(told.Ends).Due, told.Ends[0].Outcome)
+        );
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(2));
         await Owner.ExpectMsgAsync<ParentResults>();
 
@@ -91,9 +94,12 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         await WatchAsync(partition);
         Sys.Stop(partition);
         await ExpectTerminatedAsync(partition);
-        if (written) Journal.ReleaseWrites();
-        else Journal.FailHeld();
-        if (written) await AwaitAssertAsync(() => Assert.Single(Events.OfType<JobEvent.ParentEnded>()));
+        if (written)
+            Journal.ReleaseWrites();
+        else
+            Journal.FailHeld();
+        if (written)
+            await AwaitAssertAsync(() => Assert.Single(Events.OfType<JobEvent.ParentEnded>()));
 
         partition = await StartAsync(2);
         ConnectNode1(partition);
@@ -127,7 +133,16 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         await PutAsync(partition, DependentJob() with { Overlap = OverlapPolicy.Skip });
         await AdvanceToAsync(partition, Due);
 
-        partition.Tell(UpstreamResults(1) with { Ends = [new UndeliveredEnd(1, Due, "", Outcome.Succeeded, Due, [X]), new UndeliveredEnd(2, Due, "m1", Outcome.Succeeded, Due, [X])] });
+        partition.Tell(
+            UpstreamResults(1) with
+            {
+                Ends =
+                [
+                    new UndeliveredEnd(1, Due, "", Outcome.Succeeded, Due, [X]),
+                    new UndeliveredEnd(2, Due, "m1", Outcome.Succeeded, Due, [X]),
+                ],
+            }
+        );
 
         var skip = Assert.Single((await History.ExpectMsgAsync<RecordFromScheduler>()).Attempts);
         Assert.Equal((new ExecutionId(X, Due, "m1"), Outcome.Skipped), (skip.Id.Execution, skip.Result.Outcome));
@@ -140,7 +155,13 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     {
         var partition = await StartAsync();
         ConnectNode1(partition);
-        await PutAsync(partition, DependentJob() with { Schedule = new AfterSchedule([A, JobId.Of("gone")], AfterOn.Success, AfterJoin.All) });
+        await PutAsync(
+            partition,
+            DependentJob() with
+            {
+                Schedule = new AfterSchedule([A, JobId.Of("gone")], AfterOn.Success, AfterJoin.All),
+            }
+        );
         await Owner.ExpectMsgAsync<ParentsSaved>();
         await AdvanceToAsync(partition, Due);
         partition.Tell(UpstreamResults(1));
@@ -231,8 +252,17 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         return partition;
     }
 
-    private static JobDefinition DependentJob() => Job("x") with { Schedule = new AfterSchedule([A], AfterOn.Success, AfterJoin.All) };
+    private static JobDefinition DependentJob() =>
+        Job("x") with
+        {
+            Schedule = new AfterSchedule([A], AfterOn.Success, AfterJoin.All),
+        };
 
     private static ParentResults UpstreamResults(params long[] numbers) =>
-        new(X, A, 5, [.. numbers.Select(n => new UndeliveredEnd(n, Due.AddSeconds(n - 1), "", Outcome.Succeeded, Due, [X]))]);
+        new(
+            X,
+            A,
+            5,
+            [.. numbers.Select(n => new UndeliveredEnd(n, Due.AddSeconds(n - 1), "", Outcome.Succeeded, Due, [X]))]
+        );
 }

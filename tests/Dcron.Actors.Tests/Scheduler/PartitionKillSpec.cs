@@ -9,7 +9,9 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Kills, and the other orders that a partition sends to the executor that enforces the overlap policy.</summary>
+/// <summary>
+/// Kills, and the other orders that a partition sends to the executor that enforces the overlap policy.
+/// </summary>
 public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
@@ -18,7 +20,10 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
         var partition = await StartAsync();
         var armed = await PutAndArmAsync(partition, Job("a"));
 
-        var reply = await AskAndExpectAsync<JobReply.KillAccepted>(partition, new JobCommand.Kill(armed.Id.Execution, "killed by ada"));
+        var reply = await AskAndExpectAsync<JobReply.KillAccepted>(
+            partition,
+            new JobCommand.Kill(armed.Id.Execution, "killed by ada")
+        );
 
         Assert.Equal(["n1"], reply.Nodes);
         Assert.Equal(new Order.Kill(armed.Id, "killed by ada"), await ExpectOrderAsync<Order.Kill>(Link1));
@@ -51,14 +56,24 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
         partition = await FailOverAsync(partition);
         ConnectNode1(partition);
 
-        Assert.Equal((Outcome.Cancelled, "killed"), (await FindAsync(partition, "a"))!.Last.Select(l => (l.Outcome, l.Reason)).Single());
+        Assert.Equal(
+            (Outcome.Cancelled, "killed"),
+            (await FindAsync(partition, "a"))!.Last.Select(l => (l.Outcome, l.Reason)).Single()
+        );
     }
 
     [Fact]
     public async Task Arms_a_retry_before_it_acknowledges_the_failure()
     {
         var partition = await StartAsync();
-        var armed = await PutAndArmAsync(partition, Job("a") with { Overlap = OverlapPolicy.Queue, Retry = RetryPolicy.None with { Attempts = 2 } });
+        var armed = await PutAndArmAsync(
+            partition,
+            Job("a") with
+            {
+                Overlap = OverlapPolicy.Queue,
+                Retry = RetryPolicy.None with { Attempts = 2 },
+            }
+        );
         Assert.Equal((OverlapPolicy.Queue, true), (armed.Overlap, armed.RetryPossible));
 
         SendReports(partition, Finished(armed.Id, Outcome.Failed, Due));
@@ -75,9 +90,15 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
         var partition = await StartAsync();
         ConnectNode1(partition);
         await PutAsync(partition, Job("a", "@manually"));
-        var overrides = new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full"]);
+        var overrides = new RunOverrides(
+            ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"),
+            ["--full"]
+        );
 
-        await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = overrides });
+        await AskAndExpectAsync<JobReply.RunAccepted>(
+            partition,
+            new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = overrides }
+        );
 
         var work = Assert.IsType<ShellWork>((await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Work);
         Assert.Equal(("true", "debug", "--full"), (work.Command, work.Environment["LEVEL"], work.Arguments.Single()));
@@ -94,6 +115,9 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
         await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m2"));
 
         var waiting = (await FindAsync(partition, "a"))!.Open[1].Attempts.Single();
-        Assert.Equal((AttemptState.Waiting, $"overlap: waiting for {first.Execution} to finish"), (waiting.State, waiting.Reason));
+        Assert.Equal(
+            (AttemptState.Waiting, $"overlap: waiting for {first.Execution} to finish"),
+            (waiting.State, waiting.Reason)
+        );
     }
 }

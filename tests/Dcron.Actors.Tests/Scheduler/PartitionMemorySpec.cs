@@ -11,7 +11,9 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>A partition retains deleted jobs, their running attempts and recently finished executions, even across a failover.</summary>
+/// <summary>
+/// A partition retains deleted jobs, their running attempts and recently finished executions, even across a failover.
+/// </summary>
 public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
@@ -25,12 +27,19 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         for (var takeovers = 0; takeovers < 2; takeovers++)
         {
             var listed = await AskAsync<JobsListed>(partition, new ListJobs(null, 10) { Deleted = true }.Evaluate);
-            var found = await AskAsync<JobFound>(partition, new FindJob(JobId.Of("a")) { WithRuns = true, WithDeleted = true }.Evaluate);
+            var found = await AskAsync<JobFound>(
+                partition,
+                new FindJob(JobId.Of("a")) { WithRuns = true, WithDeleted = true }.Evaluate
+            );
 
             Assert.Equal("a", Assert.Single(listed.Deleted).Name.Value);
             Assert.Null(found.Job);
-            Assert.Equal((1L, attempt.Id.Execution), (found.Deleted!.Definitions[0].Revision, Assert.Single(found.Left).Id));
-            if (takeovers == 0) partition = await FailOverAsync(partition);
+            Assert.Equal(
+                (1L, attempt.Id.Execution),
+                (found.Deleted!.Definitions[0].Revision, Assert.Single(found.Left).Id)
+            );
+            if (takeovers == 0)
+                partition = await FailOverAsync(partition);
         }
     }
 
@@ -67,10 +76,17 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         foreach (var recorded in new[] { new[] { first }, [first, second] })
         {
             await AdvanceToAsync(partition, Clock.GetUtcNow().AddMinutes(2));
-            Assert.Equal(2, (await AskAsync<OpenFound>(partition, new AskOpen(first.Id.Execution).Evaluate)).Closed!.Attempts.Length);
+            Assert.Equal(
+                2,
+                (await AskAsync<OpenFound>(partition, new AskOpen(first.Id.Execution).Evaluate)).Closed!.Attempts.Length
+            );
             Assert.Equal(first.Id.Execution, Assert.Single((await ReadFeedAsync()).Unrecorded));
             await History.FishForMessageAsync(m => m is ReadRange { Through: var due } && due == Due);
-            History.Reply(new RangeRead(new RecordedRange([new RecordedExecution(first.Id.Execution, [.. recorded.Select(Record)])], [])));
+            History.Reply(
+                new RangeRead(
+                    new RecordedRange([new RecordedExecution(first.Id.Execution, [.. recorded.Select(Record)])], [])
+                )
+            );
         }
 
         // The history's reply is not ordered with the test's messages, so poll.
@@ -84,7 +100,8 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
             return (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate { Whole: true });
         }
 
-        AttemptRecord Record(ArmedAttempt a) => new(a.Id, a.Trigger, 1, new AttemptResult(Outcome.Failed, 1, "", Due, Due), "", 0, HistoryPolicy.Default);
+        AttemptRecord Record(ArmedAttempt a) =>
+            new(a.Id, a.Trigger, 1, new AttemptResult(Outcome.Failed, 1, "", Due, Due), "", 0, HistoryPolicy.Default);
     }
 
     [Fact]
@@ -94,10 +111,24 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         ConnectNode1(partition);
         await PutAsync(partition, Job("a", "*/10 * * * * *") with { Overlap = OverlapPolicy.Queue });
         await AdvanceToAsync(partition, Noon.AddSeconds(25));
-        var ids = new[] { 10, 20 }.Select(s => new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), Noon.AddSeconds(s)), "n1", 1)).ToArray();
-        SendReports(partition, new Report.Finished(ids[0], new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(10), Noon.AddSeconds(25))));
+        var ids = new[] { 10, 20 }
+            .Select(s => new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), Noon.AddSeconds(s)), "n1", 1))
+            .ToArray();
+        SendReports(
+            partition,
+            new Report.Finished(
+                ids[0],
+                new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(10), Noon.AddSeconds(25))
+            )
+        );
         await AdvanceToAsync(partition, Noon.AddSeconds(26));
-        SendReports(partition, new Report.Finished(ids[1], new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(25), Noon.AddSeconds(26))));
+        SendReports(
+            partition,
+            new Report.Finished(
+                ids[1],
+                new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(25), Noon.AddSeconds(26))
+            )
+        );
         await DrainMailboxAsync(partition);
 
         var closed = (await AskAsync<OpenFound>(partition, new AskOpen(ids[1].Execution).Evaluate)).Closed;

@@ -9,7 +9,9 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>How a partition applies label-wide and cluster-wide pauses.</summary>
 public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    private static readonly PauseRules ClusterPause = PauseRules.None.With(new PauseRule(null, "moving", "ada", Noon, null));
+    private static readonly PauseRules ClusterPause = PauseRules.None.With(
+        new PauseRule(null, "moving", "ada", Noon, null)
+    );
 
     [Fact]
     public async Task Confirms_a_pause_only_after_armed_attempts_are_disarmed()
@@ -63,7 +65,8 @@ public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTes
         Settings = Settings with { SnapshotAfterEvents = 10 };
         var partition = await StartAsync();
         await SendPauses(partition, ClusterPause).ExpectMsgAsync<PausesApplied>();
-        for (var i = 1; i <= 45; i++) await PutAsync(partition, Job("a") with { Description = $"{i}" });
+        for (var i = 1; i <= 45; i++)
+            await PutAsync(partition, Job("a") with { Description = $"{i}" });
         partition = await FailOverAsync(partition);
         await PutAsync(partition, Job("b"));
 

@@ -21,15 +21,20 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
         ConnectNode2(partition);
         await PutAsync(partition, Job("a0") with { Target = LessBusy });
         await Owner.ExpectMsgAsync<LoadsWanted>();
-        for (var i = 1; i < 30; i++) await PutAsync(partition, Job($"a{i}") with { Target = LessBusy });
+        for (var i = 1; i < 30; i++)
+            await PutAsync(partition, Job($"a{i}") with { Target = LessBusy });
         partition.Tell(new NodeLoads([NodeWithLoad("n1", 20), NodeWithLoad("n2", 0)]));
 
-        // All 30 are planned in one round. The first 20 go to n2 to match the load of n1, and the rest are split evenly.
+        // All 30 are planned in one round. The first 20 go to n2 to match the load of n1, and the rest are split
+        // evenly.
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
         // The query returns once the plans are in the journal.
         await FindAsync(partition, "a0");
 
-        var placed = Events.OfType<JobEvent.ExecutionPlanned>().CountBy(p => p.Attempts.Single().Node).ToDictionary(c => c.Key, c => c.Value);
+        var placed = Events
+            .OfType<JobEvent.ExecutionPlanned>()
+            .CountBy(p => p.Attempts.Single().Node)
+            .ToDictionary(c => c.Key, c => c.Value);
         Assert.Equal((5, 25), (placed["n1"], placed["n2"]));
     }
 
@@ -47,18 +52,33 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
     {
         var partition = await StartAsync();
         ConnectNode1(partition);
-        await PutAsync(partition, Job("a") with { Target = new Target(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), 1) { Wait = TimeSpan.FromHours(1) } });
+        await PutAsync(
+            partition,
+            Job("a") with
+            {
+                Target = new Target(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), 1)
+                {
+                    Wait = TimeSpan.FromHours(1),
+                },
+            }
+        );
         await AdvanceToAsync(partition, Due);
 
         var attempt = Assert.Single(Assert.Single((await FindAsync(partition, "a"))!.Open).Attempts);
 
-        Assert.Equal((AttemptState.Unplaced, "waiting for a node: no eligible node: none of 1 executors has dc=eu"), (attempt.State, attempt.Reason));
+        Assert.Equal(
+            (AttemptState.Unplaced, "waiting for a node: no eligible node: none of 1 executors has dc=eu"),
+            (attempt.State, attempt.Reason)
+        );
     }
 
     [Theory]
     [InlineData(true, "n1 n2")]
     [InlineData(false, "n1")]
-    public async Task A_new_partition_briefly_waits_for_executors_before_planning_an_all_nodes_job(bool secondReports, string nodes)
+    public async Task A_new_partition_briefly_waits_for_executors_before_planning_an_all_nodes_job(
+        bool secondReports,
+        string nodes
+    )
     {
         Settings = Settings with { AcceptsLinks = true };
         var partition = await StartAsync();
@@ -67,11 +87,16 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
         await PutAsync(partition, Job("a", "14 0 12 * * *") with { Target = Target.AnyOneNode with { Nodes = null } });
         Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
 
-        if (secondReports) ConnectNode2(partition);
-        else await AdvanceToAsync(partition, Noon.AddSeconds(8));
+        if (secondReports)
+            ConnectNode2(partition);
+        else
+            await AdvanceToAsync(partition, Noon.AddSeconds(8));
         await ExpectOrderAsync<Order.Arm>(Link1);
 
-        Assert.Equal(nodes.Split(' '), Events.OfType<JobEvent.ExecutionPlanned>().Single().Attempts.Select(attempt => attempt.Node));
+        Assert.Equal(
+            nodes.Split(' '),
+            Events.OfType<JobEvent.ExecutionPlanned>().Single().Attempts.Select(attempt => attempt.Node)
+        );
     }
 
     private static NodeView NodeWithLoad(string name, int busy) =>

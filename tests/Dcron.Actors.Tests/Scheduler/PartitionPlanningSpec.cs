@@ -86,7 +86,8 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
         ConnectNode1(partition);
-        for (var i = 0; i < 100; i++) await PutAsync(partition, Job($"a{i}"));
+        for (var i = 0; i < 100; i++)
+            await PutAsync(partition, Job($"a{i}"));
         var before = Entries.Length;
 
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
@@ -105,12 +106,16 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
         var first = SendCommand(partition, new JobCommand.Put(Job("a")));
         await Journal.WaitForHeldWriteAsync();
 
-        var further = Enumerable.Range(0, 50).Select(i => SendCommand(partition, new JobCommand.Put(Job($"b{i}")))).ToList();
+        var further = Enumerable
+            .Range(0, 50)
+            .Select(i => SendCommand(partition, new JobCommand.Put(Job($"b{i}"))))
+            .ToList();
         await DrainMailboxAsync(partition);
         Journal.ReleaseWrites();
 
         await first.ExpectMsgAsync<JobReply.Accepted>();
-        foreach (var asker in further) await asker.ExpectMsgAsync<JobReply.Accepted>();
+        foreach (var asker in further)
+            await asker.ExpectMsgAsync<JobReply.Accepted>();
         Assert.Equal(before + 2, Entries.Length);
     }
 
@@ -150,7 +155,8 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
         ConnectNode1(partition);
         ConnectNode2(partition);
         partition.Tell(new NodeUnavailable(N1.Incarnation));
-        for (var i = 0; i < 20; i++) await PutAsync(partition, Job($"a{i}"));
+        for (var i = 0; i < 20; i++)
+            await PutAsync(partition, Job($"a{i}"));
 
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
 
@@ -168,6 +174,9 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
 
         partition.Tell(new ClusterStarted());
 
-        Assert.Equal(new ExecutionId(JobId.Of("boot"), Noon, ""), (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
+        Assert.Equal(
+            new ExecutionId(JobId.Of("boot"), Noon, ""),
+            (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution
+        );
     }
 }

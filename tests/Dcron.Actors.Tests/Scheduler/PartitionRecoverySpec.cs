@@ -21,8 +21,10 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         var partition = await StartSupervisedAsync();
         ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
-        if (rejected) Journal.RejectNext();
-        else Journal.FailNext();
+        if (rejected)
+            Journal.RejectNext();
+        else
+            Journal.FailNext();
 
         var asker = SendCommand(partition, new JobCommand.Put(Job("b")));
         await ExpectPartitionUpAsync();
@@ -41,7 +43,9 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         await PutAsync(partition, Job("a"));
         Journal.FailNext();
 
-        await DrainMailboxAsync(await Sys.ActorSelection(partition.Path / "actor").ResolveOne(TimeSpan.FromSeconds(60)));
+        await DrainMailboxAsync(
+            await Sys.ActorSelection(partition.Path / "actor").ResolveOne(TimeSpan.FromSeconds(60))
+        );
         Clock.Advance(Due.AddSeconds(-15) - Noon);
         await ExpectPartitionUpAsync();
         await AssertNoMessageAsync(Link1);
@@ -89,7 +93,8 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     {
         Settings = Settings with { SnapshotAfterEvents = 10 };
         var young = await StartAsync(2);
-        for (var i = 1; i <= 15; i++) await PutAsync(young, Job("a") with { Description = $"{i}" });
+        for (var i = 1; i <= 15; i++)
+            await PutAsync(young, Job("a") with { Description = $"{i}" });
         await AwaitAssertAsync(() => Assert.NotEmpty(Journal.Snapshots("partition-0")), TimeSpan.FromSeconds(60));
 
         var old = Sys.ActorOf(PartitionProps(1));
@@ -217,15 +222,22 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     {
         Settings = Settings with { SnapshotAfterEvents = 10 };
         var partition = await StartAsync();
-        for (var i = 1; i <= 45; i++) await PutAsync(partition, Job("a") with { Description = $"{i}" });
-        await AwaitAssertAsync(() => Assert.Equal(2, Journal.Snapshots("partition-0").Length), TimeSpan.FromSeconds(60));
+        for (var i = 1; i <= 45; i++)
+            await PutAsync(partition, Job("a") with { Description = $"{i}" });
+        await AwaitAssertAsync(
+            () => Assert.Equal(2, Journal.Snapshots("partition-0").Length),
+            TimeSpan.FromSeconds(60)
+        );
         await PutAsync(partition, Job("b"));
 
         partition = await FailOverAsync(partition);
 
         Assert.Equal("45", (await FindAsync(partition, "a"))!.Definition.Description);
         Assert.NotNull(await FindAsync(partition, "b"));
-        Assert.True(Journal.GetReplayCount("partition-0") < 20, $"{Journal.GetReplayCount("partition-0")} entries were replayed");
+        Assert.True(
+            Journal.GetReplayCount("partition-0") < 20,
+            $"{Journal.GetReplayCount("partition-0")} entries were replayed"
+        );
     }
 
     [Fact]
@@ -236,7 +248,8 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         await PutAsync(partition, Job("a"));
         await AdvanceToAsync(partition, Due + Settings.NoNodeGrace);
         var told = await History.ExpectMsgAsync<RecordFromScheduler>();
-        for (var i = 1; i <= 15; i++) await PutAsync(partition, Job("b") with { Description = $"{i}" });
+        for (var i = 1; i <= 15; i++)
+            await PutAsync(partition, Job("b") with { Description = $"{i}" });
         await AwaitAssertAsync(() => Assert.NotEmpty(Journal.Snapshots("partition-0")), TimeSpan.FromSeconds(60));
 
         await FailOverAsync(partition);

@@ -160,10 +160,24 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
         await AdvanceToAsync(partition, Due);
         partition.Tell(new NodeGone(N1.Incarnation));
 
-        partition.Tell(new NodeReady(N2, Link2.Ref, [new LedgerEntry(armed.Id, LedgerPhase.Finished, Due)], 0, Session, [N1.Incarnation]));
+        partition.Tell(
+            new NodeReady(
+                N2,
+                Link2.Ref,
+                [new LedgerEntry(armed.Id, LedgerPhase.Finished, Due)],
+                0,
+                Session,
+                [N1.Incarnation]
+            )
+        );
         await AdvanceToAsync(partition, Due + Settings.DoubtGrace);
         Assert.Single((await FindAsync(partition, "a"))!.Open);
-        partition.Tell(new NodeReports(N2.Incarnation, [new Report.Finished(armed.Id, new AttemptResult(Outcome.Succeeded, 0, "", Due, Due.AddSeconds(1)))]));
+        partition.Tell(
+            new NodeReports(
+                N2.Incarnation,
+                [new Report.Finished(armed.Id, new AttemptResult(Outcome.Succeeded, 0, "", Due, Due.AddSeconds(1)))]
+            )
+        );
 
         Assert.Equal(Outcome.Succeeded, (await FindAsync(partition, "a"))!.Last[0].Outcome);
     }

@@ -29,7 +29,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
         await PutAsync(partition, Job("b"));
 
         var first = Entries.OfType<PartitionEvents>().First();
-var second = Entries.OfType<PartitionEvents>().Last();
+        var second = Entries.OfType<PartitionEvents>().Last();
         Assert.Equal(["n1 Able", "n2 Able"], first.Roster.Select(c => $"{c.Node} {c.Standing}"));
         Assert.Empty(second.Roster);
     }
@@ -49,7 +49,8 @@ var second = Entries.OfType<PartitionEvents>().Last();
 
         Assert.Equal(
             ["Able", "Unreachable", "Able", "Draining", "Gone"],
-            (await GetRosterAsync(partition)).Changes.Select(c => c.Standing.ToString()));
+            (await GetRosterAsync(partition)).Changes.Select(c => c.Standing.ToString())
+        );
     }
 
     [Fact]
@@ -79,7 +80,10 @@ var second = Entries.OfType<PartitionEvents>().Last();
 
         var roster = await GetRosterAsync(next);
         Assert.Equal(["n1 Able", "n2 Able"], roster.GetStatesAt(Noon)!.Values.Select(c => $"{c.Node} {c.Standing}"));
-        Assert.Equal(["n1 Unheard", "n2 Able"], roster.GetStatesAt(Clock.GetUtcNow())!.Values.Select(c => $"{c.Node} {c.Standing}"));
+        Assert.Equal(
+            ["n1 Unheard", "n2 Able"],
+            roster.GetStatesAt(Clock.GetUtcNow())!.Values.Select(c => $"{c.Node} {c.Standing}")
+        );
     }
 
     [Fact]
@@ -89,7 +93,12 @@ var second = Entries.OfType<PartitionEvents>().Last();
         var armed = await PutAndArmAsync(partition, Job("a"));
         var grace = TimeSpan.FromMinutes(1);
 
-        partition.Tell(new NodeReady(N1, Link1.Ref, [new LedgerEntry(armed.Id, LedgerPhase.Armed, null)], 0, Session, []) { ReturnGrace = grace });
+        partition.Tell(
+            new NodeReady(N1, Link1.Ref, [new LedgerEntry(armed.Id, LedgerPhase.Armed, null)], 0, Session, [])
+            {
+                ReturnGrace = grace,
+            }
+        );
         await FindAsync(partition, "a");
 
         var entry = Assert.IsType<PartitionEvents>(Entries[^1]);
@@ -105,7 +114,10 @@ var second = Entries.OfType<PartitionEvents>().Last();
         var armed = await PutAndArmAsync(partition, Job("a") with { Work = new ShellWork { Command = "true" } });
         Assert.Equal((Clock.GetUtcNow(), null), (armed.PlannedAt, armed.Request));
 
-        await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = overrides });
+        await AskAndExpectAsync<JobReply.RunAccepted>(
+            partition,
+            new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = overrides }
+        );
 
         var run = (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt;
         Assert.Equal(new RunRequest(false, overrides), run.Request);

@@ -24,20 +24,39 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
         var steady = (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt;
 
         var due = ruled.StartAt.AddSeconds(1);
-        Assert.Equal(ruled with { Id = Attempt(due), StartAt = due, StartBy = ruled.StartBy?.AddSeconds(1), PlannedAt = FirstDue }, steady);
+        Assert.Equal(
+            ruled with
+            {
+                Id = Attempt(due),
+                StartAt = due,
+                StartBy = ruled.StartBy?.AddSeconds(1),
+                PlannedAt = FirstDue,
+            },
+            steady
+        );
     }
 
     [Fact]
     public async Task A_duplicate_success_counts_once_and_survives_a_failover()
     {
         var partition = await StartWithSteadyJobsAsync(1);
-        SendReports(partition, Finished(Attempt(FirstDue), Outcome.Succeeded, FirstDue), Finished(Attempt(FirstDue), Outcome.Succeeded, FirstDue));
+        SendReports(
+            partition,
+            Finished(Attempt(FirstDue), Outcome.Succeeded, FirstDue),
+            Finished(Attempt(FirstDue), Outcome.Succeeded, FirstDue)
+        );
         var before = (await FindAsync(partition, "j0"))!;
 
         var after = (await FindAsync(await FailOverAsync(partition), "j0"))!;
 
-        Assert.Equal(new Counters(1, 0, FirstDue, null) { Durations = new(TimeSpan.Zero, TimeSpan.Zero, 1) }, before.Counters);
-        Assert.Equal((before.Counters, before.Cursor, before.Last.Single()), (after.Counters, after.Cursor, after.Last.Single()));
+        Assert.Equal(
+            new Counters(1, 0, FirstDue, null) { Durations = new(TimeSpan.Zero, TimeSpan.Zero, 1) },
+            before.Counters
+        );
+        Assert.Equal(
+            (before.Counters, before.Cursor, before.Last.Single()),
+            (after.Counters, after.Cursor, after.Last.Single())
+        );
         Assert.Equal(before.Open.Select(o => o.Id), after.Open.Select(o => o.Id));
     }
 
@@ -49,15 +68,23 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
         partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: false, 0));
         Assert.Equal(JobFeed.MaxSteady + 2, (await ExpectChangesAsync(projection)).Withheld);
 
-        SendReports(partition, Finished(Attempt(FirstDue), Outcome.Succeeded, FirstDue), Finished(Attempt(FirstDue, "j1"), Outcome.Failed, FirstDue));
+        SendReports(
+            partition,
+            Finished(Attempt(FirstDue), Outcome.Succeeded, FirstDue),
+            Finished(Attempt(FirstDue, "j1"), Outcome.Failed, FirstDue)
+        );
         Assert.Equal("j1", Assert.Single((await ExpectChangesAsync(projection)).Jobs).Definition.Name.Value);
 
         partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: false, 1));
         var told = await ExpectChangesAsync(projection);
-        Assert.Equal((1, 1), (told.Mark, told.Jobs.Single(job => job.Definition.Name.Value == "j0").Counters.Succeeded));
+        Assert.Equal(
+            (1, 1),
+            (told.Mark, told.Jobs.Single(job => job.Definition.Name.Value == "j0").Counters.Succeeded)
+        );
     }
 
-    private static AttemptId Attempt(DateTimeOffset due, string job = "j0") => new(ExecutionId.Scheduled(JobId.Of(job), due), "n1", 1);
+    private static AttemptId Attempt(DateTimeOffset due, string job = "j0") =>
+        new(ExecutionId.Scheduled(JobId.Of(job), due), "n1", 1);
 
     private static async Task<JobsUpdate> ExpectChangesAsync(TestProbe projection) =>
         (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate { Jobs.IsEmpty: false });
@@ -66,7 +93,8 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
     {
         var partition = await StartAsync();
         ConnectNode1(partition);
-        for (var i = 0; i < jobs; i++) await PutAsync(partition, Job($"j{i}", "* * * * * *") with { Overlap = OverlapPolicy.Skip });
+        for (var i = 0; i < jobs; i++)
+            await PutAsync(partition, Job($"j{i}", "* * * * * *") with { Overlap = OverlapPolicy.Skip });
         await AdvanceToAsync(partition, FirstDue);
         Assert.Equal(FirstDue.AddSeconds(15), (await FindAsync(partition, "j0"))!.Cursor);
         return partition;

@@ -11,7 +11,11 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>How a partition reacts when an executor's tags change.</summary>
 public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    private static JobDefinition EuropeJob => Job("a") with { Target = Job("a").Target with { Tags = NodeRoles.TagsOf(["tag:dc=eu"]) } };
+    private static JobDefinition EuropeJob =>
+        Job("a") with
+        {
+            Target = Job("a").Target with { Tags = NodeRoles.TagsOf(["tag:dc=eu"]) },
+        };
 
     [Theory]
     [InlineData(false)]
@@ -19,7 +23,8 @@ public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(
     public async Task Moves_an_armed_attempt_whose_node_no_longer_matches(bool afterFailover)
     {
         var (partition, armed) = await ArmAsync(EuropeJob);
-        if (afterFailover) partition = await FailOverAsync(partition);
+        if (afterFailover)
+            partition = await FailOverAsync(partition);
 
         ConnectWithTag(partition, N2, "eu");
         ConnectWithTag(partition, N1, "us", new LedgerEntry(armed.Id, LedgerPhase.Armed, null));
@@ -76,6 +81,18 @@ public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(
         return (partition, (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt);
     }
 
-    private void ConnectWithTag(IActorRef partition, NodeInfo node, string dc, params LedgerEntry[] ledger) => partition.Tell(
-        new NodeReady(node with { Tags = NodeRoles.TagsOf([$"tag:dc={dc}"]) }, node == N1 ? Link1.Ref : Link2.Ref, [.. ledger], 0, Session, []));
+    private void ConnectWithTag(IActorRef partition, NodeInfo node, string dc, params LedgerEntry[] ledger) =>
+        partition.Tell(
+            new NodeReady(
+                node with
+                {
+                    Tags = NodeRoles.TagsOf([$"tag:dc={dc}"]),
+                },
+                node == N1 ? Link1.Ref : Link2.Ref,
+                [.. ledger],
+                0,
+                Session,
+                []
+            )
+        );
 }

@@ -19,7 +19,9 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Base class for tests of one partition, with a fake clock, an in-memory store and a probe for each collaborator.</summary>
+/// <summary>
+/// Base class for tests of one partition, with a fake clock, an in-memory store and a probe for each collaborator.
+/// </summary>
 public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Settings, "partition", output)
 {
     private protected static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -35,11 +37,16 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected TestProbe Watchers => field ??= CreateTestProbe("watchers");
     private protected TestProbe Link1 => field ??= CreateTestProbe("link1");
     private protected TestProbe Link2 => field ??= CreateTestProbe("link2");
-    private protected DcronSettings Settings { get; set; } = DcronSettings.From(DcronSettings.Reference) with { NodeName = "s1" };
+    private protected DcronSettings Settings { get; set; } =
+        DcronSettings.From(DcronSettings.Reference) with
+        {
+            NodeName = "s1",
+        };
     private protected PartitionOptions Options { get; set; } = new();
 
     /// <summary>The dependent jobs by parent, which the owner probe sends to a partition that starts.</summary>
-    private protected ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
+    private protected ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; set; } =
+        ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     private protected ImmutableArray<object> Entries => Journal.Entries("partition-0");
 
@@ -48,11 +55,11 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected Props PartitionProps(long term)
     {
         var settings = Settings;
-var options = Options;
-var owner = Owner.Ref;
-var history = History.Ref;
-var watchers = Watchers.Ref;
-var clock = Clock;
+        var options = Options;
+        var owner = Owner.Ref;
+        var history = History.Ref;
+        var watchers = Watchers.Ref;
+        var clock = Clock;
         return Props.Create(() => new PartitionActor(0, term, settings, options, owner, history, watchers, clock));
     }
 
@@ -67,7 +74,18 @@ var clock = Clock;
     /// <summary>Starts a partition under a backoff supervisor, as the scheduler does.</summary>
     private protected async Task<IActorRef> StartSupervisedAsync()
     {
-        var partition = Sys.ActorOf(BackoffSupervisor.Props(Backoff.OnStop(PartitionProps(1), "actor", TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(10), 0, -1)));
+        var partition = Sys.ActorOf(
+            BackoffSupervisor.Props(
+                Backoff.OnStop(
+                    PartitionProps(1),
+                    "actor",
+                    TimeSpan.FromMilliseconds(1),
+                    TimeSpan.FromMilliseconds(10),
+                    0,
+                    -1
+                )
+            )
+        );
         await ExpectPartitionUpAsync();
         return partition;
     }
@@ -88,10 +106,14 @@ var clock = Clock;
         return asker;
     }
 
-    private protected async Task<T> AskAndExpectAsync<T>(IActorRef partition, JobCommand command) where T : JobReply =>
-        Assert.IsType<T>(await SendCommand(partition, command).ReceiveOneAsync(TimeSpan.FromSeconds(60), CancellationToken.None));
+    private protected async Task<T> AskAndExpectAsync<T>(IActorRef partition, JobCommand command)
+        where T : JobReply =>
+        Assert.IsType<T>(
+            await SendCommand(partition, command).ReceiveOneAsync(TimeSpan.FromSeconds(60), CancellationToken.None)
+        );
 
-    private protected Task PutAsync(IActorRef partition, JobDefinition job) => AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Put(job));
+    private protected Task PutAsync(IActorRef partition, JobDefinition job) =>
+        AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Put(job));
 
     private protected async Task<JobView?> FindAsync(IActorRef partition, string job)
     {
@@ -103,11 +125,14 @@ var clock = Clock;
     /// <summary>Waits until the partition reports that it is up, and skips any earlier messages.</summary>
     private protected async Task ExpectPartitionUpAsync() => await Owner.FishForMessageAsync(m => m is PartitionUp);
 
-    private protected void ConnectNode1(IActorRef partition, params LedgerEntry[] ledger) => partition.Tell(new NodeReady(N1, Link1.Ref, [.. ledger], 0, Session, []));
+    private protected void ConnectNode1(IActorRef partition, params LedgerEntry[] ledger) =>
+        partition.Tell(new NodeReady(N1, Link1.Ref, [.. ledger], 0, Session, []));
 
-    private protected void ConnectNode2(IActorRef partition) => partition.Tell(new NodeReady(N2, Link2.Ref, [], 0, Session, []));
+    private protected void ConnectNode2(IActorRef partition) =>
+        partition.Tell(new NodeReady(N2, Link2.Ref, [], 0, Session, []));
 
-    private protected static void SendReports(IActorRef partition, params Report[] reports) => partition.Tell(new NodeReports(N1.Incarnation, [.. reports]));
+    private protected static void SendReports(IActorRef partition, params Report[] reports) =>
+        partition.Tell(new NodeReports(N1.Incarnation, [.. reports]));
 
     private protected static Report.Finished Finished(AttemptId id, Outcome outcome, DateTimeOffset at) =>
         new(id, new AttemptResult(outcome, outcome == Outcome.Succeeded ? 0 : 1, "", at, at));
@@ -122,13 +147,15 @@ var clock = Clock;
     }
 
     /// <summary>Expects the next message to hold exactly one order.</summary>
-    private protected static async Task<T> ExpectOrderAsync<T>(TestProbe link) where T : Order =>
-        Assert.IsType<T>(Assert.Single((await link.ExpectMsgAsync<SendOrders>()).Orders));
+    private protected static async Task<T> ExpectOrderAsync<T>(TestProbe link)
+        where T : Order => Assert.IsType<T>(Assert.Single((await link.ExpectMsgAsync<SendOrders>()).Orders));
 
     private protected async Task AdvanceToAsync(IActorRef partition, DateTimeOffset to)
     {
-        // A message that waits behind a write in flight would be handled at the new time. A query is answered after all earlier messages.
-        if (!Journal.IsHeld) await FindAsync(partition, "no-such-job");
+        // A message that waits behind a write in flight would be handled at the new time. A query is answered after all
+        // earlier messages.
+        if (!Journal.IsHeld)
+            await FindAsync(partition, "no-such-job");
 
         // Let the partition set its timer first. A timer that is set during the jump would be based on the old time.
         await DrainMailboxAsync(partition);
@@ -136,11 +163,14 @@ var clock = Clock;
         await DrainMailboxAsync(partition);
     }
 
-    /// <summary>Waits until the partition has processed all earlier messages, except those blocked by a write in flight.</summary>
+    /// <summary>
+    /// Waits until the partition has processed all earlier messages, except those blocked by a write in flight.
+    /// </summary>
     private protected static async Task DrainMailboxAsync(IActorRef partition)
     {
         // The second round trip flushes the actor's messages to itself, and the third flushes their follow-ups.
-        for (var i = 0; i < 3; i++) await partition.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
+        for (var i = 0; i < 3; i++)
+            await partition.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
     }
 
     /// <summary>Asserts that the probe has no unread messages.</summary>
@@ -151,27 +181,35 @@ var clock = Clock;
         Assert.Same(fence, await probe.ReceiveOneAsync(TimeSpan.FromSeconds(60), CancellationToken.None));
     }
 
-    private protected static JobDefinition Job(string name, string schedule = "0 1 12 * * *") => new()
-    {
-        Name = JobId.Of(name),
-        Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
-        Work = new ShellWork { Command = "true" },
-    };
+    private protected static JobDefinition Job(string name, string schedule = "0 1 12 * * *") =>
+        new()
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Work = new ShellWork { Command = "true" },
+        };
 
-    private protected static AttemptId AttemptIdFor(string job, string node = "n1", int number = 1) => new(ExecutionId.Scheduled(JobId.Of(job), Due), node, number);
+    private protected static AttemptId AttemptIdFor(string job, string node = "n1", int number = 1) =>
+        new(ExecutionId.Scheduled(JobId.Of(job), Due), node, number);
 
     // A partition does nothing until it knows the dependent jobs, so the probe sends them automatically.
     private TestProbe CreateOwnerProbe()
     {
         var owner = CreateTestProbe("owner");
         owner.IgnoreMessages<PartitionDown>();
-        owner.SetAutoPilot(new DelegateAutoPilot((sender, message) =>
-        {
-            if (message is PartitionUp) sender.Tell(new DependentsKnown(Dependents), owner.Ref);
-            return AutoPilot.KeepRunning;
-        }));
+        owner.SetAutoPilot(
+            new DelegateAutoPilot(
+                (sender, message) =>
+                {
+                    if (message is PartitionUp)
+                        sender.Tell(new DependentsKnown(Dependents), owner.Ref);
+                    return AutoPilot.KeepRunning;
+                }
+            )
+        );
         return owner;
     }
 
-    private static NodeInfo Node(string name, long incarnation) => new(name, new Incarnation(incarnation), ImmutableSortedDictionary<string, string>.Empty);
+    private static NodeInfo Node(string name, long incarnation) =>
+        new(name, new Incarnation(incarnation), ImmutableSortedDictionary<string, string>.Empty);
 }

@@ -21,12 +21,14 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
 
         Assert.Equal((JobChange.Created, "the database moves"), (set.Change, set.Rule?.Reason));
         Assert.Empty(set.Unreached);
-        for (var i = 0; i < 6; i++) Assert.Equal(set.Rule?.Id, (await FindAsync(scheduler, $"db{i}"))!.Pause?.Rule);
+        for (var i = 0; i < 6; i++)
+            Assert.Equal(set.Rule?.Id, (await FindAsync(scheduler, $"db{i}"))!.Pause?.Rule);
         Assert.Null((await FindAsync(scheduler, "other"))!.Pause);
         Assert.Equal([set.Rule!], (await GetSchedulerStatusAsync(scheduler)).Pauses);
 
         Assert.Equal(JobChange.Deleted, (await LiftPauseAsync(scheduler, set.Rule!.Id)).Change);
-        for (var i = 0; i < 6; i++) Assert.Null((await FindAsync(scheduler, $"db{i}"))!.Pause);
+        for (var i = 0; i < 6; i++)
+            Assert.Null((await FindAsync(scheduler, $"db{i}"))!.Pause);
         Assert.Empty((await GetSchedulerStatusAsync(scheduler)).Pauses);
     }
 
@@ -63,9 +65,16 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
         var reason = new string('x', MessageSize.MaxBytes / 2);
         await SetPauseAsync(scheduler, new SetPause(Pool, reason, "", null));
 
-        var refused = await scheduler.Ask<object>(new SetPause(new JobLabel("pool", "web"), reason, "", null), Patience);
+        var refused = await scheduler.Ask<object>(
+            new SetPause(new JobLabel("pool", "web"), reason, "", null),
+            Patience
+        );
 
-        Assert.Contains("Resume some of them", Assert.IsType<JobReply.Refused>(refused).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "Resume some of them",
+            Assert.IsType<JobReply.Refused>(refused).Reason,
+            StringComparison.Ordinal
+        );
         Assert.Single((await GetSchedulerStatusAsync(scheduler)).Pauses);
         Assert.Equal(JobChange.Created, (await SetPauseAsync(scheduler, new SetPause(null, reason, "", null))).Change);
     }
@@ -78,8 +87,16 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
 
         await AdvanceAsync(scheduler, TimeSpan.FromSeconds(2));
         Assert.NotNull((await FindAsync(scheduler, "db0"))!.Pause);
-        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, "db0"))!.Pause is null, "the pause is over");
-        await AdvanceUntilAsync(scheduler, async () => (await GetSchedulerStatusAsync(scheduler)).Pauses.IsEmpty, "it is no longer shown");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => (await FindAsync(scheduler, "db0"))!.Pause is null,
+            "the pause is over"
+        );
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => (await GetSchedulerStatusAsync(scheduler)).Pauses.IsEmpty,
+            "it is no longer shown"
+        );
     }
 
     [Fact]
@@ -91,7 +108,11 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
         Clock.Advance(TimeSpan.FromSeconds(10));
         scheduler = StartScheduler();
 
-        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, "db0"))!.Pause is null, "the pause is over");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => (await FindAsync(scheduler, "db0"))!.Pause is null,
+            "the pause is over"
+        );
     }
 
     [Fact]
@@ -119,7 +140,8 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
         Journal.ReleaseWrites();
 
         Assert.Equal(JobChange.Created, (await asked).Change);
-        for (var i = 0; i < 3; i++) Assert.Single(Journal.Entries($"partition-{i}").OfType<PauseRules>());
+        for (var i = 0; i < 3; i++)
+            Assert.Single(Journal.Entries($"partition-{i}").OfType<PauseRules>());
     }
 
     [Fact]
@@ -131,10 +153,17 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
         scheduler.Tell(new SetPause(null, "", "", null));
 
         // That request is lost. A retry succeeds once the pause actor has restarted.
-        await AwaitAssertAsync(async () => Assert.NotNull((await scheduler.Ask<PauseAnswer>(new SetPause(null, "", "", null), TimeSpan.FromSeconds(1))).Rule), Patience);
+        await AwaitAssertAsync(
+            async () =>
+                Assert.NotNull(
+                    (await scheduler.Ask<PauseAnswer>(new SetPause(null, "", "", null), TimeSpan.FromSeconds(1))).Rule
+                ),
+            Patience
+        );
 
         Assert.Equal(2, (await GetSchedulerStatusAsync(scheduler)).Pauses.Length);
-        for (var i = 0; i < 6; i++) Assert.Equal(PauseRule.AllJobs, (await FindAsync(scheduler, $"db{i}"))!.Pause?.Rule);
+        for (var i = 0; i < 6; i++)
+            Assert.Equal(PauseRule.AllJobs, (await FindAsync(scheduler, $"db{i}"))!.Pause?.Rule);
     }
 
     private async Task<IActorRef> StartAsync()
@@ -143,19 +172,23 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
         await StartDirectoryAsync();
         StartExecutor();
         var scheduler = StartScheduler();
-        for (var i = 0; i < 6; i++) await PutAsync(scheduler, Job($"db{i}") with { Labels = Job("x").Labels.Add("pool", "db") });
+        for (var i = 0; i < 6; i++)
+            await PutAsync(scheduler, Job($"db{i}") with { Labels = Job("x").Labels.Add("pool", "db") });
         await PutAsync(scheduler, Job("other"));
         return scheduler;
     }
 
-    private static Task<PauseAnswer> SetPauseAsync(IActorRef scheduler, SetPause pause) => scheduler.Ask<PauseAnswer>(pause, Patience);
+    private static Task<PauseAnswer> SetPauseAsync(IActorRef scheduler, SetPause pause) =>
+        scheduler.Ask<PauseAnswer>(pause, Patience);
 
-    private static Task<PauseAnswer> LiftPauseAsync(IActorRef scheduler, string id) => scheduler.Ask<PauseAnswer>(new LiftPause(id), Patience);
+    private static Task<PauseAnswer> LiftPauseAsync(IActorRef scheduler, string id) =>
+        scheduler.Ask<PauseAnswer>(new LiftPause(id), Patience);
 
-    private static JobDefinition Job(string name) => new()
-    {
-        Name = JobId.Of(name),
-        Schedule = ScheduleParser.Parse("@every 1h", null, JobId.Of(name)),
-        Work = new Dcron.Core.Work.NoopWork(),
-    };
+    private static JobDefinition Job(string name) =>
+        new()
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse("@every 1h", null, JobId.Of(name)),
+            Work = new Dcron.Core.Work.NoopWork(),
+        };
 }

@@ -24,9 +24,12 @@ public sealed class QuarantineSpec
 
     public QuarantineSpec()
     {
-        partition.Recover(new PartitionEvents([
-            new JobEvent.Put(Poisoned, Noon, Job(Poisoned) with { Schedule = new ThrowingSchedule() }, 1),
-            new JobEvent.Put(Good, Noon, Job(Good), 1)]));
+        partition.Recover(
+            new PartitionEvents([
+                new JobEvent.Put(Poisoned, Noon, Job(Poisoned) with { Schedule = new ThrowingSchedule() }, 1),
+                new JobEvent.Put(Good, Noon, Job(Good), 1),
+            ])
+        );
         partition.BeginTerm(Noon);
     }
 
@@ -76,7 +79,16 @@ public sealed class QuarantineSpec
     {
         partition.Jobs.Set(Good, partition.Jobs.Find(Good)! with { Definition = Job(Good) with { Target = null! } });
         var round = new PartitionRound(partition, Noon.AddHours(1));
-        partition.Nodes.MarkReady(new Core.Nodes.NodeInfo("n1", new Core.Nodes.Incarnation(1), System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty), Akka.Actor.ActorRefs.Nobody, 1, []);
+        partition.Nodes.MarkReady(
+            new Core.Nodes.NodeInfo(
+                "n1",
+                new Core.Nodes.Incarnation(1),
+                System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty
+            ),
+            Akka.Actor.ActorRefs.Nobody,
+            1,
+            []
+        );
 
         round.PlanDueJobs([Good]);
 
@@ -97,5 +109,11 @@ public sealed class QuarantineSpec
         public override DateTimeOffset? Next(DateTimeOffset after) => throw new OverflowException("poison");
     }
 
-    private static JobDefinition Job(JobId name) => new() { Name = name, Schedule = ScheduleParser.Parse("* * * * *", null, name), Work = new NoopWork() };
+    private static JobDefinition Job(JobId name) =>
+        new()
+        {
+            Name = name,
+            Schedule = ScheduleParser.Parse("* * * * *", null, name),
+            Work = new NoopWork(),
+        };
 }

@@ -21,7 +21,8 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
     {
         Settings = Settings with { Limits = new SlotLimits(1, []) };
         var scheduler = await StartAsync();
-        for (var i = 0; i < 5; i++) await PutAsync(scheduler, Job($"a{i}", "0 * * * * *"));
+        for (var i = 0; i < 5; i++)
+            await PutAsync(scheduler, Job($"a{i}", "0 * * * * *"));
         await UntilLimitAsync(scheduler, new LimitView("cluster", 1, 1, 4));
 
         Reloaded.Limits.Set(new SlotLimits(3, []));
@@ -47,9 +48,20 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
 
         // The clock stands still until the armed attempts are revoked. Otherwise they could become due first.
         Reloaded.Limits.Set(new SlotLimits(1, []));
-        var started = Assert.Single(await Until.SeenAsync(
-            "only what runs takes a slot", () => GetLimitsAsync(scheduler), limits => limits is [var limit] && limit.Taken == Runner.StartedCount)).Taken;
-        await AdvanceUntilAsync(scheduler, async () => await GetLimitsAsync(scheduler) is [{ Waiting: > 0 }], "it waits");
+        var started = Assert
+            .Single(
+                await Until.SeenAsync(
+                    "only what runs takes a slot",
+                    () => GetLimitsAsync(scheduler),
+                    limits => limits is [var limit] && limit.Taken == Runner.StartedCount
+                )
+            )
+            .Taken;
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => await GetLimitsAsync(scheduler) is [{ Waiting: > 0 }],
+            "it waits"
+        );
         await StopAsync(scheduler);
         scheduler = StartScheduler();
         await AdvanceAsync(scheduler, TimeSpan.FromSeconds(5));
@@ -72,7 +84,11 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
         scheduler = StartScheduler();
 
         var beyondArmed = Runner.StartedCount + 6;
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount > beyondArmed), "the next scheduler plans there");
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(Runner.StartedCount > beyondArmed),
+            "the next scheduler plans there"
+        );
     }
 
     private async Task<IActorRef> StartAsync()
@@ -84,14 +100,20 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
     }
 
     private Task UntilLimitAsync(IActorRef scheduler, LimitView limit) =>
-        AdvanceUntilAsync(scheduler, async () => await GetLimitsAsync(scheduler) is [var shown] && shown == limit, limit.ToString());
+        AdvanceUntilAsync(
+            scheduler,
+            async () => await GetLimitsAsync(scheduler) is [var shown] && shown == limit,
+            limit.ToString()
+        );
 
-    private static async Task<LimitView[]> GetLimitsAsync(IActorRef scheduler) => [.. (await scheduler.Ask<QueueShown>(new AskQueue(1), Until.Patience)).Limits];
+    private static async Task<LimitView[]> GetLimitsAsync(IActorRef scheduler) =>
+        [.. (await scheduler.Ask<QueueShown>(new AskQueue(1), Until.Patience)).Limits];
 
-    private static JobDefinition Job(string name, string schedule) => new()
-    {
-        Name = JobId.Of(name),
-        Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
-        Work = new ShellWork { Command = "true" },
-    };
+    private static JobDefinition Job(string name, string schedule) =>
+        new()
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Work = new ShellWork { Command = "true" },
+        };
 }

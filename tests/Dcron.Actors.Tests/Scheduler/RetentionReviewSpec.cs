@@ -21,7 +21,10 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
         ConnectNode1(partition);
         await PutAsync(partition, Job("a", "@manually"));
         var run = (await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, "m1"))).Execution;
-        SendReports(partition, new Report.Finished(new AttemptId(run, "n1", 1), new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon)));
+        SendReports(
+            partition,
+            new Report.Finished(new AttemptId(run, "n1", 1), new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon))
+        );
         var history = CreateTestProbe();
         IActorRef[] partitions = [partition];
         var review = Sys.ActorOf(Props.Create(() => new RetentionReview(partitions, history.Ref, Clock)));
@@ -31,7 +34,10 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
         await PutAsync(partition, Job("a", "@manually") with { History = new HistoryPolicy(1, null) });
         await AdvanceToAsync(partition, Noon.AddSeconds(61));
 
-        var told = await history.ExpectMsgAsync<TrimJobs>(Until.Patience, cancellationToken: TestContext.Current.CancellationToken);
+        var told = await history.ExpectMsgAsync<TrimJobs>(
+            Until.Patience,
+            cancellationToken: TestContext.Current.CancellationToken
+        );
         Assert.Equal(new HistoryPolicy(1, null), told.Jobs[Name]);
     }
 
@@ -39,10 +45,21 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
     public void An_idle_job_is_reviewed_once_a_day()
     {
         var ended = new LastOutcome(ExecutionId.Scheduled(Name, Noon), Outcome.Succeeded, "", Noon);
-        var job = new JobState { Definition = Job("a", "@manually"), Revision = 1, CreatedAt = Noon, UpdatedAt = Noon, Cursor = Noon, Last = [ended] };
+        var job = new JobState
+        {
+            Definition = Job("a", "@manually"),
+            Revision = 1,
+            CreatedAt = Noon,
+            UpdatedAt = Noon,
+            Cursor = Noon,
+            Last = [ended],
+        };
         var minutes = Enumerable.Range(60, 3 * 24 * 60).Select(minute => Noon.AddMinutes(minute));
 
         Assert.Equal(3, minutes.Count(after => RetentionReview.IsDue(job, after, after.AddMinutes(1))));
-        Assert.False(RetentionReview.IsDue(job, Noon.AddMinutes(-1), Noon), "A job that was only created would be trimmed.");
+        Assert.False(
+            RetentionReview.IsDue(job, Noon.AddMinutes(-1), Noon),
+            "A job that was only created would be trimmed."
+        );
     }
 }

@@ -10,7 +10,8 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>Log and history entries about the wait for a node that has attempts in two partitions.</summary>
 public sealed class ReturnGraceLogSpec
 {
-    private const string WaitingMessage = "Waiting until 2026-11-24T12:01:00Z for node n1 to return, because its commands may still be running.";
+    private const string WaitingMessage =
+        "Waiting until 2026-11-24T12:01:00Z for node n1 to return, because its commands may still be running.";
 
     private readonly RecordingLog log = new();
     private readonly ReturnGraceScenario[] partitions;
@@ -26,14 +27,22 @@ public sealed class ReturnGraceLogSpec
         }
     }
 
-    private IEnumerable<string> Lines => log.Lines.Where(line => line.Level >= LogLevel.InfoLevel).Select(line => line.Text);
+    private IEnumerable<string> Lines =>
+        log.Lines.Where(line => line.Level >= LogLevel.InfoLevel).Select(line => line.Text);
 
     [Fact]
     public void Logs_the_wait_and_its_expiry_once_and_keeps_the_start_time()
     {
-        foreach (var story in partitions) story.AdvanceTo(60);
+        foreach (var story in partitions)
+            story.AdvanceTo(60);
 
-        Assert.Equal([WaitingMessage, "Node n1 did not return within its return grace. Its awaited attempts are recorded as Lost."], Lines);
+        Assert.Equal(
+            [
+                WaitingMessage,
+                "Node n1 did not return within its return grace. Its awaited attempts are recorded as Lost.",
+            ],
+            Lines
+        );
         var result = Assert.Single(partitions[0].Partition.Outbox.Unacknowledged.Attempts).Result;
         Assert.Equal((Outcome.Lost, Due), (result.Outcome, result.StartedAt));
     }
@@ -41,9 +50,16 @@ public sealed class ReturnGraceLogSpec
     [Fact]
     public void Logs_once_that_an_operator_ended_the_wait()
     {
-        foreach (var story in partitions) story.RunRound(new DownNodes(["n1"], "dead"));
+        foreach (var story in partitions)
+            story.RunRound(new DownNodes(["n1"], "dead"));
 
-        Assert.Equal([WaitingMessage, "No longer waiting for node n1, because an operator marked it as down. Its awaited attempts are recorded as Lost."], Lines);
+        Assert.Equal(
+            [
+                WaitingMessage,
+                "No longer waiting for node n1, because an operator marked it as down. Its awaited attempts are recorded as Lost.",
+            ],
+            Lines
+        );
     }
 
     [Fact]

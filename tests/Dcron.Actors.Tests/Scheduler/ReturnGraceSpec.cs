@@ -10,7 +10,9 @@ using static Dcron.Actors.Tests.Scheduler.ReturnGraceScenario;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>The attempts of a node that supports adoption stay open for its return grace. The doubt grace is 15 s.</summary>
+/// <summary>
+/// The attempts of a node that supports adoption stay open for its return grace. The doubt grace is 15 s.
+/// </summary>
 public sealed class ReturnGraceSpec
 {
     [Theory]
@@ -25,14 +27,24 @@ public sealed class ReturnGraceSpec
     [InlineData("rerun", 0, 0)]
     public void An_attempt_is_lost_only_when_the_wait_for_its_node_is_over(string state, int grace, int lostAt)
     {
-        var story = new ReturnGraceScenario(grace, change: job => job with { OnLost = state == "rerun" ? OnLost.Rerun : OnLost.Mark });
-        if (state == "started") story.ReportStarted();
-        if (state == "revoking") story.SendCommand(new JobCommand.Pause(Job, ""));
+        var story = new ReturnGraceScenario(grace, change: job =>
+            job with
+            {
+                OnLost = state == "rerun" ? OnLost.Rerun : OnLost.Mark,
+            }
+        );
+        if (state == "started")
+            story.ReportStarted();
+        if (state == "revoking")
+            story.SendCommand(new JobCommand.Pause(Job, ""));
 
         story.RemoveProcess(A);
 
         AssertLostAt(story, lostAt);
-        Assert.Equal(state == "rerun" ? [Due.AddSeconds(lostAt)] : [], story.Events.OfType<JobEvent.AttemptPlanned>().Select(e => e.At));
+        Assert.Equal(
+            state == "rerun" ? [Due.AddSeconds(lostAt)] : [],
+            story.Events.OfType<JobEvent.AttemptPlanned>().Select(e => e.At)
+        );
     }
 
     [Fact]
@@ -65,7 +77,8 @@ public sealed class ReturnGraceSpec
     public void An_adopting_successor_ends_the_wait_and_reports_the_real_outcome(bool failsOver)
     {
         var story = CrashDuringAttempt();
-        if (failsOver) story.FailOver(fromSnapshot: false, B);
+        if (failsOver)
+            story.FailOver(fromSnapshot: false, B);
         story.AdvanceTo(59);
 
         story.ConnectProcess(B, 60, [A], Adopted);
@@ -90,7 +103,8 @@ public sealed class ReturnGraceSpec
         var story = CrashDuringAttempt();
         story.ConnectProcess(B, successorsGrace, [A], Adopted);
         // The new scheduler knows that B is a member, but never receives its ledger.
-        if (recoversFrom != "") story.FailOver(recoversFrom == "snapshot", B);
+        if (recoversFrom != "")
+            story.FailOver(recoversFrom == "snapshot", B);
         story.AdvanceTo(100);
 
         story.RemoveProcess(B);
@@ -118,9 +132,14 @@ public sealed class ReturnGraceSpec
     [InlineData("delete", false)]
     public void Commands_issued_while_the_node_is_away_apply_on_return_without_a_retry(string command, bool isKilled)
     {
-        var story = CrashDuringAttempt(command == "replace" ? "0,20 0 12 * * *" : "0 0 12 * * *", OverlapPolicy.Replace);
-        if (command == "kill") story.SendCommand(new JobCommand.Kill(Attempt.Execution, "enough"));
-        if (command == "delete") story.SendCommand(new JobCommand.Delete(Job));
+        var story = CrashDuringAttempt(
+            command == "replace" ? "0,20 0 12 * * *" : "0 0 12 * * *",
+            OverlapPolicy.Replace
+        );
+        if (command == "kill")
+            story.SendCommand(new JobCommand.Kill(Attempt.Execution, "enough"));
+        if (command == "delete")
+            story.SendCommand(new JobCommand.Delete(Job));
         story.AdvanceTo(30);
         Assert.Null(story.Outcome);
 
@@ -137,7 +156,11 @@ public sealed class ReturnGraceSpec
     [InlineData(OverlapPolicy.Skip, false, false)]
     [InlineData(OverlapPolicy.Queue, false, true)]
     [InlineData(OverlapPolicy.Replace, false, true)]
-    public void A_due_time_while_the_node_is_away_follows_the_overlap_policy(OverlapPolicy policy, bool duringGap, bool inTheEnd)
+    public void A_due_time_while_the_node_is_away_follows_the_overlap_policy(
+        OverlapPolicy policy,
+        bool duringGap,
+        bool inTheEnd
+    )
     {
         var story = CrashDuringAttempt("0,20 0 12 * * *", policy);
 
@@ -148,7 +171,10 @@ public sealed class ReturnGraceSpec
 
         Assert.Equal(inTheEnd, IsArmed());
 
-        bool IsArmed() => story.Orders.Exists(sent => sent.Order is Order.Arm arm && arm.Attempt.Id.Execution.Due == Due.AddSeconds(20));
+        bool IsArmed() =>
+            story.Orders.Exists(sent =>
+                sent.Order is Order.Arm arm && arm.Attempt.Id.Execution.Due == Due.AddSeconds(20)
+            );
     }
 
     [Theory]
@@ -156,7 +182,12 @@ public sealed class ReturnGraceSpec
     [InlineData(60, true, true, true)]
     [InlineData(10, false, true, true)]
     [InlineData(60, true, false, false)]
-    public void Cuts_off_an_adopted_command_that_is_closed_or_reported_by_a_non_successor(int returnsAt, bool answers, bool adopted, bool isCutOff)
+    public void Cuts_off_an_adopted_command_that_is_closed_or_reported_by_a_non_successor(
+        int returnsAt,
+        bool answers,
+        bool adopted,
+        bool isCutOff
+    )
     {
         var story = CrashDuringAttempt();
         story.AdvanceTo(returnsAt);
@@ -187,13 +218,17 @@ public sealed class ReturnGraceSpec
     {
         var story = new ReturnGraceScenario();
         story.ReportStarted();
-        if (state == "removed") story.RemoveProcess(A);
-        else if (state != "reachable") story.RunRound(new NodeUnavailable(A));
+        if (state == "removed")
+            story.RemoveProcess(A);
+        else if (state != "reachable")
+            story.RunRound(new NodeUnavailable(A));
         story.AdvanceTo(10);
 
         story.RunRound(new DownNodes([downed], ""));
-        if (state.EndsWith("failover", StringComparison.Ordinal)) story.FailOver(fromSnapshot: false);
-        else if (state != "removed") story.RemoveProcess(A);
+        if (state.EndsWith("failover", StringComparison.Ordinal))
+            story.FailOver(fromSnapshot: false);
+        else if (state != "removed")
+            story.RemoveProcess(A);
 
         AssertLostAt(story, lostAt);
     }
@@ -213,16 +248,24 @@ public sealed class ReturnGraceSpec
     [Theory]
     [InlineData(false, AttemptState.Running)]
     [InlineData(true, AttemptState.Armed)]
-    public void An_awaited_attempt_shows_its_deadline_and_is_not_stalled_late_or_overlong(bool failsOver, AttemptState state)
+    public void An_awaited_attempt_shows_its_deadline_and_is_not_stalled_late_or_overlong(
+        bool failsOver,
+        AttemptState state
+    )
     {
         var story = new ReturnGraceScenario(grace: 3600);
         story.ReportStarted();
         story.RemoveProcess(A);
-        if (failsOver) story.FailOver(fromSnapshot: false);
+        if (failsOver)
+            story.FailOver(fromSnapshot: false);
         story.AdvanceTo(1800);
 
         var view = story.View;
-        var times = RunTimes.FromExecution(new ExecutionView(Attempt.Execution, Trigger.Schedule, 1, [view]), story.Definition, story.Now);
+        var times = RunTimes.FromExecution(
+            new ExecutionView(Attempt.Execution, Trigger.Schedule, 1, [view]),
+            story.Definition,
+            story.Now
+        );
 
         Assert.Equal((state, Due.AddHours(1)), (view.State, view.AwaitedUntil));
         Assert.Equal("node n1 is away; the attempt is awaited until 2026-11-24T13:00:00Z", view.Reason);
@@ -243,13 +286,19 @@ public sealed class ReturnGraceSpec
 
         Assert.Equal([B], Kept());
 
-        IEnumerable<Core.Nodes.Incarnation> Kept() => story.Partition.Snapshot(1, story.Now).Adopting.Select(a => a.Process).OrderBy(p => p.Value);
+        IEnumerable<Core.Nodes.Incarnation> Kept() =>
+            story.Partition.Snapshot(1, story.Now).Adopting.Select(a => a.Process).OrderBy(p => p.Value);
     }
 
     [Fact]
     public void A_reboot_job_that_skips_overlap_runs_once_its_earlier_run_is_lost()
     {
-        var story = new ReturnGraceScenario(schedule: "@reboot", change: job => job with { Overlap = OverlapPolicy.Skip });
+        var story = new ReturnGraceScenario(schedule: "@reboot", change: job =>
+            job with
+            {
+                Overlap = OverlapPolicy.Skip,
+            }
+        );
         story.RunRound(new ClusterStarted());
         story.AdvanceTo(100);
         story.FailOver(fromSnapshot: false);
@@ -260,13 +309,25 @@ public sealed class ReturnGraceSpec
         story.RunRound(new ClusterStarted());
         story.AdvanceTo(170);
 
-        Assert.Equal([(before.Id, Outcome.Lost)], story.Events.OfType<JobEvent.AttemptFinished>().Select(e => (e.Attempt, e.Result.Outcome)));
+        Assert.Equal(
+            [(before.Id, Outcome.Lost)],
+            story.Events.OfType<JobEvent.AttemptFinished>().Select(e => (e.Attempt, e.Result.Outcome))
+        );
         Assert.Contains(story.Orders, sent => sent.To == B && sent.Order is Order.Arm);
     }
 
-    private static ReturnGraceScenario CrashDuringAttempt(string schedule = "0 0 12 * * *", OverlapPolicy overlap = OverlapPolicy.Allow)
+    private static ReturnGraceScenario CrashDuringAttempt(
+        string schedule = "0 0 12 * * *",
+        OverlapPolicy overlap = OverlapPolicy.Allow
+    )
     {
-        var story = new ReturnGraceScenario(60, schedule, job => job with { Overlap = overlap, Retry = RetryPolicy.None with { Attempts = 3 } });
+        var story = new ReturnGraceScenario(60, schedule, job =>
+            job with
+            {
+                Overlap = overlap,
+                Retry = RetryPolicy.None with { Attempts = 3 },
+            }
+        );
         story.ReportStarted();
         story.RemoveProcess(A);
         return story;

@@ -29,7 +29,11 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         Assert.Equal(run.Run.Attempt.Id.Execution, Assert.Single((await FindAsync(scheduler, "a"))!.Open).Id);
         run.Complete(RunEnd.Failed("exit code 3", 3));
 
-        await AdvanceUntilAsync(scheduler, async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty, "its outcome is known");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty,
+            "its outcome is known"
+        );
         var last = (await FindAsync(scheduler, "a"))!.Last[0];
         Assert.Equal((run.Run.Attempt.Id.Execution, Outcome.Failed), (last.Execution, last.Outcome));
     }
@@ -38,15 +42,22 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
     public async Task Runs_every_due_time_of_many_jobs_once()
     {
         var scheduler = await StartAllAsync();
-        for (var i = 0; i < 20; i++) await PutAsync(scheduler, Job($"a{i}", "@every 1s", new NoopWork()));
+        for (var i = 0; i < 20; i++)
+            await PutAsync(scheduler, Job($"a{i}", "@every 1s", new NoopWork()));
 
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Enumerable.Range(0, 20).All(i => EndedExecutions($"a{i}").Count >= 8)), "every job has run eight times");
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(Enumerable.Range(0, 20).All(i => EndedExecutions($"a{i}").Count >= 8)),
+            "every job has run eight times"
+        );
 
         for (var i = 0; i < 20; i++)
         {
             var ended = EndedExecutions($"a{i}");
             Assert.Equal(ended.Distinct().Count(), ended.Count);
-            Assert.All(ended.Zip(ended.Skip(1)), pair => Assert.Equal(TimeSpan.FromSeconds(1), pair.Second.Due - pair.First.Due));
+            Assert.All(ended.Zip(ended.Skip(1)), pair =>
+                Assert.Equal(TimeSpan.FromSeconds(1), pair.Second.Due - pair.First.Due)
+            );
         }
     }
 
@@ -88,9 +99,17 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         await StopAsync(scheduler);
 
         scheduler = StartScheduler();
-        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }, ..], "it knows that the job runs");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }, ..],
+            "it knows that the job runs"
+        );
         run.Complete(RunEnd.Succeeded(0));
-        await AdvanceUntilAsync(scheduler, async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty, "its outcome is known");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty,
+            "its outcome is known"
+        );
 
         Assert.Single(EndedExecutions("a"), run.Run.Attempt.Id.Execution);
     }
@@ -156,7 +175,14 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         Journal.FailNext();
         var scheduler = StartSupervisedScheduler();
 
-        await AwaitAssertAsync(async () => Assert.Equal(1, (await scheduler.Ask<SchedulerShown>(new ShowScheduler(), TimeSpan.FromSeconds(1))).Term), TimeSpan.FromSeconds(60));
+        await AwaitAssertAsync(
+            async () =>
+                Assert.Equal(
+                    1,
+                    (await scheduler.Ask<SchedulerShown>(new ShowScheduler(), TimeSpan.FromSeconds(1))).Term
+                ),
+            TimeSpan.FromSeconds(60)
+        );
     }
 
     [Fact]
@@ -170,7 +196,10 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         Assert.Single((await FindAsync(scheduler, "a"))!.Open);
         await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(500));
 
-        Assert.Equal(Outcome.Lost, (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome);
+        Assert.Equal(
+            Outcome.Lost,
+            (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome
+        );
     }
 
     [Fact]
@@ -179,13 +208,18 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         var scheduler = await StartAllAsync();
         await RunAsync(scheduler, "a");
 
-        Sys.EventStream.Publish(new NodeDied(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), Clock.GetUtcNow()));
+        Sys.EventStream.Publish(
+            new NodeDied(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), Clock.GetUtcNow())
+        );
         await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(100));
         Assert.Single((await FindAsync(scheduler, "a"))!.Open);
         RemoveNode(scheduler);
         await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(200));
 
-        Assert.Equal(Outcome.Lost, (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome);
+        Assert.Equal(
+            Outcome.Lost,
+            (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome
+        );
     }
 
     [Fact]
@@ -200,13 +234,20 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
 
         scheduler = StartScheduler();
         await detector.ExpectMsgAsync<AskDead>(cancellationToken: TestContext.Current.CancellationToken);
-        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }], "it knows that the job runs");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }],
+            "it knows that the job runs"
+        );
         // Reply only at this point: the test's executor is alive, and an earlier reply would race with its ledger.
         detector.Reply(new NodeDied(dead, null));
         RemoveNode(scheduler);
         await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(200));
 
-        Assert.Equal(Outcome.Lost, (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome);
+        Assert.Equal(
+            Outcome.Lost,
+            (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome
+        );
     }
 
     // Without the report the node behaves like one of release 0.2.0.
@@ -214,22 +255,37 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
     [InlineData(true, false)]
     [InlineData(true, true)]
     [InlineData(false, false)]
-    public async Task Keeps_pending_attempts_of_a_stopped_member_despite_a_delayed_revocation(bool reportsStop, bool failover)
+    public async Task Keeps_pending_attempts_of_a_stopped_member_despite_a_delayed_revocation(
+        bool reportsStop,
+        bool failover
+    )
     {
         Settings = Settings with { DoubtGrace = TimeSpan.FromSeconds(1) };
         var scheduler = await StartAllAsync();
-        var watch = Sys.ActorOf(Props.Create(() => new CrashDetector(null, TimeProvider.System)), ClusterPeers.CrashDetectorName);
+        var watch = Sys.ActorOf(
+            Props.Create(() => new CrashDetector(null, TimeProvider.System)),
+            ClusterPeers.CrashDetectorName
+        );
         var executor = await Sys.ActorSelection($"/user/{ClusterPeers.ExecutorName}").ResolveOne(Patience);
         await RunAsync(scheduler, "running");
         await PutAsync(scheduler, Job("armed", $"@at {Instants.Text(Clock.GetUtcNow().AddSeconds(2))}"));
-        await AdvanceUntilAsync(scheduler, async () => !(await FindAsync(scheduler, "armed"))!.Open.IsEmpty, "the attempt is armed");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => !(await FindAsync(scheduler, "armed"))!.Open.IsEmpty,
+            "the attempt is armed"
+        );
 
         Journal.Hold($"partition-{JobId.Of("armed").PartitionOf(Settings.Partitions)}");
         executor.Tell(StopWork.Instance, ActorRefs.NoSender);
         await Journal.WaitForHeldWriteAsync();
         Clock.Advance(TimeSpan.FromSeconds(3));
         var self = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
-        if (reportsStop) await Draining.ReportStopAsync(Sys, self, await executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience));
+        if (reportsStop)
+            await Draining.ReportStopAsync(
+                Sys,
+                self,
+                await executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience)
+            );
         await StopAsync(executor);
         Journal.ReleaseWrites();
         await FindAsync(scheduler, "armed");
@@ -242,7 +298,11 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
 
         await watch.Ask<ActorIdentity>(new Identify(null), Patience);
         RemoveNode(scheduler);
-        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, "running"))!.Last is [{ Outcome: Outcome.Lost }], "what had started is lost");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => (await FindAsync(scheduler, "running"))!.Last is [{ Outcome: Outcome.Lost }],
+            "what had started is lost"
+        );
 
         var armed = (await FindAsync(scheduler, "armed"))!;
         Assert.Equal(reportsStop ? [] : [Outcome.Lost], armed.Last.Select(last => last.Outcome));
@@ -256,7 +316,8 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
     {
         var scheduler = await StartAllAsync();
         var names = Enumerable.Range(10, 25).Select(i => $"a{i}").ToList();
-        foreach (var name in names) await PutAsync(scheduler, Job(name, "@every 1h"));
+        foreach (var name in names)
+            await PutAsync(scheduler, Job(name, "@every 1h"));
 
         var listed = new List<string>();
         JobsListed page;
@@ -264,8 +325,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         {
             page = await scheduler.Ask<JobsListed>(new ListJobs(listed.Count == 0 ? null : JobId.Of(listed[^1]), 10));
             listed.AddRange(page.Items.Select(j => j.Definition.Name.Value));
-        }
-        while (page.More);
+        } while (page.More);
 
         Assert.Equal(names, listed);
         Assert.Equal(5, page.Items.Length);
@@ -285,7 +345,12 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
     private async Task WaitForExecutorAsync(IActorRef scheduler)
     {
         await PutAsync(scheduler, Job("first", "@manually", new NoopWork()));
-        await AdvanceUntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Of("first"), "m1")) is JobReply.RunAccepted, "a run is accepted");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () =>
+                await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Of("first"), "m1")) is JobReply.RunAccepted,
+            "a run is accepted"
+        );
         await scheduler.Ask<JobReply>(new JobCommand.Delete(JobId.Of("first")));
     }
 
@@ -294,21 +359,36 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         await PutAsync(scheduler, Job(job, "@every 1h"));
         Assert.IsType<JobReply.RunAccepted>(await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Of(job), "m1")));
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
-        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, job))!.Open is [{ Attempts: [{ StartedAt: not null }] }], "it knows that the job runs");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => (await FindAsync(scheduler, job))!.Open is [{ Attempts: [{ StartedAt: not null }] }],
+            "it knows that the job runs"
+        );
     }
 
     private void RemoveNode(IActorRef scheduler) =>
-        scheduler.Tell(new ClusterEvent.MemberRemoved(Cluster.Get(Sys).State.Members.Single().Copy(MemberStatus.Down).Copy(MemberStatus.Removed), MemberStatus.Down));
+        scheduler.Tell(
+            new ClusterEvent.MemberRemoved(
+                Cluster.Get(Sys).State.Members.Single().Copy(MemberStatus.Down).Copy(MemberStatus.Removed),
+                MemberStatus.Down
+            )
+        );
 
     private IEnumerable<JobEvent> Events() =>
-        Enumerable.Range(0, 3).SelectMany(p => Journal.Entries($"partition-{p}")).OfType<PartitionEvents>().SelectMany(e => e.Events);
+        Enumerable
+            .Range(0, 3)
+            .SelectMany(p => Journal.Entries($"partition-{p}"))
+            .OfType<PartitionEvents>()
+            .SelectMany(e => e.Events);
 
-    private List<ExecutionId> EndedExecutions(string job) => [.. Events().OfType<JobEvent.ExecutionEnded>().Where(e => e.Job.Value == job).Select(e => e.Execution)];
+    private List<ExecutionId> EndedExecutions(string job) =>
+        [.. Events().OfType<JobEvent.ExecutionEnded>().Where(e => e.Job.Value == job).Select(e => e.Execution)];
 
-    private static JobDefinition Job(string name, string schedule, WorkSpec? work = null) => new()
-    {
-        Name = JobId.Of(name),
-        Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
-        Work = work ?? new ShellWork { Command = "true" },
-    };
+    private static JobDefinition Job(string name, string schedule, WorkSpec? work = null) =>
+        new()
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Work = work ?? new ShellWork { Command = "true" },
+        };
 }

@@ -19,7 +19,13 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
     [Fact]
     public async Task A_new_feature_gets_its_messages_and_starts_again_in_each_term()
     {
-        Features.Add(new SchedulerFeature("new", term => Props.Create(() => new FactsActor(term.Number, term.Scheduler)), message => message is string));
+        Features.Add(
+            new SchedulerFeature(
+                "new",
+                term => Props.Create(() => new FactsActor(term.Number, term.Scheduler)),
+                message => message is string
+            )
+        );
         await JoinAsync();
 
         foreach (var term in new[] { 1, 2 })
@@ -33,7 +39,13 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
     [Fact]
     public async Task A_feature_receives_changed_facts_before_the_next_message()
     {
-        Features.Add(new SchedulerFeature("new", term => Props.Create(() => new FactsActor(term.Number, term.Scheduler)), message => message is string));
+        Features.Add(
+            new SchedulerFeature(
+                "new",
+                term => Props.Create(() => new FactsActor(term.Number, term.Scheduler)),
+                message => message is string
+            )
+        );
         await JoinAsync();
         var scheduler = StartScheduler();
         Assert.Equal(new SchedulerFacts(null, ExecutorRegistry.Empty, null), await FactsAsync());
@@ -46,14 +58,15 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
         scheduler.Tell(new RegistryPersisted(executors, []), TestActor);
         Assert.Same(executors, (await FactsAsync()).Executors);
 
-        async Task<SchedulerFacts> FactsAsync() => (await scheduler.Ask<Answer>("facts?", Until.Patience, Cancel)).Facts;
+        async Task<SchedulerFacts> FactsAsync() =>
+            (await scheduler.Ask<Answer>("facts?", Until.Patience, Cancel)).Facts;
     }
 
     [Fact]
     public async Task An_actor_stashes_messages_in_order_until_it_has_the_facts()
     {
         var scheduler = CreateTestProbe();
-var facts = new SchedulerFacts(null, ExecutorRegistry.Empty, null);
+        var facts = new SchedulerFacts(null, ExecutorRegistry.Empty, null);
         var actor = Sys.ActorOf(Props.Create(() => new FactsActor(1, scheduler.Ref)));
         actor.Tell("during recovery", TestActor);
         await scheduler.ExpectMsgAsync<SubscribeToFacts>(cancellationToken: Cancel);
@@ -70,23 +83,33 @@ var facts = new SchedulerFacts(null, ExecutorRegistry.Empty, null);
     public async Task Starts_no_token_actor_if_there_are_no_tokens()
     {
         var silent = new Reloadable<AlertPolicy>(new AlertPolicy([], TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 0));
-        var alerting = new Alerting(silent, () => throw new InvalidOperationException("no channel"), () => throw new InvalidOperationException("no channel"));
+        var alerting = new Alerting(
+            silent,
+            () => throw new InvalidOperationException("no channel"),
+            () => throw new InvalidOperationException("no channel")
+        );
         Features.AddRange([TokenActor.Feature, AlertActor.Feature(alerting)]);
         await JoinAsync();
         var scheduler = StartScheduler();
 
-        Assert.Empty((await scheduler.Ask<BackupPage>(new ReadBackup(BackupPart.Troubles), Until.Patience, Cancel)).Troubles);
+        Assert.Empty(
+            (await scheduler.Ask<BackupPage>(new ReadBackup(BackupPart.Troubles), Until.Patience, Cancel)).Troubles
+        );
 
-        Assert.Null((await Sys.ActorSelection(scheduler.Path / "tokens").Ask<ActorIdentity>(new Identify(null), Until.Patience, Cancel)).Subject);
+        Assert.Null(
+            (
+                await Sys.ActorSelection(scheduler.Path / "tokens")
+                    .Ask<ActorIdentity>(new Identify(null), Until.Patience, Cancel)
+            ).Subject
+        );
     }
 
     private sealed record Answer(string Question, long Term, SchedulerFacts Facts);
 
-    private sealed class FactsActor(long term, IActorRef scheduler) : ClusterStateActor("facts", term, TimeProvider.System, factsFrom: scheduler)
+    private sealed class FactsActor(long term, IActorRef scheduler)
+        : ClusterStateActor("facts", term, TimeProvider.System, factsFrom: scheduler)
     {
-        protected override void OnTermEntered()
-        {
-        }
+        protected override void OnTermEntered() { }
 
         protected override bool Recover(object entry) => false;
 

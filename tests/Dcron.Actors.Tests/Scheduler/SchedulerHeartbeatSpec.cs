@@ -9,7 +9,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>The scheduler's heartbeat, with test probes as the scheduler, its one partition and the watchdog.</summary>
-public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(LongTimeouts.Settings + "akka.loggers = []", "beats", output)
+public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output)
+    : TestKit(LongTimeouts.Settings + "akka.loggers = []", "beats", output)
 {
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
     private TestProbe Scheduler => field ??= CreateTestProbe("scheduler");
@@ -70,9 +71,9 @@ public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(L
     private IActorRef Start()
     {
         var scheduler = Scheduler.Ref;
-var partition = Partition.Ref;
-var watchdog = Watchdog.Ref;
-var time = clock;
+        var partition = Partition.Ref;
+        var watchdog = Watchdog.Ref;
+        var time = clock;
         Func<IReadOnlyList<ICanTell>> watchdogs = () => [watchdog];
         IReadOnlyList<IActorRef> asked = [partition];
         return Sys.ActorOf(Props.Create(() => new SchedulerHeartbeat(7, "s1", scheduler, asked, watchdogs, time)));
@@ -81,9 +82,11 @@ var time = clock;
     private async Task AnswerAsync(IActorRef beats, bool scheduler, bool partition, ExpectedDue? expected = null)
     {
         var asked = await Partition.ExpectMsgAsync<HeartbeatPing>();
-        if (partition) beats.Tell(new HeartbeatPong(asked.Index, asked.Number, expected));
+        if (partition)
+            beats.Tell(new HeartbeatPong(asked.Index, asked.Number, expected));
         asked = await Scheduler.ExpectMsgAsync<HeartbeatPing>();
-        if (scheduler) beats.Tell(new HeartbeatPong(asked.Index, asked.Number, null));
+        if (scheduler)
+            beats.Tell(new HeartbeatPong(asked.Index, asked.Number, null));
     }
 
     private async Task<SchedulerBeat> NextBeatAsync(IActorRef beats)

@@ -33,7 +33,8 @@ public sealed class SchedulerStateSpec
     [Fact]
     public void Keeps_only_the_last_twenty_terms()
     {
-        for (var term = 1; term <= 30; term++) state.Apply(new TermBegan(term, "n1", Noon.AddHours(term)));
+        for (var term = 1; term <= 30; term++)
+            state.Apply(new TermBegan(term, "n1", Noon.AddHours(term)));
 
         Assert.Equal(Enumerable.Range(11, 20).Select(t => (long)t), state.Terms.Select(t => t.Term));
     }

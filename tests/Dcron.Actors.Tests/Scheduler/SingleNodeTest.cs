@@ -25,21 +25,35 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Base class for a single-node cluster on a fake clock. The scheduler, partitions, link, executor and node directory are real, and only the history is faked.</summary>
+/// <summary>
+/// Base class for a single-node cluster on a fake clock. The scheduler, partitions, link, executor and node directory
+/// are real, and only the history is faked.
+/// </summary>
 public abstract class SingleNodeTest : TestKit
 {
-    private static readonly Config Roles = ConfigurationFactory.ParseString("""akka.cluster.roles = [scheduler, executor, "name:n1"]""");
+    private static readonly Config Roles = ConfigurationFactory.ParseString(
+        """akka.cluster.roles = [scheduler, executor, "name:n1"]"""
+    );
 
     private readonly SteppedBootClock bootClock;
 
-    protected SingleNodeTest(ITestOutputHelper output) : base(Roles.WithFallback(Store.Settings).WithFallback(StrictNode.Settings("cluster")), "dcron", output) =>
+    protected SingleNodeTest(ITestOutputHelper output)
+        : base(Roles.WithFallback(Store.Settings).WithFallback(StrictNode.Settings("cluster")), "dcron", output) =>
         bootClock = new SteppedBootClock(Clock);
 
     private protected FakeTimeProvider Clock { get; } = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
     private protected ScriptedRunner Runner { get; } = new();
-    private protected DcronSettings Settings { get; set; } = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1", ArmAhead = TimeSpan.FromSeconds(2), Partitions = 3, NoNodeGrace = TimeSpan.FromDays(1) };
+    private protected DcronSettings Settings { get; set; } =
+        DcronSettings.From(DcronSettings.Reference) with
+        {
+            NodeName = "n1",
+            ArmAhead = TimeSpan.FromSeconds(2),
+            Partitions = 3,
+            NoNodeGrace = TimeSpan.FromDays(1),
+        };
     private protected PartitionOptions Options { get; set; } = new();
-    private protected List<SchedulerFeature> Features { get; } = [CalendarActor.Feature, PauseActor.Feature, SchedulerHeartbeat.Feature, StallMonitor.Feature];
+    private protected List<SchedulerFeature> Features { get; } =
+    [CalendarActor.Feature, PauseActor.Feature, SchedulerHeartbeat.Feature, StallMonitor.Feature];
     private protected Store Journal => Store.For(Sys);
 
     private protected async Task JoinAsync()
@@ -61,7 +75,14 @@ public abstract class SingleNodeTest : TestKit
     {
         var clock = Clock;
         var directory = await StartAsync(Props.Create(() => new NodeDirectoryActor(clock)), ClusterPeers.DirectoryName);
-        await AwaitAssertAsync(async () => Assert.Equal("up", Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Status), Patience);
+        await AwaitAssertAsync(
+            async () =>
+                Assert.Equal(
+                    "up",
+                    Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Status
+                ),
+            Patience
+        );
         await AwaitAssertAsync(() => Assert.Single(new ClusterPeers(Sys).Directories()), Patience);
         return directory;
     }
@@ -70,11 +91,14 @@ public abstract class SingleNodeTest : TestKit
     {
         var runners = new RunnerSet(Runner, new NoopRunner()) { SetUp = (_, step, _) => Task.FromResult(step()) };
         var settings = Settings;
-var self = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
-var peers = new ClusterPeers(Sys);
-var clock = Clock;
-var boot = bootClock;
-        return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)), ClusterPeers.ExecutorName);
+        var self = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
+        var peers = new ClusterPeers(Sys);
+        var clock = Clock;
+        var boot = bootClock;
+        return Sys.ActorOf(
+            Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)),
+            ClusterPeers.ExecutorName
+        );
     }
 
     /// <summary>Starts a fake executor that forwards all messages to the test actor.</summary>
@@ -87,14 +111,25 @@ var boot = bootClock;
     private protected IActorRef StartScheduler() => Sys.ActorOf(SchedulerProps());
 
     private protected IActorRef StartSupervisedScheduler() =>
-        Sys.ActorOf(BackoffSupervisor.Props(Backoff.OnStop(SchedulerProps(), "actor", TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(10), 0, -1)));
+        Sys.ActorOf(
+            BackoffSupervisor.Props(
+                Backoff.OnStop(
+                    SchedulerProps(),
+                    "actor",
+                    TimeSpan.FromMilliseconds(1),
+                    TimeSpan.FromMilliseconds(10),
+                    0,
+                    -1
+                )
+            )
+        );
 
     private Props SchedulerProps()
     {
         var settings = Settings;
-var options = Options;
-var features = Features.ToArray();
-var clock = Clock;
+        var options = Options;
+        var features = Features.ToArray();
+        var clock = Clock;
         return Props.Create(() => new SchedulerActor(settings, options, features, clock));
     }
 
@@ -105,20 +140,33 @@ var clock = Clock;
         await ExpectTerminatedAsync(actor);
     }
 
-    private protected static Task<SchedulerShown> GetSchedulerStatusAsync(IActorRef scheduler) => scheduler.Ask<SchedulerShown>(new ShowScheduler(), Patience);
+    private protected static Task<SchedulerShown> GetSchedulerStatusAsync(IActorRef scheduler) =>
+        scheduler.Ask<SchedulerShown>(new ShowScheduler(), Patience);
 
     private protected static async Task<JobView?> FindAsync(IActorRef scheduler, string job) =>
         (await scheduler.Ask<JobFound>(new FindJob(JobId.Of(job)), Patience)).Job;
 
-    private protected static Task<JobReply> PutAsync(IActorRef scheduler, JobDefinition job) => scheduler.Ask<JobReply>(new JobCommand.Put(job), Patience);
+    private protected static Task<JobReply> PutAsync(IActorRef scheduler, JobDefinition job) =>
+        scheduler.Ask<JobReply>(new JobCommand.Put(job), Patience);
 
-    /// <summary>Advances the clock in steps until the condition holds. The simulated time that passes varies, because members join in real time.</summary>
+    /// <summary>
+    /// Advances the clock in steps until the condition holds. The simulated time that passes varies, because members
+    /// join in real time.
+    /// </summary>
     /// <param name="syncJob">A job whose partition is up, or null if all partitions are up.</param>
-    private protected async Task AdvanceUntilAsync(IActorRef scheduler, Func<Task<bool>> condition, string description, string? syncJob = null)
+    private protected async Task AdvanceUntilAsync(
+        IActorRef scheduler,
+        Func<Task<bool>> condition,
+        string description,
+        string? syncJob = null
+    )
     {
-        for (var waited = Stopwatch.StartNew(); !await condition();)
+        for (var waited = Stopwatch.StartNew(); !await condition(); )
         {
-            Assert.True(waited.Elapsed < Patience, $"Not within {Patience.TotalSeconds:0} s, in which the test's clock went on to {Clock.GetUtcNow():O}: {description}");
+            Assert.True(
+                waited.Elapsed < Patience,
+                $"Not within {Patience.TotalSeconds:0} s, in which the test's clock went on to {Clock.GetUtcNow():O}: {description}"
+            );
             await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(100), syncJob);
         }
     }
@@ -133,12 +181,15 @@ var clock = Clock;
             await IdentifyAsync(ClusterPeers.DirectoryName);
             await IdentifyAsync(ClusterPeers.ExecutorName);
             // A list query passes through the scheduler and every partition, so it waits for all of them.
-            if (syncJob is null) await scheduler.Ask<JobsListed>(new ListJobs(null, 1), Patience);
-            else await FindAsync(scheduler, syncJob);
+            if (syncJob is null)
+                await scheduler.Ask<JobsListed>(new ListJobs(null, 1), Patience);
+            else
+                await FindAsync(scheduler, syncJob);
         }
     }
 
-    private Task IdentifyAsync(string name) => Sys.ActorSelection("/user/" + name).Ask<ActorIdentity>(new Identify(null), Patience);
+    private Task IdentifyAsync(string name) =>
+        Sys.ActorSelection("/user/" + name).Ask<ActorIdentity>(new Identify(null), Patience);
 
     private protected sealed class Forwarder : ReceiveActor
     {

@@ -10,7 +10,12 @@ public sealed class SlotGrantsSpec
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
     // One job name for each of the two partitions.
-    private static readonly string[] Names = [.. Enumerable.Range(0, 2).Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(2) == p))];
+    private static readonly string[] Names =
+    [
+        .. Enumerable
+            .Range(0, 2)
+            .Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(2) == p)),
+    ];
 
     private readonly SlotGrants slots = new(new SlotLimits(2, []), partitions: 2);
 
@@ -55,6 +60,12 @@ public sealed class SlotGrantsSpec
     private static JobSlots WaitingJob(int partition)
     {
         var job = JobId.Of(Names[partition]);
-        return new JobSlots(job, ["cluster"], 0, 0, [new SlotRequest(new AttemptId(ExecutionId.Scheduled(job, Noon), "", 1), Noon, 1)]);
+        return new JobSlots(
+            job,
+            ["cluster"],
+            0,
+            0,
+            [new SlotRequest(new AttemptId(ExecutionId.Scheduled(job, Noon), "", 1), Noon, 1)]
+        );
     }
 }

@@ -27,7 +27,10 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : SingleNodeTest(
     [Fact]
     public async Task Detects_orders_that_never_arrive()
     {
-        var scheduler = await StartAsync(() => Sys.ActorOf(Props.Create(() => new ExecutorWithoutOrders()), ClusterPeers.ExecutorName), "@every 1s");
+        var scheduler = await StartAsync(
+            () => Sys.ActorOf(Props.Create(() => new ExecutorWithoutOrders()), ClusterPeers.ExecutorName),
+            "@every 1s"
+        );
 
         var stall = await WaitForStallAsync(scheduler, StallCauses.OrdersUnconfirmed);
 
@@ -40,13 +43,21 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : SingleNodeTest(
         var scheduler = await StartAsync(StartExecutor, "@manually");
         // A run is refused until the executor has reported to the scheduler.
         var run = new JobCommand.Run(JobId.Of("a"), "r1");
-        await AdvanceUntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(run, Until.Patience) is JobReply.RunAccepted, "the run is accepted");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => await scheduler.Ask<JobReply>(run, Until.Patience) is JobReply.RunAccepted,
+            "the run is accepted"
+        );
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
 
         Assert.Equal("a", Assert.Single((await WaitForStallAsync(scheduler, StallCauses.TimeoutOverrun)).Jobs).Value);
 
         (await Runner.WaitForStartAsync()).Complete(RunEnd.Failed("stopped"));
-        await AdvanceUntilAsync(scheduler, async () => (await GetSchedulerStatusAsync(scheduler)).Stalls is { IsEmpty: true }, "the stall is resolved");
+        await AdvanceUntilAsync(
+            scheduler,
+            async () => (await GetSchedulerStatusAsync(scheduler)).Stalls is { IsEmpty: true },
+            "the stall is resolved"
+        );
     }
 
     private async Task<IActorRef> StartAsync(Func<IActorRef> startExecutor, string schedule)
@@ -55,20 +66,29 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : SingleNodeTest(
         await StartDirectoryAsync();
         startExecutor();
         var scheduler = StartScheduler();
-        await PutAsync(scheduler, new JobDefinition
-        {
-            Name = JobId.Of("a"),
-            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of("a")),
-            Work = new ShellWork { Command = "true" },
-            Timeout = TimeSpan.FromSeconds(1),
-        });
+        await PutAsync(
+            scheduler,
+            new JobDefinition
+            {
+                Name = JobId.Of("a"),
+                Schedule = ScheduleParser.Parse(schedule, null, JobId.Of("a")),
+                Work = new ShellWork { Command = "true" },
+                Timeout = TimeSpan.FromSeconds(1),
+            }
+        );
         return scheduler;
     }
 
     private async Task<Stall> WaitForStallAsync(IActorRef scheduler, string cause)
     {
         Stall? found = null;
-        await AdvanceUntilAsync(scheduler, async () => (found = (await GetSchedulerStatusAsync(scheduler)).Stalls?.FirstOrDefault(one => one.Cause == cause)) is not null, cause);
+        await AdvanceUntilAsync(
+            scheduler,
+            async () =>
+                (found = (await GetSchedulerStatusAsync(scheduler)).Stalls?.FirstOrDefault(one => one.Cause == cause))
+                    is not null,
+            cause
+        );
         return found!;
     }
 

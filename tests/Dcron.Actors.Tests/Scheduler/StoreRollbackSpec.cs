@@ -13,17 +13,28 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>A daily job that is due in the missing window of a restored store.</summary>
 public sealed class StoreRollbackSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
-    private readonly RollbackFile file = RollbackFile.ForNode(Directory.CreateTempSubdirectory("dcron-rollback-").FullName, "n1")!;
+    private readonly RollbackFile file = RollbackFile.ForNode(
+        Directory.CreateTempSubdirectory("dcron-rollback-").FullName,
+        "n1"
+    )!;
 
     private IEnumerable<JobEvent> Events =>
-        Enumerable.Range(0, 3).SelectMany(p => Journal.Entries($"partition-{p}")).OfType<PartitionEvents>().SelectMany(entry => entry.Events);
+        Enumerable
+            .Range(0, 3)
+            .SelectMany(p => Journal.Entries($"partition-{p}"))
+            .OfType<PartitionEvents>()
+            .SelectMany(entry => entry.Events);
 
     [Fact]
     public async Task Skips_the_due_time_and_keeps_the_rollback_record_in_later_terms()
     {
         var scheduler = await RestartAsync(catchUp: false, paused: false);
 
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Events.Any(e => e is JobEvent.DueTimesSkipped { Reason: Rollbacks.Reason })), "it is skipped");
+        await AdvanceUntilAsync(
+            scheduler,
+            () => Task.FromResult(Events.Any(e => e is JobEvent.DueTimesSkipped { Reason: Rollbacks.Reason })),
+            "it is skipped"
+        );
         Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
         Assert.Null(file.Read());
 
@@ -67,7 +78,15 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : SingleNodeTest
         StartExecutor();
         var before = StartScheduler();
         var name = JobId.Of("daily");
-        await PutAsync(before, new() { Name = name, Schedule = ScheduleParser.Parse("0 1 12 * * *", null, name), Work = new ShellWork { Command = "true" } });
+        await PutAsync(
+            before,
+            new()
+            {
+                Name = name,
+                Schedule = ScheduleParser.Parse("0 1 12 * * *", null, name),
+                Work = new ShellWork { Command = "true" },
+            }
+        );
         await StopAsync(before);
         Clock.Advance(TimeSpan.FromMinutes(2));
         file.Write(new RollbackNotice(Clock.GetUtcNow(), catchUp, paused));

@@ -21,7 +21,8 @@ public sealed class UndeliveredEndsSpec
     private readonly UndeliveredEnds ends = new();
     private readonly JobTable jobs = new();
 
-    // The parent finishes every second and one dependent job confirms each result, so there is always a new result to send.
+    // The parent finishes every second and one dependent job confirms each result, so there is always a new result to
+    // send.
     [Fact]
     public void Resends_to_an_unresponsive_dependent_while_others_receive_new_results()
     {
@@ -30,7 +31,8 @@ public sealed class UndeliveredEndsSpec
         {
             AddParentResult(second, second == 0 ? [UnresponsiveJob, ResponsiveJob] : [ResponsiveJob]);
             var due = ends.TakeDue(jobs, Noon.AddSeconds(second));
-            if (due.Exists(e => e.Dependent == UnresponsiveJob)) told.Add(second);
+            if (due.Exists(e => e.Dependent == UnresponsiveJob))
+                told.Add(second);
             ends.Acknowledge(new ParentResultsAcknowledged(Parent, ResponsiveJob, 1, second));
         }
 
@@ -41,24 +43,52 @@ public sealed class UndeliveredEndsSpec
     [Fact]
     public void Records_a_skip_for_a_result_evicted_before_delivery()
     {
-        for (var number = 1; number <= ParentOutbox.MaxUndelivered; number++) AddParentResult(number, [UnresponsiveJob]);
+        for (var number = 1; number <= ParentOutbox.MaxUndelivered; number++)
+            AddParentResult(number, [UnresponsiveJob]);
         var partition = new Partition(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);
-        var end = new JobEvent.ExecutionEnded(Parent, Noon.AddHours(1), ExecutionId.Scheduled(Parent, Noon.AddHours(1)), Outcome.Succeeded, "") { Dependents = [UnresponsiveJob] };
+        var end = new JobEvent.ExecutionEnded(
+            Parent,
+            Noon.AddHours(1),
+            ExecutionId.Scheduled(Parent, Noon.AddHours(1)),
+            Outcome.Succeeded,
+            ""
+        )
+        {
+            Dependents = [UnresponsiveJob],
+        };
 
         Effects.QueueHistoryRecords(partition, end, jobs.Find(Parent)!);
 
         var skip = Assert.Single(partition.Outbox.Unacknowledged.Skips);
         Assert.Equal((UnresponsiveJob, Noon.AddSeconds(1), "after parent"), (skip.Job, skip.Through, skip.Schedule));
-        Assert.StartsWith("after: parent.20261124T120001Z ended, but this job could not be told of it", skip.Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "after: parent.20261124T120001Z ended, but this job could not be told of it",
+            skip.Reason,
+            StringComparison.Ordinal
+        );
     }
 
     private void AddParentResult(int number, ImmutableArray<JobId> dependents)
     {
-        var job = new JobDefinition { Name = Parent, Schedule = ScheduleParser.Parse("@every 1s", null, Parent), Work = new NoopWork() };
+        var job = new JobDefinition
+        {
+            Name = Parent,
+            Schedule = ScheduleParser.Parse("@every 1s", null, Parent),
+            Work = new NoopWork(),
+        };
         var before = jobs.Find(Parent) ?? JobState.Apply(null, new JobEvent.Put(Parent, Noon, job, 1))!;
-        var untold = before.ParentOutbox.Undelivered.Select(u => u with { Dependents = u.Dependents.Remove(ResponsiveJob) }).Where(u => !u.Dependents.IsEmpty);
+        var untold = before
+            .ParentOutbox.Undelivered.Select(u => u with { Dependents = u.Dependents.Remove(ResponsiveJob) })
+            .Where(u => !u.Dependents.IsEmpty);
         var due = Noon.AddSeconds(number);
-        var after = before with { ParentOutbox = new ParentOutbox(1, number, [.. untold, new UndeliveredEnd(number, due, "", Outcome.Succeeded, due, dependents)]) };
+        var after = before with
+        {
+            ParentOutbox = new ParentOutbox(
+                1,
+                number,
+                [.. untold, new UndeliveredEnd(number, due, "", Outcome.Succeeded, due, dependents)]
+            ),
+        };
         jobs.Set(Parent, after);
         ends.Track(Parent, after);
     }

@@ -39,14 +39,21 @@ public sealed class WaitingPutsSpec
         puts.Add(Put("a"), ActorRefs.Nobody, Noon);
         puts.Add(Put("b"), ActorRefs.Nobody, Noon);
 
-        Assert.StartsWith("job 'a' was changed by a later request", Assert.Single(puts.TakeSuperseded(JobId.Of("a"))).Reply.Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "job 'a' was changed by a later request",
+            Assert.Single(puts.TakeSuperseded(JobId.Of("a"))).Reply.Reason,
+            StringComparison.Ordinal
+        );
         Assert.Equal(["b"], puts.TakeAll(Noon).Select(p => p.Put.Job.Value));
     }
 
-    private static JobCommand.Put Put(string job) => new(new JobDefinition
-    {
-        Name = JobId.Of(job),
-        Schedule = new AfterSchedule([JobId.Of("parent")], AfterOn.Success, AfterJoin.All),
-        Work = new NoopWork(),
-    });
+    private static JobCommand.Put Put(string job) =>
+        new(
+            new JobDefinition
+            {
+                Name = JobId.Of(job),
+                Schedule = new AfterSchedule([JobId.Of("parent")], AfterOn.Success, AfterJoin.All),
+                Work = new NoopWork(),
+            }
+        );
 }

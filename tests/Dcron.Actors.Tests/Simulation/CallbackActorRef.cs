@@ -8,7 +8,8 @@ internal sealed class CallbackActorRef(string name, Action<object> onMessage) : 
 {
     public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / name;
 
-    public override IActorRefProvider Provider => throw new NotSupportedException("A mailbox of the simulation belongs to no actor system.");
+    public override IActorRefProvider Provider =>
+        throw new NotSupportedException("A mailbox of the simulation belongs to no actor system.");
 
     protected override void TellInternal(object message, IActorRef sender) => onMessage(message);
 }
@@ -23,6 +24,7 @@ internal sealed class FailOnErrorLogger() : LoggingAdapterBase(DefaultLogMessage
 
     protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null)
     {
-        if (logLevel == LogLevel.ErrorLevel) throw new InvalidOperationException($"An error was logged: {message}", cause);
+        if (logLevel == LogLevel.ErrorLevel)
+            throw new InvalidOperationException($"An error was logged: {message}", cause);
     }
 }

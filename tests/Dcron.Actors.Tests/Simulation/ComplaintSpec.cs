@@ -9,6 +9,11 @@ public sealed class ComplaintSpec
         GuaranteeChecker.Require(kept: true, $"story {++told}");
         Assert.Equal(0, told);
 
-        Assert.Equal("story 1", Assert.Throws<GuaranteeViolationException>(() => GuaranteeChecker.Require(kept: false, $"story {++told}")).Message);
+        Assert.Equal(
+            "story 1",
+            Assert
+                .Throws<GuaranteeViolationException>(() => GuaranteeChecker.Require(kept: false, $"story {++told}"))
+                .Message
+        );
     }
 }

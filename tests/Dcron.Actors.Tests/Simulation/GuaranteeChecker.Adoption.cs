@@ -4,7 +4,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// Guarantee: a command under a shim keeps its real outcome if its node returns in time, and overlaps no other run even after it is recorded as lost.
+// Guarantee: a command under a shim keeps its real outcome if its node returns in time, and overlaps no other run even
+// after it is recorded as lost.
 internal sealed partial class GuaranteeChecker
 {
     private readonly Dictionary<AttemptId, Outcome?> expectedOutcomes = [];
@@ -16,20 +17,27 @@ internal sealed partial class GuaranteeChecker
     public void RecordSupervised(ArmedAttempt attempt)
     {
         expectedOutcomes[attempt.Id] = null;
-        if (attempt.Exclusive) fenced.Add(attempt.Id);
+        if (attempt.Exclusive)
+            fenced.Add(attempt.Id);
     }
 
     public void RecordAdopted(AttemptId id) => adopted.Add(id);
 
     public void RecordOutcome(AttemptId id, Outcome outcome)
     {
-        if (expectedOutcomes.ContainsKey(id)) expectedOutcomes[id] = outcome;
+        if (expectedOutcomes.ContainsKey(id))
+            expectedOutcomes[id] = outcome;
     }
 
-    /// <summary>Allows the attempt to be lost, because its node returned late, lost its machine, or returned without adoption.</summary>
+    /// <summary>
+    /// Allows the attempt to be lost, because its node returned late, lost its machine, or returned without adoption.
+    /// </summary>
     public void AllowLoss(AttemptId id) => expectedOutcomes.Remove(id);
 
-    /// <summary>Allows the attempt to overlap, as documented: its node was removed while alive, downed by an operator, or returned without its start ledger.</summary>
+    /// <summary>
+    /// Allows the attempt to overlap, as documented: its node was removed while alive, downed by an operator, or
+    /// returned without its start ledger.
+    /// </summary>
     public void AllowOverlap(AttemptId id)
     {
         AllowLoss(id);
@@ -41,11 +49,21 @@ internal sealed partial class GuaranteeChecker
         var ends = Events().OfType<JobEvent.AttemptFinished>().ToList();
         foreach (var (index, e) in ends.Index())
         {
-            if (!expectedOutcomes.TryGetValue(e.Attempt, out var outcome)) continue;
-            // A withdrawn execution is planned again with the same IDs, including the ID of an attempt that was skipped before its due time.
-            if (e.Result is { Outcome: Outcome.Skipped, StartedAt: null } && ends.Skip(index + 1).Any(later => later.Attempt == e.Attempt)) continue;
-            Require(e.Result.Outcome == outcome, $"{e.Attempt} ended as {outcome} and its node returned in time, yet:\n{DescribeEvents(e.Attempt.Execution)}");
-            if (adopted.Contains(e.Attempt)) Coverage.Survived++;
+            if (!expectedOutcomes.TryGetValue(e.Attempt, out var outcome))
+                continue;
+            // A withdrawn execution is planned again with the same IDs, including the ID of an attempt that was skipped
+            // before its due time.
+            if (
+                e.Result is { Outcome: Outcome.Skipped, StartedAt: null }
+                && ends.Skip(index + 1).Any(later => later.Attempt == e.Attempt)
+            )
+                continue;
+            Require(
+                e.Result.Outcome == outcome,
+                $"{e.Attempt} ended as {outcome} and its node returned in time, yet:\n{DescribeEvents(e.Attempt.Execution)}"
+            );
+            if (adopted.Contains(e.Attempt))
+                Coverage.Survived++;
         }
     }
 }

@@ -6,28 +6,48 @@ namespace Dcron.Actors.Tests.Simulation;
 
 internal sealed partial class GuaranteeChecker
 {
-    /// <summary>Checks that each dependent job records each upstream result once, and that its due time ran once, was skipped or is waiting.</summary>
+    /// <summary>
+    /// Checks that each dependent job records each upstream result once, and that its due time ran once, was skipped or
+    /// is waiting.
+    /// </summary>
     public void CheckDependents(JobTable jobs)
     {
         var events = Events().ToList();
-        var places = events.OfType<JobEvent.ExecutionPlanned>().Where(e => e.InPlaceOf is not null).ToDictionary(e => e.Execution, e => e.InPlaceOf!);
+        var places = events
+            .OfType<JobEvent.ExecutionPlanned>()
+            .Where(e => e.InPlaceOf is not null)
+            .ToDictionary(e => e.Execution, e => e.InPlaceOf!);
         foreach (var end in events.OfType<JobEvent.ExecutionEnded>())
         {
             // A manual rerun is reported to dependent jobs as the execution that it replaces.
             if (places.TryGetValue(end.Execution, out var place))
             {
-                foreach (var dependent in end.Dependents) CheckRunsOnce(events, end.Execution with { Job = dependent, Suffix = place });
+                foreach (var dependent in end.Dependents)
+                    CheckRunsOnce(events, end.Execution with { Job = dependent, Suffix = place });
                 continue;
             }
 
             foreach (var dependent in end.Dependents)
             {
                 // A dependent job does not receive results from before its creation.
-                if (jobs.Find(dependent) is not { } job || end.At < job.CreatedAt) continue;
-                var owed = jobs.Find(end.Job)?.ParentOutbox.Undelivered.Any(u => u.Due == end.Execution.Due && u.Suffix == end.Execution.Suffix && u.Dependents.Contains(dependent)) == true;
-                var heard = events.OfType<JobEvent.ParentEnded>().Count(e => e.Job == dependent && e.Parent == end.Execution && !e.Again);
-                Require(owed ? heard <= 1 : heard == 1, $"{dependent} heard {heard} times of {end.Execution}, owed: {owed}:\n{DescribeEvents(end.Execution)}\nand\n{DescribeEvents(end.Execution with { Job = dependent })}");
-                if (heard == 1) CheckSettled(events, job, end.Execution);
+                if (jobs.Find(dependent) is not { } job || end.At < job.CreatedAt)
+                    continue;
+                var owed =
+                    jobs.Find(end.Job)
+                        ?.ParentOutbox.Undelivered.Any(u =>
+                            u.Due == end.Execution.Due
+                            && u.Suffix == end.Execution.Suffix
+                            && u.Dependents.Contains(dependent)
+                        ) == true;
+                var heard = events
+                    .OfType<JobEvent.ParentEnded>()
+                    .Count(e => e.Job == dependent && e.Parent == end.Execution && !e.Again);
+                Require(
+                    owed ? heard <= 1 : heard == 1,
+                    $"{dependent} heard {heard} times of {end.Execution}, owed: {owed}:\n{DescribeEvents(end.Execution)}\nand\n{DescribeEvents(end.Execution with { Job = dependent })}"
+                );
+                if (heard == 1)
+                    CheckSettled(events, job, end.Execution);
             }
         }
     }
@@ -42,9 +62,14 @@ internal sealed partial class GuaranteeChecker
     {
         var id = parent with { Job = job.Name };
         var runs = events.OfType<JobEvent.ExecutionPlanned>().Count(e => e.Execution == id);
-        var skips = events.OfType<JobEvent.JoinSkipped>().Count(e => e.Job == job.Name && e.Due == id.Due && e.Suffix == id.Suffix);
+        var skips = events
+            .OfType<JobEvent.JoinSkipped>()
+            .Count(e => e.Job == job.Name && e.Due == id.Due && e.Suffix == id.Suffix);
         var waits = job.DependentInbox.Find(id.Due, id.Suffix) is { Settled: false };
         var isSettled = runs + skips > 0;
-        Require(runs <= 1 && isSettled != waits, $"{id} ran {runs} times, was skipped {skips} times, waits: {waits}:\n{DescribeEvents(id)}");
+        Require(
+            runs <= 1 && isSettled != waits,
+            $"{id} ran {runs} times, was skipped {skips} times, waits: {waits}:\n{DescribeEvents(id)}"
+        );
     }
 }

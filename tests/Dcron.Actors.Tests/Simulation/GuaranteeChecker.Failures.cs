@@ -3,7 +3,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// Guarantee: a job with pauseAfterFailures never places more executions than it has failures left, and is paused at the last failure.
+// Guarantee: a job with pauseAfterFailures never places more executions than it has failures left, and is paused at the
+// last failure.
 internal sealed partial class GuaranteeChecker
 {
     /// <returns>How often the guard paused a job.</returns>
@@ -13,29 +14,50 @@ internal sealed partial class GuaranteeChecker
         foreach (var events in Events().GroupBy(e => e.Job))
         {
             var job = (JobState?)null;
-var mustPause = false;
+            var mustPause = false;
             foreach (var e in events)
             {
-                Require(mustPause == e is JobEvent.Paused { By: Pause.ByFailureGuard }, $"{e} follows {job?.ConsecutiveFailures} failures");
-                if (mustPause) pauses++;
+                Require(
+                    mustPause == e is JobEvent.Paused { By: Pause.ByFailureGuard },
+                    $"{e} follows {job?.ConsecutiveFailures} failures"
+                );
+                if (mustPause)
+                    pauses++;
                 var before = job;
                 job = JobState.Apply(job, e);
                 mustPause = false;
-                if (job is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit }) continue;
+                if (job is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit })
+                    continue;
 
-                mustPause = e is JobEvent.ExecutionEnded && job.ConsecutiveFailures > before!.ConsecutiveFailures && job.ConsecutiveFailures >= limit
+                mustPause =
+                    e is JobEvent.ExecutionEnded
+                    && job.ConsecutiveFailures > before!.ConsecutiveFailures
+                    && job.ConsecutiveFailures >= limit
                     && job.Pause is not { Rule: null, Until: null };
                 var placed = Placed(job);
-                if (placed.Find(open => !open.Forced && !Placed(before).Exists(old => old.Id == open.Id)) is not { } added) continue;
+                if (
+                    placed.Find(open => !open.Forced && !Placed(before).Exists(old => old.Id == open.Id))
+                    is not { } added
+                )
+                    continue;
 
-                var isAllowed = placed.Count <= Math.Max(1, limit - job.ConsecutiveFailures) && (added.IsManual || (job.Pause is null && added.Due <= e.At));
-                Require(isAllowed, $"{added.Id} got a node as one of {placed.Count}, after {job.ConsecutiveFailures} of {limit} failures:\n{DescribeEvents(added.Id)}");
+                var isAllowed =
+                    placed.Count <= Math.Max(1, limit - job.ConsecutiveFailures)
+                    && (added.IsManual || (job.Pause is null && added.Due <= e.At));
+                Require(
+                    isAllowed,
+                    $"{added.Id} got a node as one of {placed.Count}, after {job.ConsecutiveFailures} of {limit} failures:\n{DescribeEvents(added.Id)}"
+                );
             }
         }
 
         return pauses;
 
         static List<OpenExecution> Placed(JobState? job) =>
-            [.. (job?.Open ?? []).Where(open => !job!.IsOrphan(open.Id) && open.Attempts.Any(attempt => attempt.Id.Node.Length > 0))];
+            [
+                .. (job?.Open ?? []).Where(open =>
+                    !job!.IsOrphan(open.Id) && open.Attempts.Any(attempt => attempt.Id.Node.Length > 0)
+                ),
+            ];
     }
 }

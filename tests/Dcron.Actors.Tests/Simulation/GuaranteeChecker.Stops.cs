@@ -16,14 +16,16 @@ internal sealed partial class GuaranteeChecker
     /// <summary>Records that the scheduler has processed its inbox, and so knows of all shutdowns.</summary>
     public void RecordShutdownsSeen(DateTimeOffset now)
     {
-        for (var i = 0; i < shutdowns.Count; i++) shutdowns[i] = shutdowns[i] with { From = shutdowns[i].From ?? now };
+        for (var i = 0; i < shutdowns.Count; i++)
+            shutdowns[i] = shutdowns[i] with { From = shutdowns[i].From ?? now };
     }
 
     /// <summary>Records that a node has stopped or was downed.</summary>
     public void RecordNodeLeft(Incarnation on, DateTimeOffset now)
     {
         for (var i = 0; i < shutdowns.Count; i++)
-            if (shutdowns[i].On == on && now < shutdowns[i].Until) shutdowns[i] = shutdowns[i] with { Until = now };
+            if (shutdowns[i].On == on && now < shutdowns[i].Until)
+                shutdowns[i] = shutdowns[i] with { Until = now };
     }
 
     /// <summary>Drops the shutdowns in progress, because the next scheduler may not learn of them.</summary>
@@ -37,14 +39,26 @@ internal sealed partial class GuaranteeChecker
             switch (e)
             {
                 case JobEvent.AttemptFinished { Result: { Outcome: Outcome.Cancelled, StartedAt: not null } result } x:
-                    Require(killed.Contains(x.Attempt.Execution) || result.Reason.StartsWith("replaced by", StringComparison.Ordinal), $"{x.Attempt} ran and is cancelled, which nobody wanted ({result.Reason}):\n{DescribeEvents(x.Attempt.Execution)}");
+                    Require(
+                        killed.Contains(x.Attempt.Execution)
+                            || result.Reason.StartsWith("replaced by", StringComparison.Ordinal),
+                        $"{x.Attempt} ran and is cancelled, which nobody wanted ({result.Reason}):\n{DescribeEvents(x.Attempt.Execution)}"
+                    );
                     break;
-                case JobEvent.AttemptFinished { Result: { Outcome: Outcome.Skipped } result } x: CheckSkip(x, result.Reason); break;
-                case JobEvent.DueTimesSkipped x: CheckSkip(x, x.Reason); break;
+                case JobEvent.AttemptFinished { Result: { Outcome: Outcome.Skipped } result } x:
+                    CheckSkip(x, result.Reason);
+                    break;
+                case JobEvent.DueTimesSkipped x:
+                    CheckSkip(x, x.Reason);
+                    break;
             }
         }
     }
 
     private void CheckSkip(JobEvent e, string reason) =>
-        Require(!reason.StartsWith("no eligible node", StringComparison.Ordinal) || !shutdowns.Any(s => s.From < e.At && e.At < s.Until), $"Skipped while the node that is missed did its last work: {e}");
+        Require(
+            !reason.StartsWith("no eligible node", StringComparison.Ordinal)
+                || !shutdowns.Any(s => s.From < e.At && e.At < s.Until),
+            $"Skipped while the node that is missed did its last work: {e}"
+        );
 }

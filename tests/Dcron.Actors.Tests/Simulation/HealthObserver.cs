@@ -11,7 +11,9 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>Runs the real health checks and alert rules on a simulated partition, without the actors that normally drive them.</summary>
+/// <summary>
+/// Runs the real health checks and alert rules on a simulated partition, without the actors that normally drive them.
+/// </summary>
 internal sealed class HealthObserver(DateTimeOffset since)
 {
     private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallAfter);
@@ -32,15 +34,23 @@ internal sealed class HealthObserver(DateTimeOffset since)
     public bool IsDue(DateTimeOffset now) => (now - lastEvaluatedAt).Duration() >= Times.SampleInterval;
 
     /// <param name="probe">Returns the attempts of a node's executor, or null if it does not respond.</param>
-    public void Evaluate(Partition partition, IEnumerable<JobEvent> journal, ImmutableArray<NodeView> up, Func<string, NodeAttempts?> probe, DateTimeOffset now)
+    public void Evaluate(
+        Partition partition,
+        IEnumerable<JobEvent> journal,
+        ImmutableArray<NodeView> up,
+        Func<string, NodeAttempts?> probe,
+        DateTimeOffset now
+    )
     {
         lastEvaluatedAt = now;
-nodes = up;
-        if (term?.Partition != partition) term = (partition, new StallDetector(Times, "scheduler", 1, now));
+        nodes = up;
+        if (term?.Partition != partition)
+            term = (partition, new StallDetector(Times, "scheduler", 1, now));
         var detector = term.Value.Detector;
         detector.RecordSample(0, partition.SampleWork(now));
         detector.RecordNodes(nodes);
-        foreach (var node in detector.NodesToProbe) detector.RecordProbe(node, new ExecutorProbe(now, probe(node)));
+        foreach (var node in detector.NodesToProbe)
+            detector.RecordProbe(node, new ExecutorProbe(now, probe(node)));
         var report = detector.Evaluate(now);
         Stalls = report.Stalls;
         ApplyAlerts(ClusterIncidents.EvaluateStalls(alertState.Watches, report, now));
@@ -51,16 +61,25 @@ nodes = up;
         var setbacks = (JobsToEvaluate.FromEvents(news)?.Jobs ?? []).ToLookup(one => one.Job, one => one.Setback);
         foreach (var job in partition.Jobs.All.Where(job => !job.Deleted))
         {
-            var facts = PartitionAlertFacts.CreateFacts(job, partition, now) with { RecentFailures = [.. setbacks[job.Name].OfType<RunFailure>()] };
+            var facts = PartitionAlertFacts.CreateFacts(job, partition, now) with
+            {
+                RecentFailures = [.. setbacks[job.Name].OfType<RunFailure>()],
+            };
             ApplyAlerts(JobIncidents.Evaluate(facts, alertState.Watches.GetValueOrDefault(job.Name.Value), since, now));
         }
 
-        foreach (var watch in alertState.Watches.Values.Where(watch => watch.IsOfJob && partition.Jobs.Find(JobId.Of(watch.Key)) is not { Deleted: false }))
+        foreach (
+            var watch in alertState.Watches.Values.Where(watch =>
+                watch.IsOfJob && partition.Jobs.Find(JobId.Of(watch.Key)) is not { Deleted: false }
+            )
+        )
             ApplyAlerts(JobIncidents.CloseForDeletedJob(watch, now));
         new FiringAlerts(alertState.Watches, null).ApplyTo(partition);
     }
 
-    /// <summary>The finding that every view of the job shows. Null if the job is healthy or stopped on purpose.</summary>
+    /// <summary>
+    /// The finding that every view of the job shows. Null if the job is healthy or stopped on purpose.
+    /// </summary>
     public Finding? GetFinding(JobId id, DateTimeOffset now)
     {
         var view = JobViews.ForJob(term!.Value.Partition.Jobs.Find(id)!, term.Value.Partition, now);

@@ -11,28 +11,55 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>Tests the scheduler's guarantees under faults. Generated scenarios run through the real rules, partition and ledger, and a failing one is shrunk to the shortest violation.</summary>
+/// <summary>
+/// Tests the scheduler's guarantees under faults. Generated scenarios run through the real rules, partition and ledger,
+/// and a failing one is shrunk to the shortest violation.
+/// </summary>
 // Runs alone, because it uses all processors and would make actor specs time out.
 [Collection(nameof(SchedulingSpec))]
 [CollectionDefinition(nameof(SchedulingSpec), DisableParallelization = true)]
 public sealed class SchedulingSpec
 {
-    private static readonly Gen<Step[]> Scenarios =
-        Gen.Select(Gen.Int[0, 2500], Gen.Int[0, 30], Gen.Int[0, 6], Gen.Int[0, 47], (wait, what, deliveries, which) => new Step(wait, what, deliveries, which)).Array[1, 50];
+    private static readonly Gen<Step[]> Scenarios = Gen.Select(
+        Gen.Int[0, 2500],
+        Gen.Int[0, 30],
+        Gen.Int[0, 6],
+        Gen.Int[0, 47],
+        (wait, what, deliveries, which) => new Step(wait, what, deliveries, which)
+    ).Array[1, 50];
 
-    private static readonly Gen<Step[]> AdoptionScenarios = Gen
-        .Select(Gen.Int[0, 2500], Gen.Int[0, 58], Gen.Int[0, 6], Gen.Int[0, 47], (wait, what, deliveries, which) => new Step(wait, what, deliveries, which))
-        .Array[10, 50];
+    private static readonly Gen<Step[]> AdoptionScenarios = Gen.Select(
+        Gen.Int[0, 2500],
+        Gen.Int[0, 58],
+        Gen.Int[0, 6],
+        Gen.Int[0, 47],
+        (wait, what, deliveries, which) => new Step(wait, what, deliveries, which)
+    ).Array[10, 50];
 
     // One grace above the doubt grace and one below. The third node starts without adoption.
-    private static readonly TimeSpan[] ReturnGraces = [TimeSpan.FromSeconds(12), TimeSpan.FromSeconds(5), TimeSpan.Zero];
+    private static readonly TimeSpan[] ReturnGraces =
+    [
+        TimeSpan.FromSeconds(12),
+        TimeSpan.FromSeconds(5),
+        TimeSpan.Zero,
+    ];
 
-    private static readonly TimeSpan[] ClockErrors = [.. new[] { 0, 400, -400, 900, -900 }.Select(ms => TimeSpan.FromMilliseconds(ms))];
+    private static readonly TimeSpan[] ClockErrors =
+    [
+        .. new[] { 0, 400, -400, 900, -900 }.Select(ms => TimeSpan.FromMilliseconds(ms)),
+    ];
 
     private static readonly AfterSchedule ScheduleOfC = new([JobId.Of("a")], AfterOn.Done, AfterJoin.All);
-    private static readonly AfterSchedule ScheduleOfD = new([JobId.Of("a"), JobId.Of("b"), JobId.Of("c")], AfterOn.Success, AfterJoin.Any);
+    private static readonly AfterSchedule ScheduleOfD = new(
+        [JobId.Of("a"), JobId.Of("b"), JobId.Of("c")],
+        AfterOn.Success,
+        AfterJoin.Any
+    );
 
-    private static readonly DependencyGraph Dependencies = CreateGraph((JobId.Of("c"), ScheduleOfC), (JobId.Of("d"), ScheduleOfD));
+    private static readonly DependencyGraph Dependencies = CreateGraph(
+        (JobId.Of("c"), ScheduleOfC),
+        (JobId.Of("d"), ScheduleOfD)
+    );
 
     /// <summary>Uses fixed seeds, so that a failure is caused by the change under test.</summary>
     [Fact]
@@ -40,11 +67,15 @@ public sealed class SchedulingSpec
     {
         var found = new ConcurrentBag<bool>();
         RunMany(Scenarios, 1000, scenario => found.Add(Run(scenario, dependents: false).FoundDroppedStart));
-        Assert.True(found.Count(one => one) >= TestDepth.Scale(600), $"Too few cases: {found.Count(one => one)} dropped starts were found.");
+        Assert.True(
+            found.Count(one => one) >= TestDepth.Scale(600),
+            $"Too few cases: {found.Count(one => one)} dropped starts were found."
+        );
     }
 
     [Fact]
-    public void Keeps_the_guarantees_with_dependent_jobs() => RunMany(Scenarios, 40, scenario => Run(scenario, dependents: true));
+    public void Keeps_the_guarantees_with_dependent_jobs() =>
+        RunMany(Scenarios, 40, scenario => Run(scenario, dependents: true));
 
     /// <summary>Commands outlive their node's process.</summary>
     [Fact]
@@ -55,22 +86,29 @@ public sealed class SchedulingSpec
         RunMany(AdoptionScenarios, 150, scenario => reached.Add(RunWithAdoption(scenario)));
 
         var survived = reached.Sum(r => r.Survived);
-var fenced = reached.Sum(r => r.Fenced);
-var cutOff = reached.Sum(r => r.CutOff);
+        var fenced = reached.Sum(r => r.Fenced);
+        var cutOff = reached.Sum(r => r.CutOff);
         Assert.True(
             survived >= TestDepth.Scale(100) && Math.Min(fenced, cutOff) >= TestDepth.Scale(5),
-            $"Too few cases: {survived} survived, {fenced} fenced, {cutOff} cut off.");
+            $"Too few cases: {survived} survived, {fenced} fenced, {cutOff} cut off."
+        );
     }
 
     /// <summary>The nodes of a job start at different times.</summary>
     [Fact]
     public void Keeps_the_guarantees_with_jitter_per_node() =>
-        RunMany(Scenarios, 60, scenario => Run(scenario, dependents: false, (name, variant) => Definition(name, variant) with
-        {
-            Target = Target.AnyOneNode with { Nodes = (variant % 3) switch { 0 => null, 1 => 2, _ => 1 } },
-            Jitter = TimeSpan.FromSeconds(3),
-            JitterPerNode = variant % 7 != 3,
-        }));
+        RunMany(Scenarios, 60, scenario =>
+            Run(scenario, dependents: false, (name, variant) => Definition(name, variant) with { Target =
+                        Target.AnyOneNode with
+                        {
+                            Nodes = (variant % 3) switch
+                            {
+                                0 => null,
+                                1 => 2,
+                                _ => 1,
+                            },
+                        }, Jitter = TimeSpan.FromSeconds(3), JitterPerNode = variant % 7 != 3 })
+        );
 
     /// <summary>Edits add, change and remove the cooldowns.</summary>
     [Fact]
@@ -78,15 +116,22 @@ var cutOff = reached.Sum(r => r.CutOff);
     {
         var reached = new ConcurrentBag<(int Runs, int Skips)>();
 
-        RunMany(Scenarios, 150, scenario => reached.Add(Run(scenario, dependents: scenario.Length % 10 == 0, JobWithCooldown).CheckCooldowns()));
+        RunMany(Scenarios, 150, scenario =>
+            reached.Add(Run(scenario, dependents: scenario.Length % 10 == 0, JobWithCooldown).CheckCooldowns())
+        );
 
         var runs = reached.Sum(r => r.Runs);
-var skips = reached.Sum(r => r.Skips);
+        var skips = reached.Sum(r => r.Skips);
         Assert.True(Math.Min(runs, skips) >= TestDepth.Scale(1000), $"Too few cases: {runs} runs, {skips} skips.");
 
-        static JobDefinition JobWithCooldown(string name, int variant) => variant % 7 == 3
-            ? Definition(name, variant)
-            : Definition(name, variant) with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromSeconds(2 + variant % 5) };
+        static JobDefinition JobWithCooldown(string name, int variant) =>
+            variant % 7 == 3
+                ? Definition(name, variant)
+                : Definition(name, variant) with
+                {
+                    Overlap = OverlapPolicy.Skip,
+                    Cooldown = TimeSpan.FromSeconds(2 + variant % 5),
+                };
     }
 
     /// <summary>Edits add, change and remove the failure limits.</summary>
@@ -94,12 +139,17 @@ var skips = reached.Sum(r => r.Skips);
     public void Keeps_the_guarantees_with_pause_after_failures()
     {
         var pauses = new ConcurrentBag<int>();
-        RunMany(Scenarios, 200, scenario => pauses.Add(Run(scenario, dependents: scenario.Length % 10 == 0, JobWithFailureGuard).CheckFailureGuard()));
+        RunMany(Scenarios, 200, scenario =>
+            pauses.Add(Run(scenario, dependents: scenario.Length % 10 == 0, JobWithFailureGuard).CheckFailureGuard())
+        );
 
         Assert.True(pauses.Sum() >= TestDepth.Scale(100), $"Too few cases: {pauses.Sum()} pauses.");
 
         static JobDefinition JobWithFailureGuard(string name, int variant) =>
-            Definition(name, variant) with { PauseAfterFailures = variant % 7 == 3 ? 0 : 1 + variant / 5 % 3 };
+            Definition(name, variant) with
+            {
+                PauseAfterFailures = variant % 7 == 3 ? 0 : 1 + variant / 5 % 3,
+            };
     }
 
     private static void RunMany(Gen<Step[]> scenarios, int count, Action<Step[]> run) =>
@@ -116,21 +166,48 @@ var skips = reached.Sum(r => r.Skips);
             }
         });
 
-    /// <summary>Runs new scenarios for CsCheck_Time seconds and shrinks any failure. Run by <c>build.sh explore</c>.</summary>
+    /// <summary>
+    /// Runs new scenarios for CsCheck_Time seconds and shrinks any failure. Run by <c>build.sh explore</c>.
+    /// </summary>
     [Fact(Explicit = true)]
     public void Keeps_its_promises_whatever_happens()
     {
-        Scenarios.Seeded().Sample(scenario => { Run(scenario, dependents: scenario.Length % 4 == 0); }, iter: 1000, print: Describe);
-        AdoptionScenarios.Seeded().Sample(scenario => { RunWithAdoption(scenario); }, iter: 1000, print: Describe);
+        Scenarios
+            .Seeded()
+            .Sample(
+                scenario =>
+                {
+                    Run(scenario, dependents: scenario.Length % 4 == 0);
+                },
+                iter: 1000,
+                print: Describe
+            );
+        AdoptionScenarios
+            .Seeded()
+            .Sample(
+                scenario =>
+                {
+                    RunWithAdoption(scenario);
+                },
+                iter: 1000,
+                print: Describe
+            );
     }
 
-    private static AdoptionCoverage RunWithAdoption(Step[] scenario) => Run(scenario, dependents: scenario.Length % 20 == 0, ReturnGraces).Coverage;
+    private static AdoptionCoverage RunWithAdoption(Step[] scenario) =>
+        Run(scenario, dependents: scenario.Length % 20 == 0, ReturnGraces).Coverage;
 
     private static string Describe(Step[] scenario) => string.Join('\n', scenario.Select(step => step.ToString()));
 
-    private static GuaranteeChecker Run(Step[] scenario, bool dependents, params TimeSpan[] returnGraces) => Run(scenario, dependents, Definition, returnGraces);
+    private static GuaranteeChecker Run(Step[] scenario, bool dependents, params TimeSpan[] returnGraces) =>
+        Run(scenario, dependents, Definition, returnGraces);
 
-    private static GuaranteeChecker Run(Step[] scenario, bool dependents, Func<string, int, JobDefinition> define, params TimeSpan[] returnGraces)
+    private static GuaranteeChecker Run(
+        Step[] scenario,
+        bool dependents,
+        Func<string, int, JobDefinition> define,
+        params TimeSpan[] returnGraces
+    )
     {
         var world = new World(ClockErrors, dependents ? Dependencies : new DependencyGraph(), returnGraces);
         world.SendCommand(new JobCommand.Put(define("a", 0)));
@@ -156,7 +233,8 @@ var skips = reached.Sum(r => r.Skips);
     private static DependencyGraph CreateGraph(params (JobId Job, AfterSchedule After)[] jobs)
     {
         var graph = new DependencyGraph();
-        foreach (var (job, after) in jobs) graph.Commit(job, 0, after.Jobs);
+        foreach (var (job, after) in jobs)
+            graph.Commit(job, 0, after.Jobs);
         return graph;
     }
 
@@ -165,58 +243,144 @@ var skips = reached.Sum(r => r.Skips);
         var job = JobId.Of(step.Selector % 2 == 0 ? "a" : "b");
         switch (step.Kind)
         {
-            case 0: world.CrashScheduler(written: step.Selector % 2 == 0); break;
-            case 1: world.CrashExecutor(step.Selector); break;
-            case 2: world.IsolateExecutor(step.Selector); break;
-            case 3: world.Heal(); break;
-            case 4: world.Restart($"n{step.Selector % 3}", hasStartLedger: step.Selector % 4 != 0); break;
-            case 5: world.BreakLink(step.Selector); break;
-            case 6: world.LoseReports(step.Selector); break;
-            case 7: world.ResendUnacknowledged(); break;
-            case 8 when step.Selector % 2 == 0: world.AnnounceLeaving(step.Selector); break;
-            case 8: world.DrainOrUndrain(step.Selector); break;
-            case 9 or 10 or 11: world.SendCommand(new JobCommand.Put(define(job.Value, step.Selector))); break;
-            case 12 or 13: world.SendCommand(new JobCommand.Pause(job, "")); break;
-            case 14 or 15: world.SendCommand(new JobCommand.Resume(job)); break;
-            case 16: world.SendCommand(new JobCommand.Delete(job)); break;
-            case 17 when step.Selector % 5 == 4: world.RunAgain(job, step.Selector); break;
-            case 17: world.RunManually(job, force: step.Selector % 6 == 0); break;
-            case 18 or 19 or 20: world.Decide(); break;
-            case 21: world.Kill(job, step.Selector); break;
-            case 22 or 23: world.ChangeCalendars(step.Selector); break;
-            case 24: world.ChangePauses(step.Selector); break;
-            case 25: world.StopExecutor(step.Selector); break;
-            case 31 or 32 or 33 or 34: world.CrashExecutor(step.Selector); break;
-            case >= 35 and <= 41: world.RestartDead($"n{step.Selector % 3}", hasStartLedger: step.Selector % 8 != 0); break;
-            case 42 or 43: world.StopForRestart(step.Selector); break;
-            case 44: world.LoseMachine(step.Selector); break;
-            case 45: world.DownNode($"n{step.Selector % 3}"); break;
-            case 46: world.SetReturnGrace($"n{step.Selector % 3}", ReturnGraces[step.Selector / 3 % 3]); break;
-            case 47 or 48: world.CrashScheduler(written: step.Selector % 2 == 0); break;
-            case 49 or 50 or 51 or 52: world.Run(TimeSpan.FromSeconds(step.Selector % 6 == 0 ? 16 : 2)); break;
-            case >= 53 and <= 58: world.CrashBusyNode(TimeSpan.FromSeconds(step.Selector % 8 == 0 ? 18 : step.Selector % 5), failsOver: step.Kind == 58); break;
-            default: world.Persist(); break;
+            case 0:
+                world.CrashScheduler(written: step.Selector % 2 == 0);
+                break;
+            case 1:
+                world.CrashExecutor(step.Selector);
+                break;
+            case 2:
+                world.IsolateExecutor(step.Selector);
+                break;
+            case 3:
+                world.Heal();
+                break;
+            case 4:
+                world.Restart($"n{step.Selector % 3}", hasStartLedger: step.Selector % 4 != 0);
+                break;
+            case 5:
+                world.BreakLink(step.Selector);
+                break;
+            case 6:
+                world.LoseReports(step.Selector);
+                break;
+            case 7:
+                world.ResendUnacknowledged();
+                break;
+            case 8 when step.Selector % 2 == 0:
+                world.AnnounceLeaving(step.Selector);
+                break;
+            case 8:
+                world.DrainOrUndrain(step.Selector);
+                break;
+            case 9 or 10 or 11:
+                world.SendCommand(new JobCommand.Put(define(job.Value, step.Selector)));
+                break;
+            case 12 or 13:
+                world.SendCommand(new JobCommand.Pause(job, ""));
+                break;
+            case 14 or 15:
+                world.SendCommand(new JobCommand.Resume(job));
+                break;
+            case 16:
+                world.SendCommand(new JobCommand.Delete(job));
+                break;
+            case 17 when step.Selector % 5 == 4:
+                world.RunAgain(job, step.Selector);
+                break;
+            case 17:
+                world.RunManually(job, force: step.Selector % 6 == 0);
+                break;
+            case 18 or 19 or 20:
+                world.Decide();
+                break;
+            case 21:
+                world.Kill(job, step.Selector);
+                break;
+            case 22 or 23:
+                world.ChangeCalendars(step.Selector);
+                break;
+            case 24:
+                world.ChangePauses(step.Selector);
+                break;
+            case 25:
+                world.StopExecutor(step.Selector);
+                break;
+            case 31 or 32 or 33 or 34:
+                world.CrashExecutor(step.Selector);
+                break;
+            case >= 35 and <= 41:
+                world.RestartDead($"n{step.Selector % 3}", hasStartLedger: step.Selector % 8 != 0);
+                break;
+            case 42 or 43:
+                world.StopForRestart(step.Selector);
+                break;
+            case 44:
+                world.LoseMachine(step.Selector);
+                break;
+            case 45:
+                world.DownNode($"n{step.Selector % 3}");
+                break;
+            case 46:
+                world.SetReturnGrace($"n{step.Selector % 3}", ReturnGraces[step.Selector / 3 % 3]);
+                break;
+            case 47 or 48:
+                world.CrashScheduler(written: step.Selector % 2 == 0);
+                break;
+            case 49 or 50 or 51 or 52:
+                world.Run(TimeSpan.FromSeconds(step.Selector % 6 == 0 ? 16 : 2));
+                break;
+            case >= 53 and <= 58:
+                world.CrashBusyNode(
+                    TimeSpan.FromSeconds(step.Selector % 8 == 0 ? 18 : step.Selector % 5),
+                    failsOver: step.Kind == 58
+                );
+                break;
+            default:
+                world.Persist();
+                break;
         }
     }
 
-    private static JobDefinition Definition(string name, int variant) => new()
-    {
-        Name = JobId.Of(name),
-        Schedule = ScheduleParser.Parse(new[] { "@every 1s", "@every 3s", "*/7 * * * * *", "@every 2s" }[variant % 4], null, JobId.Of(name)),
-        Work = new ShellWork { Command = $"{variant / 4 % 2}" },
-        Labels = Labels(name, variant),
-        Target = Target.AnyOneNode with { Nodes = (variant % 6) switch { 4 => 2, 5 => null, _ => 1 }, Place = (PlacementPolicy)(variant / 6 % 3) },
-        Overlap = (OverlapPolicy)(variant % 5 % 4),
-        Retry = RetryPolicy.None with { Attempts = 1 + variant % 3, Delay = TimeSpan.FromSeconds(variant % 3), OtherNode = variant % 7 == 6 },
-        OnLost = variant % 8 == 7 ? OnLost.Rerun : OnLost.Mark,
-        Misfire = new MisfirePolicy((CatchUp)(variant % 3), TimeSpan.FromMinutes(5)),
-        IgnoreBlackouts = variant % 7 == 6,
-        Jitter = variant % 11 == 10 ? TimeSpan.FromSeconds(4) : TimeSpan.Zero,
-    };
+    private static JobDefinition Definition(string name, int variant) =>
+        new()
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse(
+                new[] { "@every 1s", "@every 3s", "*/7 * * * * *", "@every 2s" }[variant % 4],
+                null,
+                JobId.Of(name)
+            ),
+            Work = new ShellWork { Command = $"{variant / 4 % 2}" },
+            Labels = Labels(name, variant),
+            Target = Target.AnyOneNode with
+            {
+                Nodes = (variant % 6) switch
+                {
+                    4 => 2,
+                    5 => null,
+                    _ => 1,
+                },
+                Place = (PlacementPolicy)(variant / 6 % 3),
+            },
+            Overlap = (OverlapPolicy)(variant % 5 % 4),
+            Retry = RetryPolicy.None with
+            {
+                Attempts = 1 + variant % 3,
+                Delay = TimeSpan.FromSeconds(variant % 3),
+                OtherNode = variant % 7 == 6,
+            },
+            OnLost = variant % 8 == 7 ? OnLost.Rerun : OnLost.Mark,
+            Misfire = new MisfirePolicy((CatchUp)(variant % 3), TimeSpan.FromMinutes(5)),
+            IgnoreBlackouts = variant % 7 == 6,
+            Jitter = variant % 11 == 10 ? TimeSpan.FromSeconds(4) : TimeSpan.Zero,
+        };
 
     private static ImmutableSortedDictionary<string, string> Labels(string name, int variant)
     {
-        var labels = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal).Add(World.Team.Name, name);
+        var labels = ImmutableSortedDictionary
+            .Create<string, string>(StringComparer.Ordinal)
+            .Add(World.Team.Name, name);
         return variant % 9 == 8 ? labels.Add(SimulatedScheduler.Pool.Name, SimulatedScheduler.Pool.Value) : labels;
     }
 

@@ -4,7 +4,10 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>The connection between a scheduler and an executor. Both directions are ordered, and a break loses all messages in flight.</summary>
+/// <summary>
+/// The connection between a scheduler and an executor. Both directions are ordered, and a break loses all messages in
+/// flight.
+/// </summary>
 internal sealed class SimulatedLink
 {
     private readonly long term;
@@ -16,8 +19,8 @@ internal sealed class SimulatedLink
     public SimulatedLink(long term, SimulatedExecutor executor, Action<object> toPartition)
     {
         this.term = term;
-Executor = executor;
-this.toPartition = toPartition;
+        Executor = executor;
+        this.toPartition = toPartition;
         Self = new CallbackActorRef($"link-{executor.Node.Incarnation}", m => Send((SendOrders)m));
         SendHello();
     }
@@ -37,10 +40,13 @@ this.toPartition = toPartition;
 
     public void SetReachable(bool reachable)
     {
-        if (Reachable == reachable) return;
+        if (Reachable == reachable)
+            return;
         Reachable = reachable;
-        if (reachable) Break();
-        else toPartition(new NodeUnavailable(Executor.Node.Incarnation));
+        if (reachable)
+            Break();
+        else
+            toPartition(new NodeUnavailable(Executor.Node.Incarnation));
     }
 
     public void Break()
@@ -55,23 +61,28 @@ this.toPartition = toPartition;
     {
         var kept = ToScheduler.Where(m => m is not ReportBatch).ToList();
         ToScheduler.Clear();
-        foreach (var message in kept) ToScheduler.Enqueue(message);
+        foreach (var message in kept)
+            ToScheduler.Enqueue(message);
     }
 
     public void RepeatOrders()
     {
-        if (!IsUp) return;
-        foreach (var batch in inFlight) ToExecutor.Enqueue(batch);
+        if (!IsUp)
+            return;
+        foreach (var batch in inFlight)
+            ToExecutor.Enqueue(batch);
     }
 
     public void DeliverToExecutor(int most, DateTimeOffset now)
     {
-        while (Reachable && most-- > 0 && ToExecutor.TryDequeue(out var message)) Executor.Receive(message, this, now);
+        while (Reachable && most-- > 0 && ToExecutor.TryDequeue(out var message))
+            Executor.Receive(message, this, now);
     }
 
     public void DeliverToScheduler(int most)
     {
-        while (Reachable && most-- > 0 && ToScheduler.TryDequeue(out var message)) HandleMessage(message);
+        while (Reachable && most-- > 0 && ToScheduler.TryDequeue(out var message))
+            HandleMessage(message);
     }
 
     private void SendHello()
@@ -84,7 +95,8 @@ this.toPartition = toPartition;
 
     private void Send(SendOrders orders)
     {
-        if (!IsUp || orders.Session != session) return;
+        if (!IsUp || orders.Session != session)
+            return;
         var batch = new OrderBatch(term, Executor.Node.Incarnation, ++number, orders.Orders);
         inFlight.Enqueue(batch);
         ToExecutor.Enqueue(batch);
@@ -96,16 +108,28 @@ this.toPartition = toPartition;
         {
             case LedgerReport m when m.Term == term && m.Session == session && !IsUp:
                 IsUp = true;
-                toPartition(new NodeReady(Executor.Node, Self, m.Entries, m.PreviousTerm, session, m.Predecessors) { ReturnGrace = m.ReturnGrace });
-                if (m.Entries.Any(entry => entry.Adopted)) Send(new SendOrders(session, []));
-                if (Executor.Stopping) toPartition(new NodeLeaving(Executor.Node.Incarnation));
+                toPartition(
+                    new NodeReady(Executor.Node, Self, m.Entries, m.PreviousTerm, session, m.Predecessors)
+                    {
+                        ReturnGrace = m.ReturnGrace,
+                    }
+                );
+                if (m.Entries.Any(entry => entry.Adopted))
+                    Send(new SendOrders(session, []));
+                if (Executor.Stopping)
+                    toPartition(new NodeLeaving(Executor.Node.Incarnation));
                 break;
-            case LedgerReport: break;
+            case LedgerReport:
+                break;
             case OrdersTaken m:
-                while (IsUp && inFlight.TryPeek(out var batch) && batch.Number <= m.Number) inFlight.Dequeue();
+                while (IsUp && inFlight.TryPeek(out var batch) && batch.Number <= m.Number)
+                    inFlight.Dequeue();
                 break;
-            case ReportBatch m: toPartition(new NodeReports(Executor.Node.Incarnation, m.Reports)); break;
-            default: throw new InvalidOperationException($"A scheduler does not take {message}.");
+            case ReportBatch m:
+                toPartition(new NodeReports(Executor.Node.Incarnation, m.Reports));
+                break;
+            default:
+                throw new InvalidOperationException($"A scheduler does not take {message}.");
         }
     }
 }

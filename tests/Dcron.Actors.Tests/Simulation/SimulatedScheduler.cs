@@ -11,7 +11,9 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>One term of one partition: the real partition and its rounds, recovered from an in-memory journal.</summary>
+/// <summary>
+/// One term of one partition: the real partition and its rounds, recovered from an in-memory journal.
+/// </summary>
 internal sealed class SimulatedScheduler
 {
     private static readonly TimeSpan RepeatRevocationAfter = TimeSpan.FromSeconds(2);
@@ -26,24 +28,38 @@ internal sealed class SimulatedScheduler
     private PartitionRound? inFlight;
     private DateTimeOffset? repeatRevocationsAt;
 
-    /// <param name="calendars">The journal's calendar entries. They are replayed separately, because no journaled event depends on them.</param>
-    public SimulatedScheduler(long term, List<PartitionEvents> journal, List<CalendarEntry> calendars, List<PauseRules> pauses, DependencyGraph dependencies,
-        DateTimeOffset now, FormatGate? formats = null)
+    /// <param name="calendars">The journal's calendar entries. They are replayed separately, because no journaled event
+    /// depends on them.</param>
+    public SimulatedScheduler(
+        long term,
+        List<PartitionEvents> journal,
+        List<CalendarEntry> calendars,
+        List<PauseRules> pauses,
+        DependencyGraph dependencies,
+        DateTimeOffset now,
+        FormatGate? formats = null
+    )
     {
         Partition = new(Settings, Log, options: new PartitionOptions(formats));
         Term = term;
-this.journal = journal;
-this.calendars = calendars;
-this.pauses = pauses;
+        this.journal = journal;
+        this.calendars = calendars;
+        this.pauses = pauses;
         self = new CallbackActorRef("partition", _ => { });
-        foreach (var entry in journal) Partition.Recover(entry);
-        foreach (var entry in calendars) Partition.Recover(entry);
+        foreach (var entry in journal)
+            Partition.Recover(entry);
+        foreach (var entry in calendars)
+            Partition.Recover(entry);
         Partition.PauseRules = pauses.LastOrDefault(PauseRules.None);
         Partition.Dependents = dependencies.Dependents;
         Partition.BeginTerm(now);
         queue.ResetPartition(0);
         var context = Partition.CreateContext(now);
-        UpdateSlotQueue(0, Partition.Jobs.All.Select(j => Partition.Slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>(), now);
+        UpdateSlotQueue(
+            0,
+            Partition.Jobs.All.Select(j => Partition.Slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>(),
+            now
+        );
     }
 
     /// <summary>The concurrency limit of the jobs with the <see cref="Pool"/> label.</summary>
@@ -60,76 +76,113 @@ this.pauses = pauses;
 
     public void Tell(object message) => inbox.Add(message);
 
-    /// <summary>Processes the inbox in a new round, without persisting it. Returns false if the previous round is not persisted yet.</summary>
+    /// <summary>
+    /// Processes the inbox in a new round, without persisting it. Returns false if the previous round is not persisted
+    /// yet.
+    /// </summary>
     public bool Decide(DateTimeOffset now)
     {
-        if (inFlight is not null) return false;
+        if (inFlight is not null)
+            return false;
         inFlight = new PartitionRound(Partition, now);
         foreach (var message in inbox)
-            if (!inFlight.Handle(message)) throw new InvalidOperationException($"A partition does not take {message}.");
+            if (!inFlight.Handle(message))
+                throw new InvalidOperationException($"A partition does not take {message}.");
         inbox.Clear();
         inFlight.ReviewCrontabs();
         inFlight.ProcessNodeWaits();
-        if (!IsTimerStuck) inFlight.PlanDueJobs(Partition.Queue.TakeDue(now));
+        if (!IsTimerStuck)
+            inFlight.PlanDueJobs(Partition.Queue.TakeDue(now));
         if (repeatRevocationsAt is { } at && now >= at)
             repeatRevocationsAt = inFlight.RepeatRevocations() ? now + RepeatRevocationAfter : null;
         return true;
     }
 
-    /// <summary>Writes the pending round to the journal. If <paramref name="conclude"/> is false, the scheduler crashes before the round's side effects.</summary>
+    /// <summary>
+    /// Writes the pending round to the journal. If <paramref name="conclude"/> is false, the scheduler crashes before
+    /// the round's side effects.
+    /// </summary>
     public void Persist(DateTimeOffset now, bool conclude = true)
     {
-        if (inFlight is not { } round) return;
+        if (inFlight is not { } round)
+            return;
         inFlight = null;
-        if (round.Events.Count > 0 || Partition.ReturnGraces.MustSave) journal.Add(Partition.NewEntry([.. round.Events]));
-        if (round.Calendars is { } changed) calendars.Add(changed);
-        if (round.NewRules is { } rules) pauses.Add(rules);
-        if (!conclude) return;
+        if (round.Events.Count > 0 || Partition.ReturnGraces.MustSave)
+            journal.Add(Partition.NewEntry([.. round.Events]));
+        if (round.Calendars is { } changed)
+            calendars.Add(changed);
+        if (round.NewRules is { } rules)
+            pauses.Add(rules);
+        if (!conclude)
+            return;
         round.Complete(self);
-        if (round.SlotReport is { } slots) UpdateSlotQueue(slots.LastAppliedGrant, slots.Jobs, now);
+        if (round.SlotReport is { } slots)
+            UpdateSlotQueue(slots.LastAppliedGrant, slots.Jobs, now);
         // The scheduler routes dependency messages between partitions. Here they all return to the only one.
-        var outgoing = round.ToScheduler
-            .Concat(Partition.UndeliveredEnds.TakeDue(Partition.Jobs, now))
+        var outgoing = round
+            .ToScheduler.Concat(Partition.UndeliveredEnds.TakeDue(Partition.Jobs, now))
             .Concat(Partition.Inquiries.TakeDue(Partition.Jobs, now));
-        foreach (var message in outgoing.Where(m => m is ParentResults or ParentResultsAcknowledged or UpstreamProbe)) Tell(message);
-        if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
+        foreach (var message in outgoing.Where(m => m is ParentResults or ParentResultsAcknowledged or UpstreamProbe))
+            Tell(message);
+        if (round.Revoked)
+            repeatRevocationsAt ??= now + RepeatRevocationAfter;
     }
 
     private void UpdateSlotQueue(long lastGrantSeen, IEnumerable<JobSlots> jobs, DateTimeOffset now)
     {
         queue.ApplyReport(0, lastGrantSeen, jobs);
-        if (queue.GrantNext(now) is { IsEmpty: false } grants) Tell(new SlotsGranted(0, grants[^1].Number, [.. grants.Select(g => g.Place.Request.Attempt)]));
+        if (queue.GrantNext(now) is { IsEmpty: false } grants)
+            Tell(new SlotsGranted(0, grants[^1].Number, [.. grants.Select(g => g.Place.Request.Attempt)]));
     }
 
     /// <summary>The state of all jobs as text, for comparison with another partition.</summary>
-    public static string Describe(Partition partition) => string.Join('\n', partition.Jobs.All.OrderBy(j => j.Name).Select(Describe));
+    public static string Describe(Partition partition) =>
+        string.Join('\n', partition.Jobs.All.OrderBy(j => j.Name).Select(Describe));
 
     private static string Describe(JobState job) =>
         $"{job.Name} r{job.Revision} {job.Definition.Schedule} {job.CreatedAt:O} {job.UpdatedAt:O} paused {job.Pause} deleted {job.Deleted} cursor {job.Cursor:O} {job.StartedThrough:O} "
-        + $"{job.LastRunEnd:O} " + string.Join(' ', job.EndedAhead.Select(d => d.ToString("O"))) + "\n  "
-        + string.Join("\n  ", job.Open.Select(o => $"{o.Id} {o.Trigger} r{o.Revision} {o.Withdrawn} " + string.Join(", ", o.Attempts))) + "\n  "
-        + string.Join("\n  ", job.Last.Select(l => l.ToString())) + "\n  "
-        + string.Join("\n  ", job.DependentInbox.Joins.Select(j => $"{j.Due:O} {j.Suffix} {j.Settled} " + string.Join(", ", j.Ends))) + "\n  "
-        + string.Join("\n  ", job.DependentInbox.UpstreamOffsets.Select(h => h.ToString())) + $" {string.Join(", ", job.DependentInbox.Missed.Select(j => $"{j.Due:O} {j.Suffix} {string.Join(", ", j.Ends)}"))} {job.DependentInbox.Floor:O} {job.DependentInbox.PlannedThrough:O}\n  "
-        + string.Join("\n  ", job.ParentOutbox.Undelivered.Select(u => $"{u.Number} {u.Due:O} {u.Suffix} {u.Outcome} " + string.Join(", ", u.Dependents)));
+        + $"{job.LastRunEnd:O} "
+        + string.Join(' ', job.EndedAhead.Select(d => d.ToString("O")))
+        + "\n  "
+        + string.Join(
+            "\n  ",
+            job.Open.Select(o => $"{o.Id} {o.Trigger} r{o.Revision} {o.Withdrawn} " + string.Join(", ", o.Attempts))
+        )
+        + "\n  "
+        + string.Join("\n  ", job.Last.Select(l => l.ToString()))
+        + "\n  "
+        + string.Join(
+            "\n  ",
+            job.DependentInbox.Joins.Select(j => $"{j.Due:O} {j.Suffix} {j.Settled} " + string.Join(", ", j.Ends))
+        )
+        + "\n  "
+        + string.Join("\n  ", job.DependentInbox.UpstreamOffsets.Select(h => h.ToString()))
+        + $" {string.Join(", ", job.DependentInbox.Missed.Select(j => $"{j.Due:O} {j.Suffix} {string.Join(", ", j.Ends)}"))} {job.DependentInbox.Floor:O} {job.DependentInbox.PlannedThrough:O}\n  "
+        + string.Join(
+            "\n  ",
+            job.ParentOutbox.Undelivered.Select(u =>
+                $"{u.Number} {u.Due:O} {u.Suffix} {u.Outcome} " + string.Join(", ", u.Dependents)
+            )
+        );
 
-    public static DcronSettings Settings { get; } = new()
-    {
-        NodeName = "s",
-        DrainTimeout = TimeSpan.FromSeconds(30),
-        Partitions = 1,
-        ArmAhead = TimeSpan.FromSeconds(15),
-        NoNodeGrace = TimeSpan.FromSeconds(10),
-        RevocationTimeout = TimeSpan.FromSeconds(5),
-        SnapshotAfterEvents = 1000,
-        Lease = World.Lease,
-        MaxRunning = 1000,
-        OutputLimit = 1000,
-        HistoryMaxAge = TimeSpan.FromDays(90),
-        ClientTimeout = TimeSpan.FromSeconds(5),
-        FastCrashDetection = true,
-        DoubtGrace = TimeSpan.FromSeconds(6),
-        Orphans = OrphanPolicy.Kill,
-        Limits = new SlotLimits(0, [(Pool, Slots)]),
-    };
+    public static DcronSettings Settings { get; } =
+        new()
+        {
+            NodeName = "s",
+            DrainTimeout = TimeSpan.FromSeconds(30),
+            Partitions = 1,
+            ArmAhead = TimeSpan.FromSeconds(15),
+            NoNodeGrace = TimeSpan.FromSeconds(10),
+            RevocationTimeout = TimeSpan.FromSeconds(5),
+            SnapshotAfterEvents = 1000,
+            Lease = World.Lease,
+            MaxRunning = 1000,
+            OutputLimit = 1000,
+            HistoryMaxAge = TimeSpan.FromDays(90),
+            ClientTimeout = TimeSpan.FromSeconds(5),
+            FastCrashDetection = true,
+            DoubtGrace = TimeSpan.FromSeconds(6),
+            Orphans = OrphanPolicy.Kill,
+            Limits = new SlotLimits(0, [(Pool, Slots)]),
+        };
 }

@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>Failure message of a guarantee check. It is formatted only on a violation, because formatting costs more than the check.</summary>
+/// <summary>
+/// Failure message of a guarantee check. It is formatted only on a violation, because formatting costs more than the
+/// check.
+/// </summary>
 [InterpolatedStringHandler]
 internal ref struct ViolationMessage
 {
@@ -11,7 +14,8 @@ internal ref struct ViolationMessage
     public ViolationMessage(int literalLength, int formattedCount, bool holds, out bool isWanted)
     {
         isWanted = !holds;
-        if (isWanted) text = new DefaultInterpolatedStringHandler(literalLength, formattedCount);
+        if (isWanted)
+            text = new DefaultInterpolatedStringHandler(literalLength, formattedCount);
     }
 
     public void AppendLiteral(string value) => text.AppendLiteral(value);

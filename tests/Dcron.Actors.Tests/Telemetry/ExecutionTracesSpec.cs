@@ -16,8 +16,14 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     [Fact]
     public void Trace_and_span_IDs_match_the_output_of_sha256sum()
     {
-        Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-01", new ExecutionTraces("prod", 1).TraceParentOf(AttemptIdFor("backup")));
-        Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-00", new ExecutionTraces("prod", 0).TraceParentOf(AttemptIdFor("backup")));
+        Assert.Equal(
+            "00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-01",
+            new ExecutionTraces("prod", 1).TraceParentOf(AttemptIdFor("backup"))
+        );
+        Assert.Equal(
+            "00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-00",
+            new ExecutionTraces("prod", 0).TraceParentOf(AttemptIdFor("backup"))
+        );
     }
 
     [Fact]
@@ -29,7 +35,11 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
         Assert.Equal(2000, SampledBy(1).Count);
 
         static HashSet<int> SampledBy(double ratio) =>
-            [.. Enumerable.Range(0, 2000).Where(i => new ExecutionTraces("prod", ratio).Sample(AttemptIdFor($"j{i}").Execution) is not null)];
+            [
+                .. Enumerable
+                    .Range(0, 2000)
+                    .Where(i => new ExecutionTraces("prod", ratio).Sample(AttemptIdFor($"j{i}").Execution) is not null),
+            ];
     }
 
     [Fact]
@@ -45,11 +55,17 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
         SendReports(second, Finished(attempt, Outcome.Failed, Due), Finished(attempt, Outcome.Failed, Due));
 
         var trace = await WaitForTraceAsync(attempt);
-        Assert.Equal(["plan 1", "persist 1", "run 2", "end 2", "job backup 2"], trace.Select(span => $"{span.DisplayName} {span.GetTagItem("dcron.term")}"));
+        Assert.Equal(
+            ["plan 1", "persist 1", "run 2", "end 2", "job backup 2"],
+            trace.Select(span => $"{span.DisplayName} {span.GetTagItem("dcron.term")}")
+        );
         var run = trace[2];
-var root = trace[^1];
+        var root = trace[^1];
         Assert.All(trace[..^1], span => Assert.Equal((root.TraceId, root.SpanId), (span.TraceId, span.ParentSpanId)));
-        Assert.Equal((default, ActivityStatusCode.Error, TimeSpan.FromSeconds(16)), (root.ParentSpanId, root.Status, root.Duration));
+        Assert.Equal(
+            (default, ActivityStatusCode.Error, TimeSpan.FromSeconds(16)),
+            (root.ParentSpanId, root.Status, root.Duration)
+        );
         Assert.Equal(Options.Traces!.TraceParentOf(attempt), $"00-{run.TraceId}-{run.SpanId}-01");
     }
 
@@ -60,7 +76,10 @@ var root = trace[^1];
         var partition = await StartAsync();
         ConnectNode1(partition);
         await PutAsync(partition, Job("tick", "* * * * * *"));
-        var attempts = Enumerable.Range(1, 16).Select(i => new AttemptId(ExecutionId.Scheduled(JobId.Of("tick"), Noon.AddSeconds(i)), "n1", 1)).ToList();
+        var attempts = Enumerable
+            .Range(1, 16)
+            .Select(i => new AttemptId(ExecutionId.Scheduled(JobId.Of("tick"), Noon.AddSeconds(i)), "n1", 1))
+            .ToList();
         foreach (var attempt in attempts)
         {
             await AdvanceToAsync(partition, attempt.Execution.Due);
@@ -69,7 +88,10 @@ var root = trace[^1];
         }
 
         foreach (var attempt in attempts)
-            Assert.Equal(["plan", "persist", "run", "end", "job tick"], (await WaitForTraceAsync(attempt)).Select(span => span.DisplayName));
+            Assert.Equal(
+                ["plan", "persist", "run", "end", "job tick"],
+                (await WaitForTraceAsync(attempt)).Select(span => span.DisplayName)
+            );
     }
 
     [Fact]
@@ -77,22 +99,37 @@ var root = trace[^1];
     {
         using var listener = Listen();
         var round = new RoundSpans(Options.Traces!);
-var lost = AttemptIdFor("lost");
-var later = Due.AddSeconds(20);
-        round.Add(null, new JobEvent.AttemptFinished(lost.Execution.Job, later, lost, new AttemptResult(Outcome.Lost, null, "why", null, later)));
+        var lost = AttemptIdFor("lost");
+        var later = Due.AddSeconds(20);
+        round.Add(
+            null,
+            new JobEvent.AttemptFinished(
+                lost.Execution.Job,
+                later,
+                lost,
+                new AttemptResult(Outcome.Lost, null, "why", null, later)
+            )
+        );
         round.Add(null, new JobEvent.AttemptDisarmed(JobId.Of("paused"), later, AttemptIdFor("paused")));
         Assert.Empty(spans);
 
         round.Emit(term: 1, TimeSpan.Zero, later);
 
-        Assert.Equal([("run", "Lost"), ("disarm", null)], spans.Select(span => (span.DisplayName, span.StatusDescription)));
+        Assert.Equal(
+            [("run", "Lost"), ("disarm", null)],
+            spans.Select(span => (span.DisplayName, span.StatusDescription))
+        );
         Assert.Contains($"-{spans.First().SpanId}-", Options.Traces!.TraceParentOf(lost));
     }
 
     private async Task<List<Activity>> WaitForTraceAsync(AttemptId attempt)
     {
         var trace = spans.Where(span => span.GetTagItem("dcron.execution") as string == attempt.Execution.ToString());
-        await AwaitConditionAsync(() => trace.Any(span => span.ParentSpanId == default), TimeSpan.FromSeconds(60), TimeSpan.FromMilliseconds(20));
+        await AwaitConditionAsync(
+            () => trace.Any(span => span.ParentSpanId == default),
+            TimeSpan.FromSeconds(60),
+            TimeSpan.FromMilliseconds(20)
+        );
         return [.. trace];
     }
 

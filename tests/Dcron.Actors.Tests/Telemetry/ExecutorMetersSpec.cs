@@ -25,10 +25,16 @@ public sealed class ExecutorMetersSpec
 
         Assert.Equal(
             [
-                "dcron.attempt.lateness 0.25", "dcron.attempts.ended 1 outcome=TimedOut", "dcron.attempt.duration 2 outcome=TimedOut", "dkron.job.executions.failed 1 job_name=backup",
-                "dcron.attempts.armed 4", "dcron.attempts.running 2", "dcron.scheduler.term 7",
+                "dcron.attempt.lateness 0.25",
+                "dcron.attempts.ended 1 outcome=TimedOut",
+                "dcron.attempt.duration 2 outcome=TimedOut",
+                "dkron.job.executions.failed 1 job_name=backup",
+                "dcron.attempts.armed 4",
+                "dcron.attempts.running 2",
+                "dcron.scheduler.term 7",
             ],
-            seen);
+            seen
+        );
     }
 
     // Filters by scope, because the executors of other specs have meters with the same name.
@@ -37,15 +43,30 @@ public sealed class ExecutorMetersSpec
         var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, self) =>
         {
-            if (instrument.Meter.Scope == scope) self.EnableMeasurementEvents(instrument);
+            if (instrument.Meter.Scope == scope)
+                self.EnableMeasurementEvents(instrument);
         };
-        listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => RecordMeasurement(instrument.Name, value, tags));
-        listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => RecordMeasurement(instrument.Name, value, tags));
-        listener.SetMeasurementEventCallback<int>((instrument, value, tags, _) => RecordMeasurement(instrument.Name, value, tags));
+        listener.SetMeasurementEventCallback<double>(
+            (instrument, value, tags, _) => RecordMeasurement(instrument.Name, value, tags)
+        );
+        listener.SetMeasurementEventCallback<long>(
+            (instrument, value, tags, _) => RecordMeasurement(instrument.Name, value, tags)
+        );
+        listener.SetMeasurementEventCallback<int>(
+            (instrument, value, tags, _) => RecordMeasurement(instrument.Name, value, tags)
+        );
         listener.Start();
         return listener;
 
         void RecordMeasurement(string name, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
-            seen.Add(string.Join(' ', [FormattableString.Invariant($"{name} {value}"), .. tags.ToArray().Select(t => $"{t.Key}={t.Value}")]));
+            seen.Add(
+                string.Join(
+                    ' ',
+                    [
+                        FormattableString.Invariant($"{name} {value}"),
+                        .. tags.ToArray().Select(t => $"{t.Key}={t.Value}"),
+                    ]
+                )
+            );
     }
 }

@@ -12,7 +12,13 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Watchdog;
 
 /// <summary>The watchdog, with the test sending or withholding the scheduler's heartbeats.</summary>
-public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(LongTimeouts.Settings + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]", "watchdog", output)
+public sealed class WatchdogSpec(ITestOutputHelper output)
+    : TestKit(
+        LongTimeouts.Settings
+            + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]",
+        "watchdog",
+        output
+    )
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
@@ -38,12 +44,18 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(LongTimeout
     {
         var watchdog = await StartAsync();
         var job = new ExpectedDue(JobId.Of("each-second"), Noon.AddSeconds(1), "* * * * * *", null);
-        watchdog.Tell(Heartbeat([job, new ExpectedDue(JobId.Of("later"), Noon.AddMinutes(5), "*/5 * * * *", "Europe/Berlin")]));
+        watchdog.Tell(
+            Heartbeat([job, new ExpectedDue(JobId.Of("later"), Noon.AddMinutes(5), "*/5 * * * *", "Europe/Berlin")])
+        );
         await AdvanceSecondsAsync(watchdog, 3);
         Assert.Empty(published);
 
-        await EventFilter.Error(contains: "has sent no heartbeat for 4 s, and no standby has taken over. "
-            + "Since then at least 4 due times have passed for each-second.").ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 1));
+        await EventFilter
+            .Error(
+                contains: "has sent no heartbeat for 4 s, and no standby has taken over. "
+                    + "Since then at least 4 due times have passed for each-second."
+            )
+            .ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 1));
         await AdvanceSecondsAsync(watchdog, 10);
 
         Assert.Equal([new Update.SchedulerSilent(Noon.AddSeconds(4), 3, "s1", "scheduler", 4)], published);
@@ -56,12 +68,16 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(LongTimeout
         watchdog.Tell(Heartbeat());
         await AdvanceSecondsAsync(watchdog, 4);
 
-        await EventFilter.Error(contains: "has sent no heartbeat for 34 s").ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 30));
-        await EventFilter.Info(contains: "is responding again on node s2 (term 4) after 34 s").ExpectOneAsync(async () =>
-        {
-            watchdog.Tell(Heartbeat() with { Term = 4, Node = "s2" });
-            await AdvanceSecondsAsync(watchdog, 3);
-        });
+        await EventFilter
+            .Error(contains: "has sent no heartbeat for 34 s")
+            .ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 30));
+        await EventFilter
+            .Info(contains: "is responding again on node s2 (term 4) after 34 s")
+            .ExpectOneAsync(async () =>
+            {
+                watchdog.Tell(Heartbeat() with { Term = 4, Node = "s2" });
+                await AdvanceSecondsAsync(watchdog, 3);
+            });
 
         Assert.Single(published);
     }
@@ -84,14 +100,16 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(LongTimeout
     public async Task Reports_an_unresponsive_partition_once()
     {
         var watchdog = await StartAsync();
-        await EventFilter.Error(contains: "is partly stalled: partition 3 has not responded").ExpectOneAsync(async () =>
-        {
-            for (var i = 0; i < 5; i++)
+        await EventFilter
+            .Error(contains: "is partly stalled: partition 3 has not responded")
+            .ExpectOneAsync(async () =>
             {
-                watchdog.Tell(Heartbeat() with { Silent = ["partition 3"] });
-                await AdvanceSecondsAsync(watchdog, 1);
-            }
-        });
+                for (var i = 0; i < 5; i++)
+                {
+                    watchdog.Tell(Heartbeat() with { Silent = ["partition 3"] });
+                    await AdvanceSecondsAsync(watchdog, 1);
+                }
+            });
 
         Assert.Equal("partition 3", Assert.IsType<Update.SchedulerSilent>(Assert.Single(published)).What);
     }
@@ -103,7 +121,9 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(LongTimeout
         var watchdog = await StartAsync();
         watchdog.Tell(Heartbeat());
 
-        await EventFilter.Error(contains: "has sent no heartbeat").ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 4));
+        await EventFilter
+            .Error(contains: "has sent no heartbeat")
+            .ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 4));
 
         Assert.Empty(published);
     }
@@ -114,7 +134,9 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(LongTimeout
         var watchdog = await StartAsync();
         await AdvanceSecondsAsync(watchdog, 60);
 
-        await EventFilter.Error(contains: "No scheduler heartbeat since this node started").ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 1));
+        await EventFilter
+            .Error(contains: "No scheduler heartbeat since this node started")
+            .ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 1));
     }
 
     private static SchedulerBeat Heartbeat(params ExpectedDue[] expected) => new(3, "s1", Noon, [], [.. expected]);
@@ -134,7 +156,8 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(LongTimeout
         for (var i = 0; i <= seconds; i++)
         {
             await watchdog.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
-            if (i < seconds) clock.Advance(TimeSpan.FromSeconds(1));
+            if (i < seconds)
+                clock.Advance(TimeSpan.FromSeconds(1));
         }
     }
 }

@@ -35,7 +35,8 @@ public sealed class FormatGateSpec
         Assert.False(gate.TryEnable(StoreFormat.V3));
         Assert.Equal(
             "Storage format 2: rollback to 0.2.0 or 0.3.0 is possible; format 3 is held back by other",
-            await gate.DescribeAsync(TestContext.Current.CancellationToken));
+            await gate.DescribeAsync(TestContext.Current.CancellationToken)
+        );
     }
 
     [Fact]
@@ -47,15 +48,25 @@ public sealed class FormatGateSpec
         Assert.False(gate.TryEnable(StoreFormat.V3));
         await WaitForUpgradeAsync(gate, StoreFormat.V3);
 
-        Assert.Equal("Storage format 3: rollback to 0.3.0 is possible", await gate.DescribeAsync(TestContext.Current.CancellationToken));
+        Assert.Equal(
+            "Storage format 3: rollback to 0.3.0 is possible",
+            await gate.DescribeAsync(TestContext.Current.CancellationToken)
+        );
     }
 
     private static Task WaitForUpgradeAsync(FormatGate gate, StoreFormat format) =>
-        Task.Run(() => Assert.True(SpinWait.SpinUntil(() => gate.TryEnable(format), TimeSpan.FromMinutes(2))), TestContext.Current.CancellationToken);
+        Task.Run(
+            () => Assert.True(SpinWait.SpinUntil(() => gate.TryEnable(format), TimeSpan.FromMinutes(2))),
+            TestContext.Current.CancellationToken
+        );
 
     private FormatGate GateWith(string other)
     {
-        List<HashSet<string>> members = [[.. $"scheduler {CurrentReleaseRoles}".Split(' ')], [.. other.Split(' '), "name:other"]];
+        List<HashSet<string>> members =
+        [
+            [.. $"scheduler {CurrentReleaseRoles}".Split(' ')],
+            [.. other.Split(' '), "name:other"],
+        ];
         return new FormatGate(mark, () => members, NullLogger.Instance, TimeProvider.System);
     }
 

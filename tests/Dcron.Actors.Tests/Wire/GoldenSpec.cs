@@ -2,7 +2,10 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>golden-v1.txt holds each sample as it was first serialized, with one name and base64 value per line. Existing journals contain such bytes, so lines may be added but never changed.</summary>
+/// <summary>
+/// golden-v1.txt holds each sample as it was first serialized, with one name and base64 value per line. Existing
+/// journals contain such bytes, so lines may be added but never changed.
+/// </summary>
 public sealed class GoldenSpec
 {
     private static readonly Dictionary<string, byte[]> Golden = ReadAll("golden-v1.txt");
@@ -22,7 +25,10 @@ public sealed class GoldenSpec
     [Fact]
     public void The_golden_file_contains_every_sample()
     {
-        var missing = Samples.All.Where(sample => !Golden.ContainsKey(sample.Name)).Select(sample => FormatGoldenLine(sample.Name, sample.Value)).ToList();
+        var missing = Samples
+            .All.Where(sample => !Golden.ContainsKey(sample.Name))
+            .Select(sample => FormatGoldenLine(sample.Name, sample.Value))
+            .ToList();
 
         Assert.True(missing.Count == 0, "Add these lines to golden-v1.txt:\n" + string.Join('\n', missing));
     }
@@ -34,7 +40,8 @@ public sealed class GoldenSpec
     {
         using var stream = typeof(GoldenSpec).Assembly.GetManifestResourceStream(file)!;
         using var reader = new StreamReader(stream);
-        return reader.ReadToEnd()
+        return reader
+            .ReadToEnd()
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split(' '))
             .ToDictionary(parts => parts[0], parts => Convert.FromBase64String(parts.ElementAtOrDefault(1) ?? ""));

@@ -18,9 +18,23 @@ public sealed class LargeListsSpec
     [Fact]
     public void An_oversized_page_of_alerts_is_truncated_and_flagged_as_incomplete()
     {
-        ImmutableArray<Alert> alerts = [.. Enumerable.Range(0, AlertsShown.MaxShown).Select(i => LargestAlert(i, AlertKind.Failed))];
-        var delivery = new Delivery("d", "mail", "", At) { Alerts = [.. alerts.Select(alert => alert.Id)], Title = Text(200), Detail = Text(300) };
-        var whole = new AlertsShown { Open = alerts, OpenCount = alerts.Length, Alerts = alerts, Deliveries = [.. Enumerable.Repeat(delivery, 500)] };
+        ImmutableArray<Alert> alerts =
+        [
+            .. Enumerable.Range(0, AlertsShown.MaxShown).Select(i => LargestAlert(i, AlertKind.Failed)),
+        ];
+        var delivery = new Delivery("d", "mail", "", At)
+        {
+            Alerts = [.. alerts.Select(alert => alert.Id)],
+            Title = Text(200),
+            Detail = Text(300),
+        };
+        var whole = new AlertsShown
+        {
+            Open = alerts,
+            OpenCount = alerts.Length,
+            Alerts = alerts,
+            Deliveries = [.. Enumerable.Repeat(delivery, 500)],
+        };
         Assert.True(MessageSize.OfMessage(whole) > MessageSize.MaxBytes);
 
         var fitted = AnswerLimit.Fit(whole);
@@ -36,14 +50,29 @@ public sealed class LargeListsSpec
     {
         var book = new AlertState("n1");
         AlertKind[] kinds = [AlertKind.Failed, AlertKind.Lost, AlertKind.Overdue];
-        book.Apply(new AlertEntry { Watches = [.. Enumerable.Range(0, 100).Select(i => new Watch(Name(i), At, [.. kinds.Select(k => LargestAlert(i, k))]))] });
+        book.Apply(
+            new AlertEntry
+            {
+                Watches =
+                [
+                    .. Enumerable
+                        .Range(0, 100)
+                        .Select(i => new Watch(Name(i), At, [.. kinds.Select(k => LargestAlert(i, k))])),
+                ],
+            }
+        );
 
         List<string> saved = [];
-        for (var page = BackupPages.BuildIncidentPage(book, null); ; page = BackupPages.BuildIncidentPage(book, page.Next))
+        for (
+            var page = BackupPages.BuildIncidentPage(book, null);
+            ;
+            page = BackupPages.BuildIncidentPage(book, page.Next)
+        )
         {
             Assert.InRange(MessageSize.OfMessage(page), 1, MessageSize.MaxBytes);
             saved.AddRange(page.Troubles.Select(watch => watch.Key));
-            if (page.Next is null) break;
+            if (page.Next is null)
+                break;
         }
 
         Assert.Equal(Enumerable.Range(0, 100).Select(Name), saved);
@@ -54,8 +83,15 @@ public sealed class LargeListsSpec
     {
         var limits = new SlotLimits(0, [(new JobLabel("pool", new string('x', 16 * 1024)), 1)]);
         var grants = new SlotGrants(limits, partitions: 1);
-        var waiting = Enumerable.Range(0, 1000).Select(i => new JobSlots(
-            JobId.Of(Name(i)), [limits.All.Single().Name], Priority: 0, Taken: i == 0 ? 1 : 0, [new SlotRequest(Attempt(i), At, 1)]));
+        var waiting = Enumerable
+            .Range(0, 1000)
+            .Select(i => new JobSlots(
+                JobId.Of(Name(i)),
+                [limits.All.Single().Name],
+                Priority: 0,
+                Taken: i == 0 ? 1 : 0,
+                [new SlotRequest(Attempt(i), At, 1)]
+            ));
         grants.ApplyReport(new SlotsReported(0, Began: 1, 0, [.. waiting]));
 
         var shown = grants.BuildQueueView(new AskQueue(1000), At);
@@ -68,16 +104,18 @@ public sealed class LargeListsSpec
 
     private static string Text(int characters) => new('語', characters);
 
-    private static AttemptId Attempt(int number) => new(ExecutionId.Scheduled(JobId.Of(Name(number)), At), new string('n', 64), 1);
+    private static AttemptId Attempt(int number) =>
+        new(ExecutionId.Scheduled(JobId.Of(Name(number)), At), new string('n', 64), 1);
 
-    private static Alert LargestAlert(int number, AlertKind kind) => new(kind, Name(number), At, Text(500))
-    {
-        Id = $"{number:x18}",
-        Labels = ImmutableSortedDictionary<string, string>.Empty.Add("a", Text(1999)),
-        Owner = new Owner(new string('o', 512), new string('e', 512)),
-        Execution = Attempt(number).Execution.ToString(),
-        Node = Attempt(number).Node,
-        Output = Text(1500),
-        Downstream = [.. Enumerable.Range(0, 20).Select(Name)],
-    };
+    private static Alert LargestAlert(int number, AlertKind kind) =>
+        new(kind, Name(number), At, Text(500))
+        {
+            Id = $"{number:x18}",
+            Labels = ImmutableSortedDictionary<string, string>.Empty.Add("a", Text(1999)),
+            Owner = new Owner(new string('o', 512), new string('e', 512)),
+            Execution = Attempt(number).Execution.ToString(),
+            Node = Attempt(number).Node,
+            Output = Text(1500),
+            Downstream = [.. Enumerable.Range(0, 20).Select(Name)],
+        };
 }

@@ -45,14 +45,19 @@ public sealed class PartitionEntriesSpec
     {
         var bytes = Entries.Write(Entry(PartitionEntries.MinEventsToCompress));
 
-        Assert.Throws<InvalidProtocolBufferException>(() => Dcron.Actors.Wire.Proto.PartitionEvents.Parser.ParseFrom(bytes));
-        Assert.All([1, 6, bytes.Length - 1], length => Assert.Throws<InvalidDataException>(() => Entries.Read(bytes[..length])));
+        Assert.Throws<InvalidProtocolBufferException>(() =>
+            Dcron.Actors.Wire.Proto.PartitionEvents.Parser.ParseFrom(bytes)
+        );
+        Assert.All([1, 6, bytes.Length - 1], length =>
+            Assert.Throws<InvalidDataException>(() => Entries.Read(bytes[..length]))
+        );
     }
 
     [Fact]
     public void A_snapshot_with_many_armed_attempts_is_compressed_and_round_trips()
     {
-        var planned = Entry(3 * PartitionEntries.MinOpenExecutionsToCompress).Events.OfType<JobEvent.ExecutionPlanned>();
+        var planned = Entry(3 * PartitionEntries.MinOpenExecutionsToCompress)
+            .Events.OfType<JobEvent.ExecutionPlanned>();
         var snapshot = new PartitionSnapshot([.. planned.Chunk(4).Select(JobWithArmedAttempts)], [], []) { Term = 4 };
 
         var bytes = Snapshots.Write(snapshot);
@@ -65,10 +70,19 @@ public sealed class PartitionEntriesSpec
     public async Task Compresses_only_after_all_scheduler_nodes_agree_and_the_store_is_upgraded()
     {
         var entry = Entry(3 * PartitionEntries.MinOpenExecutionsToCompress);
-        var snapshot = new PartitionSnapshot([.. entry.Events.OfType<JobEvent.ExecutionPlanned>().Chunk(4).Select(JobWithArmedAttempts)], [], []);
+        var snapshot = new PartitionSnapshot(
+            [.. entry.Events.OfType<JobEvent.ExecutionPlanned>().Chunk(4).Select(JobWithArmedAttempts)],
+            [],
+            []
+        );
         var mark = new BlockingFormatMarker();
-var old = new HashSet<string> { "scheduler", "name:old" };
-        List<HashSet<string>> members = [["scheduler", "setting:formats-2=on"], ["executor"], old];
+        var old = new HashSet<string> { "scheduler", "name:old" };
+        List<HashSet<string>> members =
+        [
+            ["scheduler", "setting:formats-2=on"],
+            ["executor"],
+            old,
+        ];
         var gate = new FormatGate(mark, () => members, NullLogger.Instance, TimeProvider.System);
 
         AssertCompressed(false);
@@ -77,35 +91,79 @@ var old = new HashSet<string> { "scheduler", "name:old" };
         AssertCompressed(false);
         mark.Written.SetResult();
         await Task.Run(
-            () => Assert.True(SpinWait.SpinUntil(() => gate.TryEnable(StoreFormat.V2), TimeSpan.FromMinutes(2))), TestContext.Current.CancellationToken);
+            () => Assert.True(SpinWait.SpinUntil(() => gate.TryEnable(StoreFormat.V2), TimeSpan.FromMinutes(2))),
+            TestContext.Current.CancellationToken
+        );
         AssertCompressed(true);
         members.Add(old);
         AssertCompressed(false);
 
         void AssertCompressed(bool both) =>
-            Assert.Equal((both, both), (Entries.Write(entry.WithAllowedFormat(gate))[0] == 0, Snapshots.Write(snapshot.WithAllowedFormat(gate))[0] == 0));
+            Assert.Equal(
+                (both, both),
+                (
+                    Entries.Write(entry.WithAllowedFormat(gate))[0] == 0,
+                    Snapshots.Write(snapshot.WithAllowedFormat(gate))[0] == 0
+                )
+            );
     }
 
-    private static JobState JobWithArmedAttempts(JobEvent.ExecutionPlanned[] planned) => planned
-        .Select(e => e with { Execution = e.Execution with { Job = planned[0].Job }, Attempts = [e.Attempts[0] with { Number = 1 }] })
-        .Aggregate(NewJobState(planned[0].Job), JobState.Apply)!;
+    private static JobState JobWithArmedAttempts(JobEvent.ExecutionPlanned[] planned) =>
+        planned
+            .Select(e =>
+                e with
+                {
+                    Execution = e.Execution with { Job = planned[0].Job },
+                    Attempts = [e.Attempts[0] with { Number = 1 }],
+                }
+            )
+            .Aggregate(NewJobState(planned[0].Job), JobState.Apply)!;
 
-    private static JobState? NewJobState(JobId job) => JobState.Apply(
-        null, new JobEvent.Put(job, Noon, new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@every 1s", null, job), Work = new NoopWork() }, 1));
+    private static JobState? NewJobState(JobId job) =>
+        JobState.Apply(
+            null,
+            new JobEvent.Put(
+                job,
+                Noon,
+                new JobDefinition
+                {
+                    Name = job,
+                    Schedule = ScheduleParser.Parse("@every 1s", null, job),
+                    Work = new NoopWork(),
+                },
+                1
+            )
+        );
 
-    private static PartitionEvents Entry(int events) => new([.. Enumerable.Range(0, events).SelectMany(ExecutionEvents).Take(events)]) { NeedsNotification = true };
+    private static PartitionEvents Entry(int events) =>
+        new([.. Enumerable.Range(0, events).SelectMany(ExecutionEvents).Take(events)]) { NeedsNotification = true };
 
     // Consecutive executions differ in as many fields as possible.
     private static JobEvent[] ExecutionEvents(int i)
     {
         var job = JobId.Of($"j{i}");
-var at = Noon.AddMilliseconds(i);
-var outcome = i % 7 == 6 ? Outcome.Failed : Outcome.Succeeded;
-        var id = new AttemptId(new ExecutionId(job, Noon.AddSeconds(i % 5), i % 11 == 10 ? "m1" : ""), $"n{i % 3}", 1 + (i % 2));
+        var at = Noon.AddMilliseconds(i);
+        var outcome = i % 7 == 6 ? Outcome.Failed : Outcome.Succeeded;
+        var id = new AttemptId(
+            new ExecutionId(job, Noon.AddSeconds(i % 5), i % 11 == 10 ? "m1" : ""),
+            $"n{i % 3}",
+            1 + (i % 2)
+        );
         return
         [
-            new JobEvent.ExecutionPlanned(job, at, id.Execution, Trigger.Schedule, [new PlannedAttempt(id.Node, new Incarnation(i % 3), id.Number, at)]),
-            new JobEvent.AttemptFinished(job, at, id, new AttemptResult(outcome, i % 5 == 4 ? 0 : null, "", at, at.AddMilliseconds(1))),
+            new JobEvent.ExecutionPlanned(
+                job,
+                at,
+                id.Execution,
+                Trigger.Schedule,
+                [new PlannedAttempt(id.Node, new Incarnation(i % 3), id.Number, at)]
+            ),
+            new JobEvent.AttemptFinished(
+                job,
+                at,
+                id,
+                new AttemptResult(outcome, i % 5 == 4 ? 0 : null, "", at, at.AddMilliseconds(1))
+            ),
             new JobEvent.ExecutionEnded(job, at, id.Execution, outcome, ""),
         ];
     }

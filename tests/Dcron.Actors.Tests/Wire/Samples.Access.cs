@@ -8,27 +8,50 @@ namespace Dcron.Actors.Tests.Wire;
 
 internal static partial class Samples
 {
-    private static Caller Deployer => new(CallerKind.Token, "deploy", Role.Editor, [new("team", "web")]) { Subject = "s1", TokenId = "t1", ExpiresAt = Noon };
+    private static Caller Deployer =>
+        new(CallerKind.Token, "deploy", Role.Editor, [new("team", "web")])
+        {
+            Subject = "s1",
+            TokenId = "t1",
+            ExpiresAt = Noon,
+        };
 
-    private static AccessToken FirstToken => new("t0", TokenUse.Api, "ab12", new Caller(CallerKind.Token, "admin", Role.Administrator, []), "", At, null);
+    private static AccessToken FirstToken =>
+        new("t0", TokenUse.Api, "ab12", new Caller(CallerKind.Token, "admin", Role.Administrator, []), "", At, null);
 
     private static AccessToken EndedSession =>
-        new("t2", TokenUse.Web, "cd34", Deployer, "deploy", At, Noon) { Parent = "t1", LastUsedAt = At, RevokedAt = Noon };
+        new("t2", TokenUse.Web, "cd34", Deployer, "deploy", At, Noon)
+        {
+            Parent = "t1",
+            LastUsedAt = At,
+            RevokedAt = Noon,
+        };
 
     private static ImmutableArray<(string Name, object Value)> AccessSamples =>
-    [
-        ("aob", new OnBehalf(Deployer, new JobCommand.Pause(Backup, "the disk is full"))),
-        ("ate", new TokenEntry([FirstToken, EndedSession], ["t9"])),
-        ("atc", new TokenCommand.Create(Deployer, "t3", "ef56", new TokenRequest("ci", Role.Operator, [new("team", "web")], TimeSpan.FromDays(30)))),
-        ("atc.ever", new TokenCommand.Create(Caller.Anonymous, "t3", "ef56", new TokenRequest("ci", Role.Viewer, [], null))),
-        ("atb", new TokenCommand.Begin(Deployer, "t2", "cd34", TokenUse.Cli)),
-        ("ato", new TokenCommand.Adopt("t0", "ab12")),
-        ("atr", new TokenCommand.Revoke(Deployer, "ci")),
-        ("atl", new TokenCommand.List(Deployer)),
-        ("ata", new TokenAnswer([EndedSession]) { Unreached = ["node-2"] }),
-        ("ata.refused", new TokenAnswer([]) { Fault = TokenFault.Conflict, Refusal = "the name is taken" }),
-        ("atf", new FollowTokens(7, ["t1"])),
-        ("att", new TokensUpdate(7, new TokenEntry([FirstToken], []), [1, 2, 3])),
-        ("att.same", new TokensUpdate(7, null, [1, 2, 3])),
-    ];
+        [
+            ("aob", new OnBehalf(Deployer, new JobCommand.Pause(Backup, "the disk is full"))),
+            ("ate", new TokenEntry([FirstToken, EndedSession], ["t9"])),
+            (
+                "atc",
+                new TokenCommand.Create(
+                    Deployer,
+                    "t3",
+                    "ef56",
+                    new TokenRequest("ci", Role.Operator, [new("team", "web")], TimeSpan.FromDays(30))
+                )
+            ),
+            (
+                "atc.ever",
+                new TokenCommand.Create(Caller.Anonymous, "t3", "ef56", new TokenRequest("ci", Role.Viewer, [], null))
+            ),
+            ("atb", new TokenCommand.Begin(Deployer, "t2", "cd34", TokenUse.Cli)),
+            ("ato", new TokenCommand.Adopt("t0", "ab12")),
+            ("atr", new TokenCommand.Revoke(Deployer, "ci")),
+            ("atl", new TokenCommand.List(Deployer)),
+            ("ata", new TokenAnswer([EndedSession]) { Unreached = ["node-2"] }),
+            ("ata.refused", new TokenAnswer([]) { Fault = TokenFault.Conflict, Refusal = "the name is taken" }),
+            ("atf", new FollowTokens(7, ["t1"])),
+            ("att", new TokensUpdate(7, new TokenEntry([FirstToken], []), [1, 2, 3])),
+            ("att.same", new TokensUpdate(7, null, [1, 2, 3])),
+        ];
 }

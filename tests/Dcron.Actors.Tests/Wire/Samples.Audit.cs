@@ -8,22 +8,68 @@ namespace Dcron.Actors.Tests.Wire;
 
 internal static partial class Samples
 {
-    private static AuditEntry JobEditAuditEntry => new(new AuditCaller("token", "deploy", "a1B2c3D4e5F6", "192.0.2.7", "api"), "job.put", "job/backup")
-    {
-        Id = "20261124T120000000-0a1b2c3d00000001", At = At, Node = "node-1", Outcome = AuditOutcome.Done, Detail = "changed: schedule", Count = 2,
-        Before = """{"schedule":"@daily"}""", After = """{"schedule":"@hourly"}""", RevisionBefore = 3, RevisionAfter = 4, Labels = FullJob.Labels,
-    };
+    private static AuditEntry JobEditAuditEntry =>
+        new(new AuditCaller("token", "deploy", "a1B2c3D4e5F6", "192.0.2.7", "api"), "job.put", "job/backup")
+        {
+            Id = "20261124T120000000-0a1b2c3d00000001",
+            At = At,
+            Node = "node-1",
+            Outcome = AuditOutcome.Done,
+            Detail = "changed: schedule",
+            Count = 2,
+            Before = """{"schedule":"@daily"}""",
+            After = """{"schedule":"@hourly"}""",
+            RevisionBefore = 3,
+            RevisionAfter = 4,
+            Labels = FullJob.Labels,
+        };
 
     private static (string, object)[] AuditSamples() =>
-    [
-        ("auw", new WriteAudit([JobEditAuditEntry, new AuditEntry(JobEditAuditEntry.Who, "request", "")])),
-        ("aur", new ReadAudit(new AuditQuery(), null, 50)),
-        ("aur.filtered", new ReadAudit(new() { Who = "deploy", Action = "job", Thing = "job/a", Outcome = AuditOutcome.Denied, From = Noon, To = At }, "x", 1)),
-        ("aua", new AuditAnswer([JobEditAuditEntry], JobEditAuditEntry.Id)),
-        ("aua.failed", new AuditAnswer([], Failure: "the disk is full")),
-        ("ob.labels", new OrderBatch(3, Process, 17,
         [
-            new Order.Arm(new(FirstAttempt, Noon, Trigger.Schedule, 4, ArgumentsJob.Work, null, TimeSpan.Zero, HistoryPolicy.Default) { Labels = FullJob.Labels }),
-        ])),
-    ];
+            ("auw", new WriteAudit([JobEditAuditEntry, new AuditEntry(JobEditAuditEntry.Who, "request", "")])),
+            ("aur", new ReadAudit(new AuditQuery(), null, 50)),
+            (
+                "aur.filtered",
+                new ReadAudit(
+                    new()
+                    {
+                        Who = "deploy",
+                        Action = "job",
+                        Thing = "job/a",
+                        Outcome = AuditOutcome.Denied,
+                        From = Noon,
+                        To = At,
+                    },
+                    "x",
+                    1
+                )
+            ),
+            ("aua", new AuditAnswer([JobEditAuditEntry], JobEditAuditEntry.Id)),
+            ("aua.failed", new AuditAnswer([], Failure: "the disk is full")),
+            (
+                "ob.labels",
+                new OrderBatch(
+                    3,
+                    Process,
+                    17,
+                    [
+                        new Order.Arm(
+                            new(
+                                FirstAttempt,
+                                Noon,
+                                Trigger.Schedule,
+                                4,
+                                ArgumentsJob.Work,
+                                null,
+                                TimeSpan.Zero,
+                                HistoryPolicy.Default
+                            )
+                            {
+                                Labels = FullJob.Labels,
+                            }
+                        ),
+                    ]
+                )
+            ),
+        ];
 }

@@ -5,21 +5,27 @@ namespace Dcron.Actors.Tests.Wire;
 
 internal static partial class Samples
 {
-    private static ManagedChannel SlackChannel => new("ops", ChannelField.NoValues.Add("type", "slack").Add("jobs", "a\nb"))
-    {
-        Credentials = ["url"], KeyId = "0123456789abcdef", Ciphertext = "c2VhbGVk", Revision = 4, UpdatedAt = At, UpdatedBy = "ada",
-    };
+    private static ManagedChannel SlackChannel =>
+        new("ops", ChannelField.NoValues.Add("type", "slack").Add("jobs", "a\nb"))
+        {
+            Credentials = ["url"],
+            KeyId = "0123456789abcdef",
+            Ciphertext = "c2VhbGVk",
+            Revision = 4,
+            UpdatedAt = At,
+            UpdatedBy = "ada",
+        };
 
     private static (string, object)[] ChannelSamples() =>
-    [
-        ("che", new ChannelEntry([SlackChannel], ["former"])),
-        ("chp", new ChannelCommand.Put(SlackChannel, [new("key")])),
-        ("chd", new ChannelCommand.Delete("ops")),
-        ("chr", new ChannelCommand.Restore([SlackChannel])),
-        ("cha", new ChannelAnswer(true, "why") { Unreached = ["web-1"] }),
-        ("chu", new ChannelsUpdate(-7, 2, 4, [SlackChannel], [new("key")])),
-        ("chc", new ChannelsConfirmed(-7, 4, [new("key")])),
-        ("bkr.channels", new ReadBackup(BackupPart.Channels)),
-        ("bkp.channels", new BackupPage { Channels = [SlackChannel] }),
-    ];
+        [
+            ("che", new ChannelEntry([SlackChannel], ["former"])),
+            ("chp", new ChannelCommand.Put(SlackChannel, [new("key")])),
+            ("chd", new ChannelCommand.Delete("ops")),
+            ("chr", new ChannelCommand.Restore([SlackChannel])),
+            ("cha", new ChannelAnswer(true, "why") { Unreached = ["web-1"] }),
+            ("chu", new ChannelsUpdate(-7, 2, 4, [SlackChannel], [new("key")])),
+            ("chc", new ChannelsConfirmed(-7, 4, [new("key")])),
+            ("bkr.channels", new ReadBackup(BackupPart.Channels)),
+            ("bkp.channels", new BackupPage { Channels = [SlackChannel] }),
+        ];
 }

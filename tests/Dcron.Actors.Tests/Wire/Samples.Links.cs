@@ -8,22 +8,45 @@ namespace Dcron.Actors.Tests.Wire;
 internal static partial class Samples
 {
     private static LinkedNode LinkedExecutor =>
-        new(new Incarnation(1L << 40), "web-1", "10.0.0.7:4053", Node.Tags, "0.1.0", TimeSpan.FromSeconds(3)) { Ticket = 5, ListNumber = 12 };
+        new(new Incarnation(1L << 40), "web-1", "10.0.0.7:4053", Node.Tags, "0.1.0", TimeSpan.FromSeconds(3))
+        {
+            Ticket = 5,
+            ListNumber = 12,
+        };
 
-    private static RegistryChange RegistryDelta => new(4, 5, [LinkedExecutor], [new BarredExecutor(Process, "no scheduler node heard it")], [new Incarnation(7)]);
+    private static RegistryChange RegistryDelta =>
+        new(4, 5, [LinkedExecutor], [new BarredExecutor(Process, "no scheduler node heard it")], [new Incarnation(7)]);
 
     private static ImmutableArray<(string Name, object Value)> LinkSamples =>
-    [
-        ("lkc", RegistryDelta),
-        ("lkr", new RegistryUpdate(Process, 3, RegistryDelta)),
-        ("lkl", new ConnectionsReport(Process, 5, [new LinkCall(LinkedExecutor, 3, 4053)], [new Absence(Process), new Absence(LinkedExecutor.Process, At, true)],
-            RegistryDelta.Barred)),
-        ("lkv", new GatewayView("a:4053", 3, LinkOffer.Limited, ["a:4053", "b:4053"], ["c:4053"], TimeSpan.FromSeconds(10))),
-        ("lkh", new LinkCall(LinkedExecutor, 3, 4053)),
-        ("lka", new LinkAdmitted(5)),
-        ("lkn", new LinkRefused("it was taken out of the cluster", IsFinal: true)),
-        ("lkf", new LinkShutdown(At)),
-        ("lkq", new AskLinked("web-1", new AskAttempts(1000), IsPassedOn: true)),
-        ("vn.linked", JoiningNode with { IsLinked = true }),
-    ];
+        [
+            ("lkc", RegistryDelta),
+            ("lkr", new RegistryUpdate(Process, 3, RegistryDelta)),
+            (
+                "lkl",
+                new ConnectionsReport(
+                    Process,
+                    5,
+                    [new LinkCall(LinkedExecutor, 3, 4053)],
+                    [new Absence(Process), new Absence(LinkedExecutor.Process, At, true)],
+                    RegistryDelta.Barred
+                )
+            ),
+            (
+                "lkv",
+                new GatewayView(
+                    "a:4053",
+                    3,
+                    LinkOffer.Limited,
+                    ["a:4053", "b:4053"],
+                    ["c:4053"],
+                    TimeSpan.FromSeconds(10)
+                )
+            ),
+            ("lkh", new LinkCall(LinkedExecutor, 3, 4053)),
+            ("lka", new LinkAdmitted(5)),
+            ("lkn", new LinkRefused("it was taken out of the cluster", IsFinal: true)),
+            ("lkf", new LinkShutdown(At)),
+            ("lkq", new AskLinked("web-1", new AskAttempts(1000), IsPassedOn: true)),
+            ("vn.linked", JoiningNode with { IsLinked = true }),
+        ];
 }

@@ -12,20 +12,45 @@ internal static partial class Samples
     private static ListedNode LiveMember => new(Process, "node-1", "127.0.0.1:4053");
     private static ListedNode CrashedMember => new(new Incarnation(7), "node-2", "127.0.0.1:4054");
 
-    private static MemberList MembershipTable => new("c1", "payroll", 12, [LiveMember],
-    [
-        new ListChange("a", ListChangeKind.Founded, "node-1", "the store is new", At, [LiveMember]) { Number = 1, Free = true },
-        new ListChange("b", ListChangeKind.TakenOut, "node-1", "it has crashed", Noon, [CrashedMember]) { Number = 12 },
-    ]);
+    private static MemberList MembershipTable =>
+        new(
+            "c1",
+            "payroll",
+            12,
+            [LiveMember],
+            [
+                new ListChange("a", ListChangeKind.Founded, "node-1", "the store is new", At, [LiveMember])
+                {
+                    Number = 1,
+                    Free = true,
+                },
+                new ListChange("b", ListChangeKind.TakenOut, "node-1", "it has crashed", Noon, [CrashedMember])
+                {
+                    Number = 12,
+                },
+            ]
+        );
 
     private static ImmutableArray<(string Name, object Value)> MembershipSamples =>
-    [
-        ("nz", new DownNodes(["node-2", "node-3"], "its power is gone")),
-        ("mq", new AskMembership(Process)),
-        ("ms", new MembershipSaid(IsMember: true)),
-        ("pu.read", new Pulse(3, Process, 1234) { Verdict = new MembershipVerdict(HasList: true, KeepsExecutor: true, TimeSpan.FromMilliseconds(350)) }),
-        ("pu.spared", new Pulse(3, Process, 1234) { Verdict = new MembershipVerdict(HasList: true, KeepsExecutor: true, ObservationAge: null) }),
-        ("sn.list", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Members = MembershipTable }),
-        ("vc.list", new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, []) { List = MembershipTable }),
-    ];
+        [
+            ("nz", new DownNodes(["node-2", "node-3"], "its power is gone")),
+            ("mq", new AskMembership(Process)),
+            ("ms", new MembershipSaid(IsMember: true)),
+            (
+                "pu.read",
+                new Pulse(3, Process, 1234)
+                {
+                    Verdict = new MembershipVerdict(HasList: true, KeepsExecutor: true, TimeSpan.FromMilliseconds(350)),
+                }
+            ),
+            (
+                "pu.spared",
+                new Pulse(3, Process, 1234)
+                {
+                    Verdict = new MembershipVerdict(HasList: true, KeepsExecutor: true, ObservationAge: null),
+                }
+            ),
+            ("sn.list", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Members = MembershipTable }),
+            ("vc.list", new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, []) { List = MembershipTable }),
+        ];
 }

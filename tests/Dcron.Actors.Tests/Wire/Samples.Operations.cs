@@ -16,25 +16,59 @@ internal static partial class Samples
     private static JournalView PartitionJournalView => new("partition-0", 812, 700, TimeSpan.FromMilliseconds(3));
 
     private static ImmutableArray<(string Name, object Value)> OperationSamples =>
-    [
-        ("nl", new Drains(3, [NodeDrain])),
-        ("nd", new DrainNode("node-1", "new disk", "ada")),
-        ("nu", new UndrainNode("node-1")),
-        ("na", new DrainAnswer(JobChange.Created, NodeDrain)),
-        ("na.none", new DrainAnswer(JobChange.None, null)),
-        ("nq", new AskAttempts(1000)),
-        ("nq.job", new AskAttempts(0) { Job = JobId.Of("backup") }),
-        ("nw.reason", new NodeAttempts([], 1, 2, 3) { WaitReason = "full" }),
-        ("nw", new NodeAttempts(
-            [new AttemptView(FirstAttempt, AttemptState.Running, Noon, At, null), new AttemptView(SecondAttempt, AttemptState.Armed, Noon, null, null)], 1, 2, 3)),
-        ("ss.terms", new SchedulerSnapshot(8, 3, "node-1", At) { Terms = [new TermBegan(2, "node-2", At), new TermBegan(3, "node-1", Noon)], Drains = new Drains(3, [NodeDrain]) }),
-        ("vn.drained", Node with { Drain = NodeDrain }),
-        ("nx", new LeaveCluster(Rejoin: true, "asked by ada")),
-        ("ny", new Departing()),
-        ("sn.terms", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Terms = [new TermBegan(3, "node-1", At)], Journals = [PartitionJournalView] }),
-        ("vc.terms", new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, []) { Terms = [new TermView(3, "node-1", At)], Journals = [PartitionJournalView, PartitionJournalView with { LastWrite = null }] }),
-        ("oq", new AskOutput(FirstAttempt, 70_000, Wait: true)),
-        ("oa", new OutputRead(Here: true, Ended: true, 131_081, new OutputPart(131_072, "çedilla\n", 131_081, 512))),
-        ("oa.nothing", OutputRead.Nothing),
-    ];
+        [
+            ("nl", new Drains(3, [NodeDrain])),
+            ("nd", new DrainNode("node-1", "new disk", "ada")),
+            ("nu", new UndrainNode("node-1")),
+            ("na", new DrainAnswer(JobChange.Created, NodeDrain)),
+            ("na.none", new DrainAnswer(JobChange.None, null)),
+            ("nq", new AskAttempts(1000)),
+            ("nq.job", new AskAttempts(0) { Job = JobId.Of("backup") }),
+            ("nw.reason", new NodeAttempts([], 1, 2, 3) { WaitReason = "full" }),
+            (
+                "nw",
+                new NodeAttempts(
+                    [
+                        new AttemptView(FirstAttempt, AttemptState.Running, Noon, At, null),
+                        new AttemptView(SecondAttempt, AttemptState.Armed, Noon, null, null),
+                    ],
+                    1,
+                    2,
+                    3
+                )
+            ),
+            (
+                "ss.terms",
+                new SchedulerSnapshot(8, 3, "node-1", At)
+                {
+                    Terms = [new TermBegan(2, "node-2", At), new TermBegan(3, "node-1", Noon)],
+                    Drains = new Drains(3, [NodeDrain]),
+                }
+            ),
+            ("vn.drained", Node with { Drain = NodeDrain }),
+            ("nx", new LeaveCluster(Rejoin: true, "asked by ada")),
+            ("ny", new Departing()),
+            (
+                "sn.terms",
+                new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8)
+                {
+                    Terms = [new TermBegan(3, "node-1", At)],
+                    Journals = [PartitionJournalView],
+                }
+            ),
+            (
+                "vc.terms",
+                new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, [])
+                {
+                    Terms = [new TermView(3, "node-1", At)],
+                    Journals = [PartitionJournalView, PartitionJournalView with { LastWrite = null }],
+                }
+            ),
+            ("oq", new AskOutput(FirstAttempt, 70_000, Wait: true)),
+            (
+                "oa",
+                new OutputRead(Here: true, Ended: true, 131_081, new OutputPart(131_072, "çedilla\n", 131_081, 512))
+            ),
+            ("oa.nothing", OutputRead.Nothing),
+        ];
 }

@@ -8,25 +8,66 @@ namespace Dcron.Actors.Tests.Wire;
 internal static partial class Samples
 {
     private static ImmutableArray<(string Name, object Value)> SearchSamples =>
-    [
-        ("xs", new SearchExecutions(new ExecutionQuery { Job = Backup, Node = "node-1", Outcomes = [Outcome.Failed, Outcome.Lost], Trigger = Trigger.Manual, From = At, To = Noon }, "backup.20261124T120000Z", 50)),
-        ("xs.output", new SearchExecutions(new ExecutionQuery { Output = "vat" }, null, 50)),
-        ("hhh.packs", new HistoryHealth(null, null, 0, 0) { ReadsPacks = true }),
-        ("hhh.eviction", new HistoryHealth(null, null, 0, 0) { Eviction = "x" }),
-        ("hhh.cleanup", new HistoryHealth(null, null, 0, 0) { CleanupFailure = "x" }),
-        ("hhh.summarizes", new HistoryHealth(null, null, 0, 0) { Summarizes = true }),
-        ("hsq", new ReadSummary(At, Noon, Backup)),
-        ("hsq.first", new ReadSummary(At, Noon, null)),
-        ("hsa", new SummaryRead([new JobSummary(Backup, [new DueSeries(1_795_521_600, 60, 3)], new([], [], Noon)), JobSummary.Omitted(Backup)], Backup)),
-        ("hsa.last", new SummaryRead([], null)),
-        ("xs.all", new SearchExecutions(ExecutionQuery.All, null, 50)),
-        ("xc", new ReadChart(At, Noon, TimeSpan.FromMinutes(1), Backup)),
-        ("xc.all", new ReadChart(At, Noon, TimeSpan.FromSeconds(1), null)),
-        ("xc.except", new ReadChart(At, Noon, TimeSpan.FromSeconds(1), null) { Except = [Scheduled, Manual] }),
-        ("xd", new ChartRead(new HistoryChart(TimeSpan.FromMinutes(1),
         [
-            new ChartStep(Noon, ImmutableSortedDictionary<Outcome, int>.Empty.Add(Outcome.Succeeded, 12).Add(Outcome.Failed, 1), new ChartLateness(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(3))),
-            new ChartStep(Noon.AddMinutes(1), ImmutableSortedDictionary<Outcome, int>.Empty, null),
-        ]))),
-    ];
+            (
+                "xs",
+                new SearchExecutions(
+                    new ExecutionQuery
+                    {
+                        Job = Backup,
+                        Node = "node-1",
+                        Outcomes = [Outcome.Failed, Outcome.Lost],
+                        Trigger = Trigger.Manual,
+                        From = At,
+                        To = Noon,
+                    },
+                    "backup.20261124T120000Z",
+                    50
+                )
+            ),
+            ("xs.output", new SearchExecutions(new ExecutionQuery { Output = "vat" }, null, 50)),
+            ("hhh.packs", new HistoryHealth(null, null, 0, 0) { ReadsPacks = true }),
+            ("hhh.eviction", new HistoryHealth(null, null, 0, 0) { Eviction = "x" }),
+            ("hhh.cleanup", new HistoryHealth(null, null, 0, 0) { CleanupFailure = "x" }),
+            ("hhh.summarizes", new HistoryHealth(null, null, 0, 0) { Summarizes = true }),
+            ("hsq", new ReadSummary(At, Noon, Backup)),
+            ("hsq.first", new ReadSummary(At, Noon, null)),
+            (
+                "hsa",
+                new SummaryRead(
+                    [
+                        new JobSummary(Backup, [new DueSeries(1_795_521_600, 60, 3)], new([], [], Noon)),
+                        JobSummary.Omitted(Backup),
+                    ],
+                    Backup
+                )
+            ),
+            ("hsa.last", new SummaryRead([], null)),
+            ("xs.all", new SearchExecutions(ExecutionQuery.All, null, 50)),
+            ("xc", new ReadChart(At, Noon, TimeSpan.FromMinutes(1), Backup)),
+            ("xc.all", new ReadChart(At, Noon, TimeSpan.FromSeconds(1), null)),
+            ("xc.except", new ReadChart(At, Noon, TimeSpan.FromSeconds(1), null) { Except = [Scheduled, Manual] }),
+            (
+                "xd",
+                new ChartRead(
+                    new HistoryChart(
+                        TimeSpan.FromMinutes(1),
+                        [
+                            new ChartStep(
+                                Noon,
+                                ImmutableSortedDictionary<Outcome, int>
+                                    .Empty.Add(Outcome.Succeeded, 12)
+                                    .Add(Outcome.Failed, 1),
+                                new ChartLateness(
+                                    TimeSpan.FromMilliseconds(1),
+                                    TimeSpan.FromMilliseconds(20),
+                                    TimeSpan.FromSeconds(3)
+                                )
+                            ),
+                            new ChartStep(Noon.AddMinutes(1), ImmutableSortedDictionary<Outcome, int>.Empty, null),
+                        ]
+                    )
+                )
+            ),
+        ];
 }

@@ -13,100 +13,286 @@ namespace Dcron.Actors.Tests.Wire;
 // Optional fields that release 0.3.0 added to existing messages.
 internal static partial class Samples
 {
-    private static RunOverrides InheritedInputs => new(RunOverrides.None.Environment.Add("DCRON_INPUT_DAY", "monday"), []);
+    private static RunOverrides InheritedInputs =>
+        new(RunOverrides.None.Environment.Add("DCRON_INPUT_DAY", "monday"), []);
 
     private static ExecutionView AwaitedExecution =>
-        new(FirstAttempt.Execution, Trigger.Schedule, 4, [new AttemptView(FirstAttempt, AttemptState.Running, Noon, Noon, null) { AwaitedUntil = At }]);
+        new(
+            FirstAttempt.Execution,
+            Trigger.Schedule,
+            4,
+            [new AttemptView(FirstAttempt, AttemptState.Running, Noon, Noon, null) { AwaitedUntil = At }]
+        );
 
-    private static NodeProfile ReloadedProfile => new(2, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf(["setting:dcron.limits.cluster=7"]));
+    private static NodeProfile ReloadedProfile =>
+        new(2, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf(["setting:dcron.limits.cluster=7"]));
 
     private static OpenExecution MirroredExecution =>
-        new(FirstAttempt.Execution, Trigger.Schedule, 1, [new OpenAttempt(FirstAttempt, Incarnation.Local, Noon, AttemptPhase.Armed, null)]);
+        new(
+            FirstAttempt.Execution,
+            Trigger.Schedule,
+            1,
+            [new OpenAttempt(FirstAttempt, Incarnation.Local, Noon, AttemptPhase.Armed, null)]
+        );
 
-    private static CrontabSource CrontabLineSource => new() { File = "/etc/cron.d/backup", Line = 3, Key = "k", Digest = "d", Nodes = ["node-1"], IsLocal = true };
+    private static CrontabSource CrontabLineSource =>
+        new()
+        {
+            File = "/etc/cron.d/backup",
+            Line = 3,
+            Key = "k",
+            Digest = "d",
+            Nodes = ["node-1"],
+            IsLocal = true,
+        };
 
-    private static LocalResults UnreportedResults => new(
-        [new LocalRun(MirroredExecution, At, null), new LocalRun(MirroredExecution, null, new LastOutcome(FirstAttempt.Execution, Outcome.Failed, "exit code 1", At))],
-        [new SkipRecord(Backup, Noon, Noon.AddHours(1), "misfire", "@hourly", null, At)],
-        [new AttemptRecord(FirstAttempt, Trigger.Schedule, 1, new AttemptResult(Outcome.Failed, 1, "exit code 1", Noon, At), "oops", 0, HistoryPolicy.Default)]);
+    private static LocalResults UnreportedResults =>
+        new(
+            [
+                new LocalRun(MirroredExecution, At, null),
+                new LocalRun(
+                    MirroredExecution,
+                    null,
+                    new LastOutcome(FirstAttempt.Execution, Outcome.Failed, "exit code 1", At)
+                ),
+            ],
+            [new SkipRecord(Backup, Noon, Noon.AddHours(1), "misfire", "@hourly", null, At)],
+            [
+                new AttemptRecord(
+                    FirstAttempt,
+                    Trigger.Schedule,
+                    1,
+                    new AttemptResult(Outcome.Failed, 1, "exit code 1", Noon, At),
+                    "oops",
+                    0,
+                    HistoryPolicy.Default
+                ),
+            ]
+        );
 
     private static (string, object)[] ThirdReleaseSamples() =>
-    [
-        ("pe.inherited", new PartitionEvents([new JobEvent.ParentEnded(Backup, At, Manual, Outcome.Failed, 1, 2) { Inputs = InheritedInputs }])),
-        ("js.inherited", NewJobState with
-        {
-            Open = [new OpenExecution(Manual, Trigger.After, 1, []) { ChainInputs = InheritedInputs }],
-            DependentInbox = DependencyInbox.None with { Joins = [new Join(Noon, "m1", At, false, []) { Inputs = InheritedInputs }] },
-            ParentOutbox = new ParentOutbox(1, 2, [new UndeliveredEnd(2, Noon, "m1", Outcome.Failed, At, [Backup]) { Inputs = InheritedInputs }]),
-        }),
-        ("jd.secret", Plain with { Inputs = [new JobInput("day", InputKind.Secret)] }),
-        ("js.cooldown", NewJobState with { LastRunEnd = At }),
-        ("vj.cooldown", PausedView with { CooldownUntil = Noon }),
-        ("cx.secret", new JobCommand.Run(Backup, "m1") { Overrides = InheritedInputs with { SecretInputs = ["DCRON_INPUT_DAY"] } }),
-        ("ch.extends", new JobCommand.Pause(Backup, "") { OnlyExtends = true }),
-        ("cms", new JobCommand.MarkSucceeded(Scheduled, "s1", "loaded manually")),
-        ("cms.checked", new JobCommand.MarkSucceeded(Manual, "s1", "loaded manually") { By = "ada", BackfillId = "b1", CheckedThrough = At }),
-        ("pe.marked", new PartitionEvents(
-            [new JobEvent.MarkedSucceeded(Backup, At, Manual, "m1", "ada", "marked as succeeded by ada: x") { BackfillId = "b1", Dependents = [Café] }])),
-        ("js.marked", NewJobState with { Recent = RecentOutcomes.FromOutcomes([Outcome.Failed, Outcome.Failed]), ConsecutiveFailures = 0 }),
-        ("pls.restored", new SetPause(null, "", "", null) { At = At, ByAdministrator = true }),
-        ("nd.restored", new DrainNode("node-1", "", "") { At = At }),
-        ("plr.administrator", PauseRules.None.With(new PauseRule(null, "", "", At, null) { ByAdministrator = true })),
-        ("pe.administrator", new PartitionEvents([new JobEvent.Paused(Backup, At, "") { ByAdministrator = true }])),
-        ("js.administrator", NewJobState with { Pause = new Pause(At, "") { ByAdministrator = true } }),
-        ("pe.orphan", new PartitionEvents([new JobEvent.ExecutionEnded(Backup, At, Manual, Outcome.Failed, "") { IsOrphan = true }])),
-        ("jf.predecessors", new JobFound(null) { Deleted = TrashedJob with { Predecessors = [TrashedJob] } }),
-        ("he.awaits", new Hello(3, Process, 7) { AwaitsReturn = true }),
-        ("lr.adopted", new LedgerReport(3, Process, 2, [new LedgerEntry(FirstAttempt, LedgerPhase.Running, Noon) { Adopted = true }])
-        {
-            ReturnGrace = TimeSpan.FromMinutes(1),
-        }),
-        ("ob.adoption", new OrderBatch(3, Process, 18,
         [
-            new Order.Arm(new ArmedAttempt(FirstAttempt, Noon, Trigger.Schedule, 4, ArgumentsJob.Work, null, TimeSpan.Zero, HistoryPolicy.Default) { Exclusive = true }),
-            new Order.CutOff(SecondAttempt),
-        ])),
-        ("pe.adopting", new PartitionEvents([]) { Adopting = [new AdoptingProcess(new Incarnation(7), "node-1", TimeSpan.FromMinutes(1), Process)] }),
-        ("ps.adopting", new PartitionSnapshot([], [], []) { Adopting = [new AdoptingProcess(Process, "node-1", TimeSpan.FromMinutes(1), Process)] }),
-        ("of.awaited", new OpenFound(AwaitedExecution)),
-        ("vx.awaited", AwaitedExecution),
-        ("nrl", new MemberReloaded(Process, ReloadedProfile)),
-        ("lr.reloaded", new LedgerReport(3, Process, 2, []) { Profile = ReloadedProfile }),
-        ("ot.reloaded", new OrdersTaken(3, Process, 18) { WantsHello = true }),
-        ("pr.reloaded", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { CouldAdopt = true, Profile = ReloadedProfile }),
-        ("vn.adoption", JoiningNode with { CouldAdopt = true }),
-        ("nrl.rejected", new MemberReloaded(Process, ReloadedProfile with { ReloadProblem = "bad" })),
-        ("vn.problems", JoiningNode with { Problems = NodeProblems.None.Add("reload", "bad") }),
-        ("ctr", new CrontabReport(3, Process, 7, 8, At, UnreportedResults)
-        {
-            Declaration = new CrontabDeclaration("web1", [new DeclaredLine(Plain with { Crontab = CrontabLineSource }, Noon)]),
-            IsComplete = true,
-            Paused = [Backup],
-        }),
-        ("ctr.unchanged", new CrontabReport(3, Process, 7, 9, At, LocalResults.None)),
-        ("cto", new CrontabOrders(3, Process, 8)
-        {
-            IsRecorded = true,
-            Pauses = [new LinePause(Backup, new Pause(At, "audit"))],
-            Executions = [MirroredExecution with { KillReason = "killed" }],
-            Duplicates = [new DuplicateLine(Backup, JobId.Of("imported"))],
-            IsProvisional = true,
-        }),
-        ("cto.rejected", new CrontabOrders(3, Process, 8) { IsRejected = true, Problems = ["held back"] }),
-        ("lr.crontabs", new LedgerReport(3, Process, 2, []) { WatchesCrontabs = true }),
-        ("pr.crontabs", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { CrontabProblem = "bad minute" }),
-        ("ob.crontabs", new OrderBatch(3, Process, 18,
-        [
-            new Order.Arm(new ArmedAttempt(FirstAttempt, Noon, Trigger.Schedule, 4, ArgumentsJob.Work, null, TimeSpan.Zero, HistoryPolicy.Default) { LineDigest = "d" }),
-            new Order.SyncCrontabs(),
-        ])),
-        ("dn.stopped", new DrainNotice(3, Process) { StoppedBy = At }),
-        ("tb.rollback", new TermBegan(3, "node-1", At) { Rollback = new StoreRollback(At, Noon) }),
-        ("sn.stalls", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Stalls = [new Stall("node-2", "slots", At, "200 of 200", [Backup])] }),
-        ("sn.healthy", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Stalls = [] }),
-        ("ale.stalled", new AlertEntry
-        {
-            Alerts = [new Alert(AlertKind.Stalled, "node-2", At, "full"), new Alert(AlertKind.Recovered, "node-2", Noon, "") { Was = [AlertKind.Stalled] }],
-        }),
-    ];
+            (
+                "pe.inherited",
+                new PartitionEvents([
+                    new JobEvent.ParentEnded(Backup, At, Manual, Outcome.Failed, 1, 2) { Inputs = InheritedInputs },
+                ])
+            ),
+            (
+                "js.inherited",
+                NewJobState with
+                {
+                    Open = [new OpenExecution(Manual, Trigger.After, 1, []) { ChainInputs = InheritedInputs }],
+                    DependentInbox = DependencyInbox.None with
+                    {
+                        Joins = [new Join(Noon, "m1", At, false, []) { Inputs = InheritedInputs }],
+                    },
+                    ParentOutbox = new ParentOutbox(
+                        1,
+                        2,
+                        [new UndeliveredEnd(2, Noon, "m1", Outcome.Failed, At, [Backup]) { Inputs = InheritedInputs }]
+                    ),
+                }
+            ),
+            ("jd.secret", Plain with { Inputs = [new JobInput("day", InputKind.Secret)] }),
+            ("js.cooldown", NewJobState with { LastRunEnd = At }),
+            ("vj.cooldown", PausedView with { CooldownUntil = Noon }),
+            (
+                "cx.secret",
+                new JobCommand.Run(Backup, "m1")
+                {
+                    Overrides = InheritedInputs with { SecretInputs = ["DCRON_INPUT_DAY"] },
+                }
+            ),
+            ("ch.extends", new JobCommand.Pause(Backup, "") { OnlyExtends = true }),
+            ("cms", new JobCommand.MarkSucceeded(Scheduled, "s1", "loaded manually")),
+            (
+                "cms.checked",
+                new JobCommand.MarkSucceeded(Manual, "s1", "loaded manually")
+                {
+                    By = "ada",
+                    BackfillId = "b1",
+                    CheckedThrough = At,
+                }
+            ),
+            (
+                "pe.marked",
+                new PartitionEvents([
+                    new JobEvent.MarkedSucceeded(Backup, At, Manual, "m1", "ada", "marked as succeeded by ada: x")
+                    {
+                        BackfillId = "b1",
+                        Dependents = [Café],
+                    },
+                ])
+            ),
+            (
+                "js.marked",
+                NewJobState with
+                {
+                    Recent = RecentOutcomes.FromOutcomes([Outcome.Failed, Outcome.Failed]),
+                    ConsecutiveFailures = 0,
+                }
+            ),
+            ("pls.restored", new SetPause(null, "", "", null) { At = At, ByAdministrator = true }),
+            ("nd.restored", new DrainNode("node-1", "", "") { At = At }),
+            (
+                "plr.administrator",
+                PauseRules.None.With(new PauseRule(null, "", "", At, null) { ByAdministrator = true })
+            ),
+            ("pe.administrator", new PartitionEvents([new JobEvent.Paused(Backup, At, "") { ByAdministrator = true }])),
+            ("js.administrator", NewJobState with { Pause = new Pause(At, "") { ByAdministrator = true } }),
+            (
+                "pe.orphan",
+                new PartitionEvents([
+                    new JobEvent.ExecutionEnded(Backup, At, Manual, Outcome.Failed, "") { IsOrphan = true },
+                ])
+            ),
+            ("jf.predecessors", new JobFound(null) { Deleted = TrashedJob with { Predecessors = [TrashedJob] } }),
+            ("he.awaits", new Hello(3, Process, 7) { AwaitsReturn = true }),
+            (
+                "lr.adopted",
+                new LedgerReport(
+                    3,
+                    Process,
+                    2,
+                    [new LedgerEntry(FirstAttempt, LedgerPhase.Running, Noon) { Adopted = true }]
+                )
+                {
+                    ReturnGrace = TimeSpan.FromMinutes(1),
+                }
+            ),
+            (
+                "ob.adoption",
+                new OrderBatch(
+                    3,
+                    Process,
+                    18,
+                    [
+                        new Order.Arm(
+                            new ArmedAttempt(
+                                FirstAttempt,
+                                Noon,
+                                Trigger.Schedule,
+                                4,
+                                ArgumentsJob.Work,
+                                null,
+                                TimeSpan.Zero,
+                                HistoryPolicy.Default
+                            )
+                            {
+                                Exclusive = true,
+                            }
+                        ),
+                        new Order.CutOff(SecondAttempt),
+                    ]
+                )
+            ),
+            (
+                "pe.adopting",
+                new PartitionEvents([])
+                {
+                    Adopting = [new AdoptingProcess(new Incarnation(7), "node-1", TimeSpan.FromMinutes(1), Process)],
+                }
+            ),
+            (
+                "ps.adopting",
+                new PartitionSnapshot([], [], [])
+                {
+                    Adopting = [new AdoptingProcess(Process, "node-1", TimeSpan.FromMinutes(1), Process)],
+                }
+            ),
+            ("of.awaited", new OpenFound(AwaitedExecution)),
+            ("vx.awaited", AwaitedExecution),
+            ("nrl", new MemberReloaded(Process, ReloadedProfile)),
+            ("lr.reloaded", new LedgerReport(3, Process, 2, []) { Profile = ReloadedProfile }),
+            ("ot.reloaded", new OrdersTaken(3, Process, 18) { WantsHello = true }),
+            (
+                "pr.reloaded",
+                new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3)
+                {
+                    CouldAdopt = true,
+                    Profile = ReloadedProfile,
+                }
+            ),
+            ("vn.adoption", JoiningNode with { CouldAdopt = true }),
+            ("nrl.rejected", new MemberReloaded(Process, ReloadedProfile with { ReloadProblem = "bad" })),
+            ("vn.problems", JoiningNode with { Problems = NodeProblems.None.Add("reload", "bad") }),
+            (
+                "ctr",
+                new CrontabReport(3, Process, 7, 8, At, UnreportedResults)
+                {
+                    Declaration = new CrontabDeclaration(
+                        "web1",
+                        [new DeclaredLine(Plain with { Crontab = CrontabLineSource }, Noon)]
+                    ),
+                    IsComplete = true,
+                    Paused = [Backup],
+                }
+            ),
+            ("ctr.unchanged", new CrontabReport(3, Process, 7, 9, At, LocalResults.None)),
+            (
+                "cto",
+                new CrontabOrders(3, Process, 8)
+                {
+                    IsRecorded = true,
+                    Pauses = [new LinePause(Backup, new Pause(At, "audit"))],
+                    Executions = [MirroredExecution with { KillReason = "killed" }],
+                    Duplicates = [new DuplicateLine(Backup, JobId.Of("imported"))],
+                    IsProvisional = true,
+                }
+            ),
+            ("cto.rejected", new CrontabOrders(3, Process, 8) { IsRejected = true, Problems = ["held back"] }),
+            ("lr.crontabs", new LedgerReport(3, Process, 2, []) { WatchesCrontabs = true }),
+            (
+                "pr.crontabs",
+                new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { CrontabProblem = "bad minute" }
+            ),
+            (
+                "ob.crontabs",
+                new OrderBatch(
+                    3,
+                    Process,
+                    18,
+                    [
+                        new Order.Arm(
+                            new ArmedAttempt(
+                                FirstAttempt,
+                                Noon,
+                                Trigger.Schedule,
+                                4,
+                                ArgumentsJob.Work,
+                                null,
+                                TimeSpan.Zero,
+                                HistoryPolicy.Default
+                            )
+                            {
+                                LineDigest = "d",
+                            }
+                        ),
+                        new Order.SyncCrontabs(),
+                    ]
+                )
+            ),
+            ("dn.stopped", new DrainNotice(3, Process) { StoppedBy = At }),
+            ("tb.rollback", new TermBegan(3, "node-1", At) { Rollback = new StoreRollback(At, Noon) }),
+            (
+                "sn.stalls",
+                new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8)
+                {
+                    Stalls = [new Stall("node-2", "slots", At, "200 of 200", [Backup])],
+                }
+            ),
+            ("sn.healthy", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Stalls = [] }),
+            (
+                "ale.stalled",
+                new AlertEntry
+                {
+                    Alerts =
+                    [
+                        new Alert(AlertKind.Stalled, "node-2", At, "full"),
+                        new Alert(AlertKind.Recovered, "node-2", Noon, "") { Was = [AlertKind.Stalled] },
+                    ],
+                }
+            ),
+        ];
 }

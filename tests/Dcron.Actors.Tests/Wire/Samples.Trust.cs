@@ -9,9 +9,21 @@ internal static partial class Samples
     private static (string, object)[] TrustSamples()
     {
         var node = new TrustedNode("node-1", "key", ["scheduler", "api"], "host1:4053", "host1:8080");
-        var next = new NextAuthority("next", ImmutableSortedDictionary<string, string>.Empty.Add("key", "sealed"), Signs: true);
-        var cluster = new ClusterTrust("c1", 7, "authority", [node, node with { Key = "old", RevokedAt = At }]) { Next = next, WantsAuthority = true };
-        var book = new TrustState(cluster, [new("one", "hash", ["api"], At), new("two", "hash", ["api"], At, "key")], [new("key", "4A", "first", At, "next")]);
+        var next = new NextAuthority(
+            "next",
+            ImmutableSortedDictionary<string, string>.Empty.Add("key", "sealed"),
+            Signs: true
+        );
+        var cluster = new ClusterTrust("c1", 7, "authority", [node, node with { Key = "old", RevokedAt = At }])
+        {
+            Next = next,
+            WantsAuthority = true,
+        };
+        var book = new TrustState(
+            cluster,
+            [new("one", "hash", ["api"], At), new("two", "hash", ["api"], At, "key")],
+            [new("key", "4A", "first", At, "next")]
+        );
         return
         [
             ("trb", book),

@@ -18,7 +18,10 @@ public sealed class StallWireSpec
 
         Assert.Null(RoundTrip(shown).Stalls);
         Assert.Empty(RoundTrip(shown with { Stalls = [] }).Stalls!.Value);
-        Assert.Equal(Shape.Describe(stalled.Stalls.Value[0]), Shape.Describe(Assert.Single(RoundTrip(stalled).Stalls!.Value)));
+        Assert.Equal(
+            Shape.Describe(stalled.Stalls.Value[0]),
+            Shape.Describe(Assert.Single(RoundTrip(stalled).Stalls!.Value))
+        );
     }
 
     [Fact]
@@ -31,7 +34,11 @@ public sealed class StallWireSpec
                 new Alert(AlertKind.Stalled, "n1", At, "full"),
                 new Alert(AlertKind.Recovered, "n1", At, "after 1m") { Was = [AlertKind.Stalled] },
                 new Alert(AlertKind.Late, "backup", At, "late"),
-                new Alert(AlertKind.Skipped, "backup", At, "bad mode") { Reason = MissReason.LineInactive, IsOngoing = true },
+                new Alert(AlertKind.Skipped, "backup", At, "bad mode")
+                {
+                    Reason = MissReason.LineInactive,
+                    IsOngoing = true,
+                },
                 new Alert(AlertKind.Paused, "backup", At, "failure guard"),
                 new Alert(AlertKind.Recovered, "backup", At, "deleted") { Was = [AlertKind.Paused, AlertKind.Skipped] },
             ],
@@ -39,7 +46,9 @@ public sealed class StallWireSpec
 
         var stored = Actors.Wire.Proto.AlertEntry.Parser.ParseFrom(WireTable.ByType[typeof(AlertEntry)].Write(entry));
 
-        Assert.All(stored.Alerts.SelectMany(alert => alert.Was.Append(alert.Kind)), kind => Assert.InRange(kind, 1, (int)AlertKind.Test));
+        Assert.All(stored.Alerts.SelectMany(alert => alert.Was.Append(alert.Kind)), kind =>
+            Assert.InRange(kind, 1, (int)AlertKind.Test)
+        );
         Assert.Equal(Shape.Describe(entry), Shape.Describe(RoundTrip(entry)));
     }
 

@@ -8,8 +8,11 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>Strict serialization still allows Akka's own messages: gossip, singleton, pub-sub and death watch.</summary>
-public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "strict", output)
+/// <summary>
+/// Strict serialization still allows Akka's own messages: gossip, singleton, pub-sub and death watch.
+/// </summary>
+public sealed class StrictClusterSpec(ITestOutputHelper output)
+    : TestKit(StrictNode.Settings("cluster"), "strict", output)
 {
     private readonly ActorSystem first = ActorSystem.Create("strict", StrictNode.Settings("cluster"));
 
@@ -44,35 +47,57 @@ public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(Strict
         return StartSingleton(Sys);
     }
 
-    private Task WaitForSingletonOnAsync(IActorRef proxy, ActorSystem home) => AwaitAssertAsync(
-        async () => Assert.Equal(StatusFor(Cluster.Get(home).SelfAddress), await proxy.Ask<SchedulerShown>(new ShowScheduler(), TimeSpan.FromSeconds(1))),
-        Patience);
+    private Task WaitForSingletonOnAsync(IActorRef proxy, ActorSystem home) =>
+        AwaitAssertAsync(
+            async () =>
+                Assert.Equal(
+                    StatusFor(Cluster.Get(home).SelfAddress),
+                    await proxy.Ask<SchedulerShown>(new ShowScheduler(), TimeSpan.FromSeconds(1))
+                ),
+            Patience
+        );
 
     private async Task PublishAcrossAsync()
     {
         DistributedPubSub.Get(Sys).Mediator.Tell(new Subscribe("updates", TestActor));
         await ExpectMsgAsync<SubscribeAck>(Patience);
         var update = new UpdateBatch([new Update.NodeUp(default, "node-1", "127.0.0.1:1")]);
-        await AwaitAssertAsync(async () =>
-        {
-            DistributedPubSub.Get(first).Mediator.Tell(new Publish("updates", update));
-            Assert.Equal(Shape.Describe(update), Shape.Describe(await ExpectMsgAsync<UpdateBatch>(TimeSpan.FromSeconds(1))));
-        }, Patience);
+        await AwaitAssertAsync(
+            async () =>
+            {
+                DistributedPubSub.Get(first).Mediator.Tell(new Publish("updates", update));
+                Assert.Equal(
+                    Shape.Describe(update),
+                    Shape.Describe(await ExpectMsgAsync<UpdateBatch>(TimeSpan.FromSeconds(1)))
+                );
+            },
+            Patience
+        );
     }
 
-    private static SchedulerShown StatusFor(Address address) => new("", address.ToString(), 1, DateTimeOffset.UnixEpoch, 8);
+    private static SchedulerShown StatusFor(Address address) =>
+        new("", address.ToString(), 1, DateTimeOffset.UnixEpoch, 8);
 
     private static IActorRef StartSingleton(ActorSystem system)
     {
         system.ActorOf(
-            ClusterSingletonManager.Props(Props.Create<AddressReporter>(), PoisonPill.Instance, ClusterSingletonManagerSettings.Create(system)),
-            "scheduler");
-        return system.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(system)), "proxy");
+            ClusterSingletonManager.Props(
+                Props.Create<AddressReporter>(),
+                PoisonPill.Instance,
+                ClusterSingletonManagerSettings.Create(system)
+            ),
+            "scheduler"
+        );
+        return system.ActorOf(
+            ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(system)),
+            "proxy"
+        );
     }
 
     /// <summary>Replies with the address of its node.</summary>
     private sealed class AddressReporter : ReceiveActor
     {
-        public AddressReporter() => Receive<ShowScheduler>(_ => Sender.Tell(StatusFor(Cluster.Get(Context.System).SelfAddress)));
+        public AddressReporter() =>
+            Receive<ShowScheduler>(_ => Sender.Tell(StatusFor(Cluster.Get(Context.System).SelfAddress)));
     }
 }

@@ -20,8 +20,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
         Assert.All(Samples.All, sample => Assert.IsType<DcronSerializer>(Wire.FindSerializerFor(sample.Value)));
 
     [Fact]
-    public void Round_trips_every_sample_through_Akka_serialization() =>
-        Assert.All(Samples.All, sample =>
+    public void Round_trips_every_sample_through_Akka_serialization() => Assert.All(Samples.All, sample =>
         {
             var serializer = Wire.FindSerializerFor(sample.Value);
             var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, sample.Value);
@@ -43,7 +42,9 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     public void Refuses_to_write_an_unregistered_type_through_the_journal_fallback_serializer()
     {
         // The journal and snapshot plugins look up a serializer this way, passing their own default.
-        var error = Assert.Throws<SerializationException>(() => Wire.FindSerializerForType(typeof(Intruder), "json").ToBinary(new Intruder("a")));
+        var error = Assert.Throws<SerializationException>(() =>
+            Wire.FindSerializerForType(typeof(Intruder), "json").ToBinary(new Intruder("a"))
+        );
 
         Assert.Contains(nameof(Intruder), error.Message);
     }
@@ -78,27 +79,38 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
 
     [Fact]
     public void Arbitrary_bytes_either_deserialize_or_fail_with_the_type_name() =>
-        Gen.Select(Gen.OneOf([.. WireTable.Rows]), Gen.Byte.Array[0, 100]).Seeded().Sample((row, bytes) =>
-        {
-            try
-            {
-                return Wire.Deserialize(bytes, 4707, row.Manifest).GetType() == row.Type;
-            }
-            catch (SerializationException e)
-            {
-                return e.Message.Contains(row.Type.Name);
-            }
-        });
+        Gen.Select(Gen.OneOf([.. WireTable.Rows]), Gen.Byte.Array[0, 100])
+            .Seeded()
+            .Sample(
+                (row, bytes) =>
+                {
+                    try
+                    {
+                        return Wire.Deserialize(bytes, 4707, row.Manifest).GetType() == row.Type;
+                    }
+                    catch (SerializationException e)
+                    {
+                        return e.Message.Contains(row.Type.Name);
+                    }
+                }
+            );
 
     [Fact]
     public async Task Stays_connected_to_a_peer_that_sends_an_unregistered_type()
     {
-        var careless = ActorSystem.Create("careless", ConfigurationFactory.ParseString(
-            """akka.actor { serializers.dcron = "Dcron.Actors.Wire.DcronSerializer, Dcron.Actors", serialization-bindings { "Dcron.Actors.Protocol.TermEntered, Dcron.Actors" = dcron } }""")
-            .WithFallback(StrictNode.Remoting("remote")));
+        var careless = ActorSystem.Create(
+            "careless",
+            ConfigurationFactory
+                .ParseString(
+                    """akka.actor { serializers.dcron = "Dcron.Actors.Wire.DcronSerializer, Dcron.Actors", serialization-bindings { "Dcron.Actors.Protocol.TermEntered, Dcron.Actors" = dcron } }"""
+                )
+                .WithFallback(StrictNode.Remoting("remote"))
+        );
         try
         {
-            var to = await careless.ActorSelection(TestActor.Path.ToStringWithAddress(StrictNode.AddressOf(Sys))).ResolveOne(TimeSpan.FromSeconds(60));
+            var to = await careless
+                .ActorSelection(TestActor.Path.ToStringWithAddress(StrictNode.AddressOf(Sys)))
+                .ResolveOne(TimeSpan.FromSeconds(60));
 
             to.Tell(new Intruder("by json"));
             to.Tell(new TermEntered(7));
@@ -117,12 +129,18 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
         var peer = ActorSystem.Create("peer", StrictNode.Settings("remote"));
         try
         {
-            var to = await peer.ActorSelection(TestActor.Path.ToStringWithAddress(StrictNode.AddressOf(Sys))).ResolveOne(TimeSpan.FromSeconds(60));
+            var to = await peer.ActorSelection(TestActor.Path.ToStringWithAddress(StrictNode.AddressOf(Sys)))
+                .ResolveOne(TimeSpan.FromSeconds(60));
 
             to.Tell(new Intruder("by mistake"));
             to.Tell(new AskOpen(ExecutionId.Parse("backup.20261124T120000Z")));
 
-            await ExpectMsgAsync(new AskOpen(ExecutionId.Scheduled(JobId.Of("backup"), new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero))), TimeSpan.FromSeconds(60));
+            await ExpectMsgAsync(
+                new AskOpen(
+                    ExecutionId.Scheduled(JobId.Of("backup"), new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero))
+                ),
+                TimeSpan.FromSeconds(60)
+            );
         }
         finally
         {

@@ -20,24 +20,36 @@ public sealed class WireTableSpec
     public static TheoryData<string> Names => [.. Samples.All.Select(sample => sample.Name)];
 
     public static TheoryData<Type> MessageBaseTypes =>
-        [typeof(JobEvent), typeof(Order), typeof(Report), typeof(Update), typeof(JobCommand), typeof(JobReply), typeof(ExecutorMessage), typeof(WorkSpec), typeof(CalendarCommand), typeof(CalendarReply)];
+        [
+            typeof(JobEvent),
+            typeof(Order),
+            typeof(Report),
+            typeof(Update),
+            typeof(JobCommand),
+            typeof(JobReply),
+            typeof(ExecutorMessage),
+            typeof(WorkSpec),
+            typeof(CalendarCommand),
+            typeof(CalendarReply),
+        ];
 
-    public static TheoryData<Type, Type> Enums => new()
-    {
-        { typeof(Outcome), typeof(Actors.Wire.Proto.Outcome) },
-        { typeof(Trigger), typeof(Actors.Wire.Proto.Trigger) },
-        { typeof(JobChange), typeof(Actors.Wire.Proto.JobChange) },
-        { typeof(LedgerPhase), typeof(Actors.Wire.Proto.LedgerPhase) },
-        { typeof(AttemptPhase), typeof(Actors.Wire.Proto.AttemptPhase) },
-        { typeof(OverlapPolicy), typeof(Actors.Wire.Proto.OverlapPolicy) },
-        { typeof(OnLost), typeof(Actors.Wire.Proto.OnLost) },
-        { typeof(PlacementPolicy), typeof(Actors.Wire.Proto.Placement) },
-        { typeof(CatchUp), typeof(Actors.Wire.Proto.CatchUp) },
-        { typeof(OnExcluded), typeof(Actors.Wire.Proto.OnExcluded) },
-        { typeof(OutputPlace), typeof(Actors.Wire.Proto.OutputPlace) },
-        { typeof(AfterOn), typeof(Actors.Wire.Proto.AfterOn) },
-        { typeof(AfterJoin), typeof(Actors.Wire.Proto.AfterJoin) },
-    };
+    public static TheoryData<Type, Type> Enums =>
+        new()
+        {
+            { typeof(Outcome), typeof(Actors.Wire.Proto.Outcome) },
+            { typeof(Trigger), typeof(Actors.Wire.Proto.Trigger) },
+            { typeof(JobChange), typeof(Actors.Wire.Proto.JobChange) },
+            { typeof(LedgerPhase), typeof(Actors.Wire.Proto.LedgerPhase) },
+            { typeof(AttemptPhase), typeof(Actors.Wire.Proto.AttemptPhase) },
+            { typeof(OverlapPolicy), typeof(Actors.Wire.Proto.OverlapPolicy) },
+            { typeof(OnLost), typeof(Actors.Wire.Proto.OnLost) },
+            { typeof(PlacementPolicy), typeof(Actors.Wire.Proto.Placement) },
+            { typeof(CatchUp), typeof(Actors.Wire.Proto.CatchUp) },
+            { typeof(OnExcluded), typeof(Actors.Wire.Proto.OnExcluded) },
+            { typeof(OutputPlace), typeof(Actors.Wire.Proto.OutputPlace) },
+            { typeof(AfterOn), typeof(Actors.Wire.Proto.AfterOn) },
+            { typeof(AfterJoin), typeof(Actors.Wire.Proto.AfterJoin) },
+        };
 
     [Theory, MemberData(nameof(Names))]
     public void Round_trips_each_sample(string name)
@@ -72,7 +84,9 @@ public sealed class WireTableSpec
     [Theory, MemberData(nameof(Enums))]
     public void Wire_enums_have_the_same_names_and_numbers_as_the_model(Type model, Type wire)
     {
-        var written = Enum.GetNames(wire).Where(name => name != "Unspecified").ToDictionary(name => name, name => (int)Enum.Parse(wire, name));
+        var written = Enum.GetNames(wire)
+            .Where(name => name != "Unspecified")
+            .ToDictionary(name => name, name => (int)Enum.Parse(wire, name));
         var meant = Enum.GetNames(model).ToDictionary(name => name, name => (int)Enum.Parse(model, name));
 
         Assert.Equal(meant, written);
@@ -81,7 +95,13 @@ public sealed class WireTableSpec
     [Fact]
     public void Rejects_an_unknown_enum_value()
     {
-        var update = new UpdateBatch([new Update.AttemptFinished(default, new AttemptId(ExecutionId.Parse("backup.20261124T120000Z"), "node-1", 1), (Outcome)99)]);
+        var update = new UpdateBatch([
+            new Update.AttemptFinished(
+                default,
+                new AttemptId(ExecutionId.Parse("backup.20261124T120000Z"), "node-1", 1),
+                (Outcome)99
+            ),
+        ]);
 
         var error = Assert.Throws<SerializationException>(() => WireTable.ByType[typeof(UpdateBatch)].Write(update));
 
@@ -91,9 +111,14 @@ public sealed class WireTableSpec
     [Fact]
     public void Rejects_an_unknown_event_kind()
     {
-        var entry = new Actors.Wire.Proto.PartitionEvents { Events = { new Actors.Wire.Proto.JobEvent { Job = "backup" } } };
+        var entry = new Actors.Wire.Proto.PartitionEvents
+        {
+            Events = { new Actors.Wire.Proto.JobEvent { Job = "backup" } },
+        };
 
-        var error = Assert.Throws<SerializationException>(() => WireTable.ByManifest["pe"].Read(Google.Protobuf.MessageExtensions.ToByteArray(entry)));
+        var error = Assert.Throws<SerializationException>(() =>
+            WireTable.ByManifest["pe"].Read(Google.Protobuf.MessageExtensions.ToByteArray(entry))
+        );
 
         Assert.Contains("Job event", error.Message);
     }
@@ -112,6 +137,8 @@ public sealed class WireTableSpec
     public void Round_trips_every_generated_job_definition()
     {
         var row = WireTable.ByType[typeof(JobDefinition)];
-        GenJob.Any.Seeded().Sample(job => job.Equals((JobDefinition)row.Read(row.Write(job))), print: job => Shape.Describe(job));
+        GenJob
+            .Any.Seeded()
+            .Sample(job => job.Equals((JobDefinition)row.Read(row.Write(job))), print: job => Shape.Describe(job));
     }
 }

@@ -1,6 +1,8 @@
 namespace Dcron.Api.Tests.Description;
 
-/// <summary>Sends every example in the OpenAPI document. <see cref="ApiHost"/> validates each response against its schema.</summary>
+/// <summary>
+/// Sends every example in the OpenAPI document. <see cref="ApiHost"/> validates each response against its schema.
+/// </summary>
 public sealed class ApiExamplesSpec : ApiSpec
 {
     [Fact]
@@ -9,14 +11,18 @@ public sealed class ApiExamplesSpec : ApiSpec
         foreach (var example in Host.Contract.Operations.SelectMany(ApiExample.ForOperation))
         {
             ApiWorld.Reset(Client);
-            // The examples that show or cancel a backfill need a running one, while those that start one must find none.
+            // The examples that show or cancel a backfill need a running one, while those that start one must find
+            // none.
             if ($"{example}".StartsWith("POST /api/jobs/{name}/backfill", StringComparison.Ordinal))
                 await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup/backfill");
             // The example execution is running, as a kill requires, but marking it as succeeded needs a failed one.
             if ($"{example}".Contains("/mark-succeeded", StringComparison.Ordinal))
                 Client.Entries = [Client.Entries[0] with { Due = FakeClient.Now, Outcome = "Failed" }];
             var answer = await example.SendAsync(Host);
-            Assert.True(answer.Status < 300, $"{example}: the example was answered by {answer.Status}: {answer.Text}\nWhat it speaks of has to be put there by {nameof(ApiWorld)}.");
+            Assert.True(
+                answer.Status < 300,
+                $"{example}: the example was answered by {answer.Status}: {answer.Text}\nWhat it speaks of has to be put there by {nameof(ApiWorld)}."
+            );
         }
     }
 }

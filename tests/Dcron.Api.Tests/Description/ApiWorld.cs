@@ -23,22 +23,69 @@ internal static class ApiWorld
         client.Clear();
         client.Tokens.KeepOnly("dashboard");
         var backup = JobId.Of("backup");
-        var definition = new JobDefinition { Name = backup, Schedule = ScheduleParser.Parse("0 3 * * *", "Europe/Berlin", backup), Work = new ShellWork { Command = "backup.sh" } };
-        var due = FakeClient.Now.AddDays(-1);
-        client.SetJob(new JobView(definition, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [FakeClient.Now.AddDays(1)], [], [new LastOutcome(Execution, Outcome.Succeeded, "", FakeClient.Now)])
+        var definition = new JobDefinition
         {
-            Backfill = new Backfill("b1", due, FakeClient.Now, 1, FakeClient.Now, 1, [due]),
-        });
+            Name = backup,
+            Schedule = ScheduleParser.Parse("0 3 * * *", "Europe/Berlin", backup),
+            Work = new ShellWork { Command = "backup.sh" },
+        };
+        var due = FakeClient.Now.AddDays(-1);
+        client.SetJob(
+            new JobView(
+                definition,
+                1,
+                FakeClient.Now,
+                FakeClient.Now,
+                null,
+                FakeClient.Now,
+                [FakeClient.Now.AddDays(1)],
+                [],
+                [new LastOutcome(Execution, Outcome.Succeeded, "", FakeClient.Now)]
+            )
+            {
+                Backfill = new Backfill("b1", due, FakeClient.Now, 1, FakeClient.Now, 1, [due]),
+            }
+        );
         client.Plan = new BackfillPlan(1, [due], Executed: 1, Unknown: 0, Pending: 0);
-        client.Executions[Execution] = new ExecutionView(Execution, Trigger.Schedule, 1,
-            [new AttemptView(new AttemptId(Execution, "a", 1), AttemptState.Running, FakeClient.Now, FakeClient.Now, null) { Output = "hello" }]);
+        client.Executions[Execution] = new ExecutionView(
+            Execution,
+            Trigger.Schedule,
+            1,
+            [
+                new AttemptView(
+                    new AttemptId(Execution, "a", 1),
+                    AttemptState.Running,
+                    FakeClient.Now,
+                    FakeClient.Now,
+                    null
+                )
+                {
+                    Output = "hello",
+                },
+            ]
+        );
         client.Entries = [new AccountingEntry(due, "Succeeded", "", "a", Execution)];
-        client.Calendars[CalendarId.Of("holidays")] = new CalendarDefinition { Name = CalendarId.Of("holidays"), Weekly = [DayOfWeek.Sunday] };
+        client.Calendars[CalendarId.Of("holidays")] = new CalendarDefinition
+        {
+            Name = CalendarId.Of("holidays"),
+            Weekly = [DayOfWeek.Sunday],
+        };
         client.Nodes = [Node("a", "up"), Node("b", "up"), Node("c", "unreachable")];
-        foreach (var node in client.Nodes) client.Attempts[node.Name] = new NodeAttempts([], 0, 0, 0);
+        foreach (var node in client.Nodes)
+            client.Attempts[node.Name] = new NodeAttempts([], 0, 0, 0);
         client.Pauses.Add(new PauseRule(null, "the racks move", "ada", FakeClient.Now, null));
     }
 
     private static NodeView Node(string name, string status) =>
-        new(name, $"{name}:4053", [NodeRoles.Scheduler, NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty, status, 0, 0, 0, null);
+        new(
+            name,
+            $"{name}:4053",
+            [NodeRoles.Scheduler, NodeRoles.Executor],
+            ImmutableSortedDictionary<string, string>.Empty,
+            status,
+            0,
+            0,
+            0,
+            null
+        );
 }

@@ -14,23 +14,74 @@ public sealed class DocumentSchemaSpec : ApiSpec
 {
     private const string UnknownField = "zzzzzzzzzzzz";
 
-    // Fields with rules that a schema cannot express: the syntax of a text, the range of a duration, or a constraint across fields.
+    // Fields with rules that a schema cannot express: the syntax of a text, the range of a duration, or a constraint
+    // across fields.
     private static readonly string[] FieldsWithExtraRules =
     [
-        "name", "schedule", "timezone", "expiresAt", "jitter", "timeout", "killGrace", "calendars", "after.jobs", "target.wait", "misfire.window", "retry.delay", "retry.maxDelay",
-        "history.maxAge", "copyOutput", "work.arguments", "work.url", "work.expectedBody", "work.memoryLimit", "work.outputEncoding", "work.tls", "work.tls.caFile", "dates", "windows", "appliesTo", "from",
-        "inputs", "work.body", "work.user", "work.password", "work.token", "work.mechanism", "work.topic", "work.durable", "work.autoDelete", "work.exclusive",
-        "work.credentials", "work.nkeySeed", "work.tlsHandshakeFirst", "work.routingKey", "cooldown", "runbook", "alerts.keepFiringFor",
-        "expect.doneBy", "expect.timezone", "expect.startsWithin", "expect.runsAtMost", "expect.runsAtLeast",
-        "work.successExitCodes", "work.noRetryExitCodes", "pauseAfterFailures",
+        "name",
+        "schedule",
+        "timezone",
+        "expiresAt",
+        "jitter",
+        "timeout",
+        "killGrace",
+        "calendars",
+        "after.jobs",
+        "target.wait",
+        "misfire.window",
+        "retry.delay",
+        "retry.maxDelay",
+        "history.maxAge",
+        "copyOutput",
+        "work.arguments",
+        "work.url",
+        "work.expectedBody",
+        "work.memoryLimit",
+        "work.outputEncoding",
+        "work.tls",
+        "work.tls.caFile",
+        "dates",
+        "windows",
+        "appliesTo",
+        "from",
+        "inputs",
+        "work.body",
+        "work.user",
+        "work.password",
+        "work.token",
+        "work.mechanism",
+        "work.topic",
+        "work.durable",
+        "work.autoDelete",
+        "work.exclusive",
+        "work.credentials",
+        "work.nkeySeed",
+        "work.tlsHandshakeFirst",
+        "work.routingKey",
+        "cooldown",
+        "runbook",
+        "alerts.keepFiringFor",
+        "expect.doneBy",
+        "expect.timezone",
+        "expect.startsWithin",
+        "expect.runsAtMost",
+        "expect.runsAtLeast",
+        "work.successExitCodes",
+        "work.noRetryExitCodes",
+        "pauseAfterFailures",
     ];
 
     private SchemaValues Schemas => new(Host.Contract.Document);
 
-    public static TheoryData<string, string> Documents => new()
-    {
-        { "putJob", "JobDocument" }, { "putCalendar", "CalendarDocument" }, { "runJob", "RunRequest" }, { "previewJob", "PreviewRequest" }, { "backfillJob", "BackfillRequest" },
-    };
+    public static TheoryData<string, string> Documents =>
+        new()
+        {
+            { "putJob", "JobDocument" },
+            { "putCalendar", "CalendarDocument" },
+            { "runJob", "RunRequest" },
+            { "previewJob", "PreviewRequest" },
+            { "backfillJob", "BackfillRequest" },
+        };
 
     [Theory]
     [MemberData(nameof(Documents))]
@@ -40,8 +91,14 @@ public sealed class DocumentSchemaSpec : ApiSpec
         {
             plain[UnknownField] = 1;
 
-            var known = Read(operation, whole(plain)).Problems.Single(p => p.Field.EndsWith(UnknownField, StringComparison.Ordinal)).Message.Split("valid fields: ")[1].Split(", ");
-            Assert.Equal(known.Order(StringComparer.Ordinal), found["properties"]!.AsObject().Select(p => p.Key).Order(StringComparer.Ordinal));
+            var known = Read(operation, whole(plain))
+                .Problems.Single(p => p.Field.EndsWith(UnknownField, StringComparison.Ordinal))
+                .Message.Split("valid fields: ")[1]
+                .Split(", ");
+            Assert.Equal(
+                known.Order(StringComparer.Ordinal),
+                found["properties"]!.AsObject().Select(p => p.Key).Order(StringComparer.Ordinal)
+            );
         }
     }
 
@@ -55,7 +112,9 @@ public sealed class DocumentSchemaSpec : ApiSpec
     {
         foreach (var (path, found, plain, whole) in Schemas.EnumerateObjects(SchemaOf(schema)))
         {
-            foreach (var (name, property) in found["properties"]!.AsObject().Where(p => p.Value!["default"] is not null))
+            foreach (
+                var (name, property) in found["properties"]!.AsObject().Where(p => p.Value!["default"] is not null)
+            )
             {
                 var without = Read(operation, whole(plain.DeepClone().AsObject()));
                 var said = plain.DeepClone().AsObject();
@@ -63,7 +122,10 @@ public sealed class DocumentSchemaSpec : ApiSpec
                 var with = Read(operation, whole(said));
 
                 Assert.Empty(with.Problems);
-                Assert.True(with.Document == without.Document, $"{schema}: '{name}' at '{path}' is not {said[name]!.ToJsonString()} where it is left out: {without.Document}");
+                Assert.True(
+                    with.Document == without.Document,
+                    $"{schema}: '{name}' at '{path}' is not {said[name]!.ToJsonString()} where it is left out: {without.Document}"
+                );
             }
         }
     }
@@ -73,32 +135,53 @@ public sealed class DocumentSchemaSpec : ApiSpec
     public void The_schema_accepts_and_rejects_the_same_documents_as_the_parser(string operation, string schema)
     {
         var body = Host.Contract.Operations.Single(o => o.Id == operation).RequestSchemaName(JsonReply.ContentType);
-        Schemas.GenerateValues(SchemaOf(schema)).Seeded().Sample(
-            text =>
-            {
-                var value = JsonDocument.Parse(text).RootElement;
-                var problems = Read(operation, value).Problems;
-                if (Host.Contract.Validate(body, value) is { } wrong) Assert.True(problems.Count > 0, $"The reader takes what the schema refuses: {wrong}\n{text}");
-                else Assert.True(problems.All(p => FieldsWithExtraRules.Contains(p.Field.Split('[')[0])), $"The schema takes what the reader refuses: {string.Join("; ", problems)}\n{text}");
-            },
-            iter: 2000,
-            threads: 1);
+        Schemas
+            .GenerateValues(SchemaOf(schema))
+            .Seeded()
+            .Sample(
+                text =>
+                {
+                    var value = JsonDocument.Parse(text).RootElement;
+                    var problems = Read(operation, value).Problems;
+                    if (Host.Contract.Validate(body, value) is { } wrong)
+                        Assert.True(problems.Count > 0, $"The reader takes what the schema refuses: {wrong}\n{text}");
+                    else
+                        Assert.True(
+                            problems.All(p => FieldsWithExtraRules.Contains(p.Field.Split('[')[0])),
+                            $"The schema takes what the reader refuses: {string.Join("; ", problems)}\n{text}"
+                        );
+                },
+                iter: 2000,
+                threads: 1
+            );
     }
 
     private JsonObject SchemaOf(string name) => Host.Contract.Document["components"]!["schemas"]![name]!.AsObject();
 
-    private static (string? Document, IReadOnlyList<Problem> Problems) Read(string operation, JsonObject document) => Read(operation, JsonDocument.Parse(document.ToJsonString()).RootElement);
+    private static (string? Document, IReadOnlyList<Problem> Problems) Read(string operation, JsonObject document) =>
+        Read(operation, JsonDocument.Parse(document.ToJsonString()).RootElement);
 
     private static (string? Document, IReadOnlyList<Problem> Problems) Read(string operation, JsonElement document)
     {
         switch (operation)
         {
             case "putJob":
-                return JobDocument.TryRead(document, JobId.Of("backup"), out var job, out var inJob) ? (JobDocument.ToJson(job), inJob) : (null, inJob);
+                return JobDocument.TryRead(document, JobId.Of("backup"), out var job, out var inJob)
+                    ? (JobDocument.ToJson(job), inJob)
+                    : (null, inJob);
             case "previewJob":
-                return PreviewApi.TryRead(document, out var would, out var inPreview) ? (JobDocument.ToJson(would), inPreview) : (null, inPreview);
+                return PreviewApi.TryRead(document, out var would, out var inPreview)
+                    ? (JobDocument.ToJson(would), inPreview)
+                    : (null, inPreview);
             case "putCalendar":
-                return CalendarDocument.TryRead(document, CalendarId.Of("holidays"), out var calendar, out var inCalendar) ? (CalendarDocument.ToJson(calendar), inCalendar) : (null, inCalendar);
+                return CalendarDocument.TryRead(
+                    document,
+                    CalendarId.Of("holidays"),
+                    out var calendar,
+                    out var inCalendar
+                )
+                    ? (CalendarDocument.ToJson(calendar), inCalendar)
+                    : (null, inCalendar);
             case "runJob":
                 var run = RunDocument.Read(document, out var inRun);
                 return ($"{run.Force} {run.Overrides.Environment.Count} {run.Overrides.Arguments.Length}", inRun);

@@ -14,9 +14,13 @@ public sealed class ReferencePageSpec : ApiSpec
         var allowed = page.Headers.GetValues("Content-Security-Policy").Single();
         Assert.StartsWith("default-src 'none'; ", allowed, StringComparison.Ordinal);
         Assert.DoesNotContain("http", allowed, StringComparison.Ordinal);
-        var scripts = Regex.Matches(page.Text, "src=\"(?<path>[^\"]+)\"", RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(5)).Select(m => m.Groups["path"].Value).ToList();
+        var scripts = Regex
+            .Matches(page.Text, "src=\"(?<path>[^\"]+)\"", RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(5))
+            .Select(m => m.Groups["path"].Value)
+            .ToList();
         Assert.NotEmpty(scripts);
-        foreach (var script in scripts) Assert.Equal(200, (await Host.GetAsync("/docs/" + script)).Status);
+        foreach (var script in scripts)
+            Assert.Equal(200, (await Host.GetAsync("/docs/" + script)).Status);
     }
 
     [Theory]
@@ -24,8 +28,14 @@ public sealed class ReferencePageSpec : ApiSpec
     [InlineData("/openapi/v1.json")]
     public async Task Rejects_foreign_hosts_and_origins(string path)
     {
-        (await Host.SendAsync(HttpMethod.Get, path, null, request => request.Headers.Host = "rebound.example.org")).AssertProblem(403, "foreign-host");
-        (await Host.SendAsync(HttpMethod.Get, path, null, request => request.Headers.Add("Origin", "https://example.org"))).AssertProblem(403, "cross-origin");
+        (
+            await Host.SendAsync(HttpMethod.Get, path, null, request => request.Headers.Host = "rebound.example.org")
+        ).AssertProblem(403, "foreign-host");
+        (
+            await Host.SendAsync(HttpMethod.Get, path, null, request =>
+                request.Headers.Add("Origin", "https://example.org")
+            )
+        ).AssertProblem(403, "cross-origin");
     }
 
     /// <summary>A proxy may have added a path prefix.</summary>

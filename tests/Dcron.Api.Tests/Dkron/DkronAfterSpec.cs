@@ -24,7 +24,10 @@ public sealed class DkronAfterSpec : DkronSpec
         await CreateAsync(Job(schedule));
 
         Assert.Equal("@at 2027-01-01T09:00:00Z", LastSavedDefinition("once").Schedule.Text);
-        Assert.Equal(new MisfirePolicy(CatchUp.Latest, TimeSpan.FromSeconds(window)), LastSavedDefinition("once").Misfire);
+        Assert.Equal(
+            new MisfirePolicy(CatchUp.Latest, TimeSpan.FromSeconds(window)),
+            LastSavedDefinition("once").Misfire
+        );
         Assert.Equal(schedule, (await GetAsync("/v1/jobs/once")).Json.GetProperty("schedule").GetString());
         Assert.Empty(Runs);
     }
@@ -37,8 +40,12 @@ public sealed class DkronAfterSpec : DkronSpec
     [InlineData("@after 2027-01-01T09:00:00Z <PT0S", "'PT0S' is not a positive")]
     [InlineData("@after 2027-01-01T09:00:00Z <-PT1H", "'-PT1H' is not a positive")]
     [InlineData("@after 2027-01-01T09:00:00Z <P99999999999Y", "is not a positive")]
-    public void Names_the_part_that_is_invalid(string schedule, string message) => Assert.Contains(
-        message, Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(schedule, "", JobId.Of("once"), parent: "")).Message, StringComparison.Ordinal);
+    public void Names_the_part_that_is_invalid(string schedule, string message) =>
+        Assert.Contains(
+            message,
+            Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(schedule, "", JobId.Of("once"), parent: "")).Message,
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData(LateSchedule, "", true)]
@@ -52,7 +59,11 @@ public sealed class DkronAfterSpec : DkronSpec
     [InlineData(LateSchedule, ""","last_success":"2026-11-24T06:50:01Z" """, false)]
     [InlineData(LateSchedule, ""","last_error":"2026-11-24T06:50:01Z" """, false)]
     [InlineData(LateSchedule, ""","last_success":"2026-11-23T06:50:01Z" """, true)]
-    public async Task A_late_job_runs_within_its_grace_period_unless_inactive_or_already_run(string schedule, string more, bool runs)
+    public async Task A_late_job_runs_within_its_grace_period_unless_inactive_or_already_run(
+        string schedule,
+        string more,
+        bool runs
+    )
     {
         var answer = await PostAsync("/v1/jobs", Job(schedule, more));
 
@@ -107,11 +118,19 @@ public sealed class DkronAfterSpec : DkronSpec
     [Fact]
     public async Task The_native_API_warns_about_a_time_in_the_past()
     {
-        const string Document = """{"name":"once","schedule":"@at 2026-11-24T06:59:58Z","work":{"kind":"shell","command":"true"}}""";
+        const string Document =
+            """{"name":"once","schedule":"@at 2026-11-24T06:59:58Z","work":{"kind":"shell","command":"true"}}""";
 
-        string[] answers = [(await Host.PutJobAsync("once", Document)).Text, (await GetAsync("/api/jobs/once")).Text, (await GetAsync("/api/jobs")).Text];
+        string[] answers =
+        [
+            (await Host.PutJobAsync("once", Document)).Text,
+            (await GetAsync("/api/jobs/once")).Text,
+            (await GetAsync("/api/jobs")).Text,
+        ];
 
-        Assert.All(answers, text => Assert.Contains("schedule: 2026-11-24T06:59:58Z has passed", text, StringComparison.Ordinal));
+        Assert.All(answers, text =>
+            Assert.Contains("schedule: 2026-11-24T06:59:58Z has passed", text, StringComparison.Ordinal)
+        );
     }
 
     private static string Job(string schedule, string more = "") =>

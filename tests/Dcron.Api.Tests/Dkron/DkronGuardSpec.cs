@@ -10,7 +10,14 @@ public sealed class DkronGuardSpec : DkronSpec
     {
         var answer = await GetWithOriginAsync(Host, origin);
 
-        Assert.Equal((200, "*", "*"), (answer.Status, answer.Headers.GetValues("Access-Control-Allow-Origin").Single(), answer.Headers.GetValues("Access-Control-Expose-Headers").Single()));
+        Assert.Equal(
+            (200, "*", "*"),
+            (
+                answer.Status,
+                answer.Headers.GetValues("Access-Control-Allow-Origin").Single(),
+                answer.Headers.GetValues("Access-Control-Expose-Headers").Single()
+            )
+        );
     }
 
     [Theory]
@@ -35,7 +42,9 @@ public sealed class DkronGuardSpec : DkronSpec
             Origin: http://attacker.example
             Content-Type: text/plain
             Content-Length: {length}
-            """, MinimalJob);
+            """,
+            MinimalJob
+        );
 
         Assert.Empty(Client.Commands);
     }
@@ -47,7 +56,10 @@ public sealed class DkronGuardSpec : DkronSpec
     {
         await using var open = await ApiHost.StartAsync(settings: null, configured);
 
-        Assert.Equal("*", (await GetWithOriginAsync(open, origin)).Headers.GetValues("Access-Control-Allow-Origin").Single());
+        Assert.Equal(
+            "*",
+            (await GetWithOriginAsync(open, origin)).Headers.GetValues("Access-Control-Allow-Origin").Single()
+        );
     }
 
     [Fact]
@@ -60,9 +72,13 @@ public sealed class DkronGuardSpec : DkronSpec
             Origin: http://localhost:3000
             Access-Control-Request-Method: PUT
             Access-Control-Request-Headers: content-type,authorization
-            """);
+            """
+        );
 
-        Assert.Equal((204, "content-type,authorization"), (answer.Status, answer.Headers["Access-Control-Allow-Headers"]));
+        Assert.Equal(
+            (204, "content-type,authorization"),
+            (answer.Status, answer.Headers["Access-Control-Allow-Headers"])
+        );
         Assert.Contains("PUT", answer.Headers["Access-Control-Allow-Methods"], StringComparison.Ordinal);
     }
 
@@ -75,8 +91,11 @@ public sealed class DkronGuardSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Omits_CORS_headers_for_requests_without_an_origin() => Assert.False((await GetAsync("/v1/jobs")).Headers.Contains("Access-Control-Allow-Origin"));
+    public async Task Omits_CORS_headers_for_requests_without_an_origin() =>
+        Assert.False((await GetAsync("/v1/jobs")).Headers.Contains("Access-Control-Allow-Origin"));
 
     private static Task<BufferedResponse> GetWithOriginAsync(ApiHost host, string origin) =>
-        host.SendAsync(HttpMethod.Get, "/v1/jobs", content: null, request => request.Headers.TryAddWithoutValidation("Origin", origin));
+        host.SendAsync(HttpMethod.Get, "/v1/jobs", content: null, request =>
+            request.Headers.TryAddWithoutValidation("Origin", origin)
+        );
 }

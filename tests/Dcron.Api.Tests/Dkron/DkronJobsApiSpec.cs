@@ -23,7 +23,8 @@ public sealed class DkronJobsApiSpec : DkronSpec
             """
             {"id":"backup","name":"backup","displayname":"","timezone":"","schedule":"0 0 3 * * *","owner":"","owner_email":"","success_count":0,"error_count":0,"last_success":null,"last_error":null,"disabled":false,"tags":null,"metadata":null,"retries":0,"dependent_jobs":null,"parent_job":"","processors":null,"concurrency":"allow","executor":"shell","executor_config":{"command":"backup.sh"},"status":"","next":"2026-11-25T03:00:00Z","ephemeral":false,"starts_at":null,"expires_at":null}
             """,
-            answer.Text);
+            answer.Text
+        );
     }
 
     [Fact]
@@ -51,28 +52,61 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("""null""", "name cannot be empty")]
     [InlineData("""{"name":"BAD JOB NAME!","schedule":"@daily"}""", "name contains illegal character 'B'")]
     [InlineData("""{"name":"a","parent_job":"a"}""", "the job can not have itself as parent")]
-    [InlineData("""{"name":"a","schedule":"this is not cron"}""", "can't parse job schedule: expected exactly 6 fields, found 4: [this is not cron]")]
-    [InlineData("""{"name":"a","schedule":"@daily","concurrency":"never"}""", "invalid concurrency policy value, use \"allow\" or \"forbid\"")]
+    [InlineData(
+        """{"name":"a","schedule":"this is not cron"}""",
+        "can't parse job schedule: expected exactly 6 fields, found 4: [this is not cron]"
+    )]
+    [InlineData(
+        """{"name":"a","schedule":"@daily","concurrency":"never"}""",
+        "invalid concurrency policy value, use \"allow\" or \"forbid\""
+    )]
     [InlineData("""{"name":"a","schedule":"@daily","timezone":"Not/Valid"}""", "unknown time zone Not/Valid")]
-    [InlineData("""{"name":"a","schedule":"@daily","executor":"shell","executor_config":{"command":"x","timeout":"soon"}}""", "Error parsing job timeout value")]
+    [InlineData(
+        """{"name":"a","schedule":"@daily","executor":"shell","executor_config":{"command":"x","timeout":"soon"}}""",
+        "Error parsing job timeout value"
+    )]
     public async Task Rejects_an_invalid_job_with_the_Dkron_error_message(string body, string message)
     {
         var answer = await PostAsync("/v1/jobs", body);
 
-        Assert.Equal((400, "text/plain; charset=utf-8", $"Job validation failed: {message}."), (answer.Status, answer.ContentType, answer.Text));
+        Assert.Equal(
+            (400, "text/plain; charset=utf-8", $"Job validation failed: {message}."),
+            (answer.Status, answer.ContentType, answer.Text)
+        );
         Assert.Empty(Client.Commands);
     }
 
     [Theory]
     [InlineData("", "Unable to parse payload: EOF.")]
-    [InlineData("""{"name":1}""", "Unable to parse payload: json: cannot unmarshal number into Go struct field Job.name of type string.")]
+    [InlineData(
+        """{"name":1}""",
+        "Unable to parse payload: json: cannot unmarshal number into Go struct field Job.name of type string."
+    )]
     [InlineData("""{"name":"a","\ud800":1}""", "Unable to parse payload: the name of a field is not valid Unicode.")]
-    [InlineData("""{"name":"a","tags":{"\udc00":"1"}}""", "Unable to parse payload: the name of a field is not valid Unicode.")]
-    [InlineData("""{"name":"a","processors":{"\ud800":{}}}""", "Unable to parse payload: the name of a field is not valid Unicode.")]
-    [InlineData("""{"name":"a","retries":-1}""", "Unable to parse payload: json: cannot unmarshal number -1 into Go struct field Job.retries of type uint.")]
-    [InlineData("""{"name":"a","executor_config":{"timeout":5}}""", "Unable to parse payload: json: cannot unmarshal number into Go struct field Job.executor_config of type string.")]
-    [InlineData("""{"name":"a","tags":[]}""", "Unable to parse payload: json: cannot unmarshal array into Go struct field Job.tags of type map[string]string.")]
-    [InlineData("""{"name":"a","concurrency":false}""", "Unable to parse payload: json: cannot unmarshal bool into Go struct field Job.concurrency of type string.")]
+    [InlineData(
+        """{"name":"a","tags":{"\udc00":"1"}}""",
+        "Unable to parse payload: the name of a field is not valid Unicode."
+    )]
+    [InlineData(
+        """{"name":"a","processors":{"\ud800":{}}}""",
+        "Unable to parse payload: the name of a field is not valid Unicode."
+    )]
+    [InlineData(
+        """{"name":"a","retries":-1}""",
+        "Unable to parse payload: json: cannot unmarshal number -1 into Go struct field Job.retries of type uint."
+    )]
+    [InlineData(
+        """{"name":"a","executor_config":{"timeout":5}}""",
+        "Unable to parse payload: json: cannot unmarshal number into Go struct field Job.executor_config of type string."
+    )]
+    [InlineData(
+        """{"name":"a","tags":[]}""",
+        "Unable to parse payload: json: cannot unmarshal array into Go struct field Job.tags of type map[string]string."
+    )]
+    [InlineData(
+        """{"name":"a","concurrency":false}""",
+        "Unable to parse payload: json: cannot unmarshal bool into Go struct field Job.concurrency of type string."
+    )]
     [InlineData("""[]""", "Unable to parse payload: json: cannot unmarshal array into Go value of type dkron.Job.")]
     public async Task Rejects_an_unparsable_body(string body, string text)
     {
@@ -84,7 +118,11 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task Refuses_an_empty_start_time()
     {
-        Assert.StartsWith("Unable to parse payload: ", (await PostAsync("/v1/jobs", """{"name":"a","schedule":"@daily","starts_at":""}""")).Text, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Unable to parse payload: ",
+            (await PostAsync("/v1/jobs", """{"name":"a","schedule":"@daily","starts_at":""}""")).Text,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -92,7 +130,9 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("2026-11-01T00:00:00Z", "2026-11-25T03:00:00Z")]
     public async Task Shows_a_future_start_time_as_the_next_run_time(string start, string next)
     {
-        await CreateAsync(MinimalJob.Replace("{\"name\"", $"{{\"starts_at\":\"{start}\",\"name\"", StringComparison.Ordinal));
+        await CreateAsync(
+            MinimalJob.Replace("{\"name\"", $"{{\"starts_at\":\"{start}\",\"name\"", StringComparison.Ordinal)
+        );
 
         Assert.Equal(next, (await GetAsync("/v1/jobs/backup")).Json.GetProperty("next").GetString());
     }
@@ -100,10 +140,12 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task Tolerates_mixed_case_nulls_duplicate_fields_and_trailing_text()
     {
-        var job = await CreateAsync("""
+        var job = await CreateAsync(
+            """
             {"Name":"first","NAME":"backup","Schedule":"@daily","owner":null,"retries":null,"tags":null,"processors":null,"parent_job":null,"disabled":null,
              "starts_at":null,"next":null,"concurrency":null,"executor":"shell","executor_config":{"command":"x","env":null}} trailing
-            """);
+            """
+        );
 
         Assert.Equal("backup", job.GetProperty("name").GetString());
         Assert.Equal("allow", job.GetProperty("concurrency").GetString());
@@ -113,7 +155,10 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task Returns_404_with_a_message_for_a_missing_parent()
     {
-        var answer = await PostAsync("/v1/jobs", """{"name":"child","parent_job":"nobody","executor":"shell","executor_config":{"command":"x"}}""");
+        var answer = await PostAsync(
+            "/v1/jobs",
+            """{"name":"child","parent_job":"nobody","executor":"shell","executor_config":{"command":"x"}}"""
+        );
 
         Assert.Equal((404, "specified parent job not found"), (answer.Status, answer.Text));
     }
@@ -192,9 +237,14 @@ public sealed class DkronJobsApiSpec : DkronSpec
         var off = await PostAsync("/v1/jobs/backup/toggle");
         var on = await PostAsync("/v1/jobs/backup/toggle");
 
-        Assert.Equal((200, true, "/v1/jobs/backup/toggle"), (off.Status, off.Json.GetProperty("disabled").GetBoolean(), off.Headers.Location!.ToString()));
+        Assert.Equal(
+            (200, true, "/v1/jobs/backup/toggle"),
+            (off.Status, off.Json.GetProperty("disabled").GetBoolean(), off.Headers.Location!.ToString())
+        );
         Assert.False(on.Json.GetProperty("disabled").GetBoolean());
-        Assert.True(Client.Commands.ToArray() is [JobCommand.Put, JobCommand.Pause, JobCommand.Resume { SkipsMissed: true }]);
+        Assert.True(
+            Client.Commands.ToArray() is [JobCommand.Put, JobCommand.Pause, JobCommand.Resume { SkipsMissed: true }]
+        );
     }
 
     [Fact]
@@ -206,7 +256,10 @@ public sealed class DkronJobsApiSpec : DkronSpec
             EditDescriptionConcurrently("backup", $"disabled: {disabled}");
             var answer = await PostAsync("/v1/jobs/backup/toggle");
 
-            Assert.Equal((disabled, $"disabled: {disabled}"), (answer.Json.GetProperty("disabled").GetBoolean(), DescriptionOf("backup")));
+            Assert.Equal(
+                (disabled, $"disabled: {disabled}"),
+                (answer.Json.GetProperty("disabled").GetBoolean(), DescriptionOf("backup"))
+            );
         }
     }
 
@@ -218,7 +271,9 @@ public sealed class DkronJobsApiSpec : DkronSpec
         await CreateAsync(MinimalJob);
 
         Assert.True(Client.Commands.Last() is JobCommand.Resume { SkipsMissed: true });
-        Assert.All(Client.Commands.OfType<JobCommand.Put>(), put => Assert.Equal(MisfirePolicy.Default, put.Definition.Misfire));
+        Assert.All(Client.Commands.OfType<JobCommand.Put>(), put =>
+            Assert.Equal(MisfirePolicy.Default, put.Definition.Misfire)
+        );
     }
 
     [Theory]
@@ -230,7 +285,8 @@ public sealed class DkronJobsApiSpec : DkronSpec
     public async Task Does_not_suggest_retrying_a_non_idempotent_request(string path, string? body)
     {
         await CreateAsync(MinimalJob);
-        Client.BeforeCommand = _ => throw new SchedulerUnavailableException("No scheduler responded. It is safe to retry.");
+        Client.BeforeCommand = _ =>
+            throw new SchedulerUnavailableException("No scheduler responded. It is safe to retry.");
 
         var answer = await Host.SendAsync(HttpMethod.Post, path, body);
 
@@ -242,7 +298,9 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task A_new_disabled_job_has_no_due_time_until_it_is_paused()
     {
-        var job = await CreateAsync(MinimalJob.Replace("{\"name\"", "{\"disabled\":true,\"name\"", StringComparison.Ordinal));
+        var job = await CreateAsync(
+            MinimalJob.Replace("{\"name\"", "{\"disabled\":true,\"name\"", StringComparison.Ordinal)
+        );
 
         Assert.True(job.GetProperty("disabled").GetBoolean());
         Assert.Equal("2026-11-25T03:00:00Z", job.GetProperty("next").GetString());
@@ -265,10 +323,21 @@ public sealed class DkronJobsApiSpec : DkronSpec
     {
         Client.Fault = new SchedulerUnavailableException("no scheduler");
 
-        foreach (var (method, path) in new[] { ("POST", "/v1/jobs"), ("GET", "/v1/jobs/backup"), ("DELETE", "/v1/jobs/backup"), ("POST", "/v1/jobs/backup") })
+        foreach (
+            var (method, path) in new[]
+            {
+                ("POST", "/v1/jobs"),
+                ("GET", "/v1/jobs/backup"),
+                ("DELETE", "/v1/jobs/backup"),
+                ("POST", "/v1/jobs/backup"),
+            }
+        )
         {
             var answer = await SendAsync(HttpMethod.Parse(method), path, method == "POST" ? MinimalJob : null);
-            Assert.Equal((503, "no scheduler", "1"), (answer.Status, answer.Text, answer.Headers.RetryAfter!.ToString()));
+            Assert.Equal(
+                (503, "no scheduler", "1"),
+                (answer.Status, answer.Text, answer.Headers.RetryAfter!.ToString())
+            );
         }
 
         Assert.Equal(200, (await SendAsync(HttpMethod.Get, "/v1/jobs")).Status);
@@ -277,21 +346,33 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task An_edit_preserves_fields_that_only_the_native_API_has()
     {
-        StoreNativeJob("native", job => job with
-        {
-            Description = "ours",
-            OnLost = OnLost.Rerun,
-            KillGrace = TimeSpan.FromSeconds(3),
-            Retry = new RetryPolicy(3, TimeSpan.FromMinutes(1), 2, TimeSpan.FromHours(1)),
-            Work = new ShellWork { Command = "x", Shell = "/bin/bash" },
-        });
+        StoreNativeJob("native", job =>
+            job with
+            {
+                Description = "ours",
+                OnLost = OnLost.Rerun,
+                KillGrace = TimeSpan.FromSeconds(3),
+                Retry = new RetryPolicy(3, TimeSpan.FromMinutes(1), 2, TimeSpan.FromHours(1)),
+                Work = new ShellWork { Command = "x", Shell = "/bin/bash" },
+            }
+        );
         var shown = (await GetAsync("/v1/jobs/native")).Json;
-        await SendAsync(HttpMethod.Put, "/v1/jobs/native", shown.GetRawText().Replace("\"owner\":\"\"", "\"owner\":\"Ada\"", StringComparison.Ordinal));
+        await SendAsync(
+            HttpMethod.Put,
+            "/v1/jobs/native",
+            shown.GetRawText().Replace("\"owner\":\"\"", "\"owner\":\"Ada\"", StringComparison.Ordinal)
+        );
 
         var before = Client.Commands.OfType<JobCommand.Put>().Last().Definition;
         Assert.Equal(("0 30 4 * * 1-5", "Ada"), (shown.GetProperty("schedule").GetString(), before.Owner.Name));
-        Assert.Equal(("30 4 * * 1-5", "Europe/Berlin", "ours", OnLost.Rerun), (before.Schedule.Text, before.Schedule.TimeZone, before.Description, before.OnLost));
-        Assert.Equal((3, TimeSpan.FromMinutes(1), "/bin/bash", 1), (before.Retry.Attempts, before.Retry.Delay, ((ShellWork)before.Work).Shell, before.Target.Nodes));
+        Assert.Equal(
+            ("30 4 * * 1-5", "Europe/Berlin", "ours", OnLost.Rerun),
+            (before.Schedule.Text, before.Schedule.TimeZone, before.Description, before.OnLost)
+        );
+        Assert.Equal(
+            (3, TimeSpan.FromMinutes(1), "/bin/bash", 1),
+            (before.Retry.Attempts, before.Retry.Delay, ((ShellWork)before.Work).Shell, before.Target.Nodes)
+        );
     }
 
     [Fact]
@@ -299,25 +380,55 @@ public sealed class DkronJobsApiSpec : DkronSpec
     {
         await CreateAsync(MinimalJob);
         var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;
-        Client.SetJob(view with
-        {
-            Counters = new Counters(4, 1, FakeClient.Now, null),
-            Last = [new LastOutcome(ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now), Outcome.Succeeded, "", FakeClient.Now)],
-        });
-        var answer = await CreateAsync(MinimalJob.Replace("{\"name\"", "{\"success_count\":10,\"error_count\":0,\"last_error\":\"2026-01-01T00:00:00Z\",\"name\"", StringComparison.Ordinal));
+        Client.SetJob(
+            view with
+            {
+                Counters = new Counters(4, 1, FakeClient.Now, null),
+                Last =
+                [
+                    new LastOutcome(
+                        ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now),
+                        Outcome.Succeeded,
+                        "",
+                        FakeClient.Now
+                    ),
+                ],
+            }
+        );
+        var answer = await CreateAsync(
+            MinimalJob.Replace(
+                "{\"name\"",
+                "{\"success_count\":10,\"error_count\":0,\"last_error\":\"2026-01-01T00:00:00Z\",\"name\"",
+                StringComparison.Ordinal
+            )
+        );
 
-        Assert.Equal((10, 1), (answer.GetProperty("success_count").GetInt32(), answer.GetProperty("error_count").GetInt32()));
-        Assert.Equal(("success", "2026-01-01T00:00:00Z", "2026-11-24T07:00:00Z"), (answer.GetProperty("status").GetString(), answer.GetProperty("last_error").GetString(), answer.GetProperty("last_success").GetString()));
+        Assert.Equal(
+            (10, 1),
+            (answer.GetProperty("success_count").GetInt32(), answer.GetProperty("error_count").GetInt32())
+        );
+        Assert.Equal(
+            ("success", "2026-01-01T00:00:00Z", "2026-11-24T07:00:00Z"),
+            (
+                answer.GetProperty("status").GetString(),
+                answer.GetProperty("last_error").GetString(),
+                answer.GetProperty("last_success").GetString()
+            )
+        );
     }
 
     [Fact]
     public async Task A_dry_run_returns_notes_and_changes_nothing()
     {
-        var answer = await PostAsync("/v1/jobs?dryrun", """{"name":"a","schedule":"@every 1m","executor":"kafka","executor_config":{"topic":"x"},"parent_job":"nobody"}""");
+        var answer = await PostAsync(
+            "/v1/jobs?dryrun",
+            """{"name":"a","schedule":"@every 1m","executor":"kafka","executor_config":{"topic":"x"},"parent_job":"nobody"}"""
+        );
 
         Assert.Equal(200, answer.Status);
         var notes = string.Join('\n', answer.Headers.GetValues("X-Dcron-Note"));
-        foreach (var word in new[] { "kafka", "parent_job", "no tags" }) Assert.Contains(word, notes, StringComparison.Ordinal);
+        foreach (var word in new[] { "kafka", "parent_job", "no tags" })
+            Assert.Contains(word, notes, StringComparison.Ordinal);
         Assert.Empty(Client.Commands);
     }
 }

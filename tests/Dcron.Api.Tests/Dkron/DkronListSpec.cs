@@ -9,7 +9,10 @@ public sealed class DkronListSpec : DkronSpec
     {
         var answer = await GetAsync("/v1/jobs");
 
-        Assert.Equal((200, "[]", "0"), (answer.Status, answer.Text, answer.Headers.GetValues("X-Total-Count").Single()));
+        Assert.Equal(
+            (200, "[]", "0"),
+            (answer.Status, answer.Text, answer.Headers.GetValues("X-Total-Count").Single())
+        );
     }
 
     [Theory]
@@ -22,7 +25,10 @@ public sealed class DkronListSpec : DkronSpec
     {
         StoreNativeJob("odd", job => job with { Foreign = job.Foreign.Add("dkron", carried) });
 
-        Assert.Equal("odd", Assert.Single((await GetAsync("/v1/jobs")).Json.EnumerateArray()).GetProperty("name").GetString());
+        Assert.Equal(
+            "odd",
+            Assert.Single((await GetAsync("/v1/jobs")).Json.EnumerateArray()).GetProperty("name").GetString()
+        );
     }
 
     [Fact]
@@ -61,7 +67,10 @@ public sealed class DkronListSpec : DkronSpec
         var answer = await GetAsync("/v1/jobs" + query);
 
         Assert.Equal(200, answer.Status);
-        Assert.Equal(names, string.Join(',', answer.Json.EnumerateArray().Select(j => j.GetProperty("name").GetString())));
+        Assert.Equal(
+            names,
+            string.Join(',', answer.Json.EnumerateArray().Select(j => j.GetProperty("name").GetString()))
+        );
         Assert.Equal(total.ToString(), answer.Headers.GetValues("X-Total-Count").Single());
     }
 
@@ -81,23 +90,34 @@ public sealed class DkronListSpec : DkronSpec
     {
         await CreateAsync(MinimalJob);
 
-        Assert.StartsWith("[\n    {\n        \"id\": \"backup\",\n", (await GetAsync("/v1/jobs" + query)).Text, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "[\n    {\n        \"id\": \"backup\",\n",
+            (await GetAsync("/v1/jobs" + query)).Text,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task Escapes_HTML_characters_like_Go_and_leaves_non_ASCII_text_unescaped()
     {
-        await CreateAsync("""{"name":"größe","schedule":"@daily","executor":"shell","executor_config":{"command":"a && b <c >d é"}}""");
+        await CreateAsync(
+            """{"name":"größe","schedule":"@daily","executor":"shell","executor_config":{"command":"a && b <c >d é"}}"""
+        );
         var text = (await GetAsync("/v1/jobs/gr%C3%B6%C3%9Fe")).Text;
 
         Assert.Contains("""a \u0026\u0026 b \u003cc \u003ed é""", text, StringComparison.Ordinal);
-        Assert.Equal("a && b <c >d é", JsonDocument.Parse(text).RootElement.GetProperty("executor_config").GetProperty("command").GetString());
+        Assert.Equal(
+            "a && b <c >d é",
+            JsonDocument.Parse(text).RootElement.GetProperty("executor_config").GetProperty("command").GetString()
+        );
     }
 
     private async Task CreateSampleJobsAsync()
     {
         await CreateAsync("""{"name":"beta","schedule":"@daily","disabled":true}""");
         await CreateAsync("""{"name":"alpha","schedule":"0 0 5 * * *","metadata":{"cron":"auto","team":"a"}}""");
-        await CreateAsync("""{"name":"gamma","displayname":"The third","schedule":"0 0 4 * * *","metadata":{"cron":"auto","team":"b"},"status":"success","success_count":3}""");
+        await CreateAsync(
+            """{"name":"gamma","displayname":"The third","schedule":"0 0 4 * * *","metadata":{"cron":"auto","team":"b"},"status":"success","success_count":3}"""
+        );
     }
 }

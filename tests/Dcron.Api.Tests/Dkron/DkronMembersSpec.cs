@@ -37,7 +37,13 @@ public sealed class DkronMembersSpec : DkronSpec
         var answer = await GetAsync(path);
 
         Assert.Equal((200, "a"), (answer.Status, answer.Json.GetProperty("agent").GetProperty("name").GetString()));
-        Assert.Equal(("2", "1"), (answer.Json.GetProperty("serf").GetProperty("members").GetString(), answer.Json.GetProperty("serf").GetProperty("failed").GetString()));
+        Assert.Equal(
+            ("2", "1"),
+            (
+                answer.Json.GetProperty("serf").GetProperty("members").GetString(),
+                answer.Json.GetProperty("serf").GetProperty("failed").GetString()
+            )
+        );
         Assert.Equal("eu", answer.Json.GetProperty("tags").GetProperty("dc").GetString());
     }
 
@@ -45,14 +51,37 @@ public sealed class DkronMembersSpec : DkronSpec
     public async Task Lists_members_with_stable_ids()
     {
         var first = await GetAsync("/v1/members?_end=10&_order=ASC&_sort=id&_start=0");
-var second = await GetAsync("/v1/members");
+        var second = await GetAsync("/v1/members");
 
         Assert.Equal("2", first.Headers.GetValues("X-Total-Count").Single());
         Assert.Equal(first.Text, second.Text);
         Assert.Equal(
-            ["Name", "Addr", "Port", "Tags", "Status", "ProtocolMin", "ProtocolMax", "ProtocolCur", "DelegateMin", "DelegateMax", "DelegateCur", "id", "statusText"],
-            first.Json[0].EnumerateObject().Select(m => m.Name));
-        Assert.Equal(("127.0.0.1", 4053, "alive", "failed"), (first.Json[0].GetProperty("Addr").GetString(), first.Json[0].GetProperty("Port").GetInt32(), first.Json[0].GetProperty("statusText").GetString(), first.Json[1].GetProperty("statusText").GetString()));
+            [
+                "Name",
+                "Addr",
+                "Port",
+                "Tags",
+                "Status",
+                "ProtocolMin",
+                "ProtocolMax",
+                "ProtocolCur",
+                "DelegateMin",
+                "DelegateMax",
+                "DelegateCur",
+                "id",
+                "statusText",
+            ],
+            first.Json[0].EnumerateObject().Select(m => m.Name)
+        );
+        Assert.Equal(
+            ("127.0.0.1", 4053, "alive", "failed"),
+            (
+                first.Json[0].GetProperty("Addr").GetString(),
+                first.Json[0].GetProperty("Port").GetInt32(),
+                first.Json[0].GetProperty("statusText").GetString(),
+                first.Json[1].GetProperty("statusText").GetString()
+            )
+        );
         Assert.NotEqual(first.Json[0].GetProperty("id").GetString(), first.Json[1].GetProperty("id").GetString());
     }
 
@@ -89,13 +118,20 @@ var second = await GetAsync("/v1/members");
         var answer = await SendAsync(HttpMethod.Parse(method), path);
 
         Assert.Equal(404, answer.Status);
-        if (method != "HEAD") Assert.Equal(("404 page not found", "text/plain; charset=utf-8"), (answer.Text, answer.ContentType));
+        if (method != "HEAD")
+            Assert.Equal(("404 page not found", "text/plain; charset=utf-8"), (answer.Text, answer.ContentType));
         Assert.False(answer.Headers.Contains("X-Whom"));
     }
 
     [Fact]
     public async Task Serves_debug_variables() =>
-        Assert.Equal(("a", 1), ((await GetAsync("/debug/vars")).Json.GetProperty("node").GetString(), (await GetAsync("/debug/vars")).Json.GetProperty("scheduler_started").GetInt32()));
+        Assert.Equal(
+            ("a", 1),
+            (
+                (await GetAsync("/debug/vars")).Json.GetProperty("node").GetString(),
+                (await GetAsync("/debug/vars")).Json.GetProperty("scheduler_started").GetInt32()
+            )
+        );
 
     [Theory]
     [InlineData("/ui")]

@@ -10,15 +10,22 @@ public sealed class DkronRestoreSpec : DkronSpec
     public async Task Restores_jobs_from_the_output_of_the_job_list()
     {
         await CreateAsync(MinimalJob);
-        await CreateAsync("""{"name":"a-child","parent_job":"backup","executor":"shell","executor_config":{"command":"x"},"displayname":"Child"}""");
-        await CreateAsync("""{"name":"kafka","schedule":"TZ=Asia/Tokyo 0 0 ~ 13 * 5","executor":"kafka","executor_config":{"topic":"x"},"processors":{"log":{"forward":"true"}},"tags":{"my_role":"db:1"},"disabled":true,"retries":3,"success_count":4}""");
+        await CreateAsync(
+            """{"name":"a-child","parent_job":"backup","executor":"shell","executor_config":{"command":"x"},"displayname":"Child"}"""
+        );
+        await CreateAsync(
+            """{"name":"kafka","schedule":"TZ=Asia/Tokyo 0 0 ~ 13 * 5","executor":"kafka","executor_config":{"topic":"x"},"processors":{"log":{"forward":"true"}},"tags":{"my_role":"db:1"},"disabled":true,"retries":3,"success_count":4}"""
+        );
         var backup = (await GetAsync("/v1/jobs")).Text;
 
         await using var other = await ApiHost.StartAsync();
         var answer = await other.SendAsync(HttpMethod.Post, "/v1/restore", Form("file", backup));
 
         Assert.Equal((200, "application/json; charset=utf-8"), (answer.Status, answer.ContentType));
-        Assert.Equal("""["success create backup","success create kafka","success create a-child"]""", JsonSerializer.Deserialize<string>(answer.Text));
+        Assert.Equal(
+            """["success create backup","success create kafka","success create a-child"]""",
+            JsonSerializer.Deserialize<string>(answer.Text)
+        );
         Assert.Equal(backup, (await other.GetAsync("/v1/jobs")).Text);
     }
 
@@ -35,7 +42,10 @@ public sealed class DkronRestoreSpec : DkronSpec
             Content-Type: multipart/form-data; boundary=------------------------5f1d0c6f3e6f0a53
             """,
             "--------------------------5f1d0c6f3e6f0a53\r\nContent-Disposition: form-data; name=\"file\"; filename=\"backup.json\"\r\n"
-            + "Content-Type: application/octet-stream\r\n\r\n[" + MinimalJob + "]\r\n--------------------------5f1d0c6f3e6f0a53--\r\n");
+                + "Content-Type: application/octet-stream\r\n\r\n["
+                + MinimalJob
+                + "]\r\n--------------------------5f1d0c6f3e6f0a53--\r\n"
+        );
 
         Assert.Equal((200, "\"[\\\"success create backup\\\"]\""), (answer.Status, answer.Body));
     }
@@ -56,7 +66,9 @@ public sealed class DkronRestoreSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Returns_404_for_a_body_that_is_not_a_form() => Assert.Equal(404, (await PostAsync("/v1/restore", "[]")).Status);
+    public async Task Returns_404_for_a_body_that_is_not_a_form() =>
+        Assert.Equal(404, (await PostAsync("/v1/restore", "[]")).Status);
 
-    private static MultipartFormDataContent Form(string field, string file) => new() { { new ByteArrayContent(Encoding.UTF8.GetBytes(file)), field, "backup.json" } };
+    private static MultipartFormDataContent Form(string field, string file) =>
+        new() { { new ByteArrayContent(Encoding.UTF8.GetBytes(file)), field, "backup.json" } };
 }

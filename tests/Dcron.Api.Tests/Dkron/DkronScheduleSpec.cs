@@ -67,7 +67,11 @@ public sealed class DkronScheduleSpec
     {
         var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(text, "", Job, parent: ""));
 
-        Assert.StartsWith("Job validation failed: can't parse job schedule: ", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Job validation failed: can't parse job schedule: ",
+            refusal.Message,
+            StringComparison.Ordinal
+        );
         Assert.Contains(message, DkronWording.ToReleasedWording(refusal.Message), StringComparison.Ordinal);
     }
 
@@ -91,22 +95,32 @@ public sealed class DkronScheduleSpec
     public void Fires_at_exactly_the_seconds_that_the_Dkron_expression_matches()
     {
         var second = Gen.Int[0, 59];
-        var item = Gen.OneOf(Gen.Const("*"), Gen.Const("?"), second.Select(s => s.ToString()), Gen.Select(second, Gen.Int[1, 70], (s, step) => $"{s}/{step}"), Gen.Int[1, 70].Select(step => $"*/{step}"));
-        item.Array[1, 3].Seeded().Sample(items =>
-        {
-            var schedule = DkronSchedule.Read($"{string.Join(',', items)} * * * * *", "", Job, parent: "");
-            var at = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddSeconds(-1);
-            var due = new List<int>();
-            while (schedule.Next(at) is { } next && next.Minute == 0) due.Add((at = next).Second);
-            Assert.Equal(Enumerable.Range(0, 60).Where(s => items.Any(i => MatchesSecond(i, s))), due);
-        });
+        var item = Gen.OneOf(
+            Gen.Const("*"),
+            Gen.Const("?"),
+            second.Select(s => s.ToString()),
+            Gen.Select(second, Gen.Int[1, 70], (s, step) => $"{s}/{step}"),
+            Gen.Int[1, 70].Select(step => $"*/{step}")
+        );
+        item.Array[1, 3]
+            .Seeded()
+            .Sample(items =>
+            {
+                var schedule = DkronSchedule.Read($"{string.Join(',', items)} * * * * *", "", Job, parent: "");
+                var at = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddSeconds(-1);
+                var due = new List<int>();
+                while (schedule.Next(at) is { } next && next.Minute == 0)
+                    due.Add((at = next).Second);
+                Assert.Equal(Enumerable.Range(0, 60).Where(s => items.Any(i => MatchesSecond(i, s))), due);
+            });
     }
 
     private static bool MatchesSecond(string item, int second)
     {
         var parts = item.Split('/');
         var start = parts[0] is "*" or "?" ? 0 : int.Parse(parts[0]);
-        if (parts.Length == 2) return second >= start && (second - start) % int.Parse(parts[1]) == 0;
+        if (parts.Length == 2)
+            return second >= start && (second - start) % int.Parse(parts[1]) == 0;
         return parts[0] is "*" or "?" || second == start;
     }
 }

@@ -26,7 +26,10 @@ public sealed class DkronTermsSpec
     [Fact]
     public void Keeps_a_built_in_Dkron_tag_if_a_node_has_it()
     {
-        Assert.Equal(new Target(ParseTags("dc=dc1"), 1), DkronTags.Read(ParseTags("dc=dc1:1"), known: tag => tag == "dc"));
+        Assert.Equal(
+            new Target(ParseTags("dc=dc1"), 1),
+            DkronTags.Read(ParseTags("dc=dc1:1"), known: tag => tag == "dc")
+        );
     }
 
     [Theory]
@@ -35,7 +38,11 @@ public sealed class DkronTermsSpec
     [InlineData("a=x:-1")]
     public void Rejects_a_node_count_that_selects_no_node(string tags)
     {
-        Assert.Contains("never run", Assert.Throws<DkronRefusal>(() => DkronTags.Read(ParseTags(tags), known: _ => false)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "never run",
+            Assert.Throws<DkronRefusal>(() => DkronTags.Read(ParseTags(tags), known: _ => false)).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -122,7 +129,8 @@ public sealed class DkronTermsSpec
     [InlineData("echo \"\"(")]
     [InlineData("echo $(date")]
     [InlineData("echo `date")]
-    public void Refuses_a_command_that_cannot_be_split(string line) => Assert.Throws<FormatException>(() => ShellWords.Split(line, out _));
+    public void Refuses_a_command_that_cannot_be_split(string line) =>
+        Assert.Throws<FormatException>(() => ShellWords.Split(line, out _));
 
     [Fact]
     public void Joined_arguments_round_trip_through_splitting()
@@ -133,5 +141,8 @@ public sealed class DkronTermsSpec
     }
 
     private static ImmutableSortedDictionary<string, string> ParseTags(string pairs) =>
-        pairs.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(p => p.Split('=', 2)).ToImmutableSortedDictionary(p => p[0], p => p[1], StringComparer.Ordinal);
+        pairs
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(p => p.Split('=', 2))
+            .ToImmutableSortedDictionary(p => p[0], p => p[1], StringComparer.Ordinal);
 }

@@ -27,7 +27,9 @@ public sealed class MetricsEndpointSpec
         await using var app = builder.Build().MapDcronMetrics();
         await app.StartAsync();
         using var meter = new Meter("Dcron.Executor");
-        meter.CreateCounter<long>("dkron.job.executions.succeeded").Add(3, new KeyValuePair<string, object?>("job_name", "backup"));
+        meter
+            .CreateCounter<long>("dkron.job.executions.succeeded")
+            .Add(3, new KeyValuePair<string, object?>("job_name", "backup"));
         using var http = new HttpClient();
         using var response = await http.GetAsync(new Uri(app.Urls.Single() + "/metrics"));
         var text = await response.Content.ReadAsStringAsync();
@@ -41,19 +43,31 @@ public sealed class MetricsEndpointSpec
     public async Task The_first_scrape_reports_a_job_without_an_eligible_node_as_unhealthy()
     {
         var client = new FakeClient();
-var name = JobId.Of("stranded");
-        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() };
+        var name = JobId.Of("stranded");
+        var job = new JobDefinition
+        {
+            Name = name,
+            Schedule = ScheduleParser.Parse("@daily", null, name),
+            Work = new NoopWork(),
+        };
         client.SetJob(new JobView(job, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
         client.Nodes = [new("a", "", ["api"], job.Target.Tags, "up", 0, 0, 0, TimeSpan.Zero)];
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
-        builder.Services.AddDcronMetrics("n1").AddJobMetrics().AddSingleton(TimeProvider.System)
-            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection).AddKeyedSingleton<IDcronClient>(Unguarded.Key, client);
+        builder
+            .Services.AddDcronMetrics("n1")
+            .AddJobMetrics()
+            .AddSingleton(TimeProvider.System)
+            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
+            .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client);
         await using var app = builder.Build().MapDcronMetrics();
         await app.StartAsync();
         using var http = new HttpClient();
 
-        Assert.Matches(@"dcron_job_healthy\{[^}]*stranded[^}]*\} 0", await http.GetStringAsync(new Uri(app.Urls.Single() + "/metrics")));
+        Assert.Matches(
+            @"dcron_job_healthy\{[^}]*stranded[^}]*\} 0",
+            await http.GetStringAsync(new Uri(app.Urls.Single() + "/metrics"))
+        );
     }
 }

@@ -16,8 +16,14 @@ public sealed class OpsApiSpec : ApiSpec
         var palettes = (await Host.GetAsync("/api/ops")).Json.GetProperty("items").EnumerateArray().ToList();
 
         Assert.Equal(["cluster", "dcron", "actor", "log"], palettes.Select(p => p.GetProperty("name").GetString()));
-        var pause = palettes[1].GetProperty("commands").EnumerateArray().Single(c => c.GetProperty("name").GetString() == "pause");
-        Assert.Equal("""[{"name":"job","switch":"-j","description":"job name","required":true},{"name":"reason","switch":"-r","description":"reason for the pause","required":false}]""", pause.GetProperty("arguments").GetRawText());
+        var pause = palettes[1]
+            .GetProperty("commands")
+            .EnumerateArray()
+            .Single(c => c.GetProperty("name").GetString() == "pause");
+        Assert.Equal(
+            """[{"name":"job","switch":"-j","description":"job name","required":true},{"name":"reason","switch":"-r","description":"reason for the pause","required":false}]""",
+            pause.GetProperty("arguments").GetRawText()
+        );
     }
 
     [Theory]
@@ -31,7 +37,10 @@ public sealed class OpsApiSpec : ApiSpec
         Assert.Equal("paused nightly\n", await RunAsync(line));
 
         var pause = (await Host.GetAsync("/api/jobs/nightly")).Json.GetProperty("paused");
-        Assert.Equal(("the disk is full", "ops"), (pause.GetProperty("reason").GetString(), pause.GetProperty("by").GetString()));
+        Assert.Equal(
+            ("the disk is full", "ops"),
+            (pause.GetProperty("reason").GetString(), pause.GetProperty("by").GetString())
+        );
     }
 
     [Fact]
@@ -39,10 +48,15 @@ public sealed class OpsApiSpec : ApiSpec
     {
         await Host.PutJobAsync("nightly", """{"schedule":"0 3 * * *","work":{"kind":"noop"}}""");
 
-        Assert.Equal("JOB      SCHEDULE   STATE   NEXT DUE\nnightly  0 3 * * *  active  2026-11-25T03:00:00Z\n", await RunAsync("dcron jobs"));
+        Assert.Equal(
+            "JOB      SCHEDULE   STATE   NEXT DUE\nnightly  0 3 * * *  active  2026-11-25T03:00:00Z\n",
+            await RunAsync("dcron jobs")
+        );
         Assert.Equal("a\n", await RunAsync("dcron leader"));
         Assert.StartsWith(
-            "a (127.0.0.1:4053) is the active scheduler in term 7, since 2026-11-24T07:00:00Z\n1 of 2 nodes are up", await RunAsync("cluster status"));
+            "a (127.0.0.1:4053) is the active scheduler in term 7, since 2026-11-24T07:00:00Z\n1 of 2 nodes are up",
+            await RunAsync("cluster status")
+        );
         Assert.Contains("b     127.0.0.1:4054  unreachable  scheduler", await RunAsync("cluster show"));
         Assert.StartsWith("nightly.", await RunAsync("dcron run nightly"));
         Assert.Contains("  dcron pause -j JOB [-r REASON]  ", await RunAsync("help dcron"));
@@ -75,16 +89,23 @@ public sealed class OpsApiSpec : ApiSpec
     [Fact]
     public async Task Drains_and_undrains_a_node()
     {
-        Assert.Equal("drained a; run 'cluster show' to see its remaining attempts\n", await RunAsync("dcron drain a -r 'a new disk'"));
+        Assert.Equal(
+            "drained a; run 'cluster show' to see its remaining attempts\n",
+            await RunAsync("dcron drain a -r 'a new disk'")
+        );
         Assert.StartsWith("undrained a", await RunAsync("dcron undrain a"));
         await Host.PutJobAsync("nightly", """{"schedule":"@daily","work":{"kind":"noop"}}""");
-        Assert.EndsWith("\nNo other node can run nightly: it will not run until a is undrained.\n", await RunAsync("dcron drain a"));
+        Assert.EndsWith(
+            "\nNo other node can run nightly: it will not run until a is undrained.\n",
+            await RunAsync("dcron drain a")
+        );
         Assert.StartsWith("undrained a", await RunAsync("dcron undrain a"));
         Assert.Equal("a was not drained\n", await RunAsync("dcron undrain a"));
     }
 
     [Fact]
-    public async Task Undraining_an_unknown_node_succeeds() => Assert.Equal("gone was not drained\n", await RunAsync("dcron undrain gone"));
+    public async Task Undraining_an_unknown_node_succeeds() =>
+        Assert.Equal("gone was not drained\n", await RunAsync("dcron undrain gone"));
 
     [Fact]
     public async Task Returns_a_problem_for_an_unavailable_scheduler_or_a_missing_command()
@@ -92,13 +113,18 @@ public sealed class OpsApiSpec : ApiSpec
         Client.Fault = new SchedulerUnavailableException("No scheduler answered.");
 
         (await SendAsync("dcron jobs")).AssertProblem(503, "scheduler-unavailable");
-        Assert.Equal("is missing (for example: cluster show)", (await Host.SendAsync(HttpMethod.Post, "/api/ops", "{}")).AssertField("line"));
+        Assert.Equal(
+            "is missing (for example: cluster show)",
+            (await Host.SendAsync(HttpMethod.Post, "/api/ops", "{}")).AssertField("line")
+        );
     }
 
     [Fact]
     public async Task Shows_the_log_with_passwords_masked()
     {
-        using var log = new LoggerConfiguration().WriteTo.Sink(Host.Services.GetRequiredService<LogRing>()).CreateLogger();
+        using var log = new LoggerConfiguration()
+            .WriteTo.Sink(Host.Services.GetRequiredService<LogRing>())
+            .CreateLogger();
         log.Information("listening at {Address}", "http://127.0.0.1:8080");
         log.Warning("cannot reach {Store}", "postgres://dcron:hunter2@db with Password=hunter2;Host=db");
 
@@ -111,11 +137,21 @@ public sealed class OpsApiSpec : ApiSpec
     [Fact]
     public async Task Cluster_tail_streams_cluster_events()
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, "/api/ops") { Content = ApiHost.Json("""{"line":"cluster tail"}"""u8.ToArray()) };
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/api/ops")
+        {
+            Content = ApiHost.Json("""{"line":"cluster tail"}"""u8.ToArray()),
+        };
         using var response = await Host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
 
-        Host.Services.GetRequiredService<UpdateRing>().Add(new UpdateBatch([new Update.TermBegan(FakeClient.Now, 8, "b"), new Update.DueTimesSkipped(FakeClient.Now, JobId.Of("x"), FakeClient.Now, ""), new Update.NodeGone(FakeClient.Now, "a", "h:1")]));
+        Host.Services.GetRequiredService<UpdateRing>()
+            .Add(
+                new UpdateBatch([
+                    new Update.TermBegan(FakeClient.Now, 8, "b"),
+                    new Update.DueTimesSkipped(FakeClient.Now, JobId.Of("x"), FakeClient.Now, ""),
+                    new Update.NodeGone(FakeClient.Now, "a", "h:1"),
+                ])
+            );
 
         Assert.Equal("2026-11-24T07:00:00.000Z term 8 began on node b", await lines.ReadLineAsync());
         Assert.Equal("2026-11-24T07:00:00.000Z node a (h:1) left the cluster", await lines.ReadLineAsync());
@@ -129,5 +165,10 @@ public sealed class OpsApiSpec : ApiSpec
         return answer.Text;
     }
 
-    private Task<BufferedResponse> SendAsync(string line) => Host.SendAsync(HttpMethod.Post, "/api/ops", $$"""{"line":{{System.Text.Json.JsonSerializer.Serialize(line)}}}""");
+    private Task<BufferedResponse> SendAsync(string line) =>
+        Host.SendAsync(
+            HttpMethod.Post,
+            "/api/ops",
+            $$"""{"line":{{System.Text.Json.JsonSerializer.Serialize(line)}}}"""
+        );
 }

@@ -2,15 +2,20 @@ namespace Dcron.Api.Tests.SignIn;
 
 public sealed class SignInSettingsSpec : IDisposable
 {
-    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf").WithFile("oidc.conf", """
-        dcron.auth.mode = required
-        dcron.auth.oidc {
-          issuer = "https://login.example.org"
-          client-id = dcron
-          client-secret = hunter22
-          roles { "ada@example.org" = administrator, "Web Team" = [editor, "team=web shop"], "repo:a/b" = "operator team=web stage=test" }
-        }
-        """);
+    private readonly TestConfigLoader loading = new TestConfigLoader()
+        .WithConfig("single.conf")
+        .WithFile(
+            "oidc.conf",
+            """
+            dcron.auth.mode = required
+            dcron.auth.oidc {
+              issuer = "https://login.example.org"
+              client-id = dcron
+              client-secret = hunter22
+              roles { "ada@example.org" = administrator, "Web Team" = [editor, "team=web shop"], "repo:a/b" = "operator team=web stage=test" }
+            }
+            """
+        );
 
     [Fact]
     public void Accepts_any_group_name_and_does_not_print_the_client_secret()
@@ -18,8 +23,15 @@ public sealed class SignInSettingsSpec : IDisposable
         var config = loading.Load();
 
         Assert.Equal(
-            ["Web Team Editor team=web shop", "ada@example.org Administrator ", "repo:a/b Operator team=web,stage=test"],
-            config.SignIn.People!.Roles.Grants.Select(g => $"{g.Group} {g.Role} {string.Join(',', g.Labels)}").Order(StringComparer.Ordinal));
+            [
+                "Web Team Editor team=web shop",
+                "ada@example.org Administrator ",
+                "repo:a/b Operator team=web,stage=test",
+            ],
+            config
+                .SignIn.People!.Roles.Grants.Select(g => $"{g.Group} {g.Role} {string.Join(',', g.Labels)}")
+                .Order(StringComparer.Ordinal)
+        );
         Assert.DoesNotContain("hunter22", config.MaskedHocon, StringComparison.Ordinal);
     }
 
@@ -36,7 +48,11 @@ public sealed class SignInSettingsSpec : IDisposable
     [InlineData("cannot be read", "certificates.authority=none.pem")]
     [InlineData("must begin with CN=", "certificates.authority=none.pem", "certificates.roles.ada=viewer")]
     public void Invalid_sign_in_settings_prevent_the_node_from_starting(string problem, params string[] settings) =>
-        Assert.Contains(problem, string.Join('\n', loading.Set([.. settings.Select(one => "dcron.auth." + one)]).Problems()), StringComparison.Ordinal);
+        Assert.Contains(
+            problem,
+            string.Join('\n', loading.Set([.. settings.Select(one => "dcron.auth." + one)]).Problems()),
+            StringComparison.Ordinal
+        );
 
     public void Dispose() => loading.Dispose();
 }

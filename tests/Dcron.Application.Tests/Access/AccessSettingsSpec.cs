@@ -10,13 +10,21 @@ public sealed class AccessSettingsSpec
     [InlineData("auto", true, true, 0)]
     [InlineData("required", false, true, 0)]
     [InlineData("anonymous", true, false, 1)]
-    public void A_certificate_enables_authentication_and_disabling_it_causes_a_warning(string mode, bool secured, bool required, int warningCount)
+    public void A_certificate_enables_authentication_and_disabling_it_causes_a_warning(
+        string mode,
+        bool secured,
+        bool required,
+        int warningCount
+    )
     {
         var settings = new Settings();
-var warnings = new List<string>();
+        var warnings = new List<string>();
         settings.Set("dcron.auth.mode", mode, "the test");
 
-        Assert.Equal((required, warningCount), (AccessSettingsReader.Read(new SettingsReader(settings), secured, warnings).Required, warnings.Count));
+        Assert.Equal(
+            (required, warningCount),
+            (AccessSettingsReader.Read(new SettingsReader(settings), secured, warnings).Required, warnings.Count)
+        );
     }
 
     [Fact]
@@ -24,8 +32,14 @@ var warnings = new List<string>();
     {
         using var loading = new TestConfigLoader();
 
-        var problems = loading.Set("dcron.auth.mode=off", "dcron.http.proxies=[\"::1\", \"10.0.0.0/8\", \"nginx\"]").Problems();
+        var problems = loading
+            .Set("dcron.auth.mode=off", "dcron.http.proxies=[\"::1\", \"10.0.0.0/8\", \"nginx\"]")
+            .Problems();
 
-        Assert.Collection(problems, mode => Assert.Contains("anonymous", mode), proxy => Assert.Contains("see entry 3", proxy));
+        Assert.Collection(
+            problems,
+            mode => Assert.Contains("anonymous", mode),
+            proxy => Assert.Contains("see entry 3", proxy)
+        );
     }
 }

@@ -24,7 +24,14 @@ public sealed class GuardedClientSpec : IDisposable
         access = new CallerContext(new AccessSettings(Required: true), unguarded.Tokens.Copy, unguarded.Tokens.Clock);
         access.SetCaller(new Caller(CallerKind.Person, "ada", Role.Editor, [new("team", "web")]), "127.0.0.1", "ui");
         client = new GuardedClient(
-            unguarded, unguarded.Projection, new GuardedProjection(access, new CallerViews(unguarded, unguarded.Projection, unguarded.Tokens.Copy, unguarded.Tokens.Clock)), access);
+            unguarded,
+            unguarded.Projection,
+            new GuardedProjection(
+                access,
+                new CallerViews(unguarded, unguarded.Projection, unguarded.Tokens.Copy, unguarded.Tokens.Clock)
+            ),
+            access
+        );
     }
 
     public void Dispose() => access.Dispose();
@@ -32,12 +39,16 @@ public sealed class GuardedClientSpec : IDisposable
     [Fact]
     public async Task Paginates_a_few_visible_jobs_among_many_hidden_ones()
     {
-        for (var i = 1; i <= 3300; i++) StoreJob($"job{i:0000}", i % 1100 == 0 ? "web" : "db");
+        for (var i = 1; i <= 3300; i++)
+            StoreJob($"job{i:0000}", i % 1100 == 0 ? "web" : "db");
 
         var first = await client.ListJobsAsync(null, 2, default);
         var second = await client.ListJobsAsync(JobId.Of(first.Next!), 2, default);
 
-        Assert.Equal(["job1100", "job2200", "job3300"], first.Items.Concat(second.Items).Select(job => job.Definition.Name.Value));
+        Assert.Equal(
+            ["job1100", "job2200", "job3300"],
+            first.Items.Concat(second.Items).Select(job => job.Definition.Name.Value)
+        );
         Assert.Null(second.Next);
     }
 
@@ -48,7 +59,7 @@ public sealed class GuardedClientSpec : IDisposable
     {
         StoreJob("backup", "web");
         var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now.AddDays(-10));
-var started = FakeClient.Now.AddDays(startedAfterDays);
+        var started = FakeClient.Now.AddDays(startedAfterDays);
         var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Ended, started, started, null);
         unguarded.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
 
@@ -64,20 +75,46 @@ var started = FakeClient.Now.AddDays(startedAfterDays);
         var attempt = new AttemptId(ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now), "a", 1);
         unguarded.Executions[attempt.Execution] = new ExecutionView(attempt.Execution, Trigger.Schedule, 1, []);
         var output = unguarded.Outputs[attempt] = Channel.CreateUnbounded<OutputPart>();
-        Assert.True(output.Writer.TryWrite(new OutputPart(0, "a", 1, 0)) && output.Writer.TryWrite(new OutputPart(1, "b", 2, 0)));
+        Assert.True(
+            output.Writer.TryWrite(new OutputPart(0, "a", 1, 0)) && output.Writer.TryWrite(new OutputPart(1, "b", 2, 0))
+        );
         await using var parts = client.FollowOutputAsync(attempt, 0, default).GetAsyncEnumerator();
         Assert.True(await parts.MoveNextAsync());
 
-        if (relabelled) StoreJob("backup", "db");
-        else unguarded.RemoveJob(attempt.Execution.Job);
+        if (relabelled)
+            StoreJob("backup", "db");
+        else
+            unguarded.RemoveJob(attempt.Execution.Job);
 
-        if (relabelled) await Assert.ThrowsAsync<RefusalException>(async () => await parts.MoveNextAsync());
-        else Assert.True(await parts.MoveNextAsync());
+        if (relabelled)
+            await Assert.ThrowsAsync<RefusalException>(async () => await parts.MoveNextAsync());
+        else
+            Assert.True(await parts.MoveNextAsync());
     }
 
     private void StoreJob(string name, string team)
     {
-        var job = new JobDefinition { Name = JobId.Of(name), Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)), Work = new NoopWork() };
-        unguarded.SetJob(new JobView(job with { Labels = job.Labels.Add("team", team) }, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
+        var job = new JobDefinition
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)),
+            Work = new NoopWork(),
+        };
+        unguarded.SetJob(
+            new JobView(
+                job with
+                {
+                    Labels = job.Labels.Add("team", team),
+                },
+                1,
+                FakeClient.Now,
+                FakeClient.Now,
+                null,
+                FakeClient.Now,
+                [],
+                [],
+                []
+            )
+        );
     }
 }

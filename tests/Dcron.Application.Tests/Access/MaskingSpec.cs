@@ -13,12 +13,21 @@ public sealed class MaskingSpec
     public void Masks_the_default_of_an_input_whose_name_suggests_a_secret()
     {
         var name = JobId.Of("load");
-var work = new HttpWork { Url = "https://example.org" };
+        var work = new HttpWork { Url = "https://example.org" };
         var input = new JobInput("db_password", InputKind.Text) { Default = "sesame" };
-        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work, Inputs = [input] };
+        var job = new JobDefinition
+        {
+            Name = name,
+            Schedule = ScheduleParser.Parse("@daily", null, name),
+            Work = work,
+            Inputs = [input],
+        };
 
         Assert.Equal("***", Masking.Apply(job).Inputs[0].Default);
-        Assert.Contains("db_password", Masking.WhyNotSavable(Caller.Anonymous with { Kind = CallerKind.Certificate }, Masking.Apply(job), job));
+        Assert.Contains(
+            "db_password",
+            Masking.WhyNotSavable(Caller.Anonymous with { Kind = CallerKind.Certificate }, Masking.Apply(job), job)
+        );
     }
 
     [Theory]
@@ -27,21 +36,37 @@ var work = new HttpWork { Url = "https://example.org" };
     public void Hides_credentials_in_the_reason_of_a_job_that_an_earlier_release_stored(string reason)
     {
         var name = JobId.Of("load");
-var work = new ForeignWork { Executor = "http", Reason = reason };
+        var work = new ForeignWork { Executor = "http", Reason = reason };
         work = work with { Config = work.Config.Add("method", "GET") };
-        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };
+        var job = new JobDefinition
+        {
+            Name = name,
+            Schedule = ScheduleParser.Parse("@daily", null, name),
+            Work = work,
+        };
 
-        Assert.Equal(reason.Replace("SECRET", "***", StringComparison.Ordinal), Assert.IsType<ForeignWork>(Masking.Apply(job).Work).Reason);
+        Assert.Equal(
+            reason.Replace("SECRET", "***", StringComparison.Ordinal),
+            Assert.IsType<ForeignWork>(Masking.Apply(job).Work).Reason
+        );
     }
 
     [Fact]
     public void Accepts_the_mask_as_a_literal_value_only_without_authentication()
     {
         var name = JobId.Of("stars");
-var work = new HttpWork { Url = "https://example.org", Body = "***" };
-        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };
+        var work = new HttpWork { Url = "https://example.org", Body = "***" };
+        var job = new JobDefinition
+        {
+            Name = name,
+            Schedule = ScheduleParser.Parse("@daily", null, name),
+            Work = work,
+        };
 
         Assert.Null(Masking.WhyNotSavable(Caller.Anonymous, job, stored: null));
-        Assert.Contains("work.body", Masking.WhyNotSavable(Caller.Anonymous with { Kind = CallerKind.Certificate }, job, stored: null));
+        Assert.Contains(
+            "work.body",
+            Masking.WhyNotSavable(Caller.Anonymous with { Kind = CallerKind.Certificate }, job, stored: null)
+        );
     }
 }

@@ -22,8 +22,16 @@ public sealed class RestrictionsSpec
     private static readonly JobLabel Team = new("team", "a");
     private static readonly Caller Editor = new(CallerKind.Person, "ada", Role.Editor, [Team]);
     private static readonly Caller Administrator = new(CallerKind.Person, "root", Role.Administrator, []);
-    private static readonly JobDefinition UnlabelledJob = new() { Name = Name, Schedule = ScheduleParser.Parse("@manually", null, Name), Work = new NoopWork() };
-    private static readonly JobDefinition Job = UnlabelledJob with { Labels = UnlabelledJob.Labels.Add(Team.Name, Team.Value) };
+    private static readonly JobDefinition UnlabelledJob = new()
+    {
+        Name = Name,
+        Schedule = ScheduleParser.Parse("@manually", null, Name),
+        Work = new NoopWork(),
+    };
+    private static readonly JobDefinition Job = UnlabelledJob with
+    {
+        Labels = UnlabelledJob.Labels.Add(Team.Name, Team.Value),
+    };
 
     private readonly FakeClient unguarded = new();
 
@@ -35,7 +43,12 @@ public sealed class RestrictionsSpec
     [InlineData("limited.owner-email-domains=[\"example.org\"]", 0, false, "ada@example.org, eve@example.com")]
     [InlineData("limited.owner-email-domains=[\"example.org\"]", 0, false, "eve@notexample.org")]
     [InlineData("limited.owner-email-domains=[\"example.org\"]", 0, false, "eve%example.com@example.org")]
-    public async Task A_label_scoped_editor_cannot_set_a_restricted_job_field(string setting, int priority, bool ignoreBlackouts, string email)
+    public async Task A_label_scoped_editor_cannot_set_a_restricted_job_field(
+        string setting,
+        int priority,
+        bool ignoreBlackouts,
+        string email
+    )
     {
         var wanted = Job with { Priority = priority, IgnoreBlackouts = ignoreBlackouts, Owner = new Owner("", email) };
         Func<GuardedClient, Task> put = client => client.SendAsync(new JobCommand.Put(wanted), default);
@@ -43,15 +56,25 @@ public sealed class RestrictionsSpec
         Assert.False(await IsAllowedAsync(Editor, setting, put));
         Assert.True(await IsAllowedAsync(Editor with { Labels = [] }, setting, put));
         // The stored job already has the value, so the team can still edit the job.
-        Assert.True(await IsAllowedAsync(Editor, setting, client => client.SendAsync(new JobCommand.Put(wanted with { Description = "new" }), default)));
+        Assert.True(
+            await IsAllowedAsync(Editor, setting, client =>
+                client.SendAsync(new JobCommand.Put(wanted with { Description = "new" }), default)
+            )
+        );
         StoreJob(Job);
         Assert.True(await IsAllowedAsync(Editor, setting: null, put));
     }
 
     [Fact]
-    public async Task An_owner_in_a_listed_domain_is_allowed() => Assert.True(await IsAllowedAsync(
-        Editor, "limited.owner-email-domains=[\"example.org\"]",
-        client => client.SendAsync(new JobCommand.Put(Job with { Owner = new Owner("", "ada.l+cron@Example.org") }), default)));
+    public async Task An_owner_in_a_listed_domain_is_allowed() =>
+        Assert.True(
+            await IsAllowedAsync(Editor, "limited.owner-email-domains=[\"example.org\"]", client =>
+                client.SendAsync(
+                    new JobCommand.Put(Job with { Owner = new Owner("", "ada.l+cron@Example.org") }),
+                    default
+                )
+            )
+        );
 
     [Fact]
     public async Task Manual_runs_during_a_cluster_pause_can_be_restricted()
@@ -70,31 +93,45 @@ public sealed class RestrictionsSpec
     [InlineData("lift")]
     [InlineData("replace")]
     [InlineData("run")]
-    public Task A_label_pause_by_an_administrator_can_be_protected_from_editors(string action) => AssertProtectedAsync(
-        byAdministrator =>
-        {
-            unguarded.Pauses.Clear();
-            unguarded.Pauses.Add(new PauseRule(Team, "", "root", FakeClient.Now, null) { ByAdministrator = byAdministrator });
-        },
-        client => action switch
-        {
-            "lift" => client.LiftPauseAsync(PauseRule.GetId(Team), default),
-            "replace" => client.PauseJobsAsync(new SetPause(Team, "", "", FakeClient.Now.AddSeconds(1)), default),
-            _ => RunAsync(client),
-        });
+    public Task A_label_pause_by_an_administrator_can_be_protected_from_editors(string action) =>
+        AssertProtectedAsync(
+            byAdministrator =>
+            {
+                unguarded.Pauses.Clear();
+                unguarded.Pauses.Add(
+                    new PauseRule(Team, "", "root", FakeClient.Now, null) { ByAdministrator = byAdministrator }
+                );
+            },
+            client =>
+                action switch
+                {
+                    "lift" => client.LiftPauseAsync(PauseRule.GetId(Team), default),
+                    "replace" => client.PauseJobsAsync(
+                        new SetPause(Team, "", "", FakeClient.Now.AddSeconds(1)),
+                        default
+                    ),
+                    _ => RunAsync(client),
+                }
+        );
 
     [Theory]
     [InlineData("lift")]
     [InlineData("replace")]
     [InlineData("run")]
-    public Task A_job_pause_by_an_administrator_can_be_protected_from_editors(string action) => AssertProtectedAsync(
-        byAdministrator => StoreJob(Job, new Pause(FakeClient.Now, "") { ByAdministrator = byAdministrator }),
-        client => action switch
-        {
-            "lift" => client.SendAsync(new JobCommand.Resume(Name), default),
-            "replace" => client.SendAsync(new JobCommand.Pause(Name, "") { Until = FakeClient.Now.AddSeconds(1) }, default),
-            _ => RunAsync(client),
-        });
+    public Task A_job_pause_by_an_administrator_can_be_protected_from_editors(string action) =>
+        AssertProtectedAsync(
+            byAdministrator => StoreJob(Job, new Pause(FakeClient.Now, "") { ByAdministrator = byAdministrator }),
+            client =>
+                action switch
+                {
+                    "lift" => client.SendAsync(new JobCommand.Resume(Name), default),
+                    "replace" => client.SendAsync(
+                        new JobCommand.Pause(Name, "") { Until = FakeClient.Now.AddSeconds(1) },
+                        default
+                    ),
+                    _ => RunAsync(client),
+                }
+        );
 
     [Fact]
     public async Task A_refused_enable_through_the_Dkron_API_leaves_the_job_unchanged()
@@ -109,8 +146,15 @@ public sealed class RestrictionsSpec
             ExecutorConfig = UnlabelledJob.Labels.Add("command", "true"),
         };
 
-        Assert.False(await IsAllowedAsync(
-            Editor, ProtectAdminPausesSetting, client => new DkronJobs(client, unguarded.Projection, unguarded.Tokens.Clock).SaveAsync(sent, dryRun: false, default)));
+        Assert.False(
+            await IsAllowedAsync(Editor, ProtectAdminPausesSetting, client =>
+                new DkronJobs(client, unguarded.Projection, unguarded.Tokens.Clock).SaveAsync(
+                    sent,
+                    dryRun: false,
+                    default
+                )
+            )
+        );
 
         Assert.Equal(Job, (await unguarded.FindJobAsync(Name, default))!.Definition);
     }
@@ -131,7 +175,12 @@ public sealed class RestrictionsSpec
     private async Task AssertProtectedAsync(Action<bool> pause, Func<GuardedClient, Task> act)
     {
         (bool ByAdministrator, Caller Caller, string? Setting, bool Allowed)[] cases =
-            [(true, Editor, ProtectAdminPausesSetting, false), (true, Administrator, ProtectAdminPausesSetting, true), (false, Editor, ProtectAdminPausesSetting, true), (true, Editor, null, true)];
+        [
+            (true, Editor, ProtectAdminPausesSetting, false),
+            (true, Administrator, ProtectAdminPausesSetting, true),
+            (false, Editor, ProtectAdminPausesSetting, true),
+            (true, Editor, null, true),
+        ];
         foreach (var (byAdministrator, caller, setting, allowed) in cases)
         {
             pause(byAdministrator);
@@ -145,7 +194,10 @@ public sealed class RestrictionsSpec
     private async Task<bool> IsAllowedAsync(Caller caller, string? setting, Func<GuardedClient, Task> act)
     {
         using var loading = new TestConfigLoader();
-        var settings = loading.Set(setting is null ? "dcron.auth.mode=required" : "dcron.auth." + setting).Load().Access;
+        var settings = loading
+            .Set(setting is null ? "dcron.auth.mode=required" : "dcron.auth." + setting)
+            .Load()
+            .Access;
         using var access = new CallerContext(settings, unguarded.Tokens.Copy, unguarded.Tokens.Clock);
         access.SetCaller(caller, "127.0.0.1", "api");
         var views = new CallerViews(unguarded, unguarded.Projection, unguarded.Tokens.Copy, unguarded.Tokens.Clock);

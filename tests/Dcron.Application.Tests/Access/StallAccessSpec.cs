@@ -21,20 +21,60 @@ public sealed class StallAccessSpec
     {
         StoreJob("site", "web");
         StoreJob("salaries", "db");
-        unguarded.Stalls = [new Stall("a", StallCauses.SlotsFull, FakeClient.Now, "2 of 2 in use", [JobId.Of("salaries"), JobId.Of("site"), JobId.Of("gone")])];
-        using var access = new CallerContext(new AccessSettings(Required: true), unguarded.Tokens.Copy, unguarded.Tokens.Clock);
-        access.SetCaller(new Caller(CallerKind.Person, "ada", Role.Viewer, team is null ? [] : [new JobLabel("team", team)]), "127.0.0.1", "ui");
+        unguarded.Stalls =
+        [
+            new Stall(
+                "a",
+                StallCauses.SlotsFull,
+                FakeClient.Now,
+                "2 of 2 in use",
+                [JobId.Of("salaries"), JobId.Of("site"), JobId.Of("gone")]
+            ),
+        ];
+        using var access = new CallerContext(
+            new AccessSettings(Required: true),
+            unguarded.Tokens.Copy,
+            unguarded.Tokens.Clock
+        );
+        access.SetCaller(
+            new Caller(CallerKind.Person, "ada", Role.Viewer, team is null ? [] : [new JobLabel("team", team)]),
+            "127.0.0.1",
+            "ui"
+        );
         var views = new CallerViews(unguarded, unguarded.Projection, unguarded.Tokens.Copy, unguarded.Tokens.Clock);
         var client = new GuardedClient(unguarded, unguarded.Projection, new GuardedProjection(access, views), access);
 
         var cluster = await client.ShowClusterAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal("Node a is stalled (slots-full): 2 of 2 in use" + jobs, Assert.Single(cluster.Stalls!.Value).Summary);
+        Assert.Equal(
+            "Node a is stalled (slots-full): 2 of 2 in use" + jobs,
+            Assert.Single(cluster.Stalls!.Value).Summary
+        );
     }
 
     private void StoreJob(string name, string team)
     {
-        var job = new JobDefinition { Name = JobId.Of(name), Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)), Work = new NoopWork() };
-        unguarded.SetJob(new JobView(job with { Labels = job.Labels.Add("team", team) }, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
+        var job = new JobDefinition
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)),
+            Work = new NoopWork(),
+        };
+        unguarded.SetJob(
+            new JobView(
+                job with
+                {
+                    Labels = job.Labels.Add("team", team),
+                },
+                1,
+                FakeClient.Now,
+                FakeClient.Now,
+                null,
+                FakeClient.Now,
+                [],
+                [],
+                []
+            )
+        );
     }
 }

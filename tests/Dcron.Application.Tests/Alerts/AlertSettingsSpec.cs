@@ -14,40 +14,69 @@ public sealed class AlertSettingsSpec : IDisposable
     public void Loads_the_documented_examples_without_printing_their_secrets()
     {
         string[] pages = ["docs/guides/notification-channels.md", "docs/guides/alerts.md"];
-        foreach (var (i, block) in pages.SelectMany(page => Page.Load(page).Blocks).Where(block => block.Language == "hocon").Index())
+        foreach (
+            var (i, block) in pages
+                .SelectMany(page => Page.Load(page).Blocks)
+                .Where(block => block.Language == "hocon")
+                .Index()
+        )
             loading.WithFile($"{i}.conf", block.Text);
 
         var config = loading.Load();
 
-        Assert.Equal(["webhook", "slack", "email", "billing", "pager", "morning"], config.Alerts.Policy.Channels.Select(channel => channel.Name));
-        Assert.Equal("all alerts; with team=billing; quiet hours 22:00-07:00 Europe/Berlin", config.Alerts.Policy.Find("billing")!.Describe());
+        Assert.Equal(
+            ["webhook", "slack", "email", "billing", "pager", "morning"],
+            config.Alerts.Policy.Channels.Select(channel => channel.Name)
+        );
+        Assert.Equal(
+            "all alerts; with team=billing; quiet hours 22:00-07:00 Europe/Berlin",
+            config.Alerts.Policy.Find("billing")!.Describe()
+        );
         Assert.DoesNotContain("SECRET", config.MaskedHocon, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Reports_every_invalid_setting_without_revealing_secrets()
     {
-        var problems = loading.WithFile("a.conf", """
-            dcron.alerts {
-              webhook.secret = hush
-              slack.url = "example.org/hush"
-              teams.url = ["hush"]
-              heartbeat.every = 0
-              channels.a { type = pigeon }
-              channels.b { type = email, to = [ops], kinds = [faild], labels = [team], quiet-hours = "22-7", timezone = Mars, lables = [] }
-              channels.c { type = http, url = "https://example.org/hush", headers = [hush], body = "{{ .Titel hush", jobs = [Big], per-hour = 0 }
-              letters.b { at = "07:00" }
-              letters.d { at = "@manually", to = [owner], window = soon }
-            }
-            """).Problems();
+        var problems = loading
+            .WithFile(
+                "a.conf",
+                """
+                dcron.alerts {
+                  webhook.secret = hush
+                  slack.url = "example.org/hush"
+                  teams.url = ["hush"]
+                  heartbeat.every = 0
+                  channels.a { type = pigeon }
+                  channels.b { type = email, to = [ops], kinds = [faild], labels = [team], quiet-hours = "22-7", timezone = Mars, lables = [] }
+                  channels.c { type = http, url = "https://example.org/hush", headers = [hush], body = "{{ .Titel hush", jobs = [Big], per-hour = 0 }
+                  letters.b { at = "07:00" }
+                  letters.d { at = "@manually", to = [owner], window = soon }
+                }
+                """
+            )
+            .Problems();
 
         string[] keys =
         [
-            "webhook.url", "slack.url", "teams.url", "heartbeat.every", "channels.a.type", "smtp.host", "smtp.from", "letters.b",
+            "webhook.url",
+            "slack.url",
+            "teams.url",
+            "heartbeat.every",
+            "channels.a.type",
+            "smtp.host",
+            "smtp.from",
+            "letters.b",
             .. "to kinds labels quiet-hours timezone lables".Split(' ').Select(key => "channels.b." + key),
-            .. "headers body jobs per-hour".Split(' ').Select(key => "channels.c." + key), "letters.d.at", "letters.d.to", "letters.d.window",
+            .. "headers body jobs per-hour".Split(' ').Select(key => "channels.c." + key),
+            "letters.d.at",
+            "letters.d.to",
+            "letters.d.window",
         ];
-        Assert.Equal(keys.Order(), problems.Select(line => line.Split(':')[0]["dcron.alerts.".Length..]).Distinct().Order());
+        Assert.Equal(
+            keys.Order(),
+            problems.Select(line => line.Split(':')[0]["dcron.alerts.".Length..]).Distinct().Order()
+        );
         Assert.DoesNotContain(problems, line => line.Contains("hush"));
     }
 
@@ -59,7 +88,10 @@ public sealed class AlertSettingsSpec : IDisposable
     [InlineData("", "repeat = 90 minutes", 90)]
     public void A_channel_repeats_at_its_own_interval_or_the_default(string all, string own, int minutes)
     {
-        loading.WithFile("a.conf", $"dcron.alerts {{ {all}\n channels.a {{ type = slack, url = \"https://example.org\"\n {own} }} }}");
+        loading.WithFile(
+            "a.conf",
+            $"dcron.alerts {{ {all}\n channels.a {{ type = slack, url = \"https://example.org\"\n {own} }} }}"
+        );
 
         Assert.Equal(TimeSpan.FromMinutes(minutes), loading.Load().Alerts.Policy.Find("a")!.Repeat);
     }
@@ -69,12 +101,15 @@ public sealed class AlertSettingsSpec : IDisposable
     [InlineData("timezone = Asia/Tokyo", "Asia/Tokyo")]
     public void An_email_shows_times_in_its_channels_zone_or_the_default(string own, string zone)
     {
-        loading.WithFile("a.conf", $$"""
+        loading.WithFile(
+            "a.conf",
+            $$"""
             dcron.alerts.timezone = Europe/Berlin
             dcron.alerts.smtp { host = "127.0.0.1", from = "dcron@example.org" }
             dcron.alerts.channels.a { type = email, to = ["ops@example.org"]
               {{own}} }
-            """);
+            """
+        );
 
         Assert.Equal(zone, loading.Load().Alerts.Zones["a"].Id);
     }
@@ -87,7 +122,10 @@ public sealed class AlertSettingsSpec : IDisposable
     [InlineData("channels.a.repeat", "99999999999d")]
     public void Refuses_a_reminder_interval_outside_its_range(string key, string value)
     {
-        loading.WithFile("a.conf", $"dcron.alerts {{ channels.a {{ type = slack, url = \"https://example.org\" }}\n {key} = {value} }}");
+        loading.WithFile(
+            "a.conf",
+            $"dcron.alerts {{ channels.a {{ type = slack, url = \"https://example.org\" }}\n {key} = {value} }}"
+        );
 
         Assert.Matches($"^dcron.alerts.{key}: .*from 1m to 7d, or off", Assert.Single(loading.Problems()));
     }
@@ -97,13 +135,26 @@ public sealed class AlertSettingsSpec : IDisposable
     {
         string[] args =
         [
-            "--webhook-url", "https://example.org/end", "--webhook-payload", "key\n{{ .JobName }}\n{{ .Success }}", "--webhook-headers", "X-A: b, \"c\"",
-            "--pre-webhook-endpoint=https://example.org/start", "--pre-webhook-payload", "{\"job\": \"{{ .JobName }}\"}",
+            "--webhook-url",
+            "https://example.org/end",
+            "--webhook-payload",
+            "key\n{{ .JobName }}\n{{ .Success }}",
+            "--webhook-headers",
+            "X-A: b, \"c\"",
+            "--pre-webhook-endpoint=https://example.org/start",
+            "--pre-webhook-payload",
+            "{\"job\": \"{{ .JobName }}\"}",
         ];
 
-        var (before, after) = loading.Set((await NodeCommandLine.RunAsync(args, new Hashtable(), new(), TimeProvider.System)).Settings).Load().Webhooks;
+        var (before, after) = loading
+            .Set((await NodeCommandLine.RunAsync(args, new Hashtable(), new(), TimeProvider.System)).Settings)
+            .Load()
+            .Webhooks;
 
-        Assert.Equal(("/start", "{\"job\": \"JobName\"}"), (before!.Url.AbsolutePath, before.Payload.Render(name => name)));
+        Assert.Equal(
+            ("/start", "{\"job\": \"JobName\"}"),
+            (before!.Url.AbsolutePath, before.Payload.Render(name => name))
+        );
         Assert.Equal(("/end", "key\nJobName\nSuccess"), (after!.Url.AbsolutePath, after.Payload.Render(name => name)));
         Assert.Equal(("X-A", "b, \"c\""), Assert.Single(after.Headers));
     }

@@ -11,9 +11,16 @@ public sealed class ChannelChecksSpec
     [InlineData("slack", ChannelStatus.Ok, Severity.Ok, "1 notification channel")]
     [InlineData("slack", ChannelStatus.Failing, Severity.Warning, "a is failing, because of HTTP 404")]
     [InlineData("slack", ChannelStatus.Broken, Severity.Warning, "a cannot send: ")]
-    public void A_channel_that_cannot_notify_is_a_finding(string type, ChannelStatus status, Severity severity, string cause)
+    public void A_channel_that_cannot_notify_is_a_finding(
+        string type,
+        ChannelStatus status,
+        Severity severity,
+        string cause
+    )
     {
-        var finding = Assert.Single(JobChecks.CheckChannels([new ChannelInfo("a", type, "", null, status, "of HTTP 404")]));
+        var finding = Assert.Single(
+            JobChecks.CheckChannels([new ChannelInfo("a", type, "", null, status, "of HTTP 404")])
+        );
 
         Assert.Equal(severity, finding.Severity);
         Assert.StartsWith(cause, finding.Cause, StringComparison.Ordinal);

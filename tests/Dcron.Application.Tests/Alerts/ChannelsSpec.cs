@@ -31,11 +31,17 @@ public sealed class ChannelsSpec : IDisposable
         await PostAsync("type = webhook, secret = hush, headers = [\"Authorization: Bearer x\"]");
 
         var alert = JsonNode.Parse(Body)!["alerts"]![0]!;
-var headers = receiver.Headers;
-        Assert.Equal(["failed", "load", "exit code 3", Output, Link], "kind job cause output link".Split(' ').Select(name => $"{alert[name]}"));
+        var headers = receiver.Headers;
+        Assert.Equal(
+            ["failed", "load", "exit code 3", Output, Link],
+            "kind job cause output link".Split(' ').Select(name => $"{alert[name]}")
+        );
         var signature = HMACSHA256.HashData("hush"u8, Encoding.UTF8.GetBytes($"{headers["X-Dcron-Timestamp"]}.{Body}"));
         Assert.Equal("sha256=" + Convert.ToHexStringLower(signature), headers["X-Dcron-Signature"]);
-        Assert.Equal(("d1", "application/json", "Bearer x"), (headers["X-Dcron-Delivery"], headers["Content-Type"], headers["Authorization"]));
+        Assert.Equal(
+            ("d1", "application/json", "Bearer x"),
+            (headers["X-Dcron-Delivery"], headers["Content-Type"], headers["Authorization"])
+        );
     }
 
     [Theory]
@@ -45,7 +51,14 @@ var headers = receiver.Headers;
     {
         var alert = Failed with { Description = "Loads orders", Runbook = "https://wiki.example.org/load" };
 
-        var text = new Notification(new AlertMessage(new Delivery("d1", "hook", "", FakeClient.Now), [alert]), "prod", null) { MaxFactLength = maxFact }.Text;
+        var text = new Notification(
+            new AlertMessage(new Delivery("d1", "hook", "", FakeClient.Now), [alert]),
+            "prod",
+            null
+        )
+        {
+            MaxFactLength = maxFact,
+        }.Text;
 
         Assert.Contains("Description: Loads orders", text);
         Assert.Equal((hasRunbook, hasRunbook), (text.Contains("Runbook"), text.Contains(alert.Runbook)));
@@ -54,7 +67,10 @@ var headers = receiver.Headers;
     [Fact]
     public void A_webhook_body_keeps_its_members_and_their_order()
     {
-        var message = new AlertMessage(new Delivery("d1", "hook", "", FakeClient.Now) { Title = "it's <größer>", Omitted = 2 }, [Failed with { Output = "é" }]);
+        var message = new AlertMessage(
+            new Delivery("d1", "hook", "", FakeClient.Now) { Title = "it's <größer>", Omitted = 2 },
+            [Failed with { Output = "é" }]
+        );
 
         Assert.Equal(
             """
@@ -62,7 +78,8 @@ var headers = receiver.Headers;
             "title":"load failed","cause":"exit code 3","job":"load","node":null,"executionId":"load.20261124T020000Z","output":"é","downstream":["report"],
             "labels":{},"owner":{"name":"","email":""},"link":null}],"omitted":2}
             """.ReplaceLineEndings(""),
-            Encoding.UTF8.GetString(JsonPayloads.Webhook(new Notification(message, "prod", PublicUrl: null))));
+            Encoding.UTF8.GetString(JsonPayloads.Webhook(new Notification(message, "prod", PublicUrl: null)))
+        );
     }
 
     [Fact]
@@ -78,10 +95,20 @@ var headers = receiver.Headers;
     [Fact]
     public async Task A_Teams_card_stays_within_the_size_limit_for_many_alerts()
     {
-        await PostAsync("type = teams", [.. Enumerable.Range(0, 1000).Select(i => Failed with { Cause = $"code {i}", Output = new string('x', 1500) })]);
+        await PostAsync(
+            "type = teams",
+            [
+                .. Enumerable
+                    .Range(0, 1000)
+                    .Select(i => Failed with { Cause = $"code {i}", Output = new string('x', 1500) }),
+            ]
+        );
 
         var card = JsonNode.Parse(Body)!["attachments"]![0]!["content"]!;
-        Assert.Equal(("AdaptiveCard", "load failed (prod)"), ($"{card["type"]}", $"{card["body"]![0]!["inlines"]![0]!["text"]}"));
+        Assert.Equal(
+            ("AdaptiveCard", "load failed (prod)"),
+            ($"{card["type"]}", $"{card["body"]![0]!["inlines"]![0]!["text"]}")
+        );
         Assert.Contains("And 994 more", Body);
         Assert.InRange(Body.Length, 1, 28_000);
     }
@@ -93,7 +120,9 @@ var headers = receiver.Headers;
         Assert.Equal("trigger " + Output, $"{JsonNode.Parse(Body)![0]}");
 
         receiver.Received.Clear();
-        await PostAsync("""type = http, body = "t={{ .Title }}", headers = "content-type: application/x-www-form-urlencoded" """);
+        await PostAsync(
+            """type = http, body = "t={{ .Title }}", headers = "content-type: application/x-www-form-urlencoded" """
+        );
         Assert.Equal("t=load%20failed", Body);
     }
 
@@ -125,7 +154,11 @@ var headers = receiver.Headers;
         foreach (var (settings, state, says) in rows)
         {
             var receipt = await SendAsync(
-                [Failed], server.Settings, """dcron.alerts.email.to = ["gone@example.org", "ops@example.org"]""", $"dcron.alerts {{ {settings} }}");
+                [Failed],
+                server.Settings,
+                """dcron.alerts.email.to = ["gone@example.org", "ops@example.org"]""",
+                $"dcron.alerts {{ {settings} }}"
+            );
             Assert.Contains(says, receipt.Detail);
             Assert.Equal(state, receipt.State);
         }

@@ -15,10 +15,12 @@ public sealed class HeartbeatSpec
     public async Task The_heartbeat_is_sent_only_while_due_work_can_start()
     {
         using var server = new ScriptedServer().ServeHttp(_ => ("200 OK", ""));
-        using var loading = new TestConfigLoader().WithConfig("single.conf").Set($"dcron.alerts.heartbeat.url=http://127.0.0.1:{server.Port}/");
+        using var loading = new TestConfigLoader()
+            .WithConfig("single.conf")
+            .Set($"dcron.alerts.heartbeat.url=http://127.0.0.1:{server.Port}/");
         var settings = loading.Load().Alerts;
-var clock = new FakeTimeProvider();
-var probe = new FakeOutageProbe();
+        var clock = new FakeTimeProvider();
+        var probe = new FakeOutageProbe();
         using var http = new HttpSender(TimeProvider.System);
         await using var services = new ServiceCollection().AddSingleton<IOutageProbe>(probe).BuildServiceProvider();
         using var heartbeat = new Heartbeat(new(settings), http, services, clock, NullLogger<Heartbeat>.Instance);
@@ -45,7 +47,9 @@ var probe = new FakeOutageProbe();
 
     private sealed class FakeOutageProbe : IOutageProbe
     {
-        private readonly Channel<TaskCompletionSource<Outage>> pendingChecks = Channel.CreateUnbounded<TaskCompletionSource<Outage>>();
+        private readonly Channel<TaskCompletionSource<Outage>> pendingChecks = Channel.CreateUnbounded<
+            TaskCompletionSource<Outage>
+        >();
 
         public bool IsNotifyingNode => true;
 
@@ -56,6 +60,7 @@ var probe = new FakeOutageProbe();
             return check.Task;
         }
 
-        public ValueTask<TaskCompletionSource<Outage>> WaitForNextCheckAsync() => pendingChecks.Reader.ReadAsync(TestContext.Current.CancellationToken);
+        public ValueTask<TaskCompletionSource<Outage>> WaitForNextCheckAsync() =>
+            pendingChecks.Reader.ReadAsync(TestContext.Current.CancellationToken);
     }
 }

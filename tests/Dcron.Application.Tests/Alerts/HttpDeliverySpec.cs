@@ -38,7 +38,10 @@ public sealed class HttpDeliverySpec : IDisposable
     {
         server.ServeHttp(body => (body.Contains("disk full") ? $"{status} No" : "200 OK", ""));
 
-        Assert.Equal($"HTTP 200 (sent without output after HTTP {status})", (await SendAsync("type = webhook", Failed)).Detail);
+        Assert.Equal(
+            $"HTTP 200 (sent without output after HTTP {status})",
+            (await SendAsync("type = webhook", Failed)).Detail
+        );
         Assert.Equal(2, server.Received.Count);
     }
 
@@ -62,7 +65,10 @@ public sealed class HttpDeliverySpec : IDisposable
     {
         server.ServeHttp(_ => ("200 OK", ""));
 
-        await SendAsync("type = slack, timezone = Europe/Berlin", [.. Failures(7), Failed with { Downstream = ["report"] }]);
+        await SendAsync(
+            "type = slack, timezone = Europe/Berlin",
+            [.. Failures(7), Failed with { Downstream = ["report"] }]
+        );
 
         Assert.Contains(@"Time: Tue 24 Nov 08:00:00 Europe/Berlin\nDownstream: report", server.Received.Single());
         Assert.Contains("failed: job5, job6", server.Received.Single());
@@ -70,7 +76,9 @@ public sealed class HttpDeliverySpec : IDisposable
 
     private async Task<Receipt> SendAsync(string keys, params Alert[] alerts)
     {
-        using var channel = new TestChannel($"dcron.alerts.channels.c {{ url = \"http://127.0.0.1:{server.Port}/hush_hush\", {keys} }}");
+        using var channel = new TestChannel(
+            $"dcron.alerts.channels.c {{ url = \"http://127.0.0.1:{server.Port}/hush_hush\", {keys} }}"
+        );
         return await channel.SendAsync(alerts);
     }
 }

@@ -10,7 +10,8 @@ public sealed class MailDeliverySpec : IDisposable
 {
     private const string DeferredRecipient = "Late <late@example.org>";
 
-    private readonly ScriptedServer smtp = new(), issuer = new();
+    private readonly ScriptedServer smtp = new(),
+        issuer = new();
 
     private string OAuthSettings =>
         $$"""smtp { user = u, oauth { token-url = "http://127.0.0.1:{{issuer.Port}}/", client-id = c, client-secret = hush, scope = s } }""";
@@ -26,7 +27,11 @@ public sealed class MailDeliverySpec : IDisposable
     [InlineData("gone", DeliveryState.Sending, "")]
     public async Task A_deferred_recipient_does_not_block_the_others(string other, DeliveryState state, string deferred)
     {
-        smtp.ServeSmtp(line => line.Contains("<late@") ? "450 4.1.2 Domain not found" : line.Contains("<gone@") ? "550 unknown" : null);
+        smtp.ServeSmtp(line =>
+            line.Contains("<late@") ? "450 4.1.2 Domain not found"
+            : line.Contains("<gone@") ? "550 unknown"
+            : null
+        );
         using var channel = CreateChannel($"email.to = [\"{DeferredRecipient}\", \"{other}@example.org\"]");
 
         var receipt = await channel.SendAsync(Failed);
@@ -44,19 +49,27 @@ public sealed class MailDeliverySpec : IDisposable
         smtp.ServeSmtp(line => line.StartsWith("AUTH", StringComparison.Ordinal) ? $"{reply}: {line} hush" : null);
         using var channel = CreateChannel("smtp { user = u, password = hush }");
 
-        Assert.Equal($"SMTP authentication failed: {reply}: AUTH PLAIN *** ***", (await channel.SendAsync(Failed)).Detail);
+        Assert.Equal(
+            $"SMTP authentication failed: {reply}: AUTH PLAIN *** ***",
+            (await channel.SendAsync(Failed)).Detail
+        );
     }
 
     [Theory]
     [InlineData(".", 599, "accepted by the mail server")]
     [InlineData(".", 600, "did not confirm the message within 10 minutes")]
     [InlineData("RCPT", 30, "did not accept the message within 30 s")]
-    public async Task Only_the_final_SMTP_confirmation_has_a_ten_minute_timeout(string command, int seconds, string detail)
+    public async Task Only_the_final_SMTP_confirmation_has_a_ten_minute_timeout(
+        string command,
+        int seconds,
+        string detail
+    )
     {
         TestChannel? current = null;
         smtp.ServeSmtp(line =>
         {
-            if (!line.StartsWith(command, StringComparison.Ordinal)) return null;
+            if (!line.StartsWith(command, StringComparison.Ordinal))
+                return null;
             current!.Clock.Advance(TimeSpan.FromSeconds(seconds));
             return seconds == 599 ? null : "";
         });
@@ -70,15 +83,25 @@ public sealed class MailDeliverySpec : IDisposable
     [InlineData("", "localhost.localdomain", "fe80::1%2", "[IPv6:fe80::1]")]
     [InlineData("", "vm.example.org", "10.0.0.1", "vm.example.org")]
     [InlineData("10.0.0.2", "vm.example.org", "10.0.0.1", "[10.0.0.2]")]
-    public void EHLO_uses_a_fully_qualified_name_or_an_address_literal(string configured, string host, string local, string expected) =>
-        Assert.Equal(expected, MailSender.HeloName(configured, host, IPAddress.Parse(local)));
+    public void EHLO_uses_a_fully_qualified_name_or_an_address_literal(
+        string configured,
+        string host,
+        string local,
+        string expected
+    ) => Assert.Equal(expected, MailSender.HeloName(configured, host, IPAddress.Parse(local)));
 
     [Fact]
     public async Task An_OAuth_token_is_cached_until_it_expires_or_is_refused()
     {
         var refuse = false;
-        issuer.ServeHttp(_ => ("200 OK", $$"""{"access_token": "hush{{issuer.Received.Count}}", "expires_in": 3600}"""));
-        smtp.ServeSmtp(line => refuse && line.StartsWith("AUTH", StringComparison.Ordinal) ? $"535 5.7.3 Refused hush{issuer.Received.Count}" : null);
+        issuer.ServeHttp(_ =>
+            ("200 OK", $$"""{"access_token": "hush{{issuer.Received.Count}}", "expires_in": 3600}""")
+        );
+        smtp.ServeSmtp(line =>
+            refuse && line.StartsWith("AUTH", StringComparison.Ordinal)
+                ? $"535 5.7.3 Refused hush{issuer.Received.Count}"
+                : null
+        );
         using var channel = CreateChannel(OAuthSettings);
 
         Assert.Equal(DeliveryState.Delivered, (await channel.SendAsync(Failed)).State);
@@ -90,23 +113,33 @@ public sealed class MailDeliverySpec : IDisposable
 
         Assert.Equal("grant_type=client_credentials&client_id=c&client_secret=hush&scope=s", issuer.Received.First());
         Assert.Equal(
-            "1123".Select(n => "AUTH XOAUTH2 " + Convert.ToBase64String(Encoding.ASCII.GetBytes($"user=u\u0001auth=Bearer hush{n}\u0001\u0001"))),
-            smtp.Received.Where(line => line.StartsWith("AUTH", StringComparison.Ordinal)));
+            "1123".Select(n =>
+                "AUTH XOAUTH2 "
+                + Convert.ToBase64String(Encoding.ASCII.GetBytes($"user=u\u0001auth=Bearer hush{n}\u0001\u0001"))
+            ),
+            smtp.Received.Where(line => line.StartsWith("AUTH", StringComparison.Ordinal))
+        );
     }
 
     [Fact]
     public async Task A_refused_OAuth_client_shows_only_error_codes_and_its_secret_is_not_printed()
     {
-        issuer.ServeHttp(_ => ("401 No", """{"error": "invalid_client", "error_description": "hush", "error_codes": [7000215]}"""));
+        issuer.ServeHttp(_ =>
+            ("401 No", """{"error": "invalid_client", "error_description": "hush", "error_codes": [7000215]}""")
+        );
         smtp.ServeSmtp(_ => null);
         using var channel = CreateChannel(OAuthSettings);
-        using var loading = new TestConfigLoader().WithConfig("single.conf").WithFile("a.conf", $"dcron.alerts {{ {OAuthSettings} }}");
+        using var loading = new TestConfigLoader()
+            .WithConfig("single.conf")
+            .WithFile("a.conf", $"dcron.alerts {{ {OAuthSettings} }}");
 
         Assert.Contains("HTTP 401 invalid_client (AADSTS7000215)", (await channel.SendAsync(Failed)).Detail);
         Assert.DoesNotContain("hush", loading.Load().MaskedHocon);
     }
 
-    private TestChannel CreateChannel(string keys) => new(
-        $$"""dcron.alerts { smtp { host = "127.0.0.1", port = {{smtp.Port}}, security = none, from = "d@example.org" }, email.to = ["ops@example.org"] }""",
-        $"dcron.alerts {{ {keys} }}");
+    private TestChannel CreateChannel(string keys) =>
+        new(
+            $$"""dcron.alerts { smtp { host = "127.0.0.1", port = {{smtp.Port}}, security = none, from = "d@example.org" }, email.to = ["ops@example.org"] }""",
+            $"dcron.alerts {{ {keys} }}"
+        );
 }

@@ -15,31 +15,52 @@ internal sealed class ScriptedServer : IDisposable
 
     public int Port => ((IPEndPoint)listener.LocalEndpoint).Port;
 
-    /// <param name="reply">Returns the reply to a command or to the final dot: null for the default reply, or empty for no reply.</param>
-    public ScriptedServer ServeSmtp(Func<string, string?> reply) => Start(async (reader, writer) =>
-    {
-        await writer.WriteAsync("220 test\r\n");
-        while (await reader.ReadLineAsync() is { } line)
-        {
-            if (line == "DATA") await writer.WriteAsync("354 go\r\n");
-            if (line == "DATA") while (line is not (null or ".")) line = await reader.ReadLineAsync();
-            Received.Enqueue(line ??= "");
-            var text = reply(line) ?? line.Split(' ')[0] switch { "EHLO" => "250-test\r\n250 AUTH PLAIN XOAUTH2", "AUTH" => "235 ok", _ => "250 ok" };
-            if (text.Length > 0) await writer.WriteAsync(text + "\r\n");
-        }
-    });
+    /// <param name="reply">Returns the reply to a command or to the final dot: null for the default reply, or empty for
+    /// no reply.</param>
+    public ScriptedServer ServeSmtp(Func<string, string?> reply) =>
+        Start(
+            async (reader, writer) =>
+            {
+                await writer.WriteAsync("220 test\r\n");
+                while (await reader.ReadLineAsync() is { } line)
+                {
+                    if (line == "DATA")
+                        await writer.WriteAsync("354 go\r\n");
+                    if (line == "DATA")
+                        while (line is not (null or "."))
+                            line = await reader.ReadLineAsync();
+                    Received.Enqueue(line ??= "");
+                    var text = reply(line)
+                        ?? line.Split(' ')[0] switch
+                        {
+                            "EHLO" => "250-test\r\n250 AUTH PLAIN XOAUTH2",
+                            "AUTH" => "235 ok",
+                            _ => "250 ok",
+                        };
+                    if (text.Length > 0)
+                        await writer.WriteAsync(text + "\r\n");
+                }
+            }
+        );
 
-    public ScriptedServer ServeHttp(Func<string, (string Head, string Body)> respond) => Start(async (reader, writer) =>
-    {
-        char[] body = [];
-        while (await reader.ReadLineAsync() is { Length: > 0 } line)
-            if (line.Split(": ") is ["Content-Length", var length]) body = new char[int.Parse(length)];
-        if (body.Length > 0) await reader.ReadBlockAsync(body);
-        var request = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(body));
-        Received.Enqueue(request);
-        var (head, text) = respond(request);
-        await writer.WriteAsync($"HTTP/1.1 {head}\r\nConnection: close\r\nContent-Length: {text.Length}\r\n\r\n{text}");
-    });
+    public ScriptedServer ServeHttp(Func<string, (string Head, string Body)> respond) =>
+        Start(
+            async (reader, writer) =>
+            {
+                char[] body = [];
+                while (await reader.ReadLineAsync() is { Length: > 0 } line)
+                    if (line.Split(": ") is ["Content-Length", var length])
+                        body = new char[int.Parse(length)];
+                if (body.Length > 0)
+                    await reader.ReadBlockAsync(body);
+                var request = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(body));
+                Received.Enqueue(request);
+                var (head, text) = respond(request);
+                await writer.WriteAsync(
+                    $"HTTP/1.1 {head}\r\nConnection: close\r\nContent-Length: {text.Length}\r\n\r\n{text}"
+                );
+            }
+        );
 
     public void Dispose() => listener.Dispose();
 
@@ -49,13 +70,18 @@ internal sealed class ScriptedServer : IDisposable
         _ = Task.Run(async () =>
         {
             // Ends when the listener is disposed.
-            while (true) _ = ServeAsync(await listener.AcceptTcpClientAsync());
+            while (true)
+                _ = ServeAsync(await listener.AcceptTcpClientAsync());
         });
         return this;
 
         async Task ServeAsync(TcpClient client)
         {
-            using (client) await serve(new(client.GetStream(), Encoding.Latin1), new(client.GetStream(), Encoding.Latin1) { AutoFlush = true });
+            using (client)
+                await serve(
+                    new(client.GetStream(), Encoding.Latin1),
+                    new(client.GetStream(), Encoding.Latin1) { AutoFlush = true }
+                );
         }
     }
 }

@@ -11,8 +11,13 @@ public sealed class AuditObserverSpec
     public async Task Allows_only_recovery_actions_while_the_audit_log_is_unavailable()
     {
         var client = new FakeClient();
-var audit = new FakeAudit { IsDown = true };
-        using var access = new CallerContext(client.Access, client.Tokens.Copy, TimeProvider.System, new AuditObserver(audit, client));
+        var audit = new FakeAudit { IsDown = true };
+        using var access = new CallerContext(
+            client.Access,
+            client.Tokens.Copy,
+            TimeProvider.System,
+            new AuditObserver(audit, client)
+        );
 
         await Assert.ThrowsAsync<SchedulerUnavailableException>(() => PerformAsync("node.drain"));
         Assert.True(await PerformAsync("token.revoke"));
@@ -22,6 +27,11 @@ var audit = new FakeAudit { IsDown = true };
         Assert.Equal("node.down", audit.LastEntry?.Action);
 
         Task<bool> PerformAsync(string action) =>
-            access.ChangeAsync(Right.Administer, new Change(action, "node/b"), () => Task.FromResult(true), TestContext.Current.CancellationToken);
+            access.ChangeAsync(
+                Right.Administer,
+                new Change(action, "node/b"),
+                () => Task.FromResult(true),
+                TestContext.Current.CancellationToken
+            );
     }
 }

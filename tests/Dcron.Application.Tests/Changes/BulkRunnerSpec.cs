@@ -10,7 +10,7 @@ public sealed class BulkRunnerSpec
     public async Task Starts_steps_in_order_within_the_concurrency_limit(int atATime)
     {
         var answer = new TaskCompletionSource();
-var begun = new List<int>();
+        var begun = new List<int>();
 
         var running = BulkRunner.RunAsync(1000, atATime, step =>
         {
@@ -30,8 +30,8 @@ var begun = new List<int>();
     public async Task Sends_full_batches_and_buffers_at_most_one_batch_ahead(int bytes, int wave)
     {
         var waves = new BulkRunner();
-var answer = new TaskCompletionSource();
-var sent = 0;
+        var answer = new TaskCompletionSource();
+        var sent = 0;
         for (var read = 1; read < 2 * wave; read++)
         {
             await waves.AddAsync(PutAsync, bytes);

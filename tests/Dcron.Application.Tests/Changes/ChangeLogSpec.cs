@@ -89,7 +89,10 @@ public sealed class ChangeLogSpec : IDisposable
         store.IsSupported = false;
 
         Assert.True(AddAsync("lost").IsCompleted);
-        Assert.Contains("0.2.0", (await Assert.ThrowsAsync<SchedulerUnavailableException>(() => FindAsync("old"))).Message);
+        Assert.Contains(
+            "0.2.0",
+            (await Assert.ThrowsAsync<SchedulerUnavailableException>(() => FindAsync("old"))).Message
+        );
         Assert.Equal(1, store.Writes);
 
         store.IsSupported = true;
@@ -98,15 +101,25 @@ public sealed class ChangeLogSpec : IDisposable
     }
 
     private Task AdvanceUntilAsync(Func<bool> condition) => Until.TrueAsync("the log has tried again", () =>
-    {
-        clock.Advance(ChangeLog.RetryAfter);
-        return condition();
-    });
+        {
+            clock.Advance(ChangeLog.RetryAfter);
+            return condition();
+        });
 
-    private Task AddAsync(string id, int bytes = 10) => log.AddAsync(new ChangeUpdate(new ChangeHeader(id, Caller.Anonymous, "", clock.GetUtcNow()))
-    {
-        Steps = [new RecordedStep(StepTarget.Job, $"j{++stepIds}", StepAction.Deleted, new string('x', bytes)) { Id = stepIds }],
-    });
+    private Task AddAsync(string id, int bytes = 10) =>
+        log.AddAsync(
+            new ChangeUpdate(new ChangeHeader(id, Caller.Anonymous, "", clock.GetUtcNow()))
+            {
+                Steps =
+                [
+                    new RecordedStep(StepTarget.Job, $"j{++stepIds}", StepAction.Deleted, new string('x', bytes))
+                    {
+                        Id = stepIds,
+                    },
+                ],
+            }
+        );
 
-    private async Task<ChangeSummary> FindAsync(string id) => (await log.AskAsync(new FindChange(Caller.Anonymous, id), CancellationToken.None)).Changes.Single();
+    private async Task<ChangeSummary> FindAsync(string id) =>
+        (await log.AskAsync(new FindChange(Caller.Anonymous, id), CancellationToken.None)).Changes.Single();
 }

@@ -9,15 +9,21 @@ public sealed class CronCheckSpec
 {
     [Fact]
     public void Reports_the_configured_cron_flavor() =>
-        Assert.Equal("Ok: This node runs crontabs as cronie does", Check(new CrontabSettings { Flavor = CronFlavor.Cronie }));
+        Assert.Equal(
+            "Ok: This node runs crontabs as cronie does",
+            Check(new CrontabSettings { Flavor = CronFlavor.Cronie })
+        );
 
     [Fact]
-    public void Suggests_the_cron_flavor_of_the_host_system() => Assert.Equal(
-        "Advice: This node runs crontabs as Debian's cron does, but its system has Ubuntu's cron",
-        Check(new CrontabSettings { SuggestedFlavor = CronFlavor.Ubuntu }));
+    public void Suggests_the_cron_flavor_of_the_host_system() =>
+        Assert.Equal(
+            "Advice: This node runs crontabs as Debian's cron does, but its system has Ubuntu's cron",
+            Check(new CrontabSettings { SuggestedFlavor = CronFlavor.Ubuntu })
+        );
 
     [Fact]
-    public void Reports_a_crontab_file_that_is_skipped_for_its_name() => Assert.Matches("^Advice: .* skips /etc/cron.d/a.cron$", Check(new CrontabSettings(), "/etc/cron.d/a.cron"));
+    public void Reports_a_crontab_file_that_is_skipped_for_its_name() =>
+        Assert.Matches("^Advice: .* skips /etc/cron.d/a.cron$", Check(new CrontabSettings(), "/etc/cron.d/a.cron"));
 
     private static string Check(CrontabSettings settings, params string[] misnamed)
     {

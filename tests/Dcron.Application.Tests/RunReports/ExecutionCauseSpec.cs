@@ -5,10 +5,17 @@ using static Dcron.Core.Primitives.Outcome;
 
 namespace Dcron.Application.Tests.RunReports;
 
-/// <summary>Root cause details of one execution, and the workflow grid. The test history is more than a year old.</summary>
+/// <summary>
+/// Root cause details of one execution, and the workflow grid. The test history is more than a year old.
+/// </summary>
 public sealed class ExecutionCauseSpec
 {
-    private readonly FakeRunHistory history = FakeRunHistory.New().AddJob("top").AddJob("left", "after top").AddJob("right", "after top").AddJob("join", "after left right");
+    private readonly FakeRunHistory history = FakeRunHistory
+        .New()
+        .AddJob("top")
+        .AddJob("left", "after top")
+        .AddJob("right", "after top")
+        .AddJob("join", "after left right");
 
     [Theory]
     [InlineData("left", "`left` failed: no rates")]
@@ -21,7 +28,10 @@ public sealed class ExecutionCauseSpec
         var group = (await ReadAsync(FakeRunHistory.Id(job, 3)))!.Group!;
 
         Assert.Equal(title, $"{group.Title()}: {group.Cause}");
-        Assert.Equal(["top succeeded", "left failed", "right timed out", "join did not run"], group.Chain.Select(step => $"{step.Job} {step.State}"));
+        Assert.Equal(
+            ["top succeeded", "left failed", "right timed out", "join did not run"],
+            group.Chain.Select(step => $"{step.Job} {step.State}")
+        );
         Assert.Equal(["left", "right"], group.Repairs.Select(id => id.Job.Value).Order());
     }
 
@@ -64,21 +74,38 @@ public sealed class ExecutionCauseSpec
     [Fact]
     public async Task A_grid_pages_through_runs_and_skips_and_omits_manual_runs()
     {
-        history.AddJob("often", "*/15 * * * *").SkipAllDueTimes("often", "no eligible node: none is up")
+        history
+            .AddJob("often", "*/15 * * * *")
+            .SkipAllDueTimes("often", "no eligible node: none is up")
             .FinishExecution(FakeRunHistory.Id("top", 7) with { Suffix = "m" }, Failed, Trigger.Manual);
-        var jobs = FailBothBranches().ReadModel.Jobs.Where(job => job.Definition.Name.Value is "join" or "often" or "top").ToList();
+        var jobs = FailBothBranches()
+            .ReadModel.Jobs.Where(job => job.Definition.Name.Value is "join" or "often" or "top")
+            .ToList();
         var reader = new WorkflowReader(history.Client, history.Clock);
 
         var grid = await reader.ReadGridAsync(jobs, FakeRunHistory.AllJobsQuery.Window.Through, default);
 
-        Assert.Equal((FakeRunHistory.Midnight.AddHours(7.75), FakeRunHistory.Midnight.AddHours(2), true), (grid.Columns[0], grid.Columns[^1], grid.HasOlder));
+        Assert.Equal(
+            (FakeRunHistory.Midnight.AddHours(7.75), FakeRunHistory.Midnight.AddHours(2), true),
+            (grid.Columns[0], grid.Columns[^1], grid.HasOlder)
+        );
         Assert.Equal(
             ["join 1 NeverRan", "often 24 NeverRan", "top 1 Ran"],
-            grid.Rows.SelectMany(row => row.Cells.OfType<DueFate>().CountBy(cell => cell.Fate).Select(count => $"{row.Job} {count.Value} {count.Key}")));
+            grid.Rows.SelectMany(row =>
+                row.Cells.OfType<DueFate>()
+                    .CountBy(cell => cell.Fate)
+                    .Select(count => $"{row.Job} {count.Value} {count.Key}")
+            )
+        );
     }
 
     private FakeRunHistory FailBothBranches() =>
-        history.AddRun("top", Succeeded).AddRun("left", Failed, "no rates").AddRun("right", TimedOut, reason: "too slow").AddUpstreamFailureSkip("join", by: "left");
+        history
+            .AddRun("top", Succeeded)
+            .AddRun("left", Failed, "no rates")
+            .AddRun("right", TimedOut, reason: "too slow")
+            .AddUpstreamFailureSkip("join", by: "left");
 
-    private Task<ExecutionCause?> ReadAsync(ExecutionId id) => new RunReportReader(history.Client, null, TimeProvider.System).ReadCauseAsync(id, history.ReadModel, default);
+    private Task<ExecutionCause?> ReadAsync(ExecutionId id) =>
+        new RunReportReader(history.Client, null, TimeProvider.System).ReadCauseAsync(id, history.ReadModel, default);
 }

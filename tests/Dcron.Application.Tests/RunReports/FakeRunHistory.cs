@@ -18,11 +18,15 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Application.Tests.RunReports;
 
-/// <summary>A fake client backed by a history that the test builds. It uses the real accounting rules for due times.</summary>
+/// <summary>
+/// A fake client backed by a history that the test builds. It uses the real accounting rules for due times.
+/// </summary>
 public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
 {
     public static readonly DateTimeOffset Midnight = DateTimeOffset.Parse("2025-10-20T00:00:00Z");
-    public static readonly RunReportQuestion AllJobsQuery = new(new RunReportWindow("Last night", Midnight, Midnight.AddHours(8), TimeZoneInfo.Utc));
+    public static readonly RunReportQuestion AllJobsQuery = new(
+        new RunReportWindow("Last night", Midnight, Midnight.AddHours(8), TimeZoneInfo.Utc)
+    );
 
     private readonly Dictionary<JobId, JobView> jobs = [];
     private readonly List<RecordedExecution> runs = [];
@@ -39,7 +43,9 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     /// <summary>Set to false to simulate an upgrade from a release without summaries.</summary>
     public bool SupportsSummaries { get; set; } = true;
 
-    /// <summary>Executions that were trimmed from the history, but that the scheduler still holds without their output.</summary>
+    /// <summary>
+    /// Executions that were trimmed from the history, but that the scheduler still holds without their output.
+    /// </summary>
     public HashSet<ExecutionId> JustTrimmed { get; } = [];
 
     public DateTimeOffset? TrimmedThrough { get; set; }
@@ -62,50 +68,137 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     public static FakeRunHistory New() => (FakeRunHistory)Create<IDcronClient, FakeRunHistory>();
 
     /// <param name="when">A schedule, or <c>after a b</c>.</param>
-    public FakeRunHistory AddJob(string name, string when = "0 3 * * *", string team = "data", Pause? pause = null, string overlap = "allow", bool isHttp = false)
+    public FakeRunHistory AddJob(
+        string name,
+        string when = "0 3 * * *",
+        string team = "data",
+        Pause? pause = null,
+        string overlap = "allow",
+        bool isHttp = false
+    )
     {
         var after = when.Split(' ') is ["after", .. var parents] ? new { jobs = parents } : null;
         var schedule = after is null ? when : null;
         object work = isHttp ? new { kind = "http", url = "https://example.org/" } : new { kind = "noop" };
-        var document = new { schedule, after, overlap, labels = new { team }, owner = new { name = team }, work };
-        Assert.True(JobDocument.TryRead(JsonSerializer.SerializeToElement(document), JobId.Of(name), out var job, out var wrong), string.Join(' ', wrong));
-        jobs[job.Name] = new JobView(job, 1, Midnight.AddDays(-9), Midnight.AddDays(-9), pause, AllJobsQuery.Window.To, [], [], []);
+        var document = new
+        {
+            schedule,
+            after,
+            overlap,
+            labels = new { team },
+            owner = new { name = team },
+            work,
+        };
+        Assert.True(
+            JobDocument.TryRead(
+                JsonSerializer.SerializeToElement(document),
+                JobId.Of(name),
+                out var job,
+                out var wrong
+            ),
+            string.Join(' ', wrong)
+        );
+        jobs[job.Name] = new JobView(
+            job,
+            1,
+            Midnight.AddDays(-9),
+            Midnight.AddDays(-9),
+            pause,
+            AllJobsQuery.Window.To,
+            [],
+            [],
+            []
+        );
         foreach (var parent in (job.Schedule as AfterSchedule)?.Jobs ?? [])
             jobs[parent] = jobs[parent] with { Dependents = jobs[parent].Dependents.Add(job.Name) };
         return this;
     }
 
-    public FakeRunHistory AddRun(string name, Outcome outcome, string output = "", int hour = 3, string suffix = "", string reason = "exit code 1")
+    public FakeRunHistory AddRun(
+        string name,
+        Outcome outcome,
+        string output = "",
+        int hour = 3,
+        string suffix = "",
+        string reason = "exit code 1"
+    )
     {
         var id = new ExecutionId(JobId.Of(name), Midnight.AddHours(hour), suffix);
         var at = id.Due.AddHours(suffix.Length);
-        var result = new AttemptResult(outcome, 1, outcome == Outcome.Succeeded ? "" : reason, outcome == Outcome.Skipped ? null : at, at.AddSeconds(5));
-        runs.Add(new(id, [new(new(id, "n1", 1), suffix == "" ? Trigger.Schedule : Trigger.Backfill, 1, result, output, 0, HistoryPolicy.Default)]));
-        jobs[id.Job] = jobs[id.Job] with { Last = [new LastOutcome(id, outcome, result.Reason, at), .. jobs[id.Job].Last.Take(JobState.MaxLastOutcomes - 1)] };
+        var result = new AttemptResult(
+            outcome,
+            1,
+            outcome == Outcome.Succeeded ? "" : reason,
+            outcome == Outcome.Skipped ? null : at,
+            at.AddSeconds(5)
+        );
+        runs.Add(
+            new(
+                id,
+                [
+                    new(
+                        new(id, "n1", 1),
+                        suffix == "" ? Trigger.Schedule : Trigger.Backfill,
+                        1,
+                        result,
+                        output,
+                        0,
+                        HistoryPolicy.Default
+                    ),
+                ]
+            )
+        );
+        jobs[id.Job] = jobs[id.Job] with
+        {
+            Last =
+            [
+                new LastOutcome(id, outcome, result.Reason, at),
+                .. jobs[id.Job].Last.Take(JobState.MaxLastOutcomes - 1),
+            ],
+        };
         return this;
     }
 
-    /// <summary>Declares a text input with an empty default, and gives the value to all runs of the job so far.</summary>
+    /// <summary>
+    /// Declares a text input with an empty default, and gives the value to all runs of the job so far.
+    /// </summary>
     public FakeRunHistory WithInput(string name, string input, string value)
     {
         var id = JobId.Of(name);
-var declared = new JobInput(input, InputKind.Text) { Default = "" };
-        var request = new RunRequest(false, RunOverrides.None with { Environment = RunOverrides.None.Environment.Add(declared.Variable, value) });
+        var declared = new JobInput(input, InputKind.Text) { Default = "" };
+        var request = new RunRequest(
+            false,
+            RunOverrides.None with
+            {
+                Environment = RunOverrides.None.Environment.Add(declared.Variable, value),
+            }
+        );
         jobs[id] = jobs[id] with { Definition = jobs[id].Definition with { Inputs = [declared] } };
         for (var i = 0; i < runs.Count; i++)
-            if (runs[i].Id.Job == id) runs[i] = new(runs[i].Id, [.. runs[i].Attempts.Select(attempt => attempt with { Request = request })]);
+            if (runs[i].Id.Job == id)
+                runs[i] = new(runs[i].Id, [.. runs[i].Attempts.Select(attempt => attempt with { Request = request })]);
         return this;
     }
 
     /// <summary>Records an execution as finished now, replacing any earlier record with the same ID.</summary>
-    public FakeRunHistory FinishExecution(ExecutionId id, Outcome outcome, Trigger trigger = Trigger.Backfill, string? inPlaceOf = null)
+    public FakeRunHistory FinishExecution(
+        ExecutionId id,
+        Outcome outcome,
+        Trigger trigger = Trigger.Backfill,
+        string? inPlaceOf = null
+    )
     {
         var at = Clock.GetUtcNow();
         var result = new AttemptResult(outcome, 1, "", at, at);
-var request = RunRequest.None with { InPlaceOf = inPlaceOf };
+        var request = RunRequest.None with { InPlaceOf = inPlaceOf };
         runs.RemoveAll(run => run.Id == id);
-        runs.Add(new(id, [new(new(id, "n1", 1), trigger, 1, result, "", 0, HistoryPolicy.Default) { Request = request }]));
-        jobs[id.Job] = jobs[id.Job] with { Last = [new LastOutcome(id, outcome, "", at), .. jobs[id.Job].Last.Take(JobState.MaxLastOutcomes - 1)] };
+        runs.Add(
+            new(id, [new(new(id, "n1", 1), trigger, 1, result, "", 0, HistoryPolicy.Default) { Request = request }])
+        );
+        jobs[id.Job] = jobs[id.Job] with
+        {
+            Last = [new LastOutcome(id, outcome, "", at), .. jobs[id.Job].Last.Take(JobState.MaxLastOutcomes - 1)],
+        };
         return this;
     }
 
@@ -116,39 +209,67 @@ var request = RunRequest.None with { InPlaceOf = inPlaceOf };
     }
 
     public FakeRunHistory AddUpstreamFailureSkip(string name, string by, int hour = 3) =>
-        AddRun(name, Outcome.Skipped, hour: hour, reason: $"after: {Cause.FromUpstreamOutcome(JobId.Of(by), Outcome.Failed).Text}, so '{name}' did not run");
+        AddRun(
+            name,
+            Outcome.Skipped,
+            hour: hour,
+            reason: $"after: {Cause.FromUpstreamOutcome(JobId.Of(by), Outcome.Failed).Text}, so '{name}' did not run"
+        );
 
     public FakeRunHistory SkipAllDueTimes(string name, string reason)
     {
         var job = jobs[JobId.Of(name)].Definition;
-        skips.Add(new SkipRecord(job.Name, AllJobsQuery.Window.After, AllJobsQuery.Window.To, reason, job.Schedule.Text, job.Schedule.TimeZone, Midnight));
+        skips.Add(
+            new SkipRecord(
+                job.Name,
+                AllJobsQuery.Window.After,
+                AllJobsQuery.Window.To,
+                reason,
+                job.Schedule.Text,
+                job.Schedule.TimeZone,
+                Midnight
+            )
+        );
         return this;
     }
 
     public Task<RunReport> ReadAsync(RunReportQuestion? question = null, int timeoutSeconds = 600) =>
-        new RunReportReader(Client, null, TimeProvider.System) { CountTimeout = TimeSpan.FromSeconds(timeoutSeconds) }.ReadAsync(question ?? AllJobsQuery, ReadModel, default);
+        new RunReportReader(Client, null, TimeProvider.System)
+        {
+            CountTimeout = TimeSpan.FromSeconds(timeoutSeconds),
+        }.ReadAsync(question ?? AllJobsQuery, ReadModel, default);
 
     Task<JobReadModel> IJobProjection.FreshAsync(CancellationToken cancel) => Task.FromResult(ReadModel);
 
     Task<JobReadModel> IJobProjection.LatestAsync(CancellationToken cancel) => Task.FromResult(ReadModel);
 
-    Task<JobReadModel> IJobProjection.NextAsync(JobReadModel seen, CancellationToken cancel) => throw new NotSupportedException();
+    Task<JobReadModel> IJobProjection.NextAsync(JobReadModel seen, CancellationToken cancel) =>
+        throw new NotSupportedException();
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;
 
     bool ILogger.IsEnabled(LogLevel logLevel) => true;
 
-    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        LogMessages.Add(formatter(state, exception));
+    void ILogger.Log<TState>(
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter
+    ) => LogMessages.Add(formatter(state, exception));
 
     private ImmutableArray<JobSummary> Summarize(SummaryBuilder summary)
     {
-        foreach (var same in runs.Where(run => run.Id.Due > summary.After && run.Id.Due <= summary.Through).GroupBy(run => (run.Id.Job, run.Id.Due)))
+        foreach (
+            var same in runs.Where(run => run.Id.Due > summary.After && run.Id.Due <= summary.Through)
+                .GroupBy(run => (run.Id.Job, run.Id.Due))
+        )
         {
             if (same.ToList() is [{ Id.Suffix: "", Attempts: [{ Result.Outcome: Outcome.Succeeded }] }])
                 summary.RecordSuccess(same.Key.Job.Value, same.Key.Due.ToUnixTimeSeconds());
             else
-                foreach (var run in same) summary.Add(run);
+                foreach (var run in same)
+                    summary.Add(run);
         }
 
         skips.ForEach(summary.Add);
@@ -157,20 +278,39 @@ var request = RunRequest.None with { InPlaceOf = inPlaceOf };
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
-        if (IsUnavailable) throw new SchedulerUnavailableException("No scheduler answers.");
+        if (IsUnavailable)
+            throw new SchedulerUnavailableException("No scheduler answers.");
         switch (targetMethod!.Name, args)
         {
-            case (nameof(IDcronClient.ListDueTimeOutcomesAsync), [JobId job, DateTimeOffset from, DateTimeOffset to, _]):
+            case (
+                nameof(IDcronClient.ListDueTimeOutcomesAsync),
+                [JobId job, DateTimeOffset from, DateTimeOffset to, _]
+            ):
                 AccountingCallCount++;
-                var range = new RecordedRange([.. runs.Where(run => run.Id.Job == job)], [.. skips.Where(skip => skip.Job == job)], TrimmedThrough);
-                return Task.FromResult<ImmutableArray<AccountingEntry>?>(Accounting.BuildEntries(jobs[job], range, from, to, Midnight.AddDays(1)));
+                var range = new RecordedRange(
+                    [.. runs.Where(run => run.Id.Job == job)],
+                    [.. skips.Where(skip => skip.Job == job)],
+                    TrimmedThrough
+                );
+                return Task.FromResult<ImmutableArray<AccountingEntry>?>(
+                    Accounting.BuildEntries(jobs[job], range, from, to, Midnight.AddDays(1))
+                );
             case (nameof(IDcronClient.SummarizeAsync), [DateTimeOffset after, DateTimeOffset through, _]):
-                return Task.FromResult<ImmutableArray<JobSummary>?>(SupportsSummaries ? Summarize(new SummaryBuilder(after, through)) : null);
+                return Task.FromResult<ImmutableArray<JobSummary>?>(
+                    SupportsSummaries ? Summarize(new SummaryBuilder(after, through)) : null
+                );
             case (nameof(IDcronClient.FindExecutionsAsync), [ExecutionQuery query, ..]):
-                return Task.FromResult(new Page<ExecutionView>([.. runs.Where(query.Matches).Reverse().Select(run => ExecutionViews.FromRecord(run))], null));
+                return Task.FromResult(
+                    new Page<ExecutionView>(
+                        [.. runs.Where(query.Matches).Reverse().Select(run => ExecutionViews.FromRecord(run))],
+                        null
+                    )
+                );
             case (nameof(IDcronClient.FindExecutionAsync), [ExecutionId id, _]):
                 var found = ExecutionViews.FromRecord(runs.Single(run => run.Id == id));
-                return Task.FromResult(JustTrimmed.Contains(id) ? ExecutionFacts.Merge(recorded: null, open: null, closed: found) : found);
+                return Task.FromResult(
+                    JustTrimmed.Contains(id) ? ExecutionFacts.Merge(recorded: null, open: null, closed: found) : found
+                );
             case (nameof(IDcronClient.FindJobAsync), [JobId job, _]):
                 return Task.FromResult(jobs.GetValueOrDefault(job));
             case (nameof(IDcronClient.SendAsync), [JobCommand command, _]):

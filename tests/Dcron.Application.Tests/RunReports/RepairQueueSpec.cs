@@ -9,20 +9,31 @@ namespace Dcron.Application.Tests.RunReports;
 /// <summary>The fixture is a two-job workflow that failed at 01:00, 02:00 and 03:00.</summary>
 public sealed class RepairQueueSpec
 {
-    private readonly FakeRunHistory history = FakeRunHistory.New().AddJob("head", "0 1,2,3 * * *", overlap: "skip").AddJob("tail", "after head");
+    private readonly FakeRunHistory history = FakeRunHistory
+        .New()
+        .AddJob("head", "0 1,2,3 * * *", overlap: "skip")
+        .AddJob("tail", "after head");
 
     public RepairQueueSpec()
     {
-        for (var hour = 1; hour <= 3; hour++) history.AddRun("head", Failed, hour: hour).AddUpstreamFailureSkip("tail", by: "head", hour);
+        for (var hour = 1; hour <= 3; hour++)
+            history.AddRun("head", Failed, hour: hour).AddUpstreamFailureSkip("tail", by: "head", hour);
     }
 
-    private string StartedRuns => string.Join(' ', history.SentCommands.Cast<JobCommand.Run>().Select(run => $"{run.Job}{run.InPlaceOf!.Value.Due.Hour}"));
+    private string StartedRuns =>
+        string.Join(
+            ' ',
+            history.SentCommands.Cast<JobCommand.Run>().Select(run => $"{run.Job}{run.InPlaceOf!.Value.Due.Hour}")
+        );
 
     [Fact]
     public async Task Each_rerun_starts_after_the_previous_workflow_run_has_finished()
     {
         var results = await RepairAsync("head", 3, 1, 2);
-        Assert.Equal([(1, false), (2, true), (3, true)], results.Select(one => (one.Execution!.Value.Due.Hour, one.IsQueued)));
+        Assert.Equal(
+            [(1, false), (2, true), (3, true)],
+            results.Select(one => (one.Execution!.Value.Due.Hour, one.IsQueued))
+        );
         await AssertStartedAsync("head1");
 
         history.FinishExecution(results[0].Execution!.Value, Succeeded);
@@ -50,7 +61,9 @@ public sealed class RepairQueueSpec
     public async Task Drops_a_queued_due_time_that_was_rerun_in_the_meantime()
     {
         var results = await RepairAsync("head", 1, 2, 3);
-        history.FinishExecution(results[0].Execution!.Value, Failed).FinishExecution(FakeRunHistory.Id("head", 2) with { Suffix = "m1" }, Failed);
+        history
+            .FinishExecution(results[0].Execution!.Value, Failed)
+            .FinishExecution(FakeRunHistory.Id("head", 2) with { Suffix = "m1" }, Failed);
 
         await history.Queue.AdvanceAsync(default);
         await AssertStartedAsync("head1 head3");
@@ -73,24 +86,40 @@ public sealed class RepairQueueSpec
     {
         await RepairAsync("head", 1, 2, 3);
 
-        if (pause) await history.PauseJob("head").Queue.AdvanceAsync(default);
-        else history.Queue.Dispose();
+        if (pause)
+            await history.PauseJob("head").Queue.AdvanceAsync(default);
+        else
+            history.Queue.Dispose();
 
         Assert.False(history.Queue.Contains(FakeRunHistory.Id("head", 2)));
-        Assert.Equal([.. new[] { 2, 3 }.Select(hour => $"Cancelled the queued rerun of {FakeRunHistory.Id("head", hour)}: {reason}")], history.LogMessages[1..]);
+        Assert.Equal(
+            [
+                .. new[] { 2, 3 }.Select(hour =>
+                    $"Cancelled the queued rerun of {FakeRunHistory.Id("head", hour)}: {reason}"
+                ),
+            ],
+            history.LogMessages[1..]
+        );
     }
 
     [Fact]
     public async Task One_owner_can_fill_at_most_half_of_the_queue()
     {
         var first = FakeRunHistory.Id("head", 1);
-        var places = Enumerable.Range(0, RerunQueue.MaxQueued + 2).Select(i => first with { Due = first.Due.AddSeconds(i) });
-        var reruns = places.Select(place => new QueuedRerun(place, place, _ => Task.FromResult<string?>(null)) { Owner = "a" }).ToList();
+        var places = Enumerable
+            .Range(0, RerunQueue.MaxQueued + 2)
+            .Select(i => first with { Due = first.Due.AddSeconds(i) });
+        var reruns = places
+            .Select(place => new QueuedRerun(place, place, _ => Task.FromResult<string?>(null)) { Owner = "a" })
+            .ToList();
 
         var ofOne = await history.Queue.SubmitAsync(reruns[..^1], default);
         var ofAnother = await history.Queue.SubmitAsync([reruns[^1] with { Owner = "b" }], default);
 
-        Assert.Equal((RerunQueue.MaxQueued / 2, true), (ofOne.Count(one => one.IsQueued), Assert.Single(ofAnother).IsQueued));
+        Assert.Equal(
+            (RerunQueue.MaxQueued / 2, true),
+            (ofOne.Count(one => one.IsQueued), Assert.Single(ofAnother).IsQueued)
+        );
     }
 
     [Fact]
@@ -103,7 +132,8 @@ public sealed class RepairQueueSpec
         Assert.Equal([null, "this node is stopping; try again on another node"], results.Select(one => one.Refusal));
     }
 
-    private Task<List<Rerun>> RepairAsync(string job, params int[] hours) => history.Repair.RunAsync(hours.Select(hour => FakeRunHistory.Id(job, hour)), "", default);
+    private Task<List<Rerun>> RepairAsync(string job, params int[] hours) =>
+        history.Repair.RunAsync(hours.Select(hour => FakeRunHistory.Id(job, hour)), "", default);
 
     private async Task AssertStartedAsync(string started)
     {

@@ -13,7 +13,15 @@ public sealed class AbsenceSpec
     [Fact]
     public void Counts_from_the_crash_of_the_active_scheduler_until_the_next_term()
     {
-        var absence = MeasureAbsence([new("a", EvidenceBuilder.At(-10), EvidenceBuilder.At(10)), new("a", EvidenceBuilder.At(12), DateTimeOffset.MaxValue), NodeB], [], new TermBegan(EvidenceBuilder.At(13), 2, "b"));
+        var absence = MeasureAbsence(
+            [
+                new("a", EvidenceBuilder.At(-10), EvidenceBuilder.At(10)),
+                new("a", EvidenceBuilder.At(12), DateTimeOffset.MaxValue),
+                NodeB,
+            ],
+            [],
+            new TermBegan(EvidenceBuilder.At(13), 2, "b")
+        );
 
         Assert.Equal((3, 3, 3), ToSeconds(absence));
     }
@@ -21,7 +29,15 @@ public sealed class AbsenceSpec
     [Fact]
     public void Separates_the_time_when_no_scheduler_node_was_running()
     {
-        var absence = MeasureAbsence([new("a", EvidenceBuilder.At(-10), EvidenceBuilder.At(10)), new("b", EvidenceBuilder.At(-10), EvidenceBuilder.At(10)), new("b", EvidenceBuilder.At(18), DateTimeOffset.MaxValue)], [], new TermBegan(EvidenceBuilder.At(20), 2, "b"));
+        var absence = MeasureAbsence(
+            [
+                new("a", EvidenceBuilder.At(-10), EvidenceBuilder.At(10)),
+                new("b", EvidenceBuilder.At(-10), EvidenceBuilder.At(10)),
+                new("b", EvidenceBuilder.At(18), DateTimeOffset.MaxValue),
+            ],
+            [],
+            new TermBegan(EvidenceBuilder.At(20), 2, "b")
+        );
 
         Assert.Equal((10, 10, 2), ToSeconds(absence));
     }
@@ -31,17 +47,39 @@ public sealed class AbsenceSpec
     {
         var a = new NodeLife("a", EvidenceBuilder.At(-10), DateTimeOffset.MaxValue);
 
-        Assert.Equal((5, 5, 5), ToSeconds(MeasureAbsence([a, NodeB], [new FaultSpan("stop", "a", EvidenceBuilder.At(10), EvidenceBuilder.At(15)), new FaultSpan("lose", "a", EvidenceBuilder.At(20), EvidenceBuilder.At(25))])));
+        Assert.Equal(
+            (5, 5, 5),
+            ToSeconds(
+                MeasureAbsence(
+                    [a, NodeB],
+                    [
+                        new FaultSpan("stop", "a", EvidenceBuilder.At(10), EvidenceBuilder.At(15)),
+                        new FaultSpan("lose", "a", EvidenceBuilder.At(20), EvidenceBuilder.At(25)),
+                    ]
+                )
+            )
+        );
     }
 
-    private static SchedulerAbsence MeasureAbsence(NodeLife[] lives, FaultSpan[] faults, params TermBegan[] later) => SchedulerAbsence.Measure(
-        new Evidence
-        {
-            Jobs = new Dictionary<string, ChaosJob>(), JobsAtEnd = new HashSet<string>(), Ledger = [], End = EvidenceBuilder.At(35),
-            Lives = lives, Faults = faults, Terms = [new TermBegan(EvidenceBuilder.At(0), 1, "a"), .. later],
-        },
-        ["a", "b"]);
+    private static SchedulerAbsence MeasureAbsence(NodeLife[] lives, FaultSpan[] faults, params TermBegan[] later) =>
+        SchedulerAbsence.Measure(
+            new Evidence
+            {
+                Jobs = new Dictionary<string, ChaosJob>(),
+                JobsAtEnd = new HashSet<string>(),
+                Ledger = [],
+                End = EvidenceBuilder.At(35),
+                Lives = lives,
+                Faults = faults,
+                Terms = [new TermBegan(EvidenceBuilder.At(0), 1, "a"), .. later],
+            },
+            ["a", "b"]
+        );
 
     private static (int Total, int Longest, int WhileOneCould) ToSeconds(SchedulerAbsence absence) =>
-        ((int)Math.Round(absence.Total.TotalSeconds), (int)Math.Round(absence.Longest.TotalSeconds), (int)Math.Round(absence.LongestWithHealthyNode.TotalSeconds));
+        (
+            (int)Math.Round(absence.Total.TotalSeconds),
+            (int)Math.Round(absence.Longest.TotalSeconds),
+            (int)Math.Round(absence.LongestWithHealthyNode.TotalSeconds)
+        );
 }

@@ -12,10 +12,20 @@ public sealed class IsolationRulesSpec
     [InlineData(40, false, false)] // The chaos run ended before the limit.
     [InlineData(61, false, true)]
     [InlineData(61, true, true)]
-    public void Allows_a_minute_for_a_healthy_start_and_for_the_report_of_a_stall(int seconds, bool met, bool isViolation)
+    public void Allows_a_minute_for_a_healthy_start_and_for_the_report_of_a_stall(
+        int seconds,
+        bool met,
+        bool isViolation
+    )
     {
-        Assert.Equal(isViolation ? "starved" : "", GetViolatedRules(EvidenceWithProbe(Expectation.HealthyJobStarts, seconds, met)));
-        Assert.Equal(isViolation ? "silent stall" : "", GetViolatedRules(EvidenceWithProbe(Expectation.StallIsReported, seconds, met)));
+        Assert.Equal(
+            isViolation ? "starved" : "",
+            GetViolatedRules(EvidenceWithProbe(Expectation.HealthyJobStarts, seconds, met))
+        );
+        Assert.Equal(
+            isViolation ? "silent stall" : "",
+            GetViolatedRules(EvidenceWithProbe(Expectation.StallIsReported, seconds, met))
+        );
     }
 
     [Theory]
@@ -27,18 +37,36 @@ public sealed class IsolationRulesSpec
     {
         var evidence = EvidenceWithProbe(Expectation.StallIsReported, 100, met: false);
 
-        Assert.Equal(broken, GetViolatedRules(evidence with { Faults = [.. evidence.Faults, new FaultSpan("cut", "s1", At(from), At(to))] }));
+        Assert.Equal(
+            broken,
+            GetViolatedRules(
+                evidence with
+                {
+                    Faults = [.. evidence.Faults, new FaultSpan("cut", "s1", At(from), At(to))],
+                }
+            )
+        );
     }
 
     [Fact]
     public void Expects_no_stall_of_a_node_that_restarted() =>
-        Assert.Equal("", GetViolatedRules(EvidenceWithProbe(Expectation.StallIsReported, 100, met: false) with { Deaths = [new NodeDeath("e1", At(95), "ended by itself")] }));
+        Assert.Equal(
+            "",
+            GetViolatedRules(
+                EvidenceWithProbe(Expectation.StallIsReported, 100, met: false) with
+                {
+                    Deaths = [new NodeDeath("e1", At(95), "ended by itself")],
+                }
+            )
+        );
 
-    private static Evidence EvidenceWithProbe(Expectation expectation, int seconds, bool met) => Clean().Build() with
-    {
-        Faults = [new FaultSpan("hung", "e1", At(90), At(105 + seconds))],
-        Probes = [new IsolationProbe(expectation, "hung", "e1", At(90), At(100), At(100 + seconds), met)],
-    };
+    private static Evidence EvidenceWithProbe(Expectation expectation, int seconds, bool met) =>
+        Clean().Build() with
+        {
+            Faults = [new FaultSpan("hung", "e1", At(90), At(105 + seconds))],
+            Probes = [new IsolationProbe(expectation, "hung", "e1", At(90), At(100), At(100 + seconds), met)],
+        };
 
-    private static string GetViolatedRules(Evidence evidence) => string.Join(", ", Verdict.FindViolations(evidence).Select(v => v.Rule));
+    private static string GetViolatedRules(Evidence evidence) =>
+        string.Join(", ", Verdict.FindViolations(evidence).Select(v => v.Rule));
 }

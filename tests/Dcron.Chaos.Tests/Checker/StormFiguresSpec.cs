@@ -1,7 +1,7 @@
 using Dcron.Chaos.Checker;
 using Dcron.Chaos.Nemesis;
-using Dcron.Chaos.Topology;
 using Dcron.Chaos.Operation;
+using Dcron.Chaos.Topology;
 using static Dcron.Chaos.Tests.Checker.EvidenceBuilder;
 
 namespace Dcron.Chaos.Tests.Checker;
@@ -32,7 +32,11 @@ public sealed class StormFiguresSpec
     {
         var evidence = Clean().WithoutDueTime(30).WithRun(30, 34, 35).Build() with
         {
-            Calls = [new ClientCall(CallKind.PauseMany, "", At(25), At(25), true), new ClientCall(CallKind.ResumeMany, "", At(resumed), At(resumed), true)],
+            Calls =
+            [
+                new ClientCall(CallKind.PauseMany, "", At(25), At(25), true),
+                new ClientCall(CallKind.ResumeMany, "", At(resumed), At(resumed), true),
+            ],
         };
 
         Assert.Equal(isLate, Lateness.GetLaunches(evidence).Any(launch => launch.MillisecondsLate > 3000));
@@ -49,11 +53,22 @@ public sealed class StormFiguresSpec
     [InlineData("cut", "a", true, nameof(LossCause.TakenOut))]
     [InlineData("kill", "a", false, nameof(LossCause.InDoubt))]
     [InlineData("kill", "b", true, nameof(LossCause.NoFault))]
-    public void Classifies_the_cause_of_a_lost_attempt(string fault, string struck, bool hadStarted, string cause, double? endedAt = null)
+    public void Classifies_the_cause_of_a_lost_attempt(
+        string fault,
+        string struck,
+        bool hadStarted,
+        string cause,
+        double? endedAt = null
+    )
     {
         var story = Clean().WithoutDueTime(30).WithHistoryRecord(30, "Lost", from: null, to: 34);
-        if (hadStarted) story.WithLedgerRun(30, 30, endedAt);
-        var evidence = story.Build() with { Faults = [new FaultSpan(fault, struck, At(31), At(31))], Deaths = [new NodeDeath(struck, At(31), "")] };
+        if (hadStarted)
+            story.WithLedgerRun(30, 30, endedAt);
+        var evidence = story.Build() with
+        {
+            Faults = [new FaultSpan(fault, struck, At(31), At(31))],
+            Deaths = [new NodeDeath(struck, At(31), "")],
+        };
 
         Assert.Equal(cause, Assert.Single(Losses.Classify(evidence)).Cause.ToString());
     }

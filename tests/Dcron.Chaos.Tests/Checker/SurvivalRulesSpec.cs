@@ -5,7 +5,9 @@ using static Dcron.Chaos.Tests.Checker.EvidenceBuilder;
 
 namespace Dcron.Chaos.Tests.Checker;
 
-/// <summary>The command that is due at 10 s runs on node "a", whose process dies at 12 s. The node launches again at 20 s.</summary>
+/// <summary>
+/// The command that is due at 10 s runs on node "a", whose process dies at 12 s. The node launches again at 20 s.
+/// </summary>
 public sealed class SurvivalRulesSpec
 {
     [Fact]
@@ -21,13 +23,15 @@ public sealed class SurvivalRulesSpec
     [InlineData("kill")]
     [InlineData("restart")]
     [InlineData("cut")]
-    public void Reports_a_command_that_was_lost_with_the_node_process(string fault) => Assert.Equal(["survival"], GetViolatedRules(WithFault(WithAdoption(Lost()), fault, 12)));
+    public void Reports_a_command_that_was_lost_with_the_node_process(string fault) =>
+        Assert.Equal(["survival"], GetViolatedRules(WithFault(WithAdoption(Lost()), fault, 12)));
 
     [Theory]
     [InlineData("crash")]
     [InlineData("term")]
     [InlineData("roll")]
-    public void Accepts_a_loss_after_a_fault_that_ends_commands(string fault) => Assert.Empty(GetViolatedRules(WithFault(WithAdoption(Lost()), fault, 14)));
+    public void Accepts_a_loss_after_a_fault_that_ends_commands(string fault) =>
+        Assert.Empty(GetViolatedRules(WithFault(WithAdoption(Lost()), fault, 14)));
 
     [Theory]
     [InlineData("a", 5)]
@@ -43,7 +47,10 @@ public sealed class SurvivalRulesSpec
 
         Assert.Equal(["survival"], GetViolatedRules(evidence with { ReturnGrace = TimeSpan.FromSeconds(21) }));
         Assert.Empty(GetViolatedRules(evidence with { ReturnGrace = TimeSpan.FromSeconds(20) }));
-        Assert.Equal(LossCause.AwayTooLong, Assert.Single(Losses.Classify(evidence with { ReturnGrace = TimeSpan.FromSeconds(20) })).Cause);
+        Assert.Equal(
+            LossCause.AwayTooLong,
+            Assert.Single(Losses.Classify(evidence with { ReturnGrace = TimeSpan.FromSeconds(20) })).Cause
+        );
     }
 
     [Fact]
@@ -51,16 +58,28 @@ public sealed class SurvivalRulesSpec
 
     [Fact]
     public void Accepts_the_loss_of_an_attempt_that_never_started() =>
-        Assert.Empty(GetViolatedRules(WithAdoption(Interrupted().WithHistoryRecord(10, "Lost", from: null, to: 16).WithAccounting(10, "Lost"))));
+        Assert.Empty(
+            GetViolatedRules(
+                WithAdoption(Interrupted().WithHistoryRecord(10, "Lost", from: null, to: 16).WithAccounting(10, "Lost"))
+            )
+        );
 
     [Fact]
     public void Reports_a_result_that_was_lost_after_the_command_had_exited() =>
-        Assert.Equal(["survival"], GetViolatedRules(WithAdoption(Interrupted().WithRun(10, 10, 11.9).WithoutHistoryRecord(10).WithHistoryRecord(10, "Lost", 10, 16))));
+        Assert.Equal(
+            ["survival"],
+            GetViolatedRules(
+                WithAdoption(
+                    Interrupted().WithRun(10, 10, 11.9).WithoutHistoryRecord(10).WithHistoryRecord(10, "Lost", 10, 16)
+                )
+            )
+        );
 
     [Theory]
     [InlineData("Failed")]
     [InlineData("TimedOut")]
-    public void Reports_a_wrong_outcome(string outcome) => Assert.Equal(["survival"], GetViolatedRules(WithAdoption(Interrupted().WithRun(10, 10, 18, outcome: outcome))));
+    public void Reports_a_wrong_outcome(string outcome) =>
+        Assert.Equal(["survival"], GetViolatedRules(WithAdoption(Interrupted().WithRun(10, 10, 18, outcome: outcome))));
 
     [Theory]
     [InlineData(3, true)]
@@ -68,7 +87,9 @@ public sealed class SurvivalRulesSpec
     [InlineData(null, false)]
     public void Reports_a_wrong_exit_code(int? recorded, bool isCorrect)
     {
-        var evidence = WithAdoption(Interrupted(j => j with { ExitBehavior = ExitBehavior.Fails }).WithRun(10, 10, 18, outcome: "Failed"));
+        var evidence = WithAdoption(
+            Interrupted(j => j with { ExitBehavior = ExitBehavior.Fails }).WithRun(10, 10, 18, outcome: "Failed")
+        );
         var history = evidence.History.Select(e => e with { Attempts = [e.Attempts[0] with { ExitCode = recorded }] });
 
         Assert.Equal(isCorrect ? [] : ["survival"], GetViolatedRules(evidence with { History = [.. history] }));
@@ -76,7 +97,10 @@ public sealed class SurvivalRulesSpec
 
     [Fact]
     public void Reports_a_command_that_died_with_its_node() =>
-        Assert.Equal(["survival"], GetViolatedRules(WithAdoption(Unfinished("Failed", j => j with { ExitBehavior = ExitBehavior.Fails }))));
+        Assert.Equal(
+            ["survival"],
+            GetViolatedRules(WithAdoption(Unfinished("Failed", j => j with { ExitBehavior = ExitBehavior.Fails })))
+        );
 
     [Theory]
     [InlineData("Cancelled")]
@@ -95,7 +119,12 @@ public sealed class SurvivalRulesSpec
     [InlineData("{1}")]
     [InlineData("{0}{0}{1}")]
     public void Reports_missing_and_repeated_output(string format) =>
-        Assert.Equal(["survival"], GetViolatedRules(WithAdoption(Interrupted().WithRun(10, 10, 18), (first, last) => string.Format(format, first, last))));
+        Assert.Equal(
+            ["survival"],
+            GetViolatedRules(
+                WithAdoption(Interrupted().WithRun(10, 10, 18), (first, last) => string.Format(format, first, last))
+            )
+        );
 
     [Fact]
     public void A_later_machine_loss_excuses_missing_output_but_not_wrong_output()
@@ -108,39 +137,61 @@ public sealed class SurvivalRulesSpec
 
     [Fact]
     public void A_surviving_command_still_forbids_overlap() =>
-        Assert.Equal(["overlap"], GetViolatedRules(WithAdoption(Interrupted(j => j with { Overlap = "skip" }).WithRun(10, 10, 21))));
+        Assert.Equal(
+            ["overlap"],
+            GetViolatedRules(WithAdoption(Interrupted(j => j with { Overlap = "skip" }).WithRun(10, 10, 21)))
+        );
 
     [Fact]
     public void A_surviving_command_still_counts_against_a_limit() =>
-        Assert.Equal(["limit"], GetViolatedRules(WithAdoption(Interrupted(j => j with { Pool = new Pool("p", 1) }).WithRun(10, 10, 21))));
+        Assert.Equal(
+            ["limit"],
+            GetViolatedRules(WithAdoption(Interrupted(j => j with { Pool = new Pool("p", 1) }).WithRun(10, 10, 21)))
+        );
 
     [Fact]
     public void A_surviving_command_must_not_trigger_an_on_failure_dependent_job()
     {
-        var story = Interrupted().WithRun(10, 10, 18).WithDependentJob(new After("j", On: "failure")).WithRun(10, 13, 14, node: "b");
+        var story = Interrupted()
+            .WithRun(10, 10, 18)
+            .WithDependentJob(new After("j", On: "failure"))
+            .WithRun(10, 13, 14, node: "b");
 
         Assert.Empty(story.GetViolatedRules());
         Assert.Equal(["follow"], GetViolatedRules(WithAdoption(story)));
     }
 
-    private static EvidenceBuilder Interrupted(Func<ChaosJob, ChaosJob>? change = null) => Clean(change).WithoutDueTime(10).WithNodeDeath(12);
+    private static EvidenceBuilder Interrupted(Func<ChaosJob, ChaosJob>? change = null) =>
+        Clean(change).WithoutDueTime(10).WithNodeDeath(12);
 
     private static EvidenceBuilder Lost() => Unfinished("Lost");
 
     private static EvidenceBuilder Unfinished(string outcome, Func<ChaosJob, ChaosJob>? change = null) =>
-        Interrupted(change).WithLedgerRun(10, 10, to: null).WithHistoryRecord(10, outcome, 10, 16).WithAccounting(10, outcome);
+        Interrupted(change)
+            .WithLedgerRun(10, 10, to: null)
+            .WithHistoryRecord(10, outcome, 10, 16)
+            .WithAccounting(10, outcome);
 
-    /// <param name="output">Builds the recorded output from the two lines that a command prints. If null, both are recorded.</param>
+    /// <param name="output">Builds the recorded output from the two lines that a command prints. If null, both are
+    /// recorded.</param>
     private static Evidence WithAdoption(EvidenceBuilder story, Func<string, string, string>? output = null)
     {
         var evidence = story.Build();
-        var outputs = evidence.Ledger.Where(l => l.IsStart).ToDictionary(
-            l => (l.Execution, l.Node, l.Attempt), l => (output ?? string.Concat)(ChaosJob.GetExpectedOutput(l).First, ChaosJob.GetExpectedOutput(l).Last));
+        var outputs = evidence
+            .Ledger.Where(l => l.IsStart)
+            .ToDictionary(
+                l => (l.Execution, l.Node, l.Attempt),
+                l => (output ?? string.Concat)(ChaosJob.GetExpectedOutput(l).First, ChaosJob.GetExpectedOutput(l).Last)
+            );
         return evidence with { ReturnGrace = Survival.ReturnGrace, Outputs = outputs };
     }
 
     private static Evidence WithFault(Evidence evidence, string fault, double at, string node = "a") =>
-        evidence with { Faults = [new FaultSpan(fault, node, At(at), At(at + 1))] };
+        evidence with
+        {
+            Faults = [new FaultSpan(fault, node, At(at), At(at + 1))],
+        };
 
-    private static IReadOnlyList<string> GetViolatedRules(Evidence evidence) => [.. Verdict.FindViolations(evidence).Select(v => v.Rule).Distinct()];
+    private static IReadOnlyList<string> GetViolatedRules(Evidence evidence) =>
+        [.. Verdict.FindViolations(evidence).Select(v => v.Rule).Distinct()];
 }

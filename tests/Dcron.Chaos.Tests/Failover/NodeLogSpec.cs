@@ -10,12 +10,19 @@ public sealed class NodeLogSpec
     public void Parses_time_and_text_and_skips_stack_trace_lines() =>
         Assert.Equal(
             [new LogLine(LocalTime(24, 11, 59, 58, 250), "a", "INF Term 3 began on node a.")],
-            NodeLog.Parse("a", ["11:59:58.250 INF Term 3 began on node a.", "   at Dcron.Node.Program.Main()", ""], Noon));
+            NodeLog.Parse(
+                "a",
+                ["11:59:58.250 INF Term 3 began on node a.", "   at Dcron.Node.Program.Main()", ""],
+                Noon
+            )
+        );
 
     [Fact]
     public void Assigns_each_line_the_nearest_date()
     {
-        var lines = NodeLog.Parse("a", ["23:59:59.000 INF before midnight", "00:00:05.000 INF after it"], LocalTime(25, 0, 0, 1)).ToList();
+        var lines = NodeLog
+            .Parse("a", ["23:59:59.000 INF before midnight", "00:00:05.000 INF after it"], LocalTime(25, 0, 0, 1))
+            .ToList();
 
         Assert.Equal([LocalTime(24, 23, 59, 59), LocalTime(25, 0, 0, 5)], lines.Select(l => l.At));
     }
@@ -25,10 +32,16 @@ public sealed class NodeLogSpec
     {
         string[] lines =
         [
-            "11:59:50.000 INF Term 7 began on node a.", "12:00:00.500 INF Term 6 began on node b.", "12:00:00.900 INF Term 7 began on node b.", "12:00:09.000 INF Term 8 began on node c.",
+            "11:59:50.000 INF Term 7 began on node a.",
+            "12:00:00.500 INF Term 6 began on node b.",
+            "12:00:00.900 INF Term 7 began on node b.",
+            "12:00:09.000 INF Term 8 began on node c.",
         ];
 
-        Assert.Equal(TimeSpan.FromSeconds(0.9), NodeLog.GetTimeToNewTerm(NodeLog.Parse("b", lines, Noon), before: 6, Noon));
+        Assert.Equal(
+            TimeSpan.FromSeconds(0.9),
+            NodeLog.GetTimeToNewTerm(NodeLog.Parse("b", lines, Noon), before: 6, Noon)
+        );
         Assert.Null(NodeLog.GetTimeToNewTerm(NodeLog.Parse("b", lines, Noon), before: 8, Noon));
     }
 

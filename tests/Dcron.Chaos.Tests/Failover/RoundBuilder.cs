@@ -4,7 +4,10 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Tests.Failover;
 
-/// <summary>Builds a failover round, with times in seconds after 08:00. The fault hits node a at 20.5 s, and the job "j" is due every second from 10 s to 30 s.</summary>
+/// <summary>
+/// Builds a failover round, with times in seconds after 08:00. The fault hits node a at 20.5 s, and the job "j" is due
+/// every second from 10 s to 30 s.
+/// </summary>
 internal sealed class RoundBuilder
 {
     public const double FaultSecond = 20.5;
@@ -24,7 +27,8 @@ internal sealed class RoundBuilder
     public static RoundBuilder Clean()
     {
         var scene = new RoundBuilder();
-        foreach (var due in scene.due) scene.WithRun((due.Due - BaseTime).TotalSeconds, 10);
+        foreach (var due in scene.due)
+            scene.WithRun((due.Due - BaseTime).TotalSeconds, 10);
         return scene;
     }
 
@@ -48,7 +52,8 @@ internal sealed class RoundBuilder
         return this;
     }
 
-    public RoundBuilder WithLateRun(double second, double lateMilliseconds) => WithoutRun(second).WithRun(second, lateMilliseconds);
+    public RoundBuilder WithLateRun(double second, double lateMilliseconds) =>
+        WithoutRun(second).WithRun(second, lateMilliseconds);
 
     public RoundBuilder WithArmedAttempt(double second, string node)
     {
@@ -68,9 +73,20 @@ internal sealed class RoundBuilder
         return this;
     }
 
-    public RoundResult Evaluate(string strike = "kill", double? newTerm = null) => RoundResult.Evaluate(new Round
-    {
-        Strike = FailoverFault.All.Single(s => s.Name == strike), TargetNodes = ["a"], FaultTime = At(FaultSecond), Due = due, Armed = armed, RecentlyChangedJobs = touched, JobsThatMaySkip = maySkip,
-        Ledger = ledger, Accounting = accounting, TimeToNewTerm = newTerm is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
-    });
+    public RoundResult Evaluate(string strike = "kill", double? newTerm = null) =>
+        RoundResult.Evaluate(
+            new Round
+            {
+                Strike = FailoverFault.All.Single(s => s.Name == strike),
+                TargetNodes = ["a"],
+                FaultTime = At(FaultSecond),
+                Due = due,
+                Armed = armed,
+                RecentlyChangedJobs = touched,
+                JobsThatMaySkip = maySkip,
+                Ledger = ledger,
+                Accounting = accounting,
+                TimeToNewTerm = newTerm is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+            }
+        );
 }

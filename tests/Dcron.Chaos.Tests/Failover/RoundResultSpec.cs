@@ -25,20 +25,44 @@ public sealed class RoundResultSpec
     [Fact]
     public void Measures_lateness_separately_by_where_the_attempt_was_armed()
     {
-        var result = RoundBuilder.Clean().WithLateRun(22, 100).WithLateRun(23, 200).WithLateRun(24, 300).WithArmedAttempt(22, "b").WithArmedAttempt(23, "a").Evaluate();
+        var result = RoundBuilder
+            .Clean()
+            .WithLateRun(22, 100)
+            .WithLateRun(23, 200)
+            .WithLateRun(24, 300)
+            .WithArmedAttempt(22, "b")
+            .WithArmedAttempt(23, "a")
+            .Evaluate();
 
-        Assert.Equal((1, 100.0), (result.GetLateness(ArmingState.ArmedElsewhere).Count, result.GetLateness(ArmingState.ArmedElsewhere).Max));
-        Assert.Equal((1, 200.0), (result.GetLateness(ArmingState.ArmedThere).Count, result.GetLateness(ArmingState.ArmedThere).Max));
+        Assert.Equal(
+            (1, 100.0),
+            (result.GetLateness(ArmingState.ArmedElsewhere).Count, result.GetLateness(ArmingState.ArmedElsewhere).Max)
+        );
+        Assert.Equal(
+            (1, 200.0),
+            (result.GetLateness(ArmingState.ArmedThere).Count, result.GetLateness(ArmingState.ArmedThere).Max)
+        );
         Assert.Equal(300, result.GetLateness(ArmingState.NotArmed).Max);
     }
 
     [Fact]
     public void Treats_due_times_of_an_edited_job_as_not_armed() =>
-        Assert.Equal(0, RoundBuilder.Clean().WithArmedAttempt(22, "b").WithEditedJob().Evaluate().GetLateness(ArmingState.ArmedElsewhere).Count);
+        Assert.Equal(
+            0,
+            RoundBuilder
+                .Clean()
+                .WithArmedAttempt(22, "b")
+                .WithEditedJob()
+                .Evaluate()
+                .GetLateness(ArmingState.ArmedElsewhere)
+                .Count
+        );
 
     [Fact]
     public void Reports_a_due_time_without_a_start_or_an_outcome() =>
-        Assert.Single(RoundBuilder.Clean().WithoutRun(22).Evaluate("stop 5 s").Violations, v => v.Contains("no start, and no outcome", StringComparison.Ordinal));
+        Assert.Single(RoundBuilder.Clean().WithoutRun(22).Evaluate("stop 5 s").Violations, v =>
+            v.Contains("no start, and no outcome", StringComparison.Ordinal)
+        );
 
     [Fact]
     public void Reports_a_success_that_is_missing_from_the_ledger() =>
@@ -46,7 +70,9 @@ public sealed class RoundResultSpec
 
     [Fact]
     public void Reports_a_second_start_for_any_fault() =>
-        Assert.Single(RoundBuilder.Clean().WithRun(22, 4000, "a").Evaluate("stop 25 s").Violations, v => v.Contains("more than once", StringComparison.Ordinal));
+        Assert.Single(RoundBuilder.Clean().WithRun(22, 4000, "a").Evaluate("stop 25 s").Violations, v =>
+            v.Contains("more than once", StringComparison.Ordinal)
+        );
 
     [Theory]
     [InlineData("kill", 1)]

@@ -10,7 +10,7 @@ public sealed class LeftoversSpec
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Processes are found in /proc.");
         var cancel = TestContext.Current.CancellationToken;
-var folder = $"/{Guid.NewGuid()}";
+        var folder = $"/{Guid.NewGuid()}";
         using var own = await StartShimAsync(folder, cancel);
         using var other = await StartShimAsync($"{folder}-other", cancel);
 
@@ -25,12 +25,17 @@ var folder = $"/{Guid.NewGuid()}";
     // As under a real shim, the command has its own session and environment.
     private static async Task<Process> StartShimAsync(string folder, CancellationToken cancel)
     {
-        var shim = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "/usr/bin/setsid env -i /bin/sh -c 'echo ready; sleep 300; :' & wait"])
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            Environment = { [Leftovers.MarkerVariable] = folder },
-        })!;
+        var shim = Process.Start(
+            new ProcessStartInfo(
+                "/bin/sh",
+                ["-c", "/usr/bin/setsid env -i /bin/sh -c 'echo ready; sleep 300; :' & wait"]
+            )
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+                Environment = { [Leftovers.MarkerVariable] = folder },
+            }
+        )!;
         Assert.Equal("ready", await shim.StandardOutput.ReadLineAsync(cancel));
         return shim;
     }

@@ -17,18 +17,27 @@ public sealed class CommandSpec
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The command reads /proc.");
         var ledger = new Ledger(Directory.CreateTempSubdirectory("dcron-ledger-").FullName);
         var job = new ChaosJob { Name = "j", ExitBehavior = Enum.Parse<ExitBehavior>(ending) };
-        var command = JsonSerializer.SerializeToElement(job.ToDocument(ledger.DirectoryPath)).GetProperty("work").GetProperty("command").GetString()!;
+        var command = JsonSerializer
+            .SerializeToElement(job.ToDocument(ledger.DirectoryPath))
+            .GetProperty("work")
+            .GetProperty("command")
+            .GetString()!;
 
-        using var shell = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", command])
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            Environment =
+        using var shell = Process.Start(
+            new ProcessStartInfo("/bin/sh", ["-c", command])
             {
-                ["DCRON_EXECUTION_ID"] = "j.20261124T080000Z", ["DCRON_NODE"] = "a", ["DCRON_ATTEMPT"] = $"{attempt}",
-                ["CHAOS_EDITION"] = "1", ["CHAOS_LEDGER"] = ledger.DirectoryPath,
-            },
-        })!;
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+                Environment =
+                {
+                    ["DCRON_EXECUTION_ID"] = "j.20261124T080000Z",
+                    ["DCRON_NODE"] = "a",
+                    ["DCRON_ATTEMPT"] = $"{attempt}",
+                    ["CHAOS_EDITION"] = "1",
+                    ["CHAOS_LEDGER"] = ledger.DirectoryPath,
+                },
+            }
+        )!;
         var output = await shell.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
         await shell.WaitForExitAsync(TestContext.Current.CancellationToken);
         var start = ledger.Read().Single(line => line.IsStart);

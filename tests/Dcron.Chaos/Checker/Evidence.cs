@@ -19,15 +19,19 @@ internal sealed record Evidence
     public IReadOnlyList<RecordedExecution> History { get; init; } = [];
 
     /// <summary>The recorded output of the commands that guarantee P11 (adoption) covers.</summary>
-    public IReadOnlyDictionary<(string Execution, string Node, int Attempt), string> Outputs { get; init; } = new Dictionary<(string, string, int), string>();
+    public IReadOnlyDictionary<(string Execution, string Node, int Attempt), string> Outputs { get; init; } =
+        new Dictionary<(string, string, int), string>();
 
     /// <summary>Null if the nodes do not adopt commands.</summary>
     public TimeSpan? ReturnGrace { get; init; }
 
     public IReadOnlyList<AccountedDue> Accounting { get; init; } = [];
 
-    /// <summary>Planned start times of jobs with jitter, as Dcron reports them after the run for the job's final schedule.</summary>
-    public IReadOnlyDictionary<(string Job, DateTimeOffset Due), DateTimeOffset> StartTimes { get; init; } = new Dictionary<(string Job, DateTimeOffset Due), DateTimeOffset>();
+    /// <summary>
+    /// Planned start times of jobs with jitter, as Dcron reports them after the run for the job's final schedule.
+    /// </summary>
+    public IReadOnlyDictionary<(string Job, DateTimeOffset Due), DateTimeOffset> StartTimes { get; init; } =
+        new Dictionary<(string Job, DateTimeOffset Due), DateTimeOffset>();
 
     /// <summary>The starts of watched crontab lines.</summary>
     public IReadOnlyList<LineRun> LineRuns { get; init; } = [];
@@ -49,7 +53,9 @@ internal sealed record Evidence
 
     public IReadOnlyList<IsolationProbe> Probes { get; init; } = [];
 
-    /// <summary>Executions that were still unfinished after the settling period, with the states of their attempts.</summary>
+    /// <summary>
+    /// Executions that were still unfinished after the settling period, with the states of their attempts.
+    /// </summary>
     public IReadOnlyList<string> StillOpen { get; init; } = [];
 
     /// <summary>When the settling period began. Later due times are not checked.</summary>
@@ -63,7 +69,8 @@ internal sealed record Evidence
         Faults.Any(f => f.From <= to && from <= f.To && f.Target.Split(' ').Contains(node));
 
     /// <summary>Whether the node's process ended in the time range.</summary>
-    public bool HasDied(string node, DateTimeOffset from, DateTimeOffset to) => Deaths.Any(d => d.Node == node && from <= d.At && d.At <= to);
+    public bool HasDied(string node, DateTimeOffset from, DateTimeOffset to) =>
+        Deaths.Any(d => d.Node == node && from <= d.At && d.At <= to);
 }
 
 /// <summary>A node became the active scheduler.</summary>
@@ -71,17 +78,31 @@ internal sealed record TermBegan(DateTimeOffset At, long Term, string Node);
 
 /// <summary>An execution as recorded in Dcron's history.</summary>
 /// <param name="Outcome">Null if the execution is unfinished.</param>
-internal sealed record RecordedExecution(string Id, string Trigger, string? Outcome, IReadOnlyList<RecordedAttempt> Attempts);
+internal sealed record RecordedExecution(
+    string Id,
+    string Trigger,
+    string? Outcome,
+    IReadOnlyList<RecordedAttempt> Attempts
+);
 
 /// <summary>An attempt as recorded in Dcron's history.</summary>
 internal sealed record RecordedAttempt(
-    string Node, int Number, string? Outcome, DateTimeOffset? StartedAt, DateTimeOffset? FinishedAt, string Reason, int? ExitCode)
+    string Node,
+    int Number,
+    string? Outcome,
+    DateTimeOffset? StartedAt,
+    DateTimeOffset? FinishedAt,
+    string Reason,
+    int? ExitCode
+)
 {
-    public override string ToString() => $"{Node} attempt {Number} {StartedAt:HH:mm:ss.fff} to {FinishedAt:HH:mm:ss.fff} {Outcome} {Reason}";
+    public override string ToString() =>
+        $"{Node} attempt {Number} {StartedAt:HH:mm:ss.fff} to {FinishedAt:HH:mm:ss.fff} {Outcome} {Reason}";
 }
 
 /// <summary>The outcome of a due time, as reported by Dcron's accounting API.</summary>
-/// <param name="Suffix">For a dependent job, the suffix of the manual run that started the workflow. Otherwise empty.</param>
+/// <param name="Suffix">For a dependent job, the suffix of the manual run that started the workflow. Otherwise
+/// empty.</param>
 internal sealed record AccountedDue(string Job, DateTimeOffset Due, string Outcome, string Reason, string Suffix = "");
 
 /// <summary>A violated guarantee.</summary>

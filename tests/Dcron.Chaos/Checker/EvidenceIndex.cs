@@ -20,7 +20,10 @@ internal sealed class EvidenceIndex
         accounted = evidence.Accounting.ToDictionary(a => (a.Job, a.Due, a.Suffix));
         ends = evidence.Ledger.Where(l => !l.IsStart).ToLookup(l => (l.Execution, l.Node, l.Attempt));
         deaths = evidence.Deaths.ToLookup(d => d.Node, d => d.At);
-        Timelines = evidence.Jobs.Values.ToDictionary(j => j.Name, j => Timeline.Build(evidence.Calls.Where(c => c.AppliesTo(j)), evidence.End));
+        Timelines = evidence.Jobs.Values.ToDictionary(
+            j => j.Name,
+            j => Timeline.Build(evidence.Calls.Where(c => c.AppliesTo(j)), evidence.End)
+        );
         Survival = new Survival(this);
     }
 
@@ -43,27 +46,43 @@ internal sealed class EvidenceIndex
         FindExecution(line.Execution)?.Attempts.FirstOrDefault(a => a.Node == line.Node && a.Number == line.Attempt);
 
     /// <summary>Dcron's accounting entry for a due time, or null if there is none.</summary>
-    public AccountedDue? FindAccountingEntry(string job, DateTimeOffset due, string suffix = "") => accounted.GetValueOrDefault((job, due, suffix));
+    public AccountedDue? FindAccountingEntry(string job, DateTimeOffset due, string suffix = "") =>
+        accounted.GetValueOrDefault((job, due, suffix));
 
     /// <summary>When the attempt wrote its end line to the ledger, or null if it never did.</summary>
-    public DateTimeOffset? FindEndTime(LedgerLine start) => ends[(start.Execution, start.Node, start.Attempt)].FirstOrDefault(l => l.ProcessId == start.ProcessId)?.At;
+    public DateTimeOffset? FindEndTime(LedgerLine start) =>
+        ends[(start.Execution, start.Node, start.Attempt)].FirstOrDefault(l => l.ProcessId == start.ProcessId)?.At;
 
-    /// <summary>When the attempt stops counting as running: when it ends, its node dies or it is marked Lost. Dcron cannot know whether it runs after that, so its slot is free. A command that must survive its node's process keeps its slot.</summary>
+    /// <summary>
+    /// When the attempt stops counting as running: when it ends, its node dies or it is marked Lost. Dcron cannot know
+    /// whether it runs after that, so its slot is free. A command that must survive its node's process keeps its slot.
+    /// </summary>
     public DateTimeOffset GetRunningUntil(LedgerLine start)
     {
         var record = FindAttempt(start);
-        var until = FindEndTime(start) ?? (record?.FinishedAt is { } finished ? finished - GetClockOffset(start.Node, finished) : Evidence.End);
+        var until = FindEndTime(start)
+            ?? (record?.FinishedAt is { } finished ? finished - GetClockOffset(start.Node, finished) : Evidence.End);
         var death = deaths[start.Node].Where(d => d >= start.ProcessCreatedAt).DefaultIfEmpty(until).Min();
-        if (death < until && !Survival.IsProtected(start)) until = death;
+        if (death < until && !Survival.IsProtected(start))
+            until = death;
         return record is { Outcome: "Lost", FinishedAt: { } lost } && lost < until ? lost : until;
     }
 
-    /// <summary>Whether a node died in the time range. A downed node exits only when it learns that it was downed, and its late results then replace <c>Lost</c> in the history. An attempt may therefore have been Lost until the end of the range.</summary>
-    public bool DiedBetween(string node, DateTimeOffset from, DateTimeOffset to) => deaths[node].Any(d => d >= from && d <= to);
+    /// <summary>
+    /// Whether a node died in the time range. A downed node exits only when it learns that it was downed, and its late
+    /// results then replace <c>Lost</c> in the history. An attempt may therefore have been Lost until the end of the
+    /// range.
+    /// </summary>
+    public bool DiedBetween(string node, DateTimeOffset from, DateTimeOffset to) =>
+        deaths[node].Any(d => d >= from && d <= to);
 
     /// <summary>The absolute offset of the node's clock at that time.</summary>
     public TimeSpan GetClockOffset(string node, DateTimeOffset at) =>
-        Evidence.Shifts.Where(s => s.Node == node && s.From <= at && at <= s.To).Select(s => s.By.Duration()).DefaultIfEmpty(TimeSpan.Zero).Max();
+        Evidence
+            .Shifts.Where(s => s.Node == node && s.From <= at && at <= s.To)
+            .Select(s => s.By.Duration())
+            .DefaultIfEmpty(TimeSpan.Zero)
+            .Max();
 
     /// <summary>Whether the job was deleted in the time range.</summary>
     public bool WasDeleted(string job, DateTimeOffset from, DateTimeOffset to) =>

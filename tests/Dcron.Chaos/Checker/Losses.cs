@@ -2,7 +2,10 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>Classifies Lost attempts by cause, using the ledger and the injected faults. Losses are reported, but are not violations.</summary>
+/// <summary>
+/// Classifies Lost attempts by cause, using the ledger and the injected faults. Losses are reported, but are not
+/// violations.
+/// </summary>
 internal static class Losses
 {
     // Dcron learns of a node's failure shortly after it happens.
@@ -12,18 +15,21 @@ internal static class Losses
     {
         var file = new EvidenceIndex(evidence);
         return from execution in evidence.History
-               from attempt in execution.Attempts
-               where attempt.Outcome == "Lost"
-               select new Loss(execution.Id, attempt, GetCause(file, execution.Id, attempt));
+            from attempt in execution.Attempts
+            where attempt.Outcome == "Lost"
+            select new Loss(execution.Id, attempt, GetCause(file, execution.Id, attempt));
     }
 
     private static LossCause GetCause(EvidenceIndex file, string execution, RecordedAttempt attempt)
     {
-        var start = file.StartsByExecution[execution].FirstOrDefault(l => l.Node == attempt.Node && l.Attempt == attempt.Number);
+        var start = file.StartsByExecution[execution]
+            .FirstOrDefault(l => l.Node == attempt.Node && l.Attempt == attempt.Number);
         var from = (start?.ProcessCreatedAt ?? ExecutionName.GetDueTime(execution)) - Lateness.ArmedAhead;
         var to = attempt.FinishedAt + DetectionSlack ?? file.Evidence.End;
-        if (!file.Evidence.HadFault(attempt.Node, from, to)) return LossCause.NoFault;
-        if (start is null) return LossCause.InDoubt;
+        if (!file.Evidence.HadFault(attempt.Node, from, to))
+            return LossCause.NoFault;
+        if (start is null)
+            return LossCause.InDoubt;
         return file.Survival.GetExposure(start) switch
         {
             Exposure.MachineLost => file.FindEndTime(start) is null ? LossCause.MachineLost : LossCause.ResultLost,
@@ -57,7 +63,10 @@ internal enum LossCause
     /// <summary>It ran on a node that was downed.</summary>
     TakenOut,
 
-    /// <summary>It never started. Its node could not know that after a crash, even with an immediate restart, or did not report it in time.</summary>
+    /// <summary>
+    /// It never started. Its node could not know that after a crash, even with an immediate restart, or did not report
+    /// it in time.
+    /// </summary>
     InDoubt,
 
     /// <summary>No fault affected its node.</summary>

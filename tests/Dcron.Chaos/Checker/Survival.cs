@@ -22,13 +22,18 @@ internal enum Exposure
     MachineLost,
 }
 
-/// <summary>Finds the <see cref="Exposure"/> of each command. A node can launch only while connected to a scheduler, so it counts as absent between two of its launches in the ledger. This avoids relying on the node status that Dcron reports.</summary>
+/// <summary>
+/// Finds the <see cref="Exposure"/> of each command. A node can launch only while connected to a scheduler, so it
+/// counts as absent between two of its launches in the ledger. This avoids relying on the node status that Dcron
+/// reports.
+/// </summary>
 internal sealed class Survival(EvidenceIndex file)
 {
     /// <summary>The default of dcron.executor.return-grace.</summary>
     public static readonly TimeSpan ReturnGrace = TimeSpan.FromSeconds(60);
 
-    // The shim's fence ends commands 10 s before the grace is over. It counts from the node's last ping, which is up to 1 s old.
+    // The shim's fence ends commands 10 s before the grace is over. It counts from the node's last ping, which is up to
+    // 1 s old.
     private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(11);
 
     // Covers shifted clocks, and a start that the shim had queued when its node died.
@@ -39,33 +44,44 @@ internal sealed class Survival(EvidenceIndex file)
 
     private readonly Evidence evidence = file.Evidence;
     private readonly ILookup<string, FaultSpan> faults = file.Evidence.Faults.ToLookup(f => f.Target);
-    private readonly Dictionary<string, List<DateTimeOffset>> launches =
-        file.Starts.GroupBy(l => l.Node).ToDictionary(node => node.Key, node => node.Select(l => l.ProcessCreatedAt).Order().ToList());
+    private readonly Dictionary<string, List<DateTimeOffset>> launches = file
+        .Starts.GroupBy(l => l.Node)
+        .ToDictionary(node => node.Key, node => node.Select(l => l.ProcessCreatedAt).Order().ToList());
 
     /// <summary>The commands that guarantee P11 (adoption) covers.</summary>
     public IEnumerable<LedgerLine> ProtectedCommands => file.Starts.Where(IsProtected);
 
-    public bool IsProtected(LedgerLine start) => evidence.ReturnGrace is not null && GetExposure(start) == Exposure.ProcessEnded;
+    public bool IsProtected(LedgerLine start) =>
+        evidence.ReturnGrace is not null && GetExposure(start) == Exposure.ProcessEnded;
 
     public Exposure GetExposure(LedgerLine start)
     {
         var (until, longestAbsence) = GetExposureWindow(start);
-        if (HadFault(start, until, "crash")) return Exposure.MachineLost;
-        if (HadFault(start, until, "term", "roll")) return Exposure.Terminated;
-        if (!file.DiedBetween(start.Node, start.ProcessCreatedAt - TimingSlack, until)) return Exposure.None;
+        if (HadFault(start, until, "crash"))
+            return Exposure.MachineLost;
+        if (HadFault(start, until, "term", "roll"))
+            return Exposure.Terminated;
+        if (!file.DiedBetween(start.Node, start.ProcessCreatedAt - TimingSlack, until))
+            return Exposure.None;
         return longestAbsence > evidence.ReturnGrace - FenceMargin ? Exposure.AwayTooLong : Exposure.ProcessEnded;
     }
 
     /// <summary>Whether the node's process was killed or restarted by a fault, and did not exit by itself.</summary>
-    public bool WasKilledOrRestarted(LedgerLine start) => HadFault(start, GetExposureWindow(start).Until, "kill", "restart");
+    public bool WasKilledOrRestarted(LedgerLine start) =>
+        HadFault(start, GetExposureWindow(start).Until, "kill", "restart");
 
-    /// <summary>The history is written after the scheduler has the result, and much later during a store outage. Until then, only the shim has the output.</summary>
-    public bool MayHaveLostOutput(LedgerLine start) => HadFault(start, GetExposureWindow(start).Until + ReturnGrace, "crash", "term", "roll");
+    /// <summary>
+    /// The history is written after the scheduler has the result, and much later during a store outage. Until then,
+    /// only the shim has the output.
+    /// </summary>
+    public bool MayHaveLostOutput(LedgerLine start) =>
+        HadFault(start, GetExposureWindow(start).Until + ReturnGrace, "crash", "term", "roll");
 
     private bool HadFault(LedgerLine start, DateTimeOffset until, params string[] kinds) =>
         faults[start.Node].Any(f => f.From <= until && start.ProcessCreatedAt <= f.To && kinds.Contains(f.Kind));
 
-    // The window lasts until the node's first launch after the command finished. All nodes are back at the end of the run.
+    // The window lasts until the node's first launch after the command finished. All nodes are back at the end of the
+    // run.
     private (DateTimeOffset Until, TimeSpan LongestAbsence) GetExposureWindow(LedgerLine start)
     {
         var record = file.FindAttempt(start);
@@ -74,11 +90,12 @@ internal sealed class Survival(EvidenceIndex file)
             : (file.FindEndTime(start) ?? record?.FinishedAt ?? evidence.End) + ResultDeliveryTime;
         var times = launches[start.Node];
         var until = start.ProcessCreatedAt;
-var longest = TimeSpan.Zero;
+        var longest = TimeSpan.Zero;
         for (var i = times.BinarySearch(start.ProcessCreatedAt) + 1; until < over; i++)
         {
             var next = i < times.Count ? times[i] : new[] { over, evidence.End }.Max();
-            if (next - until > longest) longest = next - until;
+            if (next - until > longest)
+                longest = next - until;
             until = next;
         }
 

@@ -47,8 +47,10 @@ internal static class FailoverCommand
 
         FailoverReport.Write(Console.WriteLine, run.Rounds, run.Cores);
         Console.WriteLine($"rounds and logs are in {run.OutputDirectory}");
-        if (failure is not null) Console.Error.WriteLine($"takeover was not measured to the end: {failure}");
-        if (run.Rounds.Any(r => r.Violations.Count > 0)) return 1;
+        if (failure is not null)
+            Console.Error.WriteLine($"takeover was not measured to the end: {failure}");
+        if (run.Rounds.Any(r => r.Violations.Count > 0))
+            return 1;
         return failure is null ? 0 : 2;
     }
 }

@@ -49,12 +49,14 @@ internal sealed record FailoverFault(string Name, FailoverFaultKind Kind, TimeSp
     public string OptionValue => Name.Split(' ')[0];
 
     /// <summary>Whether the process is certainly dead after the fault, so that every due time can run.</summary>
-    public bool EndsProcess => Kind is FailoverFaultKind.Terminate or FailoverFaultKind.KillTwo or FailoverFaultKind.KillAll || IsSingleKill;
+    public bool EndsProcess =>
+        Kind is FailoverFaultKind.Terminate or FailoverFaultKind.KillTwo or FailoverFaultKind.KillAll || IsSingleKill;
 
     /// <summary>Whether the fault kills exactly one node. Time limits apply only to these faults.</summary>
     public bool IsSingleKill => Kind is FailoverFaultKind.Kill or FailoverFaultKind.KillOther;
 
     public override string ToString() => Name;
 
-    private static FailoverFault Create(string name, FailoverFaultKind kind, int seconds) => new(name, kind, TimeSpan.FromSeconds(seconds));
+    private static FailoverFault Create(string name, FailoverFaultKind kind, int seconds) =>
+        new(name, kind, TimeSpan.FromSeconds(seconds));
 }

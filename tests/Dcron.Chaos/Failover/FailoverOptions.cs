@@ -37,7 +37,8 @@ internal sealed record FailoverOptions
 
     public string Dcrond { get; init; } = "artifacts/dcrond/dcrond";
 
-    /// <exception cref="FormatException">An option is unknown or has an invalid value. The message names the option.</exception>
+    /// <exception cref="FormatException">An option is unknown or has an invalid value. The message names the
+    /// option.</exception>
     public static FailoverOptions Parse(IReadOnlyList<string> arguments)
     {
         var options = new FailoverOptions();
@@ -57,7 +58,8 @@ internal sealed record FailoverOptions
                 _ => throw new FormatException($"{name} is no option of takeover."),
             };
 
-            string Value() => ++i < arguments.Count ? arguments[i] : throw new FormatException($"{name} needs a value.");
+            string Value() =>
+                ++i < arguments.Count ? arguments[i] : throw new FormatException($"{name} needs a value.");
         }
 
         return options;

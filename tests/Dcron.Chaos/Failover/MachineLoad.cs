@@ -15,18 +15,25 @@ internal sealed class MachineLoad
     /// <summary>If other programs use more cores than this, the measurements are unreliable.</summary>
     public const double MaxOtherCores = 0.1;
 
-    /// <summary>The average number of cores in use: in total, and by programs that this process did not start.</summary>
+    /// <summary>
+    /// The average number of cores in use: in total, and by programs that this process did not start.
+    /// </summary>
     public (double All, double Others) GetAverageCores()
     {
         var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
         var all = ReadTotalCpuSeconds() - busy;
-var mine = ReadOwnCpuSeconds() - own;
+        var mine = ReadOwnCpuSeconds() - own;
         return (all / seconds, Math.Max(0, all - mine) / seconds);
     }
 
     private static double ReadTotalCpuSeconds()
     {
-        var fields = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1).Select(f => double.Parse(f, CultureInfo.InvariantCulture)).ToArray();
+        var fields = File.ReadLines("/proc/stat")
+            .First()
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Skip(1)
+            .Select(f => double.Parse(f, CultureInfo.InvariantCulture))
+            .ToArray();
         // user, nice, system, idle, iowait, irq, softirq, steal
         return (fields[0] + fields[1] + fields[2] + fields[5] + fields[6] + fields[7]) / TicksPerSecond;
     }
@@ -34,14 +41,19 @@ var mine = ReadOwnCpuSeconds() - own;
     // Includes this process and its descendants, even those that have exited.
     private static double ReadOwnCpuSeconds()
     {
-        var processes = Directory.EnumerateDirectories("/proc").Select(d => int.TryParse(Path.GetFileName(d), out var id) ? ReadProcessStat(id) : null).OfType<ProcessStat>().ToList();
+        var processes = Directory
+            .EnumerateDirectories("/proc")
+            .Select(d => int.TryParse(Path.GetFileName(d), out var id) ? ReadProcessStat(id) : null)
+            .OfType<ProcessStat>()
+            .ToList();
         var children = processes.ToLookup(p => p.Parent);
         var sum = 0.0;
-var open = new Stack<int>([Environment.ProcessId]);
+        var open = new Stack<int>([Environment.ProcessId]);
         while (open.TryPop(out var id))
         {
             sum += processes.Find(p => p.Id == id)?.Ticks ?? 0;
-            foreach (var child in children[id]) open.Push(child.Id);
+            foreach (var child in children[id])
+                open.Push(child.Id);
         }
 
         return sum / TicksPerSecond;
@@ -54,7 +66,11 @@ var open = new Stack<int>([Environment.ProcessId]);
         {
             var text = File.ReadAllText($"/proc/{id}/stat");
             var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
-            return new ProcessStat(id, int.Parse(fields[1], CultureInfo.InvariantCulture), fields[11..15].Sum(f => double.Parse(f, CultureInfo.InvariantCulture)));
+            return new ProcessStat(
+                id,
+                int.Parse(fields[1], CultureInfo.InvariantCulture),
+                fields[11..15].Sum(f => double.Parse(f, CultureInfo.InvariantCulture))
+            );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -21,7 +21,17 @@ internal static partial class NodeLog
         foreach (var line in lines)
         {
             // Stack trace lines have no timestamp.
-            if (line.Length <= TimeLength || !TimeOnly.TryParseExact(line[..TimeLength], "HH:mm:ss.fff", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)) continue;
+            if (
+                line.Length <= TimeLength
+                || !TimeOnly.TryParseExact(
+                    line[..TimeLength],
+                    "HH:mm:ss.fff",
+                    CultureInfo.InvariantCulture,
+                    DateTimeStyles.None,
+                    out var time
+                )
+            )
+                continue;
             yield return new LogLine(ToNearestDate(time, near), node, line[TimeLength..].Trim());
         }
     }
@@ -33,19 +43,33 @@ internal static partial class NodeLog
         where match.Success
         select new TermBegan(line.At, long.Parse(match.Groups["term"].Value), line.Node);
 
-    /// <summary>The time from <paramref name="since"/> until the first term above <paramref name="before"/> began, or null if none did.</summary>
-    public static TimeSpan? GetTimeToNewTerm(IEnumerable<LogLine> lines, long before, DateTimeOffset since) => lines
-        .Where(l => l.At >= since && TermBeganPattern().Match(l.Text) is { Success: true } match && long.Parse(match.Groups["term"].Value) > before)
-        .Select(l => (TimeSpan?)(l.At - since)).Min();
+    /// <summary>
+    /// The time from <paramref name="since"/> until the first term above <paramref name="before"/> began, or null if
+    /// none did.
+    /// </summary>
+    public static TimeSpan? GetTimeToNewTerm(IEnumerable<LogLine> lines, long before, DateTimeOffset since) =>
+        lines
+            .Where(l =>
+                l.At >= since
+                && TermBeganPattern().Match(l.Text) is { Success: true } match
+                && long.Parse(match.Groups["term"].Value) > before
+            )
+            .Select(l => (TimeSpan?)(l.At - since))
+            .Min();
 
     private static DateTimeOffset ToNearestDate(TimeOnly time, DateTimeOffset near)
     {
         var local = near.ToLocalTime();
         var at = new DateTimeOffset(DateOnly.FromDateTime(local.DateTime).ToDateTime(time), local.Offset);
-        if (at - near > TimeSpan.FromHours(12)) return at.AddDays(-1);
+        if (at - near > TimeSpan.FromHours(12))
+            return at.AddDays(-1);
         return near - at > TimeSpan.FromHours(12) ? at.AddDays(1) : at;
     }
 
-    [GeneratedRegex(@"\bTerm (?<term>\d+) began on node ", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"\bTerm (?<term>\d+) began on node ",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        1000
+    )]
     private static partial Regex TermBeganPattern();
 }

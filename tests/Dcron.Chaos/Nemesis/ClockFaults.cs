@@ -3,12 +3,14 @@ namespace Dcron.Chaos.Nemesis;
 /// <summary>Faults that shift the clock of one node.</summary>
 internal static class ClockFaults
 {
-    // Below the supported clock skew of one second. Dcron's guarantees are weaker beyond that: see docs/internals/guarantees.md.
+    // Below the supported clock skew of one second. Dcron's guarantees are weaker beyond that: see
+    // docs/internals/guarantees.md.
     private const int MaxMilliseconds = 900;
 
     public static async Task ShiftAsync(FaultContext arena, Random random, CancellationToken stop)
     {
-        if (await arena.ReserveNodeAsync(random, stop, n => n.ClockFile is not null) is not { } node) return;
+        if (await arena.ReserveNodeAsync(random, stop, n => n.ClockFile is not null) is not { } node)
+            return;
         var by = TimeSpan.FromMilliseconds(random.Next(-MaxMilliseconds, MaxMilliseconds));
         var from = TimeProvider.System.GetUtcNow();
         try

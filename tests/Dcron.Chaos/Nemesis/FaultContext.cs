@@ -13,7 +13,9 @@ internal sealed record ClockShift(string Node, DateTimeOffset From, DateTimeOffs
 /// <summary>Gives faults access to the system under test, and records their activity.</summary>
 internal sealed class FaultContext(Cluster cluster, IStore store, INetwork network, ApiClient api, EventLog log)
 {
-    /// <summary>In storm mode, faults overlap and ended processes restart immediately, as under a service manager.</summary>
+    /// <summary>
+    /// In storm mode, faults overlap and ended processes restart immediately, as under a service manager.
+    /// </summary>
     public bool IsStorm { get; init; }
 
     /// <summary>Caps a fault's maximum duration at 10 s in storm mode.</summary>
@@ -27,14 +29,20 @@ internal sealed class FaultContext(Cluster cluster, IStore store, INetwork netwo
     /// <summary>The run's directory, where faults may keep files.</summary>
     public required string RunDirectory { get; init; }
 
-    /// <summary>Held during a job-induced fault, and during a pause of all jobs, which would cancel out such a fault.</summary>
+    /// <summary>
+    /// Held during a job-induced fault, and during a pause of all jobs, which would cancel out such a fault.
+    /// </summary>
     public SemaphoreSlim JobFaultLock { get; } = new(1);
 
     public ApiClient Api => api;
 
     public IReadOnlyList<IsolationProbe> Probes
     {
-        get { lock (probes) return [.. probes]; }
+        get
+        {
+            lock (probes)
+                return [.. probes];
+        }
     }
 
     public Cluster Cluster => cluster;
@@ -45,18 +53,30 @@ internal sealed class FaultContext(Cluster cluster, IStore store, INetwork netwo
 
     public IReadOnlyList<FaultSpan> Spans
     {
-        get { lock (spans) return [.. spans]; }
+        get
+        {
+            lock (spans)
+                return [.. spans];
+        }
     }
 
     public IReadOnlyList<ClockShift> Shifts
     {
-        get { lock (shifts) return [.. shifts]; }
+        get
+        {
+            lock (shifts)
+                return [.. shifts];
+        }
     }
 
     /// <summary>The currently active faults, joined with " + ".</summary>
     public string ActiveFaults
     {
-        get { lock (spans) return string.Join(" + ", current); }
+        get
+        {
+            lock (spans)
+                return string.Join(" + ", current);
+        }
     }
 
     public IReadOnlyList<Machine> Machines => [.. cluster.Nodes.Select(n => n.Machine), .. store.Machines];
@@ -66,7 +86,8 @@ internal sealed class FaultContext(Cluster cluster, IStore store, INetwork netwo
     {
         var name = $"{kind} {target}";
         log.Write($"fault: {name}");
-        lock (spans) current.Add(name);
+        lock (spans)
+            current.Add(name);
         return new FaultScope(this, name, kind, target);
     }
 
@@ -75,19 +96,32 @@ internal sealed class FaultContext(Cluster cluster, IStore store, INetwork netwo
     public void RecordProbe(IsolationProbe probe)
     {
         log.Write($"probe: {probe}");
-        lock (probes) probes.Add(probe);
+        lock (probes)
+            probes.Add(probe);
     }
 
     public void RecordClockShift(ClockShift shift)
     {
-        lock (shifts) shifts.Add(shift);
+        lock (shifts)
+            shifts.Add(shift);
     }
 
-    /// <summary>Reserves a node that no other fault is using, preferring the active scheduler half of the time. Null if all nodes are reserved.</summary>
-    public async Task<DcronNode?> ReserveNodeAsync(Random random, CancellationToken stop, Func<DcronNode, bool>? which = null)
+    /// <summary>
+    /// Reserves a node that no other fault is using, preferring the active scheduler half of the time. Null if all
+    /// nodes are reserved.
+    /// </summary>
+    public async Task<DcronNode?> ReserveNodeAsync(
+        Random random,
+        CancellationToken stop,
+        Func<DcronNode, bool>? which = null
+    )
     {
         var nodes = cluster.Nodes.Where(which ?? (_ => true)).OrderBy(_ => random.Next()).ToList();
-        if (random.Next(2) == 0 && await api.FindActiveSchedulerAsync(stop) is { } scheduler && nodes.FindIndex(n => n.Name == scheduler.Node) is var found and > 0)
+        if (
+            random.Next(2) == 0
+            && await api.FindActiveSchedulerAsync(stop) is { } scheduler
+            && nodes.FindIndex(n => n.Name == scheduler.Node) is var found and > 0
+        )
             (nodes[0], nodes[found]) = (nodes[found], nodes[0]);
         return nodes.FirstOrDefault(n => n.TryReserve());
     }
@@ -106,6 +140,7 @@ internal sealed class FaultContext(Cluster cluster, IStore store, INetwork netwo
     {
         private readonly DateTimeOffset from = TimeProvider.System.GetUtcNow();
 
-        public void Dispose() => arena.EndFault(name, new FaultSpan(kind, target, from, TimeProvider.System.GetUtcNow()));
+        public void Dispose() =>
+            arena.EndFault(name, new FaultSpan(kind, target, from, TimeProvider.System.GetUtcNow()));
     }
 }

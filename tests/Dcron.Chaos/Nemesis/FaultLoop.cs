@@ -1,6 +1,8 @@
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>Injects faults in a seeded random order, sometimes two at a time. In storm mode it does not wait for a fault to end.</summary>
+/// <summary>
+/// Injects faults in a seeded random order, sometimes two at a time. In storm mode it does not wait for a fault to end.
+/// </summary>
 internal sealed class FaultLoop(FaultContext arena, IReadOnlyList<Fault> faults, int seed)
 {
     private readonly Random random = new(seed);
@@ -14,7 +16,8 @@ internal sealed class FaultLoop(FaultContext arena, IReadOnlyList<Fault> faults,
         while (!stop.IsCancellationRequested && faults.Count > 0)
         {
             strikes.Add(InjectRandomFaultAsync(stop));
-            if (random.Next(10) < 3) strikes.Add(InjectRandomFaultAsync(stop));
+            if (random.Next(10) < 3)
+                strikes.Add(InjectRandomFaultAsync(stop));
             await Faults.WaitRandomAsync(random, 4, 10, stop);
         }
 
@@ -41,7 +44,8 @@ internal sealed class FaultLoop(FaultContext arena, IReadOnlyList<Fault> faults,
     {
         var place = random.Next(faults.Sum(f => f.Weight));
         var chosen = 0;
-        while (place >= faults[chosen].Weight) place -= faults[chosen++].Weight;
+        while (place >= faults[chosen].Weight)
+            place -= faults[chosen++].Weight;
         try
         {
             await faults[chosen].InjectAsync(arena, new Random(random.Next()), stop);

@@ -1,9 +1,16 @@
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>A type of fault. It picks a target, injects the fault, waits and reverts it. Cancellation cuts the wait short.</summary>
+/// <summary>
+/// A type of fault. It picks a target, injects the fault, waits and reverts it. Cancellation cuts the wait short.
+/// </summary>
 /// <param name="Weight">The relative probability of being chosen among the available faults.</param>
 /// <param name="RequiredCapability">The capability that the network or the nodes must have, or null if none.</param>
-internal sealed record Fault(string Kind, int Weight, string? RequiredCapability, Func<FaultContext, Random, CancellationToken, Task> InjectAsync);
+internal sealed record Fault(
+    string Kind,
+    int Weight,
+    string? RequiredCapability,
+    Func<FaultContext, Random, CancellationToken, Task> InjectAsync
+);
 
 /// <summary>The catalog of fault types.</summary>
 internal static class Faults

@@ -24,8 +24,10 @@ internal static class StoreFaults
     {
         using var span = arena.BeginFault("outage", "of the store");
         var paused = new List<IAsyncDisposable>();
-        foreach (var member in arena.Store.Machines) paused.Add(await arena.Store.PauseAsync(member));
+        foreach (var member in arena.Store.Machines)
+            paused.Add(await arena.Store.PauseAsync(member));
         await Faults.WaitRandomAsync(random, 5, 20, stop);
-        foreach (var member in paused) await member.DisposeAsync();
+        foreach (var member in paused)
+            await member.DisposeAsync();
     }
 }

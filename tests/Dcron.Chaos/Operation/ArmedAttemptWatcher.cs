@@ -5,7 +5,10 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>Polls for the nodes on which executions are armed, because the history records only where they ran. An execution that it misses counts as armed on the node that ran it.</summary>
+/// <summary>
+/// Polls for the nodes on which executions are armed, because the history records only where they ran. An execution
+/// that it misses counts as armed on the node that ran it.
+/// </summary>
 internal sealed class ArmedAttemptWatcher(Cluster cluster, HttpClient http)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
@@ -16,7 +19,8 @@ internal sealed class ArmedAttemptWatcher(Cluster cluster, HttpClient http)
     public ILookup<string, string> ArmedNodes => seen.Keys.ToLookup(s => s.Execution, s => s.Node);
 
     /// <summary>Polls each node independently, so that a frozen node does not block the others.</summary>
-    public Task WatchAsync(CancellationToken stop) => Task.WhenAll(cluster.SchedulerNodes.Select((node, place) => WatchAsync(node, place, stop)));
+    public Task WatchAsync(CancellationToken stop) =>
+        Task.WhenAll(cluster.SchedulerNodes.Select((node, place) => WatchAsync(node, place, stop)));
 
     private async Task WatchAsync(DcronNode node, int place, CancellationToken stop)
     {
@@ -25,10 +29,16 @@ internal sealed class ArmedAttemptWatcher(Cluster cluster, HttpClient http)
         {
             try
             {
-                using var page = JsonDocument.Parse(await http.GetByteArrayAsync(new Uri(node.Api, "api/jobs?limit=500"), stop));
-                foreach (var handout in Collector.FindArmedAttempts(page.RootElement.GetProperty("items").EnumerateArray())) seen[handout] = true;
+                using var page = JsonDocument.Parse(
+                    await http.GetByteArrayAsync(new Uri(node.Api, "api/jobs?limit=500"), stop)
+                );
+                foreach (
+                    var handout in Collector.FindArmedAttempts(page.RootElement.GetProperty("items").EnumerateArray())
+                )
+                    seen[handout] = true;
             }
-            catch (Exception e) when (e is HttpRequestException or SocketException or IOException or OperationCanceledException)
+            catch (Exception e)
+                when (e is HttpRequestException or SocketException or IOException or OperationCanceledException)
             {
                 // The other nodes are still being polled.
             }

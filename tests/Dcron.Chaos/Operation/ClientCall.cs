@@ -23,8 +23,15 @@ internal enum CallKind
 
 /// <summary>One client request and its result.</summary>
 /// <param name="Job">Empty if the request applies to a group of jobs.</param>
-/// <param name="Acknowledged">False if the request was rejected or got no response. It may or may not have taken effect.</param>
-internal sealed record ClientCall(CallKind Kind, string Job, DateTimeOffset Sent, DateTimeOffset Done, bool Acknowledged)
+/// <param name="Acknowledged">False if the request was rejected or got no response. It may or may not have taken
+/// effect.</param>
+internal sealed record ClientCall(
+    CallKind Kind,
+    string Job,
+    DateTimeOffset Sent,
+    DateTimeOffset Done,
+    bool Acknowledged
+)
 {
     /// <summary>The definition sent by a Put. Null for other requests.</summary>
     public ChaosJob? Definition { get; init; }
@@ -50,13 +57,23 @@ internal sealed record ClientCall(CallKind Kind, string Job, DateTimeOffset Sent
     public string Response { get; init; } = "";
 
     /// <summary>Whether the request may change a job's definition or pause state.</summary>
-    public bool ChangesJobState => Kind is CallKind.Put or CallKind.Pause or CallKind.Resume or CallKind.Delete or CallKind.PauseMany or CallKind.ResumeMany && !Refused;
+    public bool ChangesJobState =>
+        Kind
+            is CallKind.Put
+                or CallKind.Pause
+                or CallKind.Resume
+                or CallKind.Delete
+                or CallKind.PauseMany
+                or CallKind.ResumeMany
+        && !Refused;
 
     public bool AppliesTo(ChaosJob job) => Job.Length > 0 ? Job == job.Name : Team is null || Team == job.Team;
 
     public override string ToString()
     {
-        var definition = Definition is null ? "" : $" edition {Definition.Edition} '{Definition.Schedule?.CronExpression ?? "@manually"}'";
+        var definition = Definition is null
+            ? ""
+            : $" edition {Definition.Edition} '{Definition.Schedule?.CronExpression ?? "@manually"}'";
         var force = Forced ? " by force" : "";
         var key = Key is null ? "" : $" with key {Key}";
         var failure = Refused ? "refused" : "NOT acknowledged";
@@ -67,5 +84,8 @@ internal sealed record ClientCall(CallKind Kind, string Job, DateTimeOffset Sent
         return $"{Sent:HH:mm:ss.fff}-{Done:HH:mm:ss.fff} {Kind.ToString().ToLowerInvariant()} {TargetDescription}{definition}{force}{key} {status}{nodes} {detail}";
     }
 
-    private string TargetDescription => Job.Length > 0 ? Job : Team is null ? "all jobs" : $"all of {Team}";
+    private string TargetDescription =>
+        Job.Length > 0 ? Job
+        : Team is null ? "all jobs"
+        : $"all of {Team}";
 }

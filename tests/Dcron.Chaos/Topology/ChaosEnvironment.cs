@@ -1,7 +1,8 @@
 namespace Dcron.Chaos.Topology;
 
 /// <summary>The machines, network, store and nodes of a run. Disposing it removes everything except the logs.</summary>
-internal sealed class ChaosEnvironment(string store, string dcrond, bool loopback, Action<string> log) : IAsyncDisposable
+internal sealed class ChaosEnvironment(string store, string dcrond, bool loopback, Action<string> log)
+    : IAsyncDisposable
 {
     /// <summary>The maximum time for all nodes to form a cluster.</summary>
     public static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(5);
@@ -17,16 +18,33 @@ internal sealed class ChaosEnvironment(string store, string dcrond, bool loopbac
 
     public Cluster Cluster => cluster ?? throw NotBuilt();
 
-    /// <param name="shiftsClocks">Whether to give two of the nodes shiftable clocks, if the machine supports it.</param>
+    /// <param name="shiftsClocks">Whether to give two of the nodes shiftable clocks, if the machine supports
+    /// it.</param>
     /// <returns>The path of libfaketime, or null if it is unavailable or was not requested.</returns>
     /// <exception cref="ChaosException">The environment cannot be built on this machine.</exception>
     public async Task<string?> BuildAsync(Layout layout, string logs, bool shiftsClocks, EventLog events)
     {
-        if (!File.Exists(dcrond)) throw new ChaosException($"{dcrond} is not there: ./build.sh publish makes it.");
-        network = loopback ? new LoopbackNetwork() : await NamespaceNetwork.TryCreateAsync(log) is { } spaces ? spaces : new LoopbackNetwork();
+        if (!File.Exists(dcrond))
+            throw new ChaosException($"{dcrond} is not there: ./build.sh publish makes it.");
+        network =
+            loopback ? new LoopbackNetwork()
+            : await NamespaceNetwork.TryCreateAsync(log) is { } spaces ? spaces
+            : new LoopbackNetwork();
         var fakeTime = shiftsClocks ? FakeTime.Find(log) : null;
-        builtStore = store == "etcd" ? await EtcdStore.CreateAsync(network, data, logs, events) : await PostgresStore.CreateAsync(network, data, logs, events);
-        cluster = await Cluster.CreateAsync(network, builtStore, layout, Path.GetFullPath(dcrond), fakeTime, data, logs, events);
+        builtStore =
+            store == "etcd"
+                ? await EtcdStore.CreateAsync(network, data, logs, events)
+                : await PostgresStore.CreateAsync(network, data, logs, events);
+        cluster = await Cluster.CreateAsync(
+            network,
+            builtStore,
+            layout,
+            Path.GetFullPath(dcrond),
+            fakeTime,
+            data,
+            logs,
+            events
+        );
         return fakeTime;
     }
 
@@ -37,15 +55,24 @@ internal sealed class ChaosEnvironment(string store, string dcrond, bool loopbac
         await Store.StartAsync();
         log($"{store} serves; starting {Cluster.Nodes.Count} nodes");
         await Cluster.StartAsync(http, stop);
-        await Wait.UntilAsync("all nodes are up (their logs are kept)", StartupTimeout, () => Cluster.AreAllNodesUpAsync(http), stop);
+        await Wait.UntilAsync(
+            "all nodes are up (their logs are kept)",
+            StartupTimeout,
+            () => Cluster.AreAllNodesUpAsync(http),
+            stop
+        );
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (cluster is not null) await cluster.DisposeAsync();
-        if (cluster is not null && !await Leftovers.KillAsync(data)) log($"processes with {Leftovers.MarkerVariable}={data} did not end after SIGKILL");
-        if (builtStore is not null) await builtStore.DisposeAsync();
-        if (network is not null) await network.DisposeAsync();
+        if (cluster is not null)
+            await cluster.DisposeAsync();
+        if (cluster is not null && !await Leftovers.KillAsync(data))
+            log($"processes with {Leftovers.MarkerVariable}={data} did not end after SIGKILL");
+        if (builtStore is not null)
+            await builtStore.DisposeAsync();
+        if (network is not null)
+            await network.DisposeAsync();
         Directory.Delete(data, recursive: true);
     }
 

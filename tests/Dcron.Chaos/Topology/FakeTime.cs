@@ -7,9 +7,13 @@ internal static class FakeTime
     public static string? Find(Action<string> log)
     {
         var found = Directory.Exists("/usr/lib")
-            ? Directory.GetDirectories("/usr/lib", "*-linux-gnu").Select(d => Path.Combine(d, "faketime", "libfaketimeMT.so.1")).FirstOrDefault(File.Exists)
+            ? Directory
+                .GetDirectories("/usr/lib", "*-linux-gnu")
+                .Select(d => Path.Combine(d, "faketime", "libfaketimeMT.so.1"))
+                .FirstOrDefault(File.Exists)
             : null;
-        if (found is null) log("no shifted clocks: libfaketime is not installed (./build.sh deps)");
+        if (found is null)
+            log("no shifted clocks: libfaketime is not installed (./build.sh deps)");
         return found;
     }
 }

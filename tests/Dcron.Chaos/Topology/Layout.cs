@@ -5,7 +5,8 @@ namespace Dcron.Chaos.Topology;
 /// <summary>The nodes and roles of a cluster.</summary>
 /// <param name="Schedulers">The number of nodes with the scheduler and api roles.</param>
 /// <param name="Executors">The number of executor-only nodes.</param>
-/// <param name="SchedulersExecute">Whether the scheduler nodes also have the executor role, as in most installations.</param>
+/// <param name="SchedulersExecute">Whether the scheduler nodes also have the executor role, as in most
+/// installations.</param>
 internal sealed record Layout(int Schedulers, int Executors, bool SchedulersExecute)
 {
     /// <summary>Whether the nodes are set up by init and join, with certificates and authentication.</summary>

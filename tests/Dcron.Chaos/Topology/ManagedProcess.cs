@@ -2,8 +2,17 @@ using System.Diagnostics;
 
 namespace Dcron.Chaos.Topology;
 
-/// <summary>Supervises one program like a service manager: it restarts after each exit, unless a fault holds it down. Its output goes to a file.</summary>
-internal sealed class ManagedProcess(string name, IReadOnlyList<string> command, IReadOnlyDictionary<string, string> environment, string log, EventLog events)
+/// <summary>
+/// Supervises one program like a service manager: it restarts after each exit, unless a fault holds it down. Its output
+/// goes to a file.
+/// </summary>
+internal sealed class ManagedProcess(
+    string name,
+    IReadOnlyList<string> command,
+    IReadOnlyDictionary<string, string> environment,
+    string log,
+    EventLog events
+)
 {
     private static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(1);
 
@@ -41,15 +50,19 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
     /// <summary>SIGKILL goes to the whole process group, if the program leads one.</summary>
     public void Send(Signal signal)
     {
-        if (Id is not { } id) return;
-        if (signal == Signal.Kill) Tool.SignalGroup(id, signal);
-        else Tool.Signal(id, signal);
+        if (Id is not { } id)
+            return;
+        if (signal == Signal.Kill)
+            Tool.SignalGroup(id, signal);
+        else
+            Tool.Signal(id, signal);
     }
 
     /// <summary>Returns when the current process has exited.</summary>
     public async Task WaitForExitAsync(CancellationToken stop)
     {
-        if (process is { HasExited: false } live) await live.WaitForExitAsync(stop);
+        if (process is { HasExited: false } live)
+            await live.WaitForExitAsync(stop);
     }
 
     /// <summary>Kills the process without restarting it.</summary>
@@ -73,10 +86,12 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
                 using var launched = Launch();
                 process = launched;
                 OnStart?.Invoke(TimeProvider.System.GetUtcNow());
-                if (shutdown.IsCancellationRequested) launched.Kill();
+                if (shutdown.IsCancellationRequested)
+                    launched.Kill();
                 await launched.WaitForExitAsync();
                 process = null;
-                if (shutdown.IsCancellationRequested) return;
+                if (shutdown.IsCancellationRequested)
+                    return;
                 var how = exitReason ?? $"ended by itself with {launched.ExitCode}";
                 events.Write($"{name}: {how}");
                 OnEnd?.Invoke(TimeProvider.System.GetUtcNow(), how);
@@ -92,8 +107,15 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
     // The shell uses exec, so signals go directly to the program.
     private Process Launch()
     {
-        var start = new ProcessStartInfo("/bin/sh", ["-c", "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null", "sh", log, .. command]) { UseShellExecute = false };
-        foreach (var (key, value) in environment) start.Environment[key] = value;
+        var start = new ProcessStartInfo(
+            "/bin/sh",
+            ["-c", "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null", "sh", log, .. command]
+        )
+        {
+            UseShellExecute = false,
+        };
+        foreach (var (key, value) in environment)
+            start.Environment[key] = value;
         var launched = Process.Start(start)!;
         events.Write($"{name}: started as {launched.Id}");
         return launched;

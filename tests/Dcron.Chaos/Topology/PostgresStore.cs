@@ -9,38 +9,87 @@ internal sealed class PostgresStore : IStore
     private readonly string binaries;
     private readonly ManagedProcess server;
 
-    private PostgresStore(INetwork network, Machine machine, string folder, string binaries, string logs, EventLog events)
+    private PostgresStore(
+        INetwork network,
+        Machine machine,
+        string folder,
+        string binaries,
+        string logs,
+        EventLog events
+    )
     {
         this.network = network;
-this.machine = machine;
-this.folder = folder;
-this.binaries = binaries;
+        this.machine = machine;
+        this.folder = folder;
+        this.binaries = binaries;
         string[] command =
         [
-            .. GetRunAsPostgresPrefix(), Path.Combine(binaries, "postgres"), "-D", DataDirectory, "-h", machine.Address, "-k", "", "-c", "max_connections=200", "-c", "synchronous_commit=on",
+            .. GetRunAsPostgresPrefix(),
+            Path.Combine(binaries, "postgres"),
+            "-D",
+            DataDirectory,
+            "-h",
+            machine.Address,
+            "-k",
+            "",
+            "-c",
+            "max_connections=200",
+            "-c",
+            "synchronous_commit=on",
         ];
-        server = new ManagedProcess(machine.Name, [.. network.WrapCommand(machine, command)], new Dictionary<string, string>(), Path.Combine(logs, "postgres.log"), events);
+        server = new ManagedProcess(
+            machine.Name,
+            [.. network.WrapCommand(machine, command)],
+            new Dictionary<string, string>(),
+            Path.Combine(logs, "postgres.log"),
+            events
+        );
     }
 
     public IReadOnlyList<Machine> Machines => [machine];
 
     public (string File, IReadOnlyList<string> Settings) Configuration =>
-        ("postgresql.conf", [$"dcron.postgresql.connection-string=\"Host={machine.Address};Port=5432;Username=dcron;Database=postgres;Timeout=5\""]);
+        (
+            "postgresql.conf",
+            [
+                $"dcron.postgresql.connection-string=\"Host={machine.Address};Port=5432;Username=dcron;Database=postgres;Timeout=5\"",
+            ]
+        );
 
     private string DataDirectory => Path.Combine(folder, "data");
 
-    public static async Task<PostgresStore> CreateAsync(INetwork network, string folder, string logs, EventLog events) =>
-        new(network, await network.AddMachineAsync("pg"), folder, FindBinaries(), logs, events);
+    public static async Task<PostgresStore> CreateAsync(
+        INetwork network,
+        string folder,
+        string logs,
+        EventLog events
+    ) => new(network, await network.AddMachineAsync("pg"), folder, FindBinaries(), logs, events);
 
     public async Task StartAsync()
     {
-        if (Environment.IsPrivilegedProcess) await Tool.RunAsync("chown", ["-R", "postgres", folder]);
-        string[] init = [.. GetRunAsPostgresPrefix(), Path.Combine(binaries, "initdb"), "-D", DataDirectory, "-U", "dcron", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"];
+        if (Environment.IsPrivilegedProcess)
+            await Tool.RunAsync("chown", ["-R", "postgres", folder]);
+        string[] init =
+        [
+            .. GetRunAsPostgresPrefix(),
+            Path.Combine(binaries, "initdb"),
+            "-D",
+            DataDirectory,
+            "-U",
+            "dcron",
+            "-A",
+            "trust",
+            "-E",
+            "UTF8",
+            "--locale=C",
+            "--no-sync",
+        ];
         await Tool.RunAsync(init[0], init[1..]);
         await File.AppendAllTextAsync(Path.Combine(DataDirectory, "pg_hba.conf"), "host all all all trust\n");
         server.Start();
         await Wait.UntilAsync("PostgreSQL serves", TimeSpan.FromMinutes(3), async () =>
-            (await Tool.TryRunAsync(Path.Combine(binaries, "pg_isready"), ["-h", machine.Address])).Code == 0);
+            (await Tool.TryRunAsync(Path.Combine(binaries, "pg_isready"), ["-h", machine.Address])).Code == 0
+        );
     }
 
     // Kills the backend processes too, because they would linger and prevent a new server from starting.
@@ -65,21 +114,36 @@ this.binaries = binaries;
 
     private async Task SignalAllAsync(Signal signal)
     {
-        if (server.Id is not { } id) return;
+        if (server.Id is not { } id)
+            return;
         var (_, children) = await Tool.TryRunAsync("cat", [$"/proc/{id}/task/{id}/children"]);
-        foreach (var process in (children ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(c => int.TryParse(c, out var child) ? child : 0).Where(c => c > 0).Append(id).Reverse())
+        foreach (
+            var process in (children ?? "")
+                .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(c => int.TryParse(c, out var child) ? child : 0)
+                .Where(c => c > 0)
+                .Append(id)
+                .Reverse()
+        )
             Tool.Signal(process, signal);
-        if (!network.UsesNamespaces) return;
-        foreach (var process in await network.GetProcessIdsAsync(machine)) Tool.Signal(process, signal);
+        if (!network.UsesNamespaces)
+            return;
+        foreach (var process in await network.GetProcessIdsAsync(machine))
+            Tool.Signal(process, signal);
     }
 
     private static string FindBinaries()
     {
-        var debian = Directory.Exists("/usr/lib/postgresql") ? Directory.GetDirectories("/usr/lib/postgresql").Order().Reverse().Select(d => Path.Combine(d, "bin")) : [];
-        return debian.Concat((Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')).FirstOrDefault(d => File.Exists(Path.Combine(d, "initdb")) && File.Exists(Path.Combine(d, "postgres")))
+        var debian = Directory.Exists("/usr/lib/postgresql")
+            ? Directory.GetDirectories("/usr/lib/postgresql").Order().Reverse().Select(d => Path.Combine(d, "bin"))
+            : [];
+        return debian
+            .Concat((Environment.GetEnvironmentVariable("PATH") ?? "").Split(':'))
+            .FirstOrDefault(d => File.Exists(Path.Combine(d, "initdb")) && File.Exists(Path.Combine(d, "postgres")))
             ?? throw new ChaosException("PostgreSQL is not installed: run ./build.sh deps");
     }
 
     // postgres refuses to run as root.
-    private static string[] GetRunAsPostgresPrefix() => Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] : [];
+    private static string[] GetRunAsPostgresPrefix() =>
+        Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] : [];
 }

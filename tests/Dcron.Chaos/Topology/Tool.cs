@@ -8,10 +8,23 @@ internal static partial class Tool
 {
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Runs a program to completion and returns its exit code and output. The output is null if the program is not installed.</summary>
-    public static async Task<(int Code, string? Said)> TryRunAsync(string program, IEnumerable<string> arguments, string input = "")
+    /// <summary>
+    /// Runs a program to completion and returns its exit code and output. The output is null if the program is not
+    /// installed.
+    /// </summary>
+    public static async Task<(int Code, string? Said)> TryRunAsync(
+        string program,
+        IEnumerable<string> arguments,
+        string input = ""
+    )
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            UseShellExecute = false,
+        };
         try
         {
             using var process = Process.Start(start)!;
@@ -32,7 +45,11 @@ internal static partial class Tool
     {
         var all = arguments.ToList();
         var (code, output) = await TryRunAsync(program, all, input);
-        return code == 0 ? output ?? "" : throw new ChaosException($"'{program} {string.Join(' ', all)}' ended with {code}: {output ?? "it is not installed (./build.sh deps)"}");
+        return code == 0
+            ? output ?? ""
+            : throw new ChaosException(
+                $"'{program} {string.Join(' ', all)}' ended with {code}: {output ?? "it is not installed (./build.sh deps)"}"
+            );
     }
 
     /// <summary>Runs a command line whose arguments are separated by single spaces.</summary>
@@ -47,7 +64,8 @@ internal static partial class Tool
     /// <summary>Signals the process, and its process group if it leads one.</summary>
     public static void SignalGroup(int process, Signal signal)
     {
-        if (Kill(-process, (int)signal) != 0) Signal(process, signal);
+        if (Kill(-process, (int)signal) != 0)
+            Signal(process, signal);
     }
 
     [LibraryImport("libc", EntryPoint = "kill")]

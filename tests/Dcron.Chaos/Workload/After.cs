@@ -8,16 +8,25 @@ internal sealed record After(string First, string? Second = null, string On = "s
 {
     public IReadOnlyList<string> Parents => Second is null ? [First] : [First, Second];
 
-    public object Document => new { jobs = Parents, on = On, join = All ? "all" : "any" };
+    public object Document =>
+        new
+        {
+            jobs = Parents,
+            on = On,
+            join = All ? "all" : "any",
+        };
 
-    public bool IsTriggeredBy(string outcome) => On switch
-    {
-        "success" => outcome == "Succeeded",
-        "failure" => outcome is "Failed" or "TimedOut" or "Lost",
-        _ => outcome != "Skipped",
-    };
+    public bool IsTriggeredBy(string outcome) =>
+        On switch
+        {
+            "success" => outcome == "Succeeded",
+            "failure" => outcome is "Failed" or "TimedOut" or "Lost",
+            _ => outcome != "Skipped",
+        };
 
-    /// <summary>Whether the upstream outcomes trigger the job. A null outcome means that an upstream job has none yet.</summary>
+    /// <summary>
+    /// Whether the upstream outcomes trigger the job. A null outcome means that an upstream job has none yet.
+    /// </summary>
     public bool IsReady(IReadOnlyCollection<string?> outcomes) =>
         outcomes.Count(o => o is not null && IsTriggeredBy(o)) >= (All ? Parents.Count : 1);
 }

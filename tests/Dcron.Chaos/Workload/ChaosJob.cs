@@ -15,7 +15,10 @@ internal enum ExitBehavior
     FailsOften,
 }
 
-/// <summary>One job of the workload. Its policies are fixed for the whole run, and edits change only its schedule, work and description.</summary>
+/// <summary>
+/// One job of the workload. Its policies are fixed for the whole run, and edits change only its schedule, work and
+/// description.
+/// </summary>
 internal sealed record ChaosJob
 {
     /// <summary>The label by which jobs are paused together.</summary>
@@ -28,7 +31,10 @@ internal sealed record ChaosJob
 
     public After? After { get; init; }
 
-    /// <summary>An upstream job is never deleted and keeps its schedule, so that the upstream jobs of a join share their due times.</summary>
+    /// <summary>
+    /// An upstream job is never deleted and keeps its schedule, so that the upstream jobs of a join share their due
+    /// times.
+    /// </summary>
     public bool HasDependents { get; init; }
 
     public string Team { get; init; } = "";
@@ -83,65 +89,93 @@ internal sealed record ChaosJob
 
     /// <summary>Builds the job document for the API.</summary>
     /// <param name="ledger">The ledger directory, which has one file per node.</param>
-    public object ToDocument(string ledger) => new
-    {
-        description = Description,
-        labels = BuildLabels(),
-        schedule = After is null ? Schedule?.CronExpression ?? "@manually" : null,
-        after = After?.Document,
-        work = new
+    public object ToDocument(string ledger) =>
+        new
         {
-            kind = "shell",
-            command = BuildScript(),
-            environment = new Dictionary<string, string> { ["CHAOS_LEDGER"] = ledger, ["CHAOS_EDITION"] = Edition.ToString(CultureInfo.InvariantCulture) },
-        },
-        target = new { tags = BuildTags(), nodes = Nodes is { } count ? (object)count : "all", place = Placement, wait = WaitForNode is { } wait ? FormatSeconds(wait) : null },
-        overlap = Overlap,
-        misfire = new { policy = Misfire, window = "10m" },
-        retry = new { attempts = Attempts, delay = "1s", backoff = 2, otherNode = RetriesElsewhere, jitter = RetriesElsewhere ? 0.5 : 0 },
-        timeout = Timeout is { } limit ? FormatSeconds(limit) : null,
-        killGrace = "2s",
-        onLost = RerunsWhenLost ? "rerun" : "mark",
-        calendars = Exclusion is { Blackout: false } named ? new[] { named.Calendar } : null,
-        jitter = Jitter > TimeSpan.Zero ? FormatSeconds(Jitter) : null,
-        priority = Priority,
-        history = new { keep = 1_000_000, maxAge = "none" },
-    };
+            description = Description,
+            labels = BuildLabels(),
+            schedule = After is null ? Schedule?.CronExpression ?? "@manually" : null,
+            after = After?.Document,
+            work = new
+            {
+                kind = "shell",
+                command = BuildScript(),
+                environment = new Dictionary<string, string>
+                {
+                    ["CHAOS_LEDGER"] = ledger,
+                    ["CHAOS_EDITION"] = Edition.ToString(CultureInfo.InvariantCulture),
+                },
+            },
+            target = new
+            {
+                tags = BuildTags(),
+                nodes = Nodes is { } count ? (object)count : "all",
+                place = Placement,
+                wait = WaitForNode is { } wait ? FormatSeconds(wait) : null,
+            },
+            overlap = Overlap,
+            misfire = new { policy = Misfire, window = "10m" },
+            retry = new
+            {
+                attempts = Attempts,
+                delay = "1s",
+                backoff = 2,
+                otherNode = RetriesElsewhere,
+                jitter = RetriesElsewhere ? 0.5 : 0,
+            },
+            timeout = Timeout is { } limit ? FormatSeconds(limit) : null,
+            killGrace = "2s",
+            onLost = RerunsWhenLost ? "rerun" : "mark",
+            calendars = Exclusion is { Blackout: false } named ? new[] { named.Calendar } : null,
+            jitter = Jitter > TimeSpan.Zero ? FormatSeconds(Jitter) : null,
+            priority = Priority,
+            history = new { keep = 1_000_000, maxAge = "none" },
+        };
 
     /// <summary>The expected exit code of a command that runs to completion.</summary>
-    public int GetExpectedExitCode(LedgerLine start) => ExitBehavior switch
-    {
-        ExitBehavior.Fails => 3,
-        ExitBehavior.FailsFirst when start.Attempt == 1 => 3,
-        ExitBehavior.FailsOften when start.ProcessId / 8 % 2 == 1 => 3,
-        _ => 0,
-    };
+    public int GetExpectedExitCode(LedgerLine start) =>
+        ExitBehavior switch
+        {
+            ExitBehavior.Fails => 3,
+            ExitBehavior.FailsFirst when start.Attempt == 1 => 3,
+            ExitBehavior.FailsOften when start.ProcessId / 8 % 2 == 1 => 3,
+            _ => 0,
+        };
 
-    /// <summary>The two lines that a command prints, just before it writes its start and its end to the ledger.</summary>
-    public static (string First, string Last) GetExpectedOutput(LedgerLine start) => ($"start {start.Execution} {start.ProcessId}\n", $"end {start.ProcessId}\n");
+    /// <summary>
+    /// The two lines that a command prints, just before it writes its start and its end to the ledger.
+    /// </summary>
+    public static (string First, string Last) GetExpectedOutput(LedgerLine start) =>
+        ($"start {start.Execution} {start.ProcessId}\n", $"end {start.ProcessId}\n");
 
     private static string FormatSeconds(TimeSpan time) => $"{time.TotalSeconds:0}s";
 
     private Dictionary<string, string> BuildLabels()
     {
         var labels = new Dictionary<string, string> { [TeamLabel] = Team };
-        if (Pool is not null) labels[Pool.Label] = Pool.Name;
-        if (Exclusion is { Blackout: true } blackout) labels[Exclusion.Label] = blackout.Calendar;
+        if (Pool is not null)
+            labels[Pool.Label] = Pool.Name;
+        if (Exclusion is { Blackout: true } blackout)
+            labels[Exclusion.Label] = blackout.Calendar;
         return labels;
     }
 
     private Dictionary<string, string> BuildTags()
     {
         var tags = new Dictionary<string, string>();
-        if (Zone is not null) tags["zone"] = Zone;
-        if (Host is not null) tags["host"] = Host;
+        if (Zone is not null)
+            tags["zone"] = Zone;
+        if (Host is not null)
+            tags["host"] = Host;
         return tags;
     }
 
-    // The script runs dozens of times per second, so it starts no process except sleep. Field 22 of stat is the process creation time in centiseconds since boot, which is unaffected by any delay in writing the line.
+    // The script runs dozens of times per second, so it starts no process except sleep. Field 22 of stat is the process
+    // creation time in centiseconds since boot, which is unaffected by any delay in writing the line.
     private string BuildScript()
     {
-        const string Line = "echo \"$DCRON_EXECUTION_ID $DCRON_NODE $DCRON_ATTEMPT $CHAOS_EDITION $$ {0} $born $now\" >>\"$CHAOS_LEDGER/$DCRON_NODE\"";
+        const string Line =
+            "echo \"$DCRON_EXECUTION_ID $DCRON_NODE $DCRON_ATTEMPT $CHAOS_EDITION $$ {0} $born $now\" >>\"$CHAOS_LEDGER/$DCRON_NODE\"";
         string[] lines =
         [
             "read a b c d e f g h i j k l m n o p q r s t u born rest </proc/$$/stat",
@@ -150,7 +184,9 @@ internal sealed record ChaosJob
             "echo start $DCRON_EXECUTION_ID $$",
             "read now rest </proc/uptime",
             string.Format(CultureInfo.InvariantCulture, Line, "start"),
-            WorkDuration > TimeSpan.Zero ? string.Create(CultureInfo.InvariantCulture, $"sleep {WorkDuration.TotalSeconds}") : ":",
+            WorkDuration > TimeSpan.Zero
+                ? string.Create(CultureInfo.InvariantCulture, $"sleep {WorkDuration.TotalSeconds}")
+                : ":",
             "echo end $$",
             "read now rest </proc/uptime",
             string.Format(CultureInfo.InvariantCulture, Line, "end"),

@@ -2,7 +2,10 @@ using System.Security.Cryptography;
 
 namespace Dcron.Chaos.Workload;
 
-/// <summary>Valid jobs that overload a node, and the healthy job that runs alongside them. They are not in the job mix, and write no ledger.</summary>
+/// <summary>
+/// Valid jobs that overload a node, and the healthy job that runs alongside them. They are not in the job mix, and
+/// write no ledger.
+/// </summary>
 internal static class HostileJobs
 {
     /// <summary>The name of the healthy job.</summary>
@@ -11,36 +14,61 @@ internal static class HostileJobs
     private const string EverySecond = "* * * * * *";
 
     /// <summary>Appends a byte to a file at each start.</summary>
-    public static object Healthy(string node, string starts) => CreateShellJob(node, EverySecond, "allow", "echo >>\"$CHAOS_STARTS\"", starts);
+    public static object Healthy(string node, string starts) =>
+        CreateShellJob(node, EverySecond, "allow", "echo >>\"$CHAOS_STARTS\"", starts);
 
     /// <summary>Waits for a lock on a file. Each due time adds an attempt.</summary>
-    public static object Hung(string node, string starts, string gate) => CreateShellJob(node, EverySecond, "allow", HangCommand, starts, gate);
+    public static object Hung(string node, string starts, string gate) =>
+        CreateShellJob(node, EverySecond, "allow", HangCommand, starts, gate);
 
-    /// <summary>Like <see cref="Hung"/>, but holds at most one slot, so the slot reserve does not restrict it.</summary>
-    public static object HungOnce(string node, string starts, string gate) => CreateShellJob(node, "*/10 * * * * *", "skip", HangCommand, starts, gate);
+    /// <summary>
+    /// Like <see cref="Hung"/>, but holds at most one slot, so the slot reserve does not restrict it.
+    /// </summary>
+    public static object HungOnce(string node, string starts, string gate) =>
+        CreateShellJob(node, "*/10 * * * * *", "skip", HangCommand, starts, gate);
 
     /// <summary>Writes more output than an attempt may keep, as random data that compresses poorly.</summary>
-    public static object Noisy(string node) => CreateShellJob(node, EverySecond, "allow", "head -c 300000 /dev/urandom | base64");
+    public static object Noisy(string node) =>
+        CreateShellJob(node, EverySecond, "allow", "head -c 300000 /dev/urandom | base64");
 
-    /// <summary>640 KB of labels, which each order carries. The orders of eight such jobs are larger than a frame.</summary>
-    public static object Huge(string node) => new
-    {
-        schedule = "*/10 * * * * *",
-        labels = Enumerable.Range(0, 40).ToDictionary(i => $"l{i}", _ => RandomNumberGenerator.GetHexString(16_000)),
-        work = new { kind = "noop" },
-        target = CreateTarget(node),
-    };
+    /// <summary>
+    /// 640 KB of labels, which each order carries. The orders of eight such jobs are larger than a frame.
+    /// </summary>
+    public static object Huge(string node) =>
+        new
+        {
+            schedule = "*/10 * * * * *",
+            labels = Enumerable
+                .Range(0, 40)
+                .ToDictionary(i => $"l{i}", _ => RandomNumberGenerator.GetHexString(16_000)),
+            work = new { kind = "noop" },
+            target = CreateTarget(node),
+        };
 
     private const string HangCommand = "echo >>\"$CHAOS_STARTS\"; exec flock --shared \"$CHAOS_GATE\" true";
 
-    private static object CreateShellJob(string node, string schedule, string overlap, string command, string starts = "-", string gate = "-") => new
-    {
-        schedule,
-        overlap,
-        work = new { kind = "shell", command, environment = new Dictionary<string, string> { ["CHAOS_STARTS"] = starts, ["CHAOS_GATE"] = gate } },
-        target = CreateTarget(node),
-        history = new { keep = 20 },
-    };
+    private static object CreateShellJob(
+        string node,
+        string schedule,
+        string overlap,
+        string command,
+        string starts = "-",
+        string gate = "-"
+    ) =>
+        new
+        {
+            schedule,
+            overlap,
+            work = new
+            {
+                kind = "shell",
+                command,
+                environment = new Dictionary<string, string> { ["CHAOS_STARTS"] = starts, ["CHAOS_GATE"] = gate },
+            },
+            target = CreateTarget(node),
+            history = new { keep = 20 },
+        };
 
-    private static object CreateTarget(string node) => new { tags = new Dictionary<string, string> { ["host"] = node } };
+    private static object CreateTarget(string node) =>
+        new { tags = new Dictionary<string, string> { ["host"] = node } };
 }

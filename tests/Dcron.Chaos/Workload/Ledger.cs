@@ -20,7 +20,13 @@ internal sealed class Ledger
     public DateTimeOffset BootTime { get; }
 
     public IReadOnlyList<LedgerLine> Read() =>
-        [.. Directory.EnumerateFiles(DirectoryPath).SelectMany(File.ReadLines).Select(l => LedgerLine.Parse(l, BootTime)).OrderBy(l => l.ProcessCreatedAt)];
+        [
+            .. Directory
+                .EnumerateFiles(DirectoryPath)
+                .SelectMany(File.ReadLines)
+                .Select(l => LedgerLine.Parse(l, BootTime))
+                .OrderBy(l => l.ProcessCreatedAt),
+        ];
 
     /// <summary>Returns the total number of starts so far, reading only new lines.</summary>
     public long CountStarts()
@@ -31,7 +37,8 @@ internal sealed class Ledger
             file.Position = readOffsets.GetValueOrDefault(path);
             using var reader = new StreamReader(file, leaveOpen: true);
             while (reader.ReadLine() is { } line)
-                if (line.Contains(" start ", StringComparison.Ordinal)) starts++;
+                if (line.Contains(" start ", StringComparison.Ordinal))
+                    starts++;
             readOffsets[path] = file.Position;
         }
 
@@ -46,7 +53,8 @@ internal sealed class Ledger
         {
             var uptime = double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture);
             var boot = TimeProvider.System.GetUtcNow().AddSeconds(-uptime);
-            if (boot < earliest) earliest = boot;
+            if (boot < earliest)
+                earliest = boot;
         }
 
         return earliest;

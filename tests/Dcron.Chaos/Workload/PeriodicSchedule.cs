@@ -1,17 +1,24 @@
 namespace Dcron.Chaos.Workload;
 
-/// <summary>A schedule that is due when the Unix time in seconds modulo <paramref name="Period"/> equals <paramref name="Offset"/>. It is this simple so that the checker does not depend on Dcron's schedule code.</summary>
+/// <summary>
+/// A schedule that is due when the Unix time in seconds modulo <paramref name="Period"/> equals
+/// <paramref name="Offset"/>. It is this simple so that the checker does not depend on Dcron's schedule code.
+/// </summary>
 /// <param name="Period">The period in seconds. It must divide 60.</param>
 internal sealed record PeriodicSchedule(int Period, int Offset)
 {
     /// <summary>The six-field cron expression, with seconds.</summary>
-    public string CronExpression => Period == 60 ? $"{Offset} * * * * *" : Period == 1 ? "* * * * * *" : $"{Offset}-59/{Period} * * * * *";
+    public string CronExpression =>
+        Period == 60 ? $"{Offset} * * * * *"
+        : Period == 1 ? "* * * * * *"
+        : $"{Offset}-59/{Period} * * * * *";
 
     /// <summary>The due times after <paramref name="after"/> and before <paramref name="before"/>.</summary>
     public IEnumerable<DateTimeOffset> GetDueTimesBetween(DateTimeOffset after, DateTimeOffset before)
     {
         var second = after.ToUnixTimeSeconds() + 1;
         second += ((Offset - second) % Period + Period) % Period;
-        for (var due = DateTimeOffset.FromUnixTimeSeconds(second); due < before; due = due.AddSeconds(Period)) yield return due;
+        for (var due = DateTimeOffset.FromUnixTimeSeconds(second); due < before; due = due.AddSeconds(Period))
+            yield return due;
     }
 }

@@ -14,7 +14,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>Serves one service on three ports: plaintext with v1alpha reflection, TLS with v1 reflection, and plaintext without reflection.</summary>
+/// <summary>
+/// Serves one service on three ports: plaintext with v1alpha reflection, TLS with v1 reflection, and plaintext without
+/// reflection.
+/// </summary>
 public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
 {
     private readonly ServerFolder folder = new();
@@ -42,19 +45,31 @@ public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
             kestrel.ConfigureEndpointDefaults(port => port.Protocols = HttpProtocols.Http2);
             kestrel.ConfigureHttpsDefaults(https => https.HandshakeTimeout = Patience);
             kestrel.Listen(IPAddress.Loopback, 0);
-            kestrel.Listen(IPAddress.Loopback, 0, port => port.UseHttps(X509Certificate2.CreateFromPemFile(folder.Certificate, folder.Key)));
+            kestrel.Listen(IPAddress.Loopback, 0, port =>
+                port.UseHttps(X509Certificate2.CreateFromPemFile(folder.Certificate, folder.Key))
+            );
             kestrel.Listen(IPAddress.Loopback, 0);
         });
-        builder.Services.AddSingleton<ReflectionServiceImpl, IncompleteReflection>().AddSingleton(new ReflectionV1ServiceImpl(Payroll.Descriptor))
-            .AddSingleton<IHostLifetime, NoSignalsLifetime>().AddSingleton(this).AddGrpc();
+        builder
+            .Services.AddSingleton<ReflectionServiceImpl, IncompleteReflection>()
+            .AddSingleton(new ReflectionV1ServiceImpl(Payroll.Descriptor))
+            .AddSingleton<IHostLifetime, NoSignalsLifetime>()
+            .AddSingleton(this)
+            .AddGrpc();
         app = builder.Build();
-        app.Use((http, next) =>
-        {
-            var offered = http.Request.IsHttps ? ".v1." : http.Connection.LocalPort == new Uri(Url).Port ? ".v1alpha." : "Payroll";
-            if (new[] { offered, "Payroll" }.Any(http.Request.Path.Value!.Contains)) return next(http);
-            http.Response.StatusCode = 404;
-            return Task.CompletedTask;
-        });
+        app.Use(
+            (http, next) =>
+            {
+                var offered =
+                    http.Request.IsHttps ? ".v1."
+                    : http.Connection.LocalPort == new Uri(Url).Port ? ".v1alpha."
+                    : "Payroll";
+                if (new[] { offered, "Payroll" }.Any(http.Request.Path.Value!.Contains))
+                    return next(http);
+                http.Response.StatusCode = 404;
+                return Task.CompletedTask;
+            }
+        );
         app.MapGrpcService<GrpcServer>();
         app.MapGrpcService<ReflectionServiceImpl>();
         app.MapGrpcService<ReflectionV1ServiceImpl>();
@@ -67,17 +82,24 @@ public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
         return Task.FromResult(request);
     }
 
-    public override async Task EchoAll(IAsyncStreamReader<Slip> requestStream, IServerStreamWriter<Slip> responseStream, ServerCallContext context)
+    public override async Task EchoAll(
+        IAsyncStreamReader<Slip> requestStream,
+        IServerStreamWriter<Slip> responseStream,
+        ServerCallContext context
+    )
     {
-        await foreach (var slip in requestStream.ReadAllAsync()) await responseStream.WriteAsync(slip);
+        await foreach (var slip in requestStream.ReadAllAsync())
+            await responseStream.WriteAsync(slip);
     }
 
-    public override Task<Slip> Refuse(Slip request, ServerCallContext context) => throw new RpcException(new(StatusCode.AlreadyExists, request.FullName));
+    public override Task<Slip> Refuse(Slip request, ServerCallContext context) =>
+        throw new RpcException(new(StatusCode.AlreadyExists, request.FullName));
 
     public override async Task Hang(Slip request, IServerStreamWriter<Slip> responseStream, ServerCallContext context)
     {
         var never = new TaskCompletionSource().Task.WaitAsync(context.CancellationToken);
-        await Task.WhenAll(responseStream.WriteAsync(request), never).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(responseStream.WriteAsync(request), never)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         CancelledCalls.Add(request.FullName);
     }
 

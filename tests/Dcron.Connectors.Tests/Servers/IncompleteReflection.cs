@@ -10,28 +10,55 @@ namespace Dcron.Connectors.Tests.Servers;
 internal sealed class IncompleteReflection() : ReflectionServiceImpl(Payroll.Descriptor)
 {
     public override Task ServerReflectionInfo(
-        IAsyncStreamReader<ServerReflectionRequest> requestStream, IServerStreamWriter<ServerReflectionResponse> responseStream, ServerCallContext context) =>
+        IAsyncStreamReader<ServerReflectionRequest> requestStream,
+        IServerStreamWriter<ServerReflectionResponse> responseStream,
+        ServerCallContext context
+    ) =>
         base.ServerReflectionInfo(
-            requestStream, context.RequestHeaders.GetValue("missing-import") is { } file ? new FileOmittingWriter(file, responseStream) : responseStream, context);
+            requestStream,
+            context.RequestHeaders.GetValue("missing-import") is { } file
+                ? new FileOmittingWriter(file, responseStream)
+                : responseStream,
+            context
+        );
 
-    private sealed class FileOmittingWriter(string missing, IServerStreamWriter<ServerReflectionResponse> inner) : IServerStreamWriter<ServerReflectionResponse>
+    private sealed class FileOmittingWriter(string missing, IServerStreamWriter<ServerReflectionResponse> inner)
+        : IServerStreamWriter<ServerReflectionResponse>
     {
         public WriteOptions? WriteOptions { get; set; }
 
         public Task WriteAsync(ServerReflectionResponse message)
         {
-            if (message.FileDescriptorResponse is not { } found) return inner.WriteAsync(message);
-            var files = found.FileDescriptorProto.Select(FileDescriptorProto.Parser.ParseFrom).Where(file => file.Name != missing).ToList();
+            if (message.FileDescriptorResponse is not { } found)
+                return inner.WriteAsync(message);
+            var files = found
+                .FileDescriptorProto.Select(FileDescriptorProto.Parser.ParseFrom)
+                .Where(file => file.Name != missing)
+                .ToList();
             foreach (var file in files.Where(file => file.Service.Count > 0))
             {
-                if (!file.Dependency.Contains(missing)) file.Dependency.Add(missing);
-                file.Extension.Add(new FieldDescriptorProto
-                {
-                    Name = "audited", Number = 50_000, Type = FieldDescriptorProto.Types.Type.Bool, Extendee = ".google.protobuf.MethodOptions",
-                });
+                if (!file.Dependency.Contains(missing))
+                    file.Dependency.Add(missing);
+                file.Extension.Add(
+                    new FieldDescriptorProto
+                    {
+                        Name = "audited",
+                        Number = 50_000,
+                        Type = FieldDescriptorProto.Types.Type.Bool,
+                        Extendee = ".google.protobuf.MethodOptions",
+                    }
+                );
             }
 
-            return inner.WriteAsync(new() { FileDescriptorResponse = new() { FileDescriptorProto = { files.Select(file => file.ToByteString()) } } });
+            return inner.WriteAsync(
+                new()
+                {
+                    FileDescriptorResponse = new()
+                    {
+                        FileDescriptorProto = { files.Select(file => file.ToByteString()) },
+                    },
+                }
+            );
         }
     }
 }

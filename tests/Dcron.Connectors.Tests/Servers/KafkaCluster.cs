@@ -8,12 +8,20 @@ using Dcron.Connectors.Tests.Servers;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>librdkafka's mock cluster. It listens on loopback without TLS or SASL, and creates topics with four partitions.</summary>
+/// <summary>
+/// librdkafka's mock cluster. It listens on loopback without TLS or SASL, and creates topics with four partitions.
+/// </summary>
 public sealed class KafkaCluster : IDisposable
 {
-    private readonly IAdminClient adminClient = new AdminClientBuilder([new("test.mock.num.brokers", "2")]).SetLogHandler((_, _) => { }).Build();
+    private readonly IAdminClient adminClient = new AdminClientBuilder([new("test.mock.num.brokers", "2")])
+        .SetLogHandler((_, _) => { })
+        .Build();
 
-    public KafkaCluster() => Brokers = string.Join(',', adminClient.GetMetadata(Patience).Brokers.Select(broker => $"{broker.Host}:{broker.Port}"));
+    public KafkaCluster() =>
+        Brokers = string.Join(
+            ',',
+            adminClient.GetMetadata(Patience).Brokers.Select(broker => $"{broker.Host}:{broker.Port}")
+        );
 
     public string Brokers { get; }
 
@@ -21,18 +29,35 @@ public sealed class KafkaCluster : IDisposable
 
     public ConsumeResult<string?, string> ConsumeFirst(string topic)
     {
-        var config = new ConsumerConfig { BootstrapServers = Brokers, GroupId = topic, EnableAutoCommit = false };
+        var config = new ConsumerConfig
+        {
+            BootstrapServers = Brokers,
+            GroupId = topic,
+            EnableAutoCommit = false,
+        };
         using var consumer = new ConsumerBuilder<string?, string>(config).SetLogHandler((_, _) => { }).Build();
-        consumer.Assign(Enumerable.Range(0, 4).Select(partition => new TopicPartitionOffset(topic, partition, Offset.Beginning)));
+        consumer.Assign(
+            Enumerable.Range(0, 4).Select(partition => new TopicPartitionOffset(topic, partition, Offset.Beginning))
+        );
         return consumer.Consume(Patience);
     }
 
-    /// <summary>Makes the topic fail authorization. Calls librdkafka directly, because the .NET client does not expose the mock's controls.</summary>
+    /// <summary>
+    /// Makes the topic fail authorization. Calls librdkafka directly, because the .NET client does not expose the
+    /// mock's controls.
+    /// </summary>
     public void ForbidTopic(string topic)
     {
-        var client = (SafeHandle)typeof(Handle).GetProperty("LibrdkafkaHandle", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(adminClient.Handle)!;
+        var client = (SafeHandle)
+            typeof(Handle)
+                .GetProperty("LibrdkafkaHandle", BindingFlags.Instance | BindingFlags.NonPublic)!
+                .GetValue(adminClient.Handle)!;
         var cluster = GetNativeFunction<GetMockCluster>("rd_kafka_handle_mock_cluster")(client.DangerousGetHandle());
-        GetNativeFunction<SetError>("rd_kafka_mock_topic_set_error")(cluster, topic, ErrorCode.TopicAuthorizationFailed);
+        GetNativeFunction<SetError>("rd_kafka_mock_topic_set_error")(
+            cluster,
+            topic,
+            ErrorCode.TopicAuthorizationFailed
+        );
     }
 
     public void Dispose() => adminClient.Dispose();
@@ -40,8 +65,13 @@ public sealed class KafkaCluster : IDisposable
     // librdkafka ships in several builds, so use the one that the client has loaded.
     private static T GetNativeFunction<T>(string name)
     {
-        var library = Process.GetCurrentProcess().Modules.Cast<ProcessModule>().First(one => one.ModuleName.Contains("librdkafka", StringComparison.Ordinal));
-        return Marshal.GetDelegateForFunctionPointer<T>(NativeLibrary.GetExport(NativeLibrary.Load(library.FileName), name));
+        var library = Process
+            .GetCurrentProcess()
+            .Modules.Cast<ProcessModule>()
+            .First(one => one.ModuleName.Contains("librdkafka", StringComparison.Ordinal));
+        return Marshal.GetDelegateForFunctionPointer<T>(
+            NativeLibrary.GetExport(NativeLibrary.Load(library.FileName), name)
+        );
     }
 
     private delegate nint GetMockCluster(nint client);

@@ -4,7 +4,9 @@ using System.Text;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>A TCP proxy for one client. It stops forwarding the client's data once that data contains a trigger text.</summary>
+/// <summary>
+/// A TCP proxy for one client. It stops forwarding the client's data once that data contains a trigger text.
+/// </summary>
 internal sealed class Relay : IAsyncDisposable
 {
     private readonly Socket listener = Ports.Reserve();
@@ -42,13 +44,15 @@ internal sealed class Relay : IAsyncDisposable
         await server.ConnectAsync(address, disconnect.Token);
         _ = server.GetStream().CopyToAsync(client, disconnect.Token);
         var buffer = new byte[8192];
-var sent = "";
+        var sent = "";
         while (await client.ReadAsync(buffer, disconnect.Token) is > 0 and var count)
         {
             sent += Encoding.Latin1.GetString(buffer, 0, count);
             isBlocking = sent.Contains(trigger, StringComparison.Ordinal);
-            if (isBlocking) await client.WriteAsync(Encoding.UTF8.GetBytes(answer), disconnect.Token);
-            else await server.GetStream().WriteAsync(buffer.AsMemory(0, count), disconnect.Token);
+            if (isBlocking)
+                await client.WriteAsync(Encoding.UTF8.GetBytes(answer), disconnect.Token);
+            else
+                await server.GetStream().WriteAsync(buffer.AsMemory(0, count), disconnect.Token);
         }
     }
 }

@@ -17,11 +17,17 @@ internal sealed class ServerFolder : IDisposable
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256);
-var names = new SubjectAlternativeNameBuilder();
+        var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
-        using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, TimeProvider.System.GetUtcNow().AddDays(1));
-        (Certificate, Key) = (Write("certificate.pem", certificate.ExportCertificatePem()), Write("key.pem", key.ExportPkcs8PrivateKeyPem()));
+        using var certificate = request.CreateSelfSigned(
+            DateTimeOffset.UnixEpoch,
+            TimeProvider.System.GetUtcNow().AddDays(1)
+        );
+        (Certificate, Key) = (
+            Write("certificate.pem", certificate.ExportCertificatePem()),
+            Write("key.pem", key.ExportPkcs8PrivateKeyPem())
+        );
     }
 
     public string Root { get; } = Directory.CreateTempSubdirectory("dcron-connectors-").FullName;
@@ -40,9 +46,15 @@ var names = new SubjectAlternativeNameBuilder();
 
     public void Start(string program, string[] arguments, params (string Name, string Value)[] environment)
     {
-        var start = new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         start.WorkingDirectory = Root;
-        foreach (var (name, value) in environment) start.Environment[name] = value;
+        foreach (var (name, value) in environment)
+            start.Environment[name] = value;
         var process = Process.Start(start)!;
         processes.Add(process);
         process.OutputDataReceived += (_, line) => lines.Enqueue(line.Data);

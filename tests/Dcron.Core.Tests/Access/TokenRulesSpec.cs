@@ -22,11 +22,24 @@ public sealed class TokenRulesSpec
     [InlineData(Role.Viewer, null, 1, TokenFault.Denied)]
     [InlineData(Role.Viewer, "web", 91, TokenFault.Denied)]
     [InlineData(Role.Viewer, "web", null, TokenFault.Denied)]
-    public void A_new_token_cannot_exceed_the_role_scope_or_lifetime_limit(Role role, string? team, int? days, TokenFault fault)
+    public void A_new_token_cannot_exceed_the_role_scope_or_lifetime_limit(
+        Role role,
+        string? team,
+        int? days,
+        TokenFault fault
+    )
     {
-        var request = new TokenRequest("ci", role, team is null ? [] : [new("team", team)], days * TimeSpan.FromDays(1));
+        var request = new TokenRequest(
+            "ci",
+            role,
+            team is null ? [] : [new("team", team)],
+            days * TimeSpan.FromDays(1)
+        );
 
-        Assert.Equal((fault, fault == TokenFault.None ? 1 : 0), (Execute(new TokenCommand.Create(Ada, "t", "hash", request)).Fault, state.Count));
+        Assert.Equal(
+            (fault, fault == TokenFault.None ? 1 : 0),
+            (Execute(new TokenCommand.Create(Ada, "t", "hash", request)).Fault, state.Count)
+        );
     }
 
     [Fact]
@@ -48,22 +61,27 @@ public sealed class TokenRulesSpec
     {
         var login = Execute(new TokenCommand.Begin(Ada, "login", "hash", TokenUse.Cli)).Tokens[0];
         var child = CreateToken(login.Caller, "child").Tokens[0];
-var end = now.AddDays(1);
+        var end = now.AddDays(1);
 
         Assert.Equal((login.Id, login.ExpiresAt), (child.Parent, child.ExpiresAt));
-        Assert.Equal(end, CreateToken(Ada with { Kind = CallerKind.Certificate, ExpiresAt = end }, "other").Tokens[0].ExpiresAt);
+        Assert.Equal(
+            end,
+            CreateToken(Ada with { Kind = CallerKind.Certificate, ExpiresAt = end }, "other").Tokens[0].ExpiresAt
+        );
     }
 
     [Fact]
     public void A_token_cannot_end_its_parent_siblings_or_the_session_of_its_creator()
     {
         var session = BeginSession(Ada);
-var parent = CreateToken(Ada, "parent").Tokens[0];
+        var parent = CreateToken(Ada, "parent").Tokens[0];
         var child = CreateToken(parent.Caller, "child").Tokens[0];
-var sibling = CreateToken(parent.Caller, "sibling").Tokens[0];
+        var sibling = CreateToken(parent.Caller, "sibling").Tokens[0];
 
-        for (var i = 0; i <= TokenRules.MaxPerCaller; i++) BeginSession(child.Caller);
-        foreach (var other in new[] { session, parent, sibling }) Execute(new TokenCommand.Revoke(child.Caller, other.Id));
+        for (var i = 0; i <= TokenRules.MaxPerCaller; i++)
+            BeginSession(child.Caller);
+        foreach (var other in new[] { session, parent, sibling })
+            Execute(new TokenCommand.Revoke(child.Caller, other.Id));
 
         Assert.All([session, parent, sibling], other => Assert.Null(state.WhyNotValid(other.Caller, now)));
     }
@@ -86,7 +104,10 @@ var sibling = CreateToken(parent.Caller, "sibling").Tokens[0];
         CreateToken(Ada, "runner", Role.Operator);
         var reader = CreateToken(Ada, "reader").Tokens[0];
 
-        Assert.Equal(["runner", "reader"], Execute(new TokenCommand.List(Ada)).Tokens.Select(token => token.Holder.Name));
+        Assert.Equal(
+            ["runner", "reader"],
+            Execute(new TokenCommand.List(Ada)).Tokens.Select(token => token.Holder.Name)
+        );
         Assert.Equal(TokenFault.NotFound, Execute(new TokenCommand.Revoke(Ada, "ada")).Fault);
         Assert.Equal(TokenFault.NotFound, Execute(new TokenCommand.Revoke(reader.Caller, "runner")).Fault);
     }
@@ -109,7 +130,8 @@ var sibling = CreateToken(parent.Caller, "sibling").Tokens[0];
     public void Limits_the_tokens_and_sessions_of_each_user()
     {
         var by = Ada;
-        for (var i = 0; i < TokenRules.MaxPerCaller; i++) by = CreateToken(by, $"ci{i}").Tokens[0].Caller;
+        for (var i = 0; i < TokenRules.MaxPerCaller; i++)
+            by = CreateToken(by, $"ci{i}").Tokens[0].Caller;
         var sessions = Enumerable.Range(0, TokenRules.MaxPerCaller + 1).Select(_ => BeginSession(Ada)).ToList();
 
         Assert.Equal(TokenFault.Conflict, CreateToken(by, "more").Fault);
@@ -126,18 +148,30 @@ var sibling = CreateToken(parent.Caller, "sibling").Tokens[0];
     {
         var request = TokenRequest.Read(JsonElement.Parse(json), out var problems);
 
-        Assert.Equal((fields, fields.Length > 0), (string.Join(' ', problems.Select(problem => problem.Field).Order(StringComparer.Ordinal)), request is null));
+        Assert.Equal(
+            (fields, fields.Length > 0),
+            (string.Join(' ', problems.Select(problem => problem.Field).Order(StringComparer.Ordinal)), request is null)
+        );
     }
 
     private TokenAnswer CreateToken(Caller by, string name, Role role = Role.Viewer) =>
-        Execute(new TokenCommand.Create(by, $"t{++tokenCount:000}", "hash", new TokenRequest(name, role, [Web], TimeSpan.FromDays(30))));
+        Execute(
+            new TokenCommand.Create(
+                by,
+                $"t{++tokenCount:000}",
+                "hash",
+                new TokenRequest(name, role, [Web], TimeSpan.FromDays(30))
+            )
+        );
 
-    private AccessToken BeginSession(Caller by) => Execute(new TokenCommand.Begin(by, $"t{++tokenCount:000}", "hash", TokenUse.Web)).Tokens[0];
+    private AccessToken BeginSession(Caller by) =>
+        Execute(new TokenCommand.Begin(by, $"t{++tokenCount:000}", "hash", TokenUse.Web)).Tokens[0];
 
     private TokenAnswer Execute(TokenCommand command)
     {
         var (answer, entry) = TokenRules.Decide(state, command, now);
-        if (entry is not null) state = state.Apply(entry);
+        if (entry is not null)
+            state = state.Apply(entry);
         return answer;
     }
 }

@@ -19,9 +19,18 @@ public sealed class AlertLifecycleSpec
     [InlineData(null, 3, "FSFSFSSSS", "1 c: j failed", "9 c: j recovered")]
     [InlineData(null, 3, "FS...F", "1 c: j failed", "5 c: j recovered", "6 c: j failed")]
     [InlineData(2, 2, "FFSFS..F", "2 c: j failed", "7 c: j recovered")]
-    public void A_threshold_delays_the_alert_and_damping_delays_its_recovery(int? afterFailures, int keepMinutes, string runs, params string[] sent)
+    public void A_threshold_delays_the_alert_and_damping_delays_its_recovery(
+        int? afterFailures,
+        int keepMinutes,
+        string runs,
+        params string[] sent
+    )
     {
-        var alerts = new AlertOptions { AfterFailures = afterFailures, KeepFiringFor = TimeSpan.FromMinutes(keepMinutes) };
+        var alerts = new AlertOptions
+        {
+            AfterFailures = afterFailures,
+            KeepFiringFor = TimeSpan.FromMinutes(keepMinutes),
+        };
 
         Assert.Equal(sent, new AlertStory(Channel("c")).Edit(job => job with { Alerts = alerts }).Play(runs).Sent);
     }
@@ -30,7 +39,11 @@ public sealed class AlertLifecycleSpec
     public void An_automatic_pause_alert_fires_until_resume_even_after_a_success()
     {
         var story = new AlertStory(Channel("c")).Play("F");
-        story.Job = story.Job! with { IsPaused = true, AutomaticPause = new Pause(story.Now, "it failed") { By = Pause.ByFailureGuard } };
+        story.Job = story.Job! with
+        {
+            IsPaused = true,
+            AutomaticPause = new Pause(story.Now, "it failed") { By = Pause.ByFailureGuard },
+        };
         story.Play(".S");
 
         // An operator's pause replaces the automatic one.
@@ -50,7 +63,7 @@ public sealed class AlertLifecycleSpec
     {
         var story = new AlertStory(Channel("c")).Play(runs);
         var job = story.Job!;
-story.Job = null;
+        story.Job = null;
         var before = story.Play(".").Messages.Count;
 
         story.Job = job with { CreatedAt = story.Now };
@@ -63,23 +76,40 @@ story.Job = null;
     {
         var story = new AlertStory(Channel("c")).Play("F");
         var failed = story.Job!.Last[0];
-var reason = StoredReason.Mark("ada", "loaded manually");
-        story.Job = story.Job with { Last = [new(failed.Execution with { Suffix = "s1" }, Outcome.Succeeded, reason, story.Now.AddSeconds(1)), failed] };
+        var reason = StoredReason.Mark("ada", "loaded manually");
+        story.Job = story.Job with
+        {
+            Last =
+            [
+                new(failed.Execution with { Suffix = "s1" }, Outcome.Succeeded, reason, story.Now.AddSeconds(1)),
+                failed,
+            ],
+        };
 
         var recovery = Assert.Single(story.Play(".").Messages[1].Alerts);
 
         Assert.Equal("marked as succeeded by ada: loaded manually", recovery.Cause);
-        Assert.Equal(2, AlertWords.GroupByReason([recovery, recovery with { Subject = "other", Cause = "after 1m" }]).Count);
+        Assert.Equal(
+            2,
+            AlertWords.GroupByReason([recovery, recovery with { Subject = "other", Cause = "after 1m" }]).Count
+        );
     }
 
     [Fact]
     public void A_damped_alert_says_why_it_still_fires()
     {
-        var story = new AlertStory().Edit(job => job with { Alerts = new AlertOptions { KeepFiringFor = TimeSpan.FromMinutes(9) } }).Play("FS");
+        var story = new AlertStory()
+            .Edit(job => job with { Alerts = new AlertOptions { KeepFiringFor = TimeSpan.FromMinutes(9) } })
+            .Play("FS");
 
-        var shown = Assert.Single(AlertsShown.FromState(story.State, story.Policy, new ShowAlerts([], "", "", 1), story.Now).Open);
+        var shown = Assert.Single(
+            AlertsShown.FromState(story.State, story.Policy, new ShowAlerts([], "", "", 1), story.Now).Open
+        );
 
-        Assert.Equal($"exit code 1; this ended at {Instants.Text(story.Now)}, and alerts.keepFiringFor delays the recovery", shown.Cause);
+        Assert.Equal(
+            $"exit code 1; this ended at {Instants.Text(story.Now)}, and alerts.keepFiringFor delays the recovery",
+            shown.Cause
+        );
     }
 
     [Fact]
@@ -100,17 +130,27 @@ var reason = StoredReason.Mark("ada", "loaded manually");
 
         Assert.Equal(
             [
-                "1 mail: j failed", "1 pager: j failed", "4 pager: Reminder: j failed", "7 pager: Reminder: j failed",
-                "8 mail: j recovered", "8 pager: j recovered",
+                "1 mail: j failed",
+                "1 pager: j failed",
+                "4 pager: Reminder: j failed",
+                "7 pager: Reminder: j failed",
+                "8 mail: j recovered",
+                "8 pager: j recovered",
             ],
-            story.Sent);
+            story.Sent
+        );
         Assert.Equal(2, story.State.Alerts.Count);
     }
 
     [Fact]
     public void Reminders_do_not_pile_up_in_quiet_hours()
     {
-        var story = new AlertStory(Channel("c", repeat: 2) with { Quiet = QuietHours.Parse("12:02-12:10", "UTC") }).Play("F.........");
+        var story = new AlertStory(
+            Channel("c", repeat: 2) with
+            {
+                Quiet = QuietHours.Parse("12:02-12:10", "UTC"),
+            }
+        ).Play("F.........");
 
         Assert.Equal(["1 c: j failed", "10 c: Reminder: j failed"], story.Sent);
         Assert.Single(story.Messages[1].Alerts);
@@ -131,7 +171,12 @@ var reason = StoredReason.Mark("ada", "loaded manually");
     public void An_alert_of_an_earlier_release_is_not_repeated_but_is_resolved()
     {
         var story = new AlertStory(Channel("c"));
-        story.Store(new AlertEntry { Watches = [new Watch("j", Story.Noon, [new Alert(AlertKind.Failed, "j", Story.Noon, "exit code 1")])] });
+        story.Store(
+            new AlertEntry
+            {
+                Watches = [new Watch("j", Story.Noon, [new Alert(AlertKind.Failed, "j", Story.Noon, "exit code 1")])],
+            }
+        );
 
         Assert.Equal(["3 c: j recovered"], story.Play(".FS").Sent);
     }
@@ -140,8 +185,10 @@ var reason = StoredReason.Mark("ada", "loaded manually");
     public void A_channel_gets_the_recovery_of_a_job_that_no_longer_matches_it()
     {
         var story = new AlertStory(Channel("c") with { Labels = [new JobLabel("team", "a")] })
-            .Edit(job => job with { Labels = job.Labels.Add("team", "a") }).Play("F")
-            .Edit(job => job with { Labels = job.Labels.SetItem("team", "b") }).Play("SF");
+            .Edit(job => job with { Labels = job.Labels.Add("team", "a") })
+            .Play("F")
+            .Edit(job => job with { Labels = job.Labels.SetItem("team", "b") })
+            .Play("SF");
 
         Assert.Equal(["1 c: j failed", "2 c: j recovered"], story.Sent);
     }
@@ -153,15 +200,23 @@ var reason = StoredReason.Mark("ada", "loaded manually");
         story.Job = null;
 
         Assert.Equal(["1 c: j failed", "2 c: The alerts of j were closed"], story.Play("..").Sent);
-        Assert.Equal((AlertKind.Recovered, "the job was deleted"), (story.Messages[1].Alerts[0].Kind, story.Messages[1].Alerts[0].Cause));
+        Assert.Equal(
+            (AlertKind.Recovered, "the job was deleted"),
+            (story.Messages[1].Alerts[0].Kind, story.Messages[1].Alerts[0].Cause)
+        );
     }
 
     [Fact]
     public void An_alert_carries_the_description_and_the_runbook()
     {
-        var story = new AlertStory(Channel("c")).Edit(job => job with { Description = "Pays\nwages", Runbook = "https://example.org/pay" }).Play("F");
+        var story = new AlertStory(Channel("c"))
+            .Edit(job => job with { Description = "Pays\nwages", Runbook = "https://example.org/pay" })
+            .Play("F");
 
-        Assert.Equal(("Pays wages", "https://example.org/pay"), (story.Messages[0].Alerts[0].Description, story.Messages[0].Alerts[0].Runbook));
+        Assert.Equal(
+            ("Pays wages", "https://example.org/pay"),
+            (story.Messages[0].Alerts[0].Description, story.Messages[0].Alerts[0].Runbook)
+        );
     }
 
     [Theory]
@@ -175,22 +230,48 @@ var reason = StoredReason.Mark("ada", "loaded manually");
     [InlineData("*/10 * * * *", 900, 1, 1801, false)]
     [InlineData("@every 1s", 0, 0, 59, false)]
     public void A_run_is_too_long_relative_to_its_longest_success_or_schedule(
-        string schedule, int longest, int samples, int length, bool isTooLong)
+        string schedule,
+        int longest,
+        int samples,
+        int length,
+        bool isTooLong
+    )
     {
         var durations = new Durations(null, TimeSpan.FromSeconds(longest), samples);
 
-        Assert.Equal(isTooLong, DefaultDurationLimit.WhyExceeded(Story.Definition(schedule), durations, TimeSpan.FromSeconds(length), Story.Noon) is not null);
+        Assert.Equal(
+            isTooLong,
+            DefaultDurationLimit.WhyExceeded(
+                Story.Definition(schedule),
+                durations,
+                TimeSpan.FromSeconds(length),
+                Story.Noon
+            )
+                is not null
+        );
     }
 
     [Fact]
     public void A_firing_alert_reaches_the_new_team_of_a_relabelled_job()
     {
-        var story = new AlertStory(Channel("a") with { Labels = [new("team", "a")] }, Channel("b") with { Labels = [new("team", "b")] });
+        var story = new AlertStory(
+            Channel("a") with
+            {
+                Labels = [new("team", "a")],
+            },
+            Channel("b") with
+            {
+                Labels = [new("team", "b")],
+            }
+        );
         story.Edit(job => job with { Labels = job.Labels.SetItem("team", "a") }).Play("F");
         story.Edit(job => job with { Labels = job.Labels.SetItem("team", "b") }).Play("F");
 
         Assert.Equal("b", story.State.Watches["j"].Open.Single().Labels["team"]);
-        Assert.Equal(["1 a: j failed", "2 b: j failed", "3 a: j recovered", "3 b: j recovered"], story.Play("S").Sent.Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["1 a: j failed", "2 b: j failed", "3 a: j recovered", "3 b: j recovered"],
+            story.Play("S").Sent.Order(StringComparer.Ordinal)
+        );
         Assert.Equal("b", story.Messages[1].Alerts[0].Labels["team"]);
     }
 
@@ -199,7 +280,12 @@ var reason = StoredReason.Mark("ada", "loaded manually");
     {
         var story = new AlertStory(Channel("c"));
         LastOutcome Manual(int dueAt, Outcome outcome) =>
-            new(new ExecutionId(JobId.Of("j"), Story.Noon.AddSeconds(dueAt), $"m{dueAt}"), outcome, "", story.Now.AddSeconds(1));
+            new(
+                new ExecutionId(JobId.Of("j"), Story.Noon.AddSeconds(dueAt), $"m{dueAt}"),
+                outcome,
+                "",
+                story.Now.AddSeconds(1)
+            );
         foreach (var (dueAt, outcome) in new[] { (2, Outcome.Failed), (1, Outcome.Succeeded), (3, Outcome.Succeeded) })
         {
             story.Job = story.Job! with { Last = story.Job.Last.Insert(0, Manual(dueAt, outcome)) };
@@ -218,7 +304,11 @@ var reason = StoredReason.Mark("ada", "loaded manually");
         story.Play(".").Job = story.Job with { IsSettled = true };
 
         Assert.Equal(["1 c: j is not running", "4 c: j recovered"], story.Play(".").Sent);
-        Assert.StartsWith("it has not started. If 'dcron doctor'", story.Messages[0].Alerts[0].Cause, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "it has not started. If 'dcron doctor'",
+            story.Messages[0].Alerts[0].Cause,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -249,6 +339,9 @@ var reason = StoredReason.Mark("ada", "loaded manually");
         story.Job = story.Job with { Open = [] };
 
         Assert.Equal(["1 c: j is taking too long", "4 c: j is back to its expected duration"], story.Play("S").Sent);
-        Assert.Equal("it was still running after 6m; its longest successful run took 4s", story.Messages[0].Alerts[0].Cause);
+        Assert.Equal(
+            "it was still running after 6m; its longest successful run took 4s",
+            story.Messages[0].Alerts[0].Cause
+        );
     }
 }

@@ -7,7 +7,9 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
-/// <summary>Simulates alerting for one job, minute by minute, and records the messages that its channels receive.</summary>
+/// <summary>
+/// Simulates alerting for one job, minute by minute, and records the messages that its channels receive.
+/// </summary>
 internal sealed class AlertStory(params AlertChannel[] channels)
 {
     private static readonly HashSet<string> NoneInFlight = [];
@@ -27,9 +29,12 @@ internal sealed class AlertStory(params AlertChannel[] channels)
 
     /// <summary>The sent messages, each formatted as <c>minute channel: title</c>.</summary>
     public IEnumerable<string> Sent =>
-        Messages.Select(message => $"{(message.Delivery.ChangedAt - Story.Noon).TotalMinutes} {message.Delivery.Channel}: {message.Delivery.Title}");
+        Messages.Select(message =>
+            $"{(message.Delivery.ChangedAt - Story.Noon).TotalMinutes} {message.Delivery.Channel}: {message.Delivery.Title}"
+        );
 
-    public static AlertChannel Channel(string name, int repeat = 0) => new(name, "webhook", 3600) { Repeat = TimeSpan.FromMinutes(repeat) };
+    public static AlertChannel Channel(string name, int repeat = 0) =>
+        new(name, "webhook", 3600) { Repeat = TimeSpan.FromMinutes(repeat) };
 
     public AlertStory Edit(Func<JobDefinition, JobDefinition> edit)
     {
@@ -37,19 +42,27 @@ internal sealed class AlertStory(params AlertChannel[] channels)
         return this;
     }
 
-    /// <summary>Advances one minute per character: F is a failed run, S a successful one, K a killed one, and a dot no run.</summary>
+    /// <summary>
+    /// Advances one minute per character: F is a failed run, S a successful one, K a killed one, and a dot no run.
+    /// </summary>
     public AlertStory Play(string minutes)
     {
         foreach (var letter in minutes)
         {
             Now = Now.AddMinutes(1);
-            if (letter != '.') FinishRun(letter switch { 'F' => Outcome.Failed, 'S' => Outcome.Succeeded, _ => Outcome.Cancelled });
+            if (letter != '.')
+                FinishRun(
+                    letter switch
+                    {
+                        'F' => Outcome.Failed,
+                        'S' => Outcome.Succeeded,
+                        _ => Outcome.Cancelled,
+                    }
+                );
             Store(Routing.Route(State, Evaluate(), Policy, Now));
             Assert.True(Evaluate().IsEmpty, "A new scheduler would notify again.");
             Store(Reminders.EnqueueDue(State, Policy, Now));
-            while (SendNext())
-            {
-            }
+            while (SendNext()) { }
         }
 
         return this;
@@ -58,7 +71,8 @@ internal sealed class AlertStory(params AlertChannel[] channels)
     public AlertEntry Evaluate()
     {
         var watch = State.Watches.GetValueOrDefault("j");
-        if (Job is not null) return JobIncidents.Evaluate(Job, watch, Story.Noon, Now);
+        if (Job is not null)
+            return JobIncidents.Evaluate(Job, watch, Story.Noon, Now);
 
         return watch is null ? new AlertEntry() : JobIncidents.CloseForDeletedJob(watch, Now);
     }
@@ -68,7 +82,7 @@ internal sealed class AlertStory(params AlertChannel[] channels)
     {
         State.Apply(entry);
         var whole = State.Snapshot;
-State = new AlertState("test");
+        State = new AlertState("test");
         State.Apply(whole);
     }
 
@@ -77,7 +91,11 @@ State = new AlertState("test");
         failures = FailureStreak.Advance(failures, outcome);
         Job = Job! with
         {
-            Last = [new LastOutcome(ExecutionId.Scheduled(Job.Name, Now), outcome, "exit code 1", Now), .. Job.Last.Take(JobState.MaxLastOutcomes - 1)],
+            Last =
+            [
+                new LastOutcome(ExecutionId.Scheduled(Job.Name, Now), outcome, "exit code 1", Now),
+                .. Job.Last.Take(JobState.MaxLastOutcomes - 1),
+            ],
             ReachesThreshold = failures >= (Job.Definition.Alerts.AfterFailures ?? 1),
         };
     }

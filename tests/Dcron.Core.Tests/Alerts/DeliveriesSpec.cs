@@ -11,7 +11,10 @@ namespace Dcron.Core.Tests.Alerts;
 public sealed class DeliveriesSpec
 {
     private static readonly AlertChannel DefaultChannel = new("c", "webhook", 60);
-    private static readonly ImmutableSortedDictionary<string, string> EmptyMap = ImmutableSortedDictionary<string, string>.Empty;
+    private static readonly ImmutableSortedDictionary<string, string> EmptyMap = ImmutableSortedDictionary<
+        string,
+        string
+    >.Empty;
 
     private readonly List<(int Second, AlertMessage Message)> sent = [];
     private AlertState alertState = new("test");
@@ -24,36 +27,66 @@ public sealed class DeliveriesSpec
 
     private DateTimeOffset Now => Story.Noon.AddSeconds(second);
 
-    private AlertPolicy Policy => new([channel], TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(1), 10);
+    private AlertPolicy Policy =>
+        new([channel], TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(1), 10);
 
     private IEnumerable<string> Sent => sent.Select(one => $"{one.Second} {one.Message.Delivery.Title}");
 
     [Fact]
     public void Routes_alerts_and_their_recoveries_by_job_label_owner_and_kind()
     {
-        var failed = Failed("payroll-eu") with { Labels = EmptyMap.Add("team", "hr"), Owner = new Owner("HR", "a@example.org, b@example.org") };
+        var failed = Failed("payroll-eu") with
+        {
+            Labels = EmptyMap.Add("team", "hr"),
+            Owner = new Owner("HR", "a@example.org, b@example.org"),
+        };
         (AlertChannel Channel, bool Job, bool Node)[] rows =
         [
-            (DefaultChannel, true, true), (DefaultChannel with { Jobs = ["x", "payroll-*"] }, true, false), (DefaultChannel with { Jobs = ["payroll"] }, false, false),
-            (DefaultChannel with { Labels = [new("team", "hr")] }, true, false), (DefaultChannel with { Labels = [new("team", "hr"), new("dc", "eu")] }, false, false),
-            (DefaultChannel with { ExceptLabels = [new("team", "hr")] }, false, true), (DefaultChannel with { Owners = ["B@example.org"] }, true, false),
-            (DefaultChannel with { Owners = ["Ops"] }, false, false), (DefaultChannel with { Kinds = [AlertKind.Lost] }, false, false),
+            (DefaultChannel, true, true),
+            (DefaultChannel with { Jobs = ["x", "payroll-*"] }, true, false),
+            (DefaultChannel with { Jobs = ["payroll"] }, false, false),
+            (DefaultChannel with { Labels = [new("team", "hr")] }, true, false),
+            (DefaultChannel with { Labels = [new("team", "hr"), new("dc", "eu")] }, false, false),
+            (DefaultChannel with { ExceptLabels = [new("team", "hr")] }, false, true),
+            (DefaultChannel with { Owners = ["B@example.org"] }, true, false),
+            (DefaultChannel with { Owners = ["Ops"] }, false, false),
+            (DefaultChannel with { Kinds = [AlertKind.Lost] }, false, false),
             (DefaultChannel with { Owners = ["hr"], Kinds = [AlertKind.Failed, AlertKind.NodeGone] }, true, true),
         ];
 
-        Assert.All(rows, row => Assert.Equal(
-            (row.Job, row.Job, row.Node),
-            (row.Channel.Accepts(failed), row.Channel.Accepts(RecoveryFrom(failed)), row.Channel.Accepts(new Alert(AlertKind.NodeGone, "n1", Now, "")))));
+        Assert.All(rows, row =>
+            Assert.Equal(
+                (row.Job, row.Job, row.Node),
+                (
+                    row.Channel.Accepts(failed),
+                    row.Channel.Accepts(RecoveryFrom(failed)),
+                    row.Channel.Accepts(new Alert(AlertKind.NodeGone, "n1", Now, ""))
+                )
+            )
+        );
     }
 
     [Fact]
     public void Notifies_each_owner_of_their_own_jobs()
     {
         channel = DefaultChannel with { To = ["ops@example.org", "owner"] };
-        Raise(Failed("a") with { Owner = new Owner("", "a@example.org") }, Failed("b") with { Owner = new Owner("", "ops@example.org") }, Failed("c"));
+        Raise(
+            Failed("a") with
+            {
+                Owner = new Owner("", "a@example.org"),
+            },
+            Failed("b") with
+            {
+                Owner = new Owner("", "ops@example.org"),
+            },
+            Failed("c")
+        );
         RunUntilSecond(10);
 
-        Assert.Equal([("", "3 jobs failed"), ("a@example.org", "a failed")], sent.Select(one => (one.Message.Delivery.To, one.Message.Delivery.Title)));
+        Assert.Equal(
+            [("", "3 jobs failed"), ("a@example.org", "a failed")],
+            sent.Select(one => (one.Message.Delivery.To, one.Message.Delivery.Title))
+        );
     }
 
     [Fact]
@@ -61,7 +94,11 @@ public sealed class DeliveriesSpec
     {
         foreach (var some in Enumerable.Range(0, 300).Chunk(100))
         {
-            Raise([.. some.Select(i => Failed($"job{i}", $"12:00:{i % 60:00} job{i}: cannot write /data/out/{i}.csv: Permission denied"))]);
+            Raise([
+                .. some.Select(i =>
+                    Failed($"job{i}", $"12:00:{i % 60:00} job{i}: cannot write /data/out/{i}.csv: Permission denied")
+                ),
+            ]);
             RunUntilSecond(second + 4);
         }
 
@@ -93,7 +130,10 @@ public sealed class DeliveriesSpec
         Raise(Failed("a"));
         RunUntilSecond(300);
 
-        Assert.Equal([(DeliveryState.Failed, tries, "so it said")], ShowStatus().Deliveries.Select(d => (d.State, d.Tries, d.Detail)));
+        Assert.Equal(
+            [(DeliveryState.Failed, tries, "so it said")],
+            ShowStatus().Deliveries.Select(d => (d.State, d.Tries, d.Detail))
+        );
     }
 
     [Fact]
@@ -101,7 +141,10 @@ public sealed class DeliveriesSpec
     {
         channel = DefaultChannel with { Quiet = QuietHours.Parse("22:00-13:01", "Europe/Berlin") };
         Raise(Failed("first"));
-        Raise([.. Enumerable.Range(0, 600).SelectMany(_ => new[] { Failed("flaps"), RecoveryFrom(Failed("flaps")) }), Failed("payroll")]);
+        Raise([
+            .. Enumerable.Range(0, 600).SelectMany(_ => new[] { Failed("flaps"), RecoveryFrom(Failed("flaps")) }),
+            Failed("payroll"),
+        ]);
         Assert.Equal("held by quiet hours until 2026-03-02T12:01:00Z", Assert.Single(ShowStatus().Deliveries).Detail);
         second = 58;
         RunUntilSecond(62);
@@ -173,11 +216,24 @@ public sealed class DeliveriesSpec
     {
         channel = DefaultChannel with { Kinds = getsFailures ? [] : [AlertKind.Late] };
         var failed = Failed("a");
-var late = Failed("a") with { Kind = AlertKind.Late };
-        (Alert News, ImmutableArray<Alert> Open)[] steps = [(late, [late]), (failed, [late, failed]), (RecoveryFrom(late), [failed]), (RecoveryFrom(failed), [])];
+        var late = Failed("a") with { Kind = AlertKind.Late };
+        (Alert News, ImmutableArray<Alert> Open)[] steps =
+        [
+            (late, [late]),
+            (failed, [late, failed]),
+            (RecoveryFrom(late), [failed]),
+            (RecoveryFrom(failed), []),
+        ];
         foreach (var (news, open) in steps)
         {
-            alertState.Apply(Routing.Route(alertState, new AlertEntry { Alerts = [news], Watches = [new Watch("a", Now, open)] }, Policy, Now));
+            alertState.Apply(
+                Routing.Route(
+                    alertState,
+                    new AlertEntry { Alerts = [news], Watches = [new Watch("a", Now, open)] },
+                    Policy,
+                    Now
+                )
+            );
             RunUntilSecond(second + 10);
         }
 
@@ -188,7 +244,7 @@ var late = Failed("a") with { Kind = AlertKind.Late };
     public void Honours_the_Retry_After_of_the_receiver()
     {
         receiptState = DeliveryState.Sending;
-retryAfter = TimeSpan.FromSeconds(30);
+        retryAfter = TimeSpan.FromSeconds(30);
         Raise(Failed("a"));
         RunUntilSecond(60);
 
@@ -202,7 +258,7 @@ retryAfter = TimeSpan.FromSeconds(30);
     {
         channel = DefaultChannel with { To = ["ok@example.org", "slow@example.org"] };
         deferredRecipients = ["slow@example.org"];
-refusedRecipient = "slow@example.org";
+        refusedRecipient = "slow@example.org";
         Raise(Failed("a"));
         RunUntilSecond(20);
         deferredRecipients = [];
@@ -211,8 +267,13 @@ refusedRecipient = "slow@example.org";
         refusedRecipient = null;
         RunUntilSecond(60);
 
-        var delivered = alertState.Deliveries.Values.Where(one => one.State == DeliveryState.Delivered).Select(one => $"{one.To} {one.Title}".Trim());
-        Assert.Equal(recovers ? ["a failed", "a recovered"] : ["a failed", "slow@example.org a failed", "b failed"], delivered);
+        var delivered = alertState
+            .Deliveries.Values.Where(one => one.State == DeliveryState.Delivered)
+            .Select(one => $"{one.To} {one.Title}".Trim());
+        Assert.Equal(
+            recovers ? ["a failed", "a recovered"] : ["a failed", "slow@example.org a failed", "b failed"],
+            delivered
+        );
         Assert.Contains(sent, one => one is { Second: 25, Message.Delivery.To: "" });
     }
 
@@ -220,7 +281,10 @@ refusedRecipient = "slow@example.org";
     [InlineData(1, "exit code 1: KeyError: 'CHF'")]
     [InlineData(0, "exit code 1")]
     public void Names_the_error_as_the_cause_unless_output_is_off(int lines, string cause) =>
-        Assert.Equal(cause, AlertWords.WithOutput(Failed("a"), "KeyError: 'CHF'\nclosing the connection", lines, findsCause: true).Cause);
+        Assert.Equal(
+            cause,
+            AlertWords.WithOutput(Failed("a"), "KeyError: 'CHF'\nclosing the connection", lines, findsCause: true).Cause
+        );
 
     [Fact]
     public void Sends_a_digest_on_schedule_and_only_one_for_all_missed_times()
@@ -239,12 +303,27 @@ refusedRecipient = "slow@example.org";
     {
         var incidents = new ClusterIncidents();
         var a = Node("a");
-var b = Node("b");
-var c = Node("c");
-        NodeView[][] views = [[a, b, c], [a with { Status = "unreachable" }, c with { Drain = new Drain("c", "", "", Now) }], [b], [b], [b], [a, b]];
+        var b = Node("b");
+        var c = Node("c");
+        NodeView[][] views =
+        [
+            [a, b, c],
+            [a with { Status = "unreachable" }, c with { Drain = new Drain("c", "", "", Now) }],
+            [b],
+            [b],
+            [b],
+            [a, b],
+        ];
         foreach (var view in views)
         {
-            alertState.Apply(Routing.Route(alertState, incidents.EvaluateNodes(alertState.Watches, view, Policy.NodeGrace, Now), Policy, Now));
+            alertState.Apply(
+                Routing.Route(
+                    alertState,
+                    incidents.EvaluateNodes(alertState.Watches, view, Policy.NodeGrace, Now),
+                    Policy,
+                    Now
+                )
+            );
             RunUntilSecond(second + 30);
         }
 
@@ -258,7 +337,8 @@ var c = Node("c");
     [InlineData("\u241b[31mred\u241b[0m", 2, "red")]
     [InlineData("start\n10 %\r50 %\r90 %\r\nfailed\n", 3, "start\n90 %\nfailed")]
     [InlineData("a\nb", 0, "")]
-    public void Keeps_the_last_lines_as_plain_text(string output, int lines, string kept) => Assert.Equal(kept, AlertWords.LastLines(output, lines));
+    public void Keeps_the_last_lines_as_plain_text(string output, int lines, string kept) =>
+        Assert.Equal(kept, AlertWords.LastLines(output, lines));
 
     private static Alert RecoveryFrom(Alert alert) => alert with { Kind = AlertKind.Recovered, Was = [alert.Kind] };
 
@@ -268,7 +348,8 @@ var c = Node("c");
 
     private AlertsShown ShowStatus() => AlertsShown.FromState(alertState, Policy, new ShowAlerts([], "", "", 10), Now);
 
-    private void Raise(params Alert[] alerts) => alertState.Apply(Routing.Route(alertState, new AlertEntry { Alerts = [.. alerts] }, Policy, Now));
+    private void Raise(params Alert[] alerts) =>
+        alertState.Apply(Routing.Route(alertState, new AlertEntry { Alerts = [.. alerts] }, Policy, Now));
 
     // Simulates a failover every second, so only persisted state survives.
     private void RunUntilSecond(int last)
@@ -277,15 +358,29 @@ var c = Node("c");
         {
             second++;
             var whole = alertState.Snapshot;
-alertState = new AlertState("test");
+            alertState = new AlertState("test");
             alertState.Apply(whole);
             alertState.Apply(Routing.EnqueueDueDigests(alertState, Policy, Now));
             alertState.Apply(NotificationQueue.Revise(alertState, Policy, new HashSet<string>(), Now));
-            foreach (var tried in Dispatch.StartDueDeliveries(alertState, Policy, new HashSet<string>(), Now).Deliveries)
+            foreach (
+                var tried in Dispatch.StartDueDeliveries(alertState, Policy, new HashSet<string>(), Now).Deliveries
+            )
             {
                 sent.Add((second, alertState.GetMessage(tried)));
-                var receipt = new Receipt(receiptState, "so it said") { RetryAfter = retryAfter, Deferred = tried.To.Length == 0 ? deferredRecipients : [] };
-                alertState.Apply(Dispatch.RecordResult(alertState, tried, tried.To == refusedRecipient ? new Receipt(DeliveryState.Sending, "450") : receipt, Policy, Now));
+                var receipt = new Receipt(receiptState, "so it said")
+                {
+                    RetryAfter = retryAfter,
+                    Deferred = tried.To.Length == 0 ? deferredRecipients : [],
+                };
+                alertState.Apply(
+                    Dispatch.RecordResult(
+                        alertState,
+                        tried,
+                        tried.To == refusedRecipient ? new Receipt(DeliveryState.Sending, "450") : receipt,
+                        Policy,
+                        Now
+                    )
+                );
             }
         }
     }

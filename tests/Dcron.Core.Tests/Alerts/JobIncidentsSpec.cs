@@ -33,7 +33,8 @@ public sealed class JobIncidentsSpec
             {
                 story.At(i + 1).Run($"m{i}");
                 story.Finish(story.Job.Open[0].Attempts[0].Id, Enum.Parse<Outcome>(outcome));
-                if (often) Evaluate(story);
+                if (often)
+                    Evaluate(story);
             }
 
             Evaluate(story);
@@ -64,9 +65,23 @@ public sealed class JobIncidentsSpec
     public void A_success_for_an_earlier_due_time_resolves_nothing(int hours, string kinds)
     {
         var job = JobWithSla("@hourly", Expectations.None);
-        LastOutcome failure = new(ExecutionId.Scheduled(job.Name, Noon.AddHours(1)), Outcome.Failed, "exit code 1", Noon.AddHours(1));
-        LastOutcome success = new(new ExecutionId(job.Name, Noon.AddHours(1 + hours), "b1"), Outcome.Succeeded, "", Noon.AddHours(3));
-        var manual = failure with { Execution = new ExecutionId(job.Name, Noon.AddHours(2.5), "m1"), At = Noon.AddHours(2.5) };
+        LastOutcome failure = new(
+            ExecutionId.Scheduled(job.Name, Noon.AddHours(1)),
+            Outcome.Failed,
+            "exit code 1",
+            Noon.AddHours(1)
+        );
+        LastOutcome success = new(
+            new ExecutionId(job.Name, Noon.AddHours(1 + hours), "b1"),
+            Outcome.Succeeded,
+            "",
+            Noon.AddHours(3)
+        );
+        var manual = failure with
+        {
+            Execution = new ExecutionId(job.Name, Noon.AddHours(2.5), "m1"),
+            At = Noon.AddHours(2.5),
+        };
 
         Evaluate(job with { Last = [success, manual, failure] }, success.At);
 
@@ -97,7 +112,8 @@ public sealed class JobIncidentsSpec
         chain.FinishAll("a");
         chain.FinishAll("b", Outcome.Failed);
 
-        foreach (var job in chain.Jobs) Evaluate(ToAlertFacts(job, chain.Events), chain.Now);
+        foreach (var job in chain.Jobs)
+            Evaluate(ToAlertFacts(job, chain.Events), chain.Now);
 
         Assert.Equal(["b failed", "c did not run"], raised.Select(alert => AlertWords.Headline(alert)).Order());
         Assert.StartsWith("'b' failed", raised.Single(alert => alert.Subject == "c").Cause);
@@ -107,10 +123,16 @@ public sealed class JobIncidentsSpec
     [InlineData("0 13 * * *", 3650, false, "no-node")]
     [InlineData("0 13 * * *", 5 * 3600, true, "skipped")]
     [InlineData("*/10 * * * *", 3300, true, "")]
-    public void Alerts_for_unplaced_or_missed_due_times_unless_one_catches_up(string schedule, int seconds, bool hasNode, string kinds)
+    public void Alerts_for_unplaced_or_missed_due_times_unless_one_catches_up(
+        string schedule,
+        int seconds,
+        bool hasNode,
+        string kinds
+    )
     {
         var story = Story.Create(schedule);
-        if (!hasNode) story.Nodes = [];
+        if (!hasNode)
+            story.Nodes = [];
 
         Evaluate(story.At(seconds).Plan());
 
@@ -125,7 +147,12 @@ public sealed class JobIncidentsSpec
     [InlineData("usual", "usual", "100 90 900 110 100 190 250 100", "too-long recovered")]
     [InlineData("usual", "usual", "100 90 110 100 100 5 95", "too-short recovered")]
     [InlineData("usual", "usual", "2 2 2 2 2 20 0", "")]
-    public void Compares_run_durations_with_a_fixed_or_usual_limit(string? most, string? least, string seconds, string kinds)
+    public void Compares_run_durations_with_a_fixed_or_usual_limit(
+        string? most,
+        string? least,
+        string seconds,
+        string kinds
+    )
     {
         var job = JobWithSla("@hourly", new Expectations { RunsAtMost = Bound(most), RunsAtLeast = Bound(least) });
         foreach (var (i, length) in seconds.Split(' ').Select(int.Parse).Index())
@@ -136,16 +163,26 @@ public sealed class JobIncidentsSpec
 
         Assert.Equal(kinds, RaisedKinds);
 
-        static RunLength? Bound(string? text) => text is null ? null : text == "usual" ? RunLength.Usual : new RunLength(DurationText.Parse(text));
+        static RunLength? Bound(string? text) =>
+            text is null ? null
+            : text == "usual" ? RunLength.Usual
+            : new RunLength(DurationText.Parse(text));
     }
 
     [Fact]
     public void Raises_late_and_too_long_alerts_before_the_run_ends()
     {
-        var job = JobWithSla("@hourly", new Expectations { StartsWithin = TimeSpan.FromMinutes(1), RunsAtMost = new(TimeSpan.FromMinutes(5)) });
+        var job = JobWithSla(
+            "@hourly",
+            new Expectations { StartsWithin = TimeSpan.FromMinutes(1), RunsAtMost = new(TimeSpan.FromMinutes(5)) }
+        );
         (int Hour, int? Delay, int? Length, int At, string Kinds)[] steps =
         [
-            (1, null, null, 50, ""), (1, null, null, 70, "late"), (1, 80, null, 400, "too-long"), (1, 80, 500, 600, ""), (2, 1, 5, 9, "recovered recovered"),
+            (1, null, null, 50, ""),
+            (1, null, null, 70, "late"),
+            (1, 80, null, 400, "too-long"),
+            (1, 80, 500, 600, ""),
+            (2, 1, 5, 9, "recovered recovered"),
         ];
         foreach (var step in steps)
         {
@@ -161,15 +198,38 @@ public sealed class JobIncidentsSpec
     [InlineData("0 2 * * *", 18, "overdue recovered")]
     [InlineData("0 2 * * *", 99, "overdue")]
     [InlineData("0 2 * * SUN", 99, "")]
-    public void A_dependent_job_deadline_applies_only_on_days_its_upstream_is_due(string head, int doneAtHour, string kinds)
+    public void A_dependent_job_deadline_applies_only_on_days_its_upstream_is_due(
+        string head,
+        int doneAtHour,
+        string kinds
+    )
     {
         var parent = new JobAlertFacts(Story.Definition(head) with { Name = JobId.Of("head") }, Noon, Noon, []);
-        var job = new JobAlertFacts(Story.DependentJob(AfterOn.Success, AfterJoin.All, "head") with { Expect = DoneBySix }, Noon, Noon, []);
+        var job = new JobAlertFacts(
+            Story.DependentJob(AfterOn.Success, AfterJoin.All, "head") with
+            {
+                Expect = DoneBySix,
+            },
+            Noon,
+            Noon,
+            []
+        );
         for (var now = Noon; now < Noon.AddDays(1); now = now.AddHours(1))
         {
-            if (now == Noon.AddHours(doneAtHour)) job = job with { Last = [new(new(job.Name, Noon.AddHours(14), ""), Outcome.Succeeded, "", now)] };
+            if (now == Noon.AddHours(doneAtHour))
+                job = job with { Last = [new(new(job.Name, Noon.AddHours(14), ""), Outcome.Succeeded, "", now)] };
             var deadline = ExpectationRules.FindLastDeadline(job.Definition, now)!.Value;
-            Evaluate(job with { RequiredDueTime = ExpectationRules.FindRequiredDueTime(job, deadline, new[] { parent }.ToDictionary(p => p.Name)) }, now);
+            Evaluate(
+                job with
+                {
+                    RequiredDueTime = ExpectationRules.FindRequiredDueTime(
+                        job,
+                        deadline,
+                        new[] { parent }.ToDictionary(p => p.Name)
+                    ),
+                },
+                now
+            );
         }
 
         Assert.Equal(kinds, RaisedKinds);
@@ -195,7 +255,13 @@ public sealed class JobIncidentsSpec
                 _ => (Outcome.Succeeded, ""),
             };
             var due = Noon.AddHours(i + 1);
-            Evaluate(job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), outcome, reason, due), .. job.Last.Take(4)] }, due);
+            Evaluate(
+                job = job with
+                {
+                    Last = [new(ExecutionId.Scheduled(job.Name, due), outcome, reason, due), .. job.Last.Take(4)],
+                },
+                due
+            );
         }
 
         Assert.Equal(kinds, RaisedKinds);
@@ -207,11 +273,26 @@ public sealed class JobIncidentsSpec
     public void After_an_edit_only_a_run_that_was_due_can_be_overdue(Outcome? outcome, string kinds)
     {
         var due = Noon.AddHours(14);
-var deadline = Noon.AddHours(17);
-        var job = JobWithSla("0 3 * * *", DoneBySix) with { UpdatedAt = Noon.AddHours(16), OpenDueTimes = outcome is null ? [due] : [] };
-        if (outcome is { } ended) job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), ended, "", due)] };
+        var deadline = Noon.AddHours(17);
+        var job = JobWithSla("0 3 * * *", DoneBySix) with
+        {
+            UpdatedAt = Noon.AddHours(16),
+            OpenDueTimes = outcome is null ? [due] : [],
+        };
+        if (outcome is { } ended)
+            job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), ended, "", due)] };
 
-        Evaluate(job with { RequiredDueTime = ExpectationRules.FindRequiredDueTime(job, deadline, new Dictionary<JobId, JobAlertFacts>()) }, deadline);
+        Evaluate(
+            job with
+            {
+                RequiredDueTime = ExpectationRules.FindRequiredDueTime(
+                    job,
+                    deadline,
+                    new Dictionary<JobId, JobAlertFacts>()
+                ),
+            },
+            deadline
+        );
 
         Assert.Equal(kinds, RaisedKinds);
     }
@@ -225,20 +306,36 @@ var deadline = Noon.AddHours(17);
         Assert.True(DayTime.TryParse(doneBy, out var time));
         var job = BerlinJobWithSla(schedule, new Expectations { DoneBy = time });
 
-        var deadline = ExpectationRules.FindLastDeadline(job.Definition, new DateTimeOffset(2026, 3, 29, 12, 0, 0, default))!.Value;
+        var deadline = ExpectationRules
+            .FindLastDeadline(job.Definition, new DateTimeOffset(2026, 3, 29, 12, 0, 0, default))!
+            .Value;
 
-        Assert.Equal(deadline.AddSeconds(-seconds), ExpectationRules.FindRequiredDueTime(job, deadline, new Dictionary<JobId, JobAlertFacts>()));
+        Assert.Equal(
+            deadline.AddSeconds(-seconds),
+            ExpectationRules.FindRequiredDueTime(job, deadline, new Dictionary<JobId, JobAlertFacts>())
+        );
         Assert.Equal(28, ExpectationRules.FindLastDeadline(job.Definition, deadline.AddSeconds(-1))!.Value.Day);
     }
 
     [Fact]
     public void A_dependent_job_inherits_the_common_time_zone_of_its_upstream_jobs()
     {
-        var step = new JobAlertFacts(Story.DependentJob(AfterOn.Success, AfterJoin.All, "head") with { Expect = DoneBySix with { TimeZone = null } }, Noon, Noon, []);
+        var step = new JobAlertFacts(
+            Story.DependentJob(AfterOn.Success, AfterJoin.All, "head") with
+            {
+                Expect = DoneBySix with { TimeZone = null },
+            },
+            Noon,
+            Noon,
+            []
+        );
         var head = BerlinJobWithSla("0 2 * * *", Expectations.None);
 
         Assert.True(ExpectationRules.InheritsZone(step.Definition));
-        Assert.Equal("Europe/Berlin", ExpectationRules.CommonZone([step, head, JobWithSla("@manually", Expectations.None)]));
+        Assert.Equal(
+            "Europe/Berlin",
+            ExpectationRules.CommonZone([step, head, JobWithSla("@manually", Expectations.None)])
+        );
         Assert.Null(ExpectationRules.CommonZone([head, JobWithSla("0 2 * * *", Expectations.None)]));
     }
 
@@ -246,34 +343,66 @@ var deadline = Noon.AddHours(17);
     public void A_paused_job_is_never_overdue_and_removing_the_SLA_closes_its_alert()
     {
         var job = JobWithSla("0 2 * * *", DoneBySix);
-var deadline = Noon.AddHours(17);
-        Assert.Null(ExpectationRules.FindRequiredDueTime(job with { IsPaused = true }, deadline, new Dictionary<JobId, JobAlertFacts>()));
+        var deadline = Noon.AddHours(17);
+        Assert.Null(
+            ExpectationRules.FindRequiredDueTime(
+                job with
+                {
+                    IsPaused = true,
+                },
+                deadline,
+                new Dictionary<JobId, JobAlertFacts>()
+            )
+        );
 
         Evaluate(job with { RequiredDueTime = Noon.AddHours(14) }, deadline);
         Evaluate(JobWithSla("0 2 * * *", Expectations.None), deadline);
 
-        Assert.Equal(("overdue recovered", true, "its SLA was removed"), (RaisedKinds, raised[1].IsClosed, raised[1].Cause));
+        Assert.Equal(
+            ("overdue recovered", true, "its SLA was removed"),
+            (RaisedKinds, raised[1].IsClosed, raised[1].Cause)
+        );
         Assert.Empty(state.Watches["j"].Open);
     }
 
-    private static JobAlertFacts JobWithSla(string schedule, Expectations expect) => new(Story.Definition(schedule) with { Expect = expect }, Noon, Noon, []);
+    private static JobAlertFacts JobWithSla(string schedule, Expectations expect) =>
+        new(Story.Definition(schedule) with { Expect = expect }, Noon, Noon, []);
 
     private static JobAlertFacts BerlinJobWithSla(string schedule, Expectations expect) =>
-        new(Story.Definition(schedule) with { Schedule = ScheduleParser.Parse(schedule, "Europe/Berlin", JobId.Of("j")), Expect = expect }, Noon, Noon, []);
+        new(
+            Story.Definition(schedule) with
+            {
+                Schedule = ScheduleParser.Parse(schedule, "Europe/Berlin", JobId.Of("j")),
+                Expect = expect,
+            },
+            Noon,
+            Noon,
+            []
+        );
 
     private static RunTimes CreateRunTimes(JobAlertFacts job, int hour, int? delay, int? length, DateTimeOffset now)
     {
         var id = ExecutionId.Scheduled(job.Name, Noon.AddHours(hour));
         DateTimeOffset? started = delay is null ? null : id.Due.AddSeconds(delay.Value);
-        var result = length is null ? null : new AttemptResult(Outcome.Succeeded, 0, "", started, started!.Value.AddSeconds(length.Value));
+        var result = length is null
+            ? null
+            : new AttemptResult(Outcome.Succeeded, 0, "", started, started!.Value.AddSeconds(length.Value));
         var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, id.Due, started, result);
-        return RunTimes.FromExecution(new ExecutionView(id, Trigger.Schedule, 1, [attempt]) { Outcome = result?.Outcome }, job.Definition, now);
+        return RunTimes.FromExecution(
+            new ExecutionView(id, Trigger.Schedule, 1, [attempt]) { Outcome = result?.Outcome },
+            job.Definition,
+            now
+        );
     }
 
-    private static JobAlertFacts ToAlertFacts(JobState job, IEnumerable<JobEvent> events) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
-    {
-        RecentFailures = [.. events.Where(e => e.Job == job.Name).Select(RunFailure.FromEvent).OfType<RunFailure>()],
-    };
+    private static JobAlertFacts ToAlertFacts(JobState job, IEnumerable<JobEvent> events) =>
+        new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
+        {
+            RecentFailures =
+            [
+                .. events.Where(e => e.Job == job.Name).Select(RunFailure.FromEvent).OfType<RunFailure>(),
+            ],
+        };
 
     private void Evaluate(Story story) => Evaluate(ToAlertFacts(story.Job, story.Events), story.Now);
 
@@ -282,6 +411,9 @@ var deadline = Noon.AddHours(17);
         var found = JobIncidents.Evaluate(job, state.Watches.GetValueOrDefault(job.Name.Value), Noon, now);
         raised.AddRange(found.Alerts);
         state.Apply(found with { Alerts = [] });
-        Assert.True(JobIncidents.Evaluate(job, state.Watches.GetValueOrDefault(job.Name.Value), Noon, now).IsEmpty, "A new scheduler would tell it again.");
+        Assert.True(
+            JobIncidents.Evaluate(job, state.Watches.GetValueOrDefault(job.Name.Value), Noon, now).IsEmpty,
+            "A new scheduler would tell it again."
+        );
     }
 }

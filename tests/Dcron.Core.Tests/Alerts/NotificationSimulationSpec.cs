@@ -8,12 +8,15 @@ using Dcron.Core.Tests.Rules;
 namespace Dcron.Core.Tests.Alerts;
 
 /// <summary>
-/// Jobs fail, recover and flap, and are paused, edited, silenced and deleted, while the receiver has outages and the scheduler fails over.
-/// The channel has the default rate limit.
+/// Jobs fail, recover and flap, and are paused, edited, silenced and deleted, while the receiver has outages and the
+/// scheduler fails over. The channel has the default rate limit.
 /// </summary>
 public sealed class NotificationSimulationSpec
 {
-    private const int JobCount = 30, FlappingJobCount = 2, StormSeconds = 600, CalmSeconds = 2100;
+    private const int JobCount = 30,
+        FlappingJobCount = 2,
+        StormSeconds = 600,
+        CalmSeconds = 2100;
 
     // One rate limit interval, plus the one-second step in which the simulation sends.
     private const int DeadlineSeconds = 61;
@@ -21,21 +24,28 @@ public sealed class NotificationSimulationSpec
     private static readonly HashSet<string> NoneInFlight = [];
 
     private readonly Dictionary<string, JobAlertFacts> jobs = [];
-    private readonly Dictionary<string, int> failingSince = [], silencedUntil = [];
+    private readonly Dictionary<string, int> failingSince = [],
+        silencedUntil = [];
     private readonly HashSet<string> firingAtReceiver = [];
     private AlertState state = new("test");
 
-    public static TheoryData<string, bool, int> Scenarios => new(
-        from type in new[] { "webhook", "http" }
-        from seed in Enumerable.Range(1, TestDepth.Scale(10))
-        select (type, type == "webhook" && seed % 2 == 0, seed));
+    public static TheoryData<string, bool, int> Scenarios =>
+        new(
+            from type in new[] { "webhook", "http" }
+            from seed in Enumerable.Range(1, TestDepth.Scale(10))
+            select (type, type == "webhook" && seed % 2 == 0, seed)
+        );
 
     [Theory]
     [MemberData(nameof(Scenarios))]
     public void Notifies_every_lasting_failure_in_time_and_ends_with_the_true_state(string type, bool groups, int seed)
     {
         var random = new Random(seed);
-        var channel = new AlertChannel("c", type, 60) { GroupsAlerts = groups, Repeat = TimeSpan.FromMinutes(seed % 3 == 0 ? 7 : 0) };
+        var channel = new AlertChannel("c", type, 60)
+        {
+            GroupsAlerts = groups,
+            Repeat = TimeSpan.FromMinutes(seed % 3 == 0 ? 7 : 0),
+        };
         var policy = new AlertPolicy([channel], TimeSpan.FromSeconds(5), TimeSpan.FromDays(1), TimeSpan.Zero, 0);
         var upAt = 0;
         for (var second = 1; second <= StormSeconds + CalmSeconds; second++)
@@ -43,8 +53,10 @@ public sealed class NotificationSimulationSpec
             var now = Story.Noon.AddSeconds(second);
             if (second <= StormSeconds)
             {
-                for (var job = 0; job < JobCount; job++) ApplyRandomChanges($"j{job}", random.Next(job < FlappingJobCount ? 6 : 300) == 0, random, second);
-                if (random.Next(300) == 0) upAt = second + random.Next(120);
+                for (var job = 0; job < JobCount; job++)
+                    ApplyRandomChanges($"j{job}", random.Next(job < FlappingJobCount ? 6 : 300) == 0, random, second);
+                if (random.Next(300) == 0)
+                    upAt = second + random.Next(120);
             }
 
             state.Apply(Routing.Route(state, Evaluate(now), policy, now));
@@ -54,32 +66,45 @@ public sealed class NotificationSimulationSpec
             state.Apply(due);
             foreach (var delivery in due.Deliveries)
             {
-                if (second >= upAt) Receive(state.GetMessage(delivery));
+                if (second >= upAt)
+                    Receive(state.GetMessage(delivery));
                 var receipt = new Receipt(second >= upAt ? DeliveryState.Delivered : DeliveryState.Sending, "");
                 state.Apply(Dispatch.RecordResult(state, delivery, receipt, policy, now));
             }
 
-            if (random.Next(50) == 0) FailOver();
+            if (random.Next(50) == 0)
+                FailOver();
 
             // After an outage, allow time for the pending retry, which is sent first.
             var countsFrom = upAt == 0 ? 0 : upAt + 300;
-            var overdue = failingSince.Where(job => second - new[] { job.Value, countsFrom, silencedUntil.GetValueOrDefault(job.Key) }.Max() > DeadlineSeconds);
+            var overdue = failingSince.Where(job =>
+                second - new[] { job.Value, countsFrom, silencedUntil.GetValueOrDefault(job.Key) }.Max()
+                > DeadlineSeconds
+            );
             Assert.Empty(overdue.Select(job => job.Key).Except(firingAtReceiver));
         }
 
         Assert.Equal(failingSince.Keys.Order(), firingAtReceiver.Order());
-        var attempted = state.Deliveries.Values.Count(delivery => delivery.FirstTriedAt <= Story.Noon.AddSeconds(StormSeconds));
+        var attempted = state.Deliveries.Values.Count(delivery =>
+            delivery.FirstTriedAt <= Story.Noon.AddSeconds(StormSeconds)
+        );
         Assert.InRange(attempted, 1, 10 + (StormSeconds / 60));
     }
 
     private void ApplyRandomChanges(string name, bool toggles, Random random, int second)
     {
         var now = Story.Noon.AddSeconds(second);
-        var job = jobs.GetValueOrDefault(name) ?? new JobAlertFacts(Story.Definition("* * * * * *") with { Name = JobId.Of(name) }, now, now, []);
+        var job = jobs.GetValueOrDefault(name)
+            ?? new JobAlertFacts(Story.Definition("* * * * * *") with { Name = JobId.Of(name) }, now, now, []);
         if (toggles && !job.IsPaused)
         {
             var fails = failingSince.TryAdd(name, second) || !failingSince.Remove(name);
-            var end = new LastOutcome(ExecutionId.Scheduled(job.Name, now), fails ? Outcome.Failed : Outcome.Succeeded, "", now);
+            var end = new LastOutcome(
+                ExecutionId.Scheduled(job.Name, now),
+                fails ? Outcome.Failed : Outcome.Succeeded,
+                "",
+                now
+            );
             job = job with { Last = [end, .. job.Last.Take(JobState.MaxLastOutcomes - 1)] };
         }
 
@@ -99,16 +124,31 @@ public sealed class NotificationSimulationSpec
                 break;
             case 5:
                 silencedUntil[name] = second + random.Next(1, 200);
-                state.Apply(new AlertEntry { Silences = [new Silence(name, now, Story.Noon.AddSeconds(silencedUntil[name]), "", "") { Jobs = [name] }] });
+                state.Apply(
+                    new AlertEntry
+                    {
+                        Silences =
+                        [
+                            new Silence(name, now, Story.Noon.AddSeconds(silencedUntil[name]), "", "")
+                            {
+                                Jobs = [name],
+                            },
+                        ],
+                    }
+                );
                 break;
         }
     }
 
-    private AlertEntry Evaluate(DateTimeOffset now) => AlertEntry.Merge(
-    [
-        .. jobs.Select(job => JobIncidents.Evaluate(job.Value, state.Watches.GetValueOrDefault(job.Key), Story.Noon, now)),
-        .. state.Watches.Values.Where(watch => !jobs.ContainsKey(watch.Key)).Select(watch => JobIncidents.CloseForDeletedJob(watch, now)),
-    ]);
+    private AlertEntry Evaluate(DateTimeOffset now) =>
+        AlertEntry.Merge([
+            .. jobs.Select(job =>
+                JobIncidents.Evaluate(job.Value, state.Watches.GetValueOrDefault(job.Key), Story.Noon, now)
+            ),
+            .. state
+                .Watches.Values.Where(watch => !jobs.ContainsKey(watch.Key))
+                .Select(watch => JobIncidents.CloseForDeletedJob(watch, now)),
+        ]);
 
     private void Receive(AlertMessage message)
     {
@@ -128,7 +168,7 @@ public sealed class NotificationSimulationSpec
     private void FailOver()
     {
         var whole = state.Snapshot;
-state = new AlertState("test");
+        state = new AlertState("test");
         state.Apply(whole);
     }
 }

@@ -5,7 +5,10 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
-/// <summary>Messages that a pager receives after an outage, after rejecting notifications, or after a summary is resolved. The scheduler fails over every second.</summary>
+/// <summary>
+/// Messages that a pager receives after an outage, after rejecting notifications, or after a summary is resolved. The
+/// scheduler fails over every second.
+/// </summary>
 public sealed class RedeliverySpec
 {
     private static readonly HashSet<string> NoneInFlight = [];
@@ -37,14 +40,19 @@ public sealed class RedeliverySpec
         Fail("old", "again").Wait(5);
         respond = _ => DeliveryState.Failed;
         Recover("old").Recover("again").Wait(5).Fail("firing", "again", "silenced").Wait(60);
-        state.Apply(new AlertEntry { Silences = [new Silence("s", now, now.AddDays(1), "", "") { Jobs = ["silenced"] }] });
+        state.Apply(
+            new AlertEntry { Silences = [new Silence("s", now, now.AddDays(1), "", "") { Jobs = ["silenced"] }] }
+        );
         respond = _ => DeliveryState.Delivered;
         Wait(60);
         received.Clear();
 
         SendTest().Wait(60).SendTest().Wait(60);
 
-        Assert.Equal(["Test alert", "Test alert", "again failed", "firing failed", "old recovered"], received.Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["Test alert", "Test alert", "again failed", "firing failed", "old recovered"],
+            received.Order(StringComparer.Ordinal)
+        );
     }
 
     [Fact]
@@ -53,7 +61,8 @@ public sealed class RedeliverySpec
         respond = delivery => delivery.IsTest ? DeliveryState.Delivered : DeliveryState.Failed;
         Fail("a").Wait(5);
 
-        for (var i = 0; i < 5; i++) SendTest().Wait(5);
+        for (var i = 0; i < 5; i++)
+            SendTest().Wait(5);
 
         Assert.Equal(3, state.Deliveries.Values.Count(delivery => !delivery.IsTest));
     }
@@ -74,16 +83,35 @@ public sealed class RedeliverySpec
     private RedeliverySpec Fail(params string[] jobs)
     {
         var alerts = jobs.Select(job => new Alert(AlertKind.Failed, job, now, "exit code 1")).ToList();
-        return Route(new AlertEntry { Alerts = [.. alerts], Watches = [.. alerts.Select(alert => new Watch(alert.Subject, now, [alert]))] });
+        return Route(
+            new AlertEntry
+            {
+                Alerts = [.. alerts],
+                Watches = [.. alerts.Select(alert => new Watch(alert.Subject, now, [alert]))],
+            }
+        );
     }
 
     private RedeliverySpec Recover(string job) =>
-        Route(new AlertEntry { Alerts = [new Alert(AlertKind.Recovered, job, now, "") { Was = [AlertKind.Failed] }], Watches = [new Watch(job, now, [])] });
+        Route(
+            new AlertEntry
+            {
+                Alerts = [new Alert(AlertKind.Recovered, job, now, "") { Was = [AlertKind.Failed] }],
+                Watches = [new Watch(job, now, [])],
+            }
+        );
 
     private RedeliverySpec Route(AlertEntry found) => Store(Routing.Route(state, found, Policy, now));
 
     private RedeliverySpec SendTest() =>
-        Store(Routing.CreateTest(state, new TestAlert("", "", ImmutableSortedDictionary<string, string>.Empty, Owner.None), Policy, now));
+        Store(
+            Routing.CreateTest(
+                state,
+                new TestAlert("", "", ImmutableSortedDictionary<string, string>.Empty, Owner.None),
+                Policy,
+                now
+            )
+        );
 
     private RedeliverySpec Store(AlertEntry entry)
     {
@@ -96,11 +124,14 @@ public sealed class RedeliverySpec
         for (var end = now.AddSeconds(seconds); now < end; now = now.AddSeconds(1))
         {
             var whole = state.Snapshot;
-state = new AlertState("test");
-            Store(whole).Store(Reminders.EnqueueDue(state, Policy, now)).Store(NotificationQueue.Revise(state, Policy, NoneInFlight, now));
+            state = new AlertState("test");
+            Store(whole)
+                .Store(Reminders.EnqueueDue(state, Policy, now))
+                .Store(NotificationQueue.Revise(state, Policy, NoneInFlight, now));
             foreach (var tried in Dispatch.StartDueDeliveries(state, Policy, NoneInFlight, now).Deliveries)
             {
-                if (respond(tried) == DeliveryState.Delivered) received.Add(tried.Title);
+                if (respond(tried) == DeliveryState.Delivered)
+                    received.Add(tried.Title);
                 Store(Dispatch.RecordResult(state, tried, new Receipt(respond(tried), "HTTP"), Policy, now));
             }
         }

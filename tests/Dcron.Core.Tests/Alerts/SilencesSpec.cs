@@ -17,10 +17,16 @@ public sealed class SilencesSpec
     [InlineData("", "FFS...")]
     [InlineData("F", "S", "1 c: j failed", "2 c: j recovered")]
     [InlineData("F", ".....", "1 c: j failed", "5 c: Reminder: j failed")]
-    public void A_silence_mutes_alerts_and_reminders_but_not_recoveries_of_notified_alerts(string before, string during, params string[] sent)
+    public void A_silence_mutes_alerts_and_reminders_but_not_recoveries_of_notified_alerts(
+        string before,
+        string during,
+        params string[] sent
+    )
     {
         var story = new AlertStory(Channel("c", repeat: 3)).Play(before);
-        story.Store(AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 4)), story.Now).Entry);
+        story.Store(
+            AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 4)), story.Now).Entry
+        );
 
         Assert.Equal(sent, story.Play(during).Sent);
     }
@@ -29,11 +35,22 @@ public sealed class SilencesSpec
     public void A_silenced_alert_is_listed_and_is_notified_when_the_silence_is_removed()
     {
         var story = new AlertStory(Channel("c"));
-        story.Store(AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 60)), story.Now).Entry);
-        var shown = AlertsShown.FromState(story.Play("F").State, story.Policy, new ShowAlerts([], "", "", 10), story.Now);
+        story.Store(
+            AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 60)), story.Now).Entry
+        );
+        var shown = AlertsShown.FromState(
+            story.Play("F").State,
+            story.Policy,
+            new ShowAlerts([], "", "", 10),
+            story.Now
+        );
         Assert.Equal((1, Story.Noon.AddHours(1)), (shown.Alerts.Length, shown.Open[0].SilencedUntil));
 
-        Assert.Empty(AlertControls.Decide(story.State, new RemoveSilence([new JobLabel("team", "web")], "s"), story.Now).Answer.Silences);
+        Assert.Empty(
+            AlertControls
+                .Decide(story.State, new RemoveSilence([new JobLabel("team", "web")], "s"), story.Now)
+                .Answer.Silences
+        );
         story.Store(AlertControls.Decide(story.State, new RemoveSilence([], "s"), story.Now).Entry);
 
         Assert.Equal(["2 c: j failed"], story.Play("..").Sent);
@@ -43,9 +60,14 @@ public sealed class SilencesSpec
     public void An_acknowledgement_stops_reminders_and_ends_with_its_alert()
     {
         var story = new AlertStory(Channel("c", repeat: 2)).Play("F");
-        story.Store(AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement)).Entry);
+        story.Store(
+            AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement)).Entry
+        );
 
-        Assert.Equal(["1 c: j failed", "5 c: j recovered", "6 c: j failed", "8 c: Reminder: j failed"], story.Play("FFFSF..").Sent);
+        Assert.Equal(
+            ["1 c: j failed", "5 c: j recovered", "6 c: j failed", "8 c: Reminder: j failed"],
+            story.Play("FFFSF..").Sent
+        );
     }
 
     [Fact]
@@ -53,7 +75,9 @@ public sealed class SilencesSpec
     {
         var story = new AlertStory(Channel("c")).Play("F");
         var stale = new AlertEntry { Watches = [story.State.Watches["j"] with { Notices = null }] };
-        story.Store(AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement)).Entry);
+        story.Store(
+            AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement)).Entry
+        );
 
         story.Store(Routing.Route(story.State, stale, story.Policy, story.Now));
 
@@ -67,7 +91,12 @@ public sealed class SilencesSpec
     [InlineData("k", false, "")]
     public void An_acknowledgement_needs_the_right_subject_and_labels(string subject, bool isNode, string team)
     {
-        var asked = new AcknowledgeAlerts(team.Length == 0 ? [] : [new JobLabel("team", team)], subject, isNode, AdaAcknowledgement);
+        var asked = new AcknowledgeAlerts(
+            team.Length == 0 ? [] : [new JobLabel("team", team)],
+            subject,
+            isNode,
+            AdaAcknowledgement
+        );
 
         Assert.True(AlertControls.Decide(new AlertStory().Play("F").State, asked).Entry.IsEmpty);
     }
@@ -94,17 +123,36 @@ public sealed class SilencesSpec
     [InlineData(""" "job": "a" """, "did you mean 'jobs'?")]
     [InlineData(""" "jobs": ["a"], "nodes": ["b"] """, "cannot be combined")]
     [InlineData(""" "kinds": ["no-scheduler"] """, "must be among failed")]
-    public void An_invalid_silence_is_rejected_with_the_cause(string filters, string cause) => Assert.Contains(cause, string.Join('\n', Read(filters).Problems));
+    public void An_invalid_silence_is_rejected_with_the_cause(string filters, string cause) =>
+        Assert.Contains(cause, string.Join('\n', Read(filters).Problems));
 
     [Fact]
     public void The_duration_and_the_number_of_silences_are_limited()
     {
         var story = new AlertStory();
         Assert.Single(CreateSilence(story, minutes: 91 * 1440).Validate());
-        story.Store(new AlertEntry { Silences = [.. Enumerable.Range(0, Silence.MaxActive).Select(i => CreateSilence(story, minutes: 1) with { Id = $"{i}" })] });
+        story.Store(
+            new AlertEntry
+            {
+                Silences =
+                [
+                    .. Enumerable
+                        .Range(0, Silence.MaxActive)
+                        .Select(i => CreateSilence(story, minutes: 1) with { Id = $"{i}" }),
+                ],
+            }
+        );
 
-        Assert.Empty(AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now).Answer.Silences);
-        story.Store(AlertControls.Decide(story.Play(".").State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now).Entry);
+        Assert.Empty(
+            AlertControls
+                .Decide(story.State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now)
+                .Answer.Silences
+        );
+        story.Store(
+            AlertControls
+                .Decide(story.Play(".").State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now)
+                .Entry
+        );
         Assert.Equal("s", Assert.Single(story.State.Snapshot.Silences).Id);
     }
 
@@ -115,15 +163,27 @@ public sealed class SilencesSpec
 
         Assert.Equal([50, 25, 25], new[] { "a", "b", null }.Select(Fill).ToList());
 
-        int Fill(string? team) => Enumerable.Range(0, Silence.MaxActive).Count(i =>
-        {
-            // Each silence is created with a different token.
-            ImmutableArray<JobLabel> scope = team is null ? [] : [new("team", team)];
-            var silence = CreateSilence(story, minutes: 9) with { Id = $"{team}{i}", Subject = $"{team}{i}", Labels = scope };
-            var (entry, answer) = AlertControls.Decide(story.State, new AddSilence(silence) { Scope = scope }, story.Now);
-            story.Store(entry);
-            return !answer.Silences.IsEmpty;
-        });
+        int Fill(string? team) =>
+            Enumerable
+                .Range(0, Silence.MaxActive)
+                .Count(i =>
+                {
+                    // Each silence is created with a different token.
+                    ImmutableArray<JobLabel> scope = team is null ? [] : [new("team", team)];
+                    var silence = CreateSilence(story, minutes: 9) with
+                    {
+                        Id = $"{team}{i}",
+                        Subject = $"{team}{i}",
+                        Labels = scope,
+                    };
+                    var (entry, answer) = AlertControls.Decide(
+                        story.State,
+                        new AddSilence(silence) { Scope = scope },
+                        story.Now
+                    );
+                    story.Store(entry);
+                    return !answer.Silences.IsEmpty;
+                });
     }
 
     [Theory]
@@ -134,7 +194,10 @@ public sealed class SilencesSpec
     {
         var failed = new Alert(AlertKind.Failed, "backup-fz57zas674ka", Story.Noon, "") { ShortName = "backup" };
 
-        Assert.Equal(matches, (CreateSilence(new AlertStory(), minutes: 1) with { Jobs = [name] }).Covers(failed, Story.Noon));
+        Assert.Equal(
+            matches,
+            (CreateSilence(new AlertStory(), minutes: 1) with { Jobs = [name] }).Covers(failed, Story.Noon)
+        );
         Assert.Equal(matches, (Channel("c") with { Jobs = [name] }).Covers(failed));
     }
 
@@ -148,7 +211,8 @@ public sealed class SilencesSpec
         Assert.Equal(covers, CreateSilence(new AlertStory(), minutes: 1).Covers(skipped, Story.Noon));
     }
 
-    private static Silence CreateSilence(AlertStory story, int minutes) => new("s", story.Now, story.Now.AddMinutes(minutes), "", "") { Jobs = ["j"] };
+    private static Silence CreateSilence(AlertStory story, int minutes) =>
+        new("s", story.Now, story.Now.AddMinutes(minutes), "", "") { Jobs = ["j"] };
 
     private static (Silence Silence, List<string> Problems) Read(string filters)
     {

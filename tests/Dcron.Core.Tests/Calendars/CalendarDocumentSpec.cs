@@ -20,7 +20,11 @@ public sealed class CalendarDocumentSpec
         from own in Gen.OneOf<string?>(null, "America/New_York", "UTC")
         from starts in Gen.OneOf("0 22 * * FRI", "H 1 * * *", "@at 2026-12-24T18:00:00Z").Array[0, 3]
         from minutes in Gen.Int[1, 44_640]
-        from labels in Gen.OneOf(Gen.Const((Blackout?)null), Gen.Const((Blackout?)Blackout.AllJobs), Gen.Const((Blackout?)new Blackout(ImmutableSortedDictionary<string, string>.Empty.Add("team", "é"))))
+        from labels in Gen.OneOf(
+            Gen.Const((Blackout?)null),
+            Gen.Const((Blackout?)Blackout.AllJobs),
+            Gen.Const((Blackout?)new Blackout(ImmutableSortedDictionary<string, string>.Empty.Add("team", "é")))
+        )
         select new CalendarDefinition
         {
             Name = CalendarId.Of("c"),
@@ -29,17 +33,26 @@ public sealed class CalendarDocumentSpec
             Dates = [.. dates],
             Yearly = [.. yearly.Select(d => new YearlyDate(d.Month, d.Day))],
             Weekly = [.. weekly],
-            Windows = [.. starts.Select(s => new CalendarWindow(ScheduleParser.Parse(s, own ?? zone, JobId.Of("c")), TimeSpan.FromMinutes(minutes)))],
+            Windows =
+            [
+                .. starts.Select(s => new CalendarWindow(
+                    ScheduleParser.Parse(s, own ?? zone, JobId.Of("c")),
+                    TimeSpan.FromMinutes(minutes)
+                )),
+            ],
             Blackout = labels,
         };
 
     [Fact]
-    public void A_calendar_round_trips_through_json() => Calendar.Seeded().Sample(calendar =>
-    {
-        var text = CalendarDocument.ToJson(calendar);
-        Assert.Equal(calendar, Read(text));
-        Assert.Equal(text, CalendarDocument.ToJson(Read(text)));
-    });
+    public void A_calendar_round_trips_through_json() =>
+        Calendar
+            .Seeded()
+            .Sample(calendar =>
+            {
+                var text = CalendarDocument.ToJson(calendar);
+                Assert.Equal(calendar, Read(text));
+                Assert.Equal(text, CalendarDocument.ToJson(Read(text)));
+            });
 
     [Fact]
     public void Reads_single_and_yearly_dates()
@@ -61,13 +74,28 @@ public sealed class CalendarDocumentSpec
     [InlineData("""{"name": "c", "dates": []}""", "dates: must not be empty")]
     [InlineData("""{"name": "c", "weekly": ["Saturday"]}""", "weekly: must contain only mon, tue")]
     [InlineData("""{"name": "c", "weekly": ["sat", "sat"]}""", "weekly: lists sat twice")]
-    [InlineData("""{"name": "c", "timezone": "Europe/Berlim"}""", "timezone: 'Europe/Berlim' is not an IANA time zone; did you mean Europe/Berlin?")]
+    [InlineData(
+        """{"name": "c", "timezone": "Europe/Berlim"}""",
+        "timezone: 'Europe/Berlim' is not an IANA time zone; did you mean Europe/Berlin?"
+    )]
     [InlineData("""{"name": "c", "windows": [{"start": "0 22 * *"}]}""", "windows[0].duration: is missing")]
     [InlineData("""{"name": "c", "windows": [{"start": "0 22 * *", "duration": "8h"}]}""", "windows[0].start: ")]
-    [InlineData("""{"name": "c", "windows": [{"start": "@manually", "duration": "8h"}]}""", "windows[0].start: @manually is not a time-based schedule")]
-    [InlineData("""{"name": "c", "windows": [{"start": "@daily", "duration": "32d"}]}""", "windows[0].duration: must be at most 31d")]
-    [InlineData("""{"name": "c", "windows": [{"start": "@daily", "duration": "1s500ms"}]}""", "windows[0].duration: must be a whole number of seconds")]
-    [InlineData("""{"name": "c", "windows": [{"start": "@daily", "duration": "1h", "timezone": "Mars/Olympus"}]}""", "windows[0].timezone: 'Mars/Olympus'")]
+    [InlineData(
+        """{"name": "c", "windows": [{"start": "@manually", "duration": "8h"}]}""",
+        "windows[0].start: @manually is not a time-based schedule"
+    )]
+    [InlineData(
+        """{"name": "c", "windows": [{"start": "@daily", "duration": "32d"}]}""",
+        "windows[0].duration: must be at most 31d"
+    )]
+    [InlineData(
+        """{"name": "c", "windows": [{"start": "@daily", "duration": "1s500ms"}]}""",
+        "windows[0].duration: must be a whole number of seconds"
+    )]
+    [InlineData(
+        """{"name": "c", "windows": [{"start": "@daily", "duration": "1h", "timezone": "Mars/Olympus"}]}""",
+        "windows[0].timezone: 'Mars/Olympus'"
+    )]
     [InlineData("""{"name": "c", "windows": ["0 22 * * *"]}""", "windows[0]: must be an object, not a string")]
     [InlineData("""{"name": "c", "appliesTo": {"labels": {"a": "b"}}}""", "appliesTo: requires blackout: true")]
     [InlineData("""{"name": "c", "blackout": true, "appliesTo": {}}""", "appliesTo.labels: is missing")]
@@ -84,11 +112,28 @@ public sealed class CalendarDocumentSpec
     public void Rejects_too_many_dates_and_caps_the_number_of_problems()
     {
         var many = string.Join(',', Enumerable.Repeat("\"2026-01-01\"", CalendarDefinition.MaxDates + 1));
-        Assert.False(CalendarDocument.TryRead(JsonElement.Parse($$"""{"name": "c", "dates": [{{many}}]}"""), null, out _, out var problems));
-        Assert.Equal("dates: must not have more than 5000 items (for example: [\"2026-12-25\", \"01-01\"])", Assert.Single(problems).ToString());
+        Assert.False(
+            CalendarDocument.TryRead(
+                JsonElement.Parse($$"""{"name": "c", "dates": [{{many}}]}"""),
+                null,
+                out _,
+                out var problems
+            )
+        );
+        Assert.Equal(
+            "dates: must not have more than 5000 items (for example: [\"2026-12-25\", \"01-01\"])",
+            Assert.Single(problems).ToString()
+        );
 
         var wrong = string.Join(',', Enumerable.Repeat("\"x\"", CalendarDefinition.MaxDates));
-        Assert.False(CalendarDocument.TryRead(JsonElement.Parse($$"""{"name": "c", "dates": [{{wrong}}]}"""), null, out _, out problems));
+        Assert.False(
+            CalendarDocument.TryRead(
+                JsonElement.Parse($$"""{"name": "c", "dates": [{{wrong}}]}"""),
+                null,
+                out _,
+                out problems
+            )
+        );
         Assert.InRange(problems.Count, 1, 101);
     }
 
@@ -97,9 +142,13 @@ public sealed class CalendarDocumentSpec
     {
         Assert.True(CalendarDocument.TryRead(JsonElement.Parse("{}"), CalendarId.Of("c"), out var calendar, out _));
         Assert.Equal(CalendarId.Of("c"), calendar.Name);
-        Assert.False(CalendarDocument.TryRead(JsonElement.Parse("""{"name": "d"}"""), CalendarId.Of("c"), out _, out _));
+        Assert.False(
+            CalendarDocument.TryRead(JsonElement.Parse("""{"name": "d"}"""), CalendarId.Of("c"), out _, out _)
+        );
     }
 
     private static CalendarDefinition Read(string text) =>
-        CalendarDocument.TryRead(JsonElement.Parse(text), null, out var calendar, out var problems) ? calendar : throw new FormatException(string.Join("; ", problems));
+        CalendarDocument.TryRead(JsonElement.Parse(text), null, out var calendar, out var problems)
+            ? calendar
+            : throw new FormatException(string.Join("; ", problems));
 }

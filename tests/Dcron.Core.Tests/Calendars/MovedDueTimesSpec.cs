@@ -9,74 +9,149 @@ namespace Dcron.Core.Tests.Calendars;
 /// <summary>Compares the due times that calendars move with a naive reference implementation.</summary>
 public sealed class MovedDueTimesSpec
 {
-    private static readonly Gen<string> Zone = Gen.OneOf("UTC", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "Africa/Casablanca", "America/Sao_Paulo", "Asia/Beirut");
+    private static readonly Gen<string> Zone = Gen.OneOf(
+        "UTC",
+        "Europe/Berlin",
+        "America/New_York",
+        "Australia/Lord_Howe",
+        "Africa/Casablanca",
+        "America/Sao_Paulo",
+        "Asia/Beirut"
+    );
 
     private static readonly Gen<string> ScheduleText = Gen.OneOf(
-        "30 2 * * *", "30 1 * * *", "15 0 * * *", "*/20 * * * *", "0 9 * * SAT", "0 6 1 * *", "45 23 * * SUN", "@every 45m", "@every 7h", "30 1,2,3 * * 0 | 0 12 * * 1", "@at 2026-03-29T00:30:00Z");
+        "30 2 * * *",
+        "30 1 * * *",
+        "15 0 * * *",
+        "*/20 * * * *",
+        "0 9 * * SAT",
+        "0 6 1 * *",
+        "45 23 * * SUN",
+        "@every 45m",
+        "@every 7h",
+        "30 1,2,3 * * 0 | 0 12 * * 1",
+        "@at 2026-03-29T00:30:00Z"
+    );
 
     private static readonly Gen<DateOnly> Day = Gen.Int[0, 400].Select(n => new DateOnly(2025, 10, 1).AddDays(n));
 
-    private static readonly Gen<CalendarDefinition> Calendar = Gen.Select(Day.Array[0, 12], Gen.Enum<DayOfWeek>().Array[0, 3], Gen.Select(Gen.Int[1, 12], Gen.Int[1, 28]).Array[0, 3])
-        .Select((dates, weekly, yearly) => new CalendarDefinition
-        {
-            Name = CalendarId.Of("c"),
-            Dates = [.. dates],
-            Weekly = [.. weekly],
-            Yearly = [.. yearly.Select(y => new YearlyDate(y.Item1, y.Item2))],
-        });
+    private static readonly Gen<CalendarDefinition> Calendar = Gen.Select(
+            Day.Array[0, 12],
+            Gen.Enum<DayOfWeek>().Array[0, 3],
+            Gen.Select(Gen.Int[1, 12], Gen.Int[1, 28]).Array[0, 3]
+        )
+        .Select(
+            (dates, weekly, yearly) =>
+                new CalendarDefinition
+                {
+                    Name = CalendarId.Of("c"),
+                    Dates = [.. dates],
+                    Weekly = [.. weekly],
+                    Yearly = [.. yearly.Select(y => new YearlyDate(y.Item1, y.Item2))],
+                }
+        );
 
     [Fact]
     public void Moved_due_times_match_the_reference_implementation()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
-        Gen.Select(ScheduleText, Zone, Calendar, Day, Gen.Int[0, 86_399]).Seeded().Sample((text, zone, calendar, day, second) =>
-        {
-            var job = Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] };
-            var bound = job.BindCalendars(CalendarCatalogue.Create(1, [calendar]));
-            var after = new DateTimeOffset(day.ToDateTime(default), TimeSpan.Zero).AddSeconds(second);
+        Gen.Select(ScheduleText, Zone, Calendar, Day, Gen.Int[0, 86_399])
+            .Seeded()
+            .Sample(
+                (text, zone, calendar, day, second) =>
+                {
+                    var job = Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] };
+                    var bound = job.BindCalendars(CalendarCatalogue.Create(1, [calendar]));
+                    var after = new DateTimeOffset(day.ToDateTime(default), TimeSpan.Zero).AddSeconds(second);
 
-            var expected = MoveIndividually(job.Schedule, TimeZones.Find(zone)!, calendar, after.AddDays(-40), after.AddDays(20))
-                .Where(d => d > after && d <= after.AddDays(10)).Order().Distinct().Take(60);
-            var actual = DueTimes.Between(bound, after, after.AddDays(10)).Take(60);
+                    var expected = MoveIndividually(
+                            job.Schedule,
+                            TimeZones.Find(zone)!,
+                            calendar,
+                            after.AddDays(-40),
+                            after.AddDays(20)
+                        )
+                        .Where(d => d > after && d <= after.AddDays(10))
+                        .Order()
+                        .Distinct()
+                        .Take(60);
+                    var actual = DueTimes.Between(bound, after, after.AddDays(10)).Take(60);
 
-            Assert.Equal(expected, actual);
-        }, iter: 400);
+                    Assert.Equal(expected, actual);
+                },
+                iter: 400
+            );
     }
 
     [Fact]
     public void Moved_due_times_increase_and_avoid_excluded_days()
     {
-        Gen.Select(ScheduleText, Zone, Calendar, Day).Seeded().Sample((text, zone, calendar, day) =>
-        {
-            var job = (Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] }).BindCalendars(CalendarCatalogue.Create(1, [calendar]));
-            var last = new DateTimeOffset(day.ToDateTime(default), TimeSpan.Zero);
-            foreach (var due in DueTimes.Between(job, last, last.AddDays(30)).Take(200))
-            {
-                Assert.True(due > last);
-                Assert.Null(job.WhyExcluded(due));
-                last = due;
-            }
-        }, iter: 200);
+        Gen.Select(ScheduleText, Zone, Calendar, Day)
+            .Seeded()
+            .Sample(
+                (text, zone, calendar, day) =>
+                {
+                    var job = (
+                        Sample.Job(text, zone) with
+                        {
+                            OnExcluded = OnExcluded.Next,
+                            Calendars = [calendar.Name],
+                        }
+                    ).BindCalendars(CalendarCatalogue.Create(1, [calendar]));
+                    var last = new DateTimeOffset(day.ToDateTime(default), TimeSpan.Zero);
+                    foreach (var due in DueTimes.Between(job, last, last.AddDays(30)).Take(200))
+                    {
+                        Assert.True(due > last);
+                        Assert.Null(job.WhyExcluded(due));
+                        last = due;
+                    }
+                },
+                iter: 200
+            );
     }
 
     [Fact]
     public void Due_times_are_unchanged_when_nothing_is_excluded()
     {
-        Gen.Select(ScheduleText, Zone, Day).Seeded().Sample((text, zone, day) =>
-        {
-            var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Dates = [new DateOnly(1999, 1, 1)] };
-            var job = Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] };
-            var from = new DateTimeOffset(day.ToDateTime(default), TimeSpan.Zero);
+        Gen.Select(ScheduleText, Zone, Day)
+            .Seeded()
+            .Sample(
+                (text, zone, day) =>
+                {
+                    var calendar = new CalendarDefinition
+                    {
+                        Name = CalendarId.Of("c"),
+                        Dates = [new DateOnly(1999, 1, 1)],
+                    };
+                    var job = Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] };
+                    var from = new DateTimeOffset(day.ToDateTime(default), TimeSpan.Zero);
 
-            Assert.Equal(DueTimes.Between(job, from, from.AddDays(40)).Take(200), DueTimes.Between(job.BindCalendars(CalendarCatalogue.Create(1, [calendar])), from, from.AddDays(40)).Take(200));
-        }, iter: 200);
+                    Assert.Equal(
+                        DueTimes.Between(job, from, from.AddDays(40)).Take(200),
+                        DueTimes
+                            .Between(job.BindCalendars(CalendarCatalogue.Create(1, [calendar])), from, from.AddDays(40))
+                            .Take(200)
+                    );
+                },
+                iter: 200
+            );
     }
 
     [Fact]
     public void A_due_time_is_not_moved_when_a_whole_year_is_excluded()
     {
-        var calendar = new CalendarDefinition { Name = CalendarId.Of("never"), Weekly = [.. Enum.GetValues<DayOfWeek>()] };
-        var job = (Sample.Job("0 9 * * *", "UTC") with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] }).BindCalendars(CalendarCatalogue.Create(1, [calendar]));
+        var calendar = new CalendarDefinition
+        {
+            Name = CalendarId.Of("never"),
+            Weekly = [.. Enum.GetValues<DayOfWeek>()],
+        };
+        var job = (
+            Sample.Job("0 9 * * *", "UTC") with
+            {
+                OnExcluded = OnExcluded.Next,
+                Calendars = [calendar.Name],
+            }
+        ).BindCalendars(CalendarCatalogue.Create(1, [calendar]));
 
         var due = job.NextDue(new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero));
 
@@ -85,7 +160,13 @@ public sealed class MovedDueTimesSpec
     }
 
     // Reference implementation: moves each due time individually, using TimeZoneInfo.
-    private static IEnumerable<DateTimeOffset> MoveIndividually(Schedule schedule, TimeZoneInfo zone, CalendarDefinition calendar, DateTimeOffset from, DateTimeOffset to)
+    private static IEnumerable<DateTimeOffset> MoveIndividually(
+        Schedule schedule,
+        TimeZoneInfo zone,
+        CalendarDefinition calendar,
+        DateTimeOffset from,
+        DateTimeOffset to
+    )
     {
         for (var due = schedule.Next(from); due is { } at && at <= to; due = schedule.Next(at))
         {
@@ -97,8 +178,15 @@ public sealed class MovedDueTimesSpec
                 continue;
             }
 
-            var target = Enumerable.Range(1, Exclusions.MaxMoveDays).Select(n => day.AddDays(n)).Where(d => calendar.WhyExcluded(d) is null).Select(d => (DateOnly?)d).FirstOrDefault();
-            yield return target is { } free ? FindFirstInstantAtLocalTime(zone, free.ToDateTime(TimeOnly.FromDateTime(local))) : at;
+            var target = Enumerable
+                .Range(1, Exclusions.MaxMoveDays)
+                .Select(n => day.AddDays(n))
+                .Where(d => calendar.WhyExcluded(d) is null)
+                .Select(d => (DateOnly?)d)
+                .FirstOrDefault();
+            yield return target is { } free
+                ? FindFirstInstantAtLocalTime(zone, free.ToDateTime(TimeOnly.FromDateTime(local)))
+                : at;
         }
     }
 
@@ -110,7 +198,8 @@ public sealed class MovedDueTimesSpec
         for (var at = from; ; at = at.AddMinutes(15))
         {
             var shown = TimeZoneInfo.ConvertTime(at, zone).DateTime;
-            if (shown >= local && reached) return RefineToSecond(zone, at.AddMinutes(-15), local);
+            if (shown >= local && reached)
+                return RefineToSecond(zone, at.AddMinutes(-15), local);
             reached |= shown < local;
         }
     }
@@ -118,7 +207,8 @@ public sealed class MovedDueTimesSpec
     private static DateTimeOffset RefineToSecond(TimeZoneInfo zone, DateTimeOffset from, DateTime local)
     {
         var at = from;
-        while (TimeZoneInfo.ConvertTime(at, zone).DateTime < local) at = at.AddSeconds(1);
+        while (TimeZoneInfo.ConvertTime(at, zone).DateTime < local)
+            at = at.AddSeconds(1);
         return at;
     }
 }

@@ -21,11 +21,20 @@ public sealed class BulkPauseSpec
 
         var proposal = Proposal.Pause([View(story.Job)], "maintenance", "", At(bulk));
         // The scheduler decides again, because the job may have been paused after the forecast.
-        var reply = story.Send(new JobCommand.Pause(story.Job.Name, "maintenance") { Until = At(bulk), OnlyExtends = true });
+        var reply = story.Send(
+            new JobCommand.Pause(story.Job.Name, "maintenance") { Until = At(bulk), OnlyExtends = true }
+        );
 
         Assert.Equal((kept, kept), (proposal.Steps.IsEmpty, reply is JobReply.Refused));
-        Assert.Equal(kept, proposal.LeftOut is [{ Thing: "j" } remark] && remark.Text.Contains("destroys data", StringComparison.Ordinal));
-        Assert.Equal(kept ? ("destroys data", At(present)) : ("maintenance", At(bulk)), (story.Job.Pause!.Reason, story.Job.Pause.Until));
+        Assert.Equal(
+            kept,
+            proposal.LeftOut is [{ Thing: "j" } remark]
+                && remark.Text.Contains("destroys data", StringComparison.Ordinal)
+        );
+        Assert.Equal(
+            kept ? ("destroys data", At(present)) : ("maintenance", At(bulk)),
+            (story.Job.Pause!.Reason, story.Job.Pause.Until)
+        );
     }
 
     [Fact]
@@ -45,12 +54,15 @@ public sealed class BulkPauseSpec
         var story = Story.Create("@manually");
         story.SetPauseRules(PauseRules.None.With(new PauseRule(null, "moving", "", Story.Noon, null)));
 
-        Assert.IsType<JobReply.Accepted>(story.Send(new JobCommand.Pause(story.Job.Name, "") { Until = At(8), OnlyExtends = true }));
+        Assert.IsType<JobReply.Accepted>(
+            story.Send(new JobCommand.Pause(story.Job.Name, "") { Until = At(8), OnlyExtends = true })
+        );
 
         Assert.Equal(PauseRule.AllJobs, story.At(9).Plan().Job.Pause?.Rule);
     }
 
     private static DateTimeOffset? At(int? seconds) => seconds is { } value ? Story.Noon.AddSeconds(value) : null;
 
-    private static JobView View(JobState job) => new(job.Definition, job.Revision, job.CreatedAt, job.UpdatedAt, job.Pause, job.Cursor, [], [], []);
+    private static JobView View(JobState job) =>
+        new(job.Definition, job.Revision, job.CreatedAt, job.UpdatedAt, job.Pause, job.Cursor, [], [], []);
 }

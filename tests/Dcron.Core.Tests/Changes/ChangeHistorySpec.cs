@@ -6,7 +6,8 @@ namespace Dcron.Core.Tests.Changes;
 
 public sealed class ChangeHistorySpec
 {
-    private static readonly Caller Ada = new(CallerKind.Person, "ada", Role.Editor, []), Bob = new(CallerKind.Person, "bob", Role.Editor, []);
+    private static readonly Caller Ada = new(CallerKind.Person, "ada", Role.Editor, []),
+        Bob = new(CallerKind.Person, "bob", Role.Editor, []);
 
     private ChangeHistory history = new();
     private DateTimeOffset now = ForecastSamples.Now;
@@ -18,10 +19,14 @@ public sealed class ChangeHistorySpec
     public void A_busy_caller_displaces_only_their_own_oldest_changes(int changes, int bytes)
     {
         Apply(Update("quiet", Bob));
-        for (var i = 0; i < changes; i++) Apply(Update($"c{i}", Ada, bytes: bytes));
+        for (var i = 0; i < changes; i++)
+            Apply(Update($"c{i}", Ada, bytes: bytes));
 
         var kept = ListChangeIds(Ada);
-        Assert.Equal([.. Enumerable.Range(0, changes).Reverse().Take(kept.Count - 1).Select(i => $"c{i}"), "quiet"], kept);
+        Assert.Equal(
+            [.. Enumerable.Range(0, changes).Reverse().Take(kept.Count - 1).Select(i => $"c{i}"), "quiet"],
+            kept
+        );
         Assert.InRange(kept.Count, 2, Math.Min(changes - 1, ChangeHistory.MaxChanges));
         Assert.InRange(history.Bytes, 1, ChangeHistory.MaxBytes);
     }
@@ -30,7 +35,7 @@ public sealed class ChangeHistorySpec
     public void The_latest_change_is_the_newest_own_change_not_fully_undone()
     {
         var first = Update("first", Ada);
-var second = Update("second", Ada, steps: 2);
+        var second = Update("second", Ada, steps: 2);
         Apply(first, second, Update("theirs", Bob));
 
         Apply(new ChangeUpdate(second.Header) { Reverted = [second.Steps[0].Id] });
@@ -55,7 +60,8 @@ var second = Update("second", Ada, steps: 2);
     public void An_oversized_change_remains_the_latest_but_loses_its_steps()
     {
         Apply(Update("small", Ada));
-        for (var i = 0; i < 10; i++) Apply(Update("large", Ada, bytes: 2 * 1024 * 1024));
+        for (var i = 0; i < 10; i++)
+            Apply(Update("large", Ada, bytes: 2 * 1024 * 1024));
 
         Assert.True(Find(FindChange.Latest) is { Header.Id: "large", IsTooLarge: true, CanUndo: false });
         Assert.InRange(history.Bytes, 1, 2000);
@@ -88,17 +94,27 @@ var second = Update("second", Ada, steps: 2);
         Apply(Claim("two"), Claim("one", isOver: true));
         Assert.Equal(("two", "undoing"), (Find("a")!.Undoing!.RunId, Find("a")!.State));
 
-        Apply(new ChangeUpdate(update.Header) { Reverted = [update.Steps[0].Id] }, Claim("two", isOver: true), Claim("three"));
+        Apply(
+            new ChangeUpdate(update.Header) { Reverted = [update.Steps[0].Id] },
+            Claim("two", isOver: true),
+            Claim("three")
+        );
         Assert.Equal(("two", "undone"), (Find("a")!.Undoing!.RunId, Find("a")!.State));
 
-        ChangeUpdate Claim(string run, bool isOver = false) => new(update.Header) { Undoing = new ChangeProgress(run, 1) { IsOver = isOver } };
+        ChangeUpdate Claim(string run, bool isOver = false) =>
+            new(update.Header) { Undoing = new ChangeProgress(run, 1) { IsOver = isOver } };
     }
 
     [Fact]
     public void A_caller_cannot_see_or_extend_a_change_made_with_wider_permissions()
     {
         var limited = Ada with { Labels = [new JobLabel("team", "web")] };
-        Apply(Update("wide", Ada), Update("narrow", limited), Update("narrow", Ada), Update("narrow", limited with { Subject = "other" }));
+        Apply(
+            Update("wide", Ada),
+            Update("narrow", limited),
+            Update("narrow", Ada),
+            Update("narrow", limited with { Subject = "other" })
+        );
 
         Assert.Equal(["narrow"], ListChangeIds(limited));
         Assert.Empty(ListChangeIds(limited with { Role = Role.Operator }));
@@ -132,15 +148,25 @@ var second = Update("second", Ada, steps: 2);
         Assert.Single(history.Save().Changes);
     }
 
-    private ChangeUpdate Update(string id, Caller caller, int steps = 1, int bytes = 10) => new(new ChangeHeader(id, caller, "", now))
-    {
-        Steps = [.. Enumerable.Range(0, steps)
-            .Select(_ => new RecordedStep(StepTarget.Job, $"j{++stepIds}", StepAction.Deleted, new('x', bytes)) { Id = stepIds })],
-    };
+    private ChangeUpdate Update(string id, Caller caller, int steps = 1, int bytes = 10) =>
+        new(new ChangeHeader(id, caller, "", now))
+        {
+            Steps =
+            [
+                .. Enumerable
+                    .Range(0, steps)
+                    .Select(_ => new RecordedStep(StepTarget.Job, $"j{++stepIds}", StepAction.Deleted, new('x', bytes))
+                    {
+                        Id = stepIds,
+                    }),
+            ],
+        };
 
-    private void Apply(params ChangeUpdate[] updates) => history.Apply(new ChangeEntry(1, now, [.. updates], HasGap: false));
+    private void Apply(params ChangeUpdate[] updates) =>
+        history.Apply(new ChangeEntry(1, now, [.. updates], HasGap: false));
 
     private ChangeSummary? Find(string id) => history.Find(new FindChange(Ada, id), now).Changes.SingleOrDefault();
 
-    private List<string> ListChangeIds(Caller caller) => [.. history.List(new ListChanges(caller, int.MaxValue), now).Changes.Select(change => change.Header.Id)];
+    private List<string> ListChangeIds(Caller caller) =>
+        [.. history.List(new ListChanges(caller, int.MaxValue), now).Changes.Select(change => change.Header.Id)];
 }

@@ -17,9 +17,14 @@ internal static class ForecastSamples
     /// <param name="when">A schedule, or <c>after a b</c> for a dependent job.</param>
     public static JobView Job(string name, string when, string more = "")
     {
-        var time = when.Split(' ') is ["after", .. var parents] ? $"'after': {{'jobs': ['{string.Join("', '", parents)}']}}" : $"'schedule': '{when}'";
+        var time = when.Split(' ') is ["after", .. var parents]
+            ? $"'after': {{'jobs': ['{string.Join("', '", parents)}']}}"
+            : $"'schedule': '{when}'";
         var document = Json($"{time}, 'work': {{'kind': 'noop'}}{(more.Length > 0 ? ", " : "")}{more}");
-        Assert.True(JobDocument.TryRead(document, JobId.Of(name), out var job, out var problems), string.Join('\n', problems));
+        Assert.True(
+            JobDocument.TryRead(document, JobId.Of(name), out var job, out var problems),
+            string.Join('\n', problems)
+        );
         return new JobView(job, 1, Now, Now, null, Now, [], [], []);
     }
 
@@ -31,8 +36,19 @@ internal static class ForecastSamples
 
     public static JsonElement Json(string members) => JsonElement.Parse($"{{{members.Replace('\'', '"')}}}");
 
-    public static ForecastInput ClusterWith(params JobView[] jobs) => ForecastInput.FromViews(jobs, [Node("a"), Node("b")], CalendarCatalogue.Empty, []);
+    public static ForecastInput ClusterWith(params JobView[] jobs) =>
+        ForecastInput.FromViews(jobs, [Node("a"), Node("b")], CalendarCatalogue.Empty, []);
 
     private static NodeView Node(string name) =>
-        new(name, name, [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty.Add("host", name), "up", 0, 0, 0, null);
+        new(
+            name,
+            name,
+            [NodeRoles.Executor],
+            ImmutableSortedDictionary<string, string>.Empty.Add("host", name),
+            "up",
+            0,
+            0,
+            0,
+            null
+        );
 }

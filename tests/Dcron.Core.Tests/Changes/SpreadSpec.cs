@@ -13,17 +13,31 @@ public sealed class SpreadSpec
     [InlineData("0 2 * * *", "", 2, 0, 50)]
     [InlineData("@hourly", "", 2, 0, 50)]
     [InlineData("30 7 * * *", "'timezone': 'Asia/Kolkata'", 4, 30, 59)]
-    public void Spreads_jobs_over_the_hour_by_duration_and_predicts_the_load(string schedule, string zone, int peak, int first, int last)
+    public void Spreads_jobs_over_the_hour_by_duration_and_predicts_the_load(
+        string schedule,
+        string zone,
+        int peak,
+        int first,
+        int last
+    )
     {
         JobView[] jobs = [.. Enumerable.Range(0, 12).Select(i => WithDuration(10, Job($"j{i}", schedule, zone)))];
 
         var spread = PlanSpread(jobs, TwoAm);
 
-        Assert.Equal((12, 12, 0, 0), (spread.PeakBefore, spread.Before[9], spread.Before[10], spread.JobsWithoutDuration));
+        Assert.Equal(
+            (12, 12, 0, 0),
+            (spread.PeakBefore, spread.Before[9], spread.Before[10], spread.JobsWithoutDuration)
+        );
         Assert.InRange(spread.PeakAfter, 2, peak);
         var moved = ClusterWith(jobs).WithStepsApplied(spread.Proposal.Steps).Jobs;
-        Assert.All(moved.Values, job => Assert.InRange(int.Parse(job.Definition.Schedule.Text.Replace("@hourly", "0").Split(' ')[0]), first, last));
-        var again = PlanSpread([.. jobs.Select(job => job with { Definition = moved[job.Definition.Name].Definition })], TwoAm);
+        Assert.All(moved.Values, job =>
+            Assert.InRange(int.Parse(job.Definition.Schedule.Text.Replace("@hourly", "0").Split(' ')[0]), first, last)
+        );
+        var again = PlanSpread(
+            [.. jobs.Select(job => job with { Definition = moved[job.Definition.Name].Definition })],
+            TwoAm
+        );
         Assert.Equal(spread.After.ToList(), again.Before.ToList());
         Assert.Empty(again.Proposal.Steps);
     }
@@ -33,10 +47,17 @@ public sealed class SpreadSpec
     {
         var spread = PlanSpread(
             [
-                WithDuration(20, Job("left", "0 2 * * *")), Job("root", "0 2 * * *"), Job("right", "after root"), Job("both", "after left right"),
-                Job("often", "@every 1s"), Job("jittered", "0 2 * * *", "'jitter': '10s'"), Job("theirs", "0 2 * * *"), Job("free", "0 2 * * *"),
+                WithDuration(20, Job("left", "0 2 * * *")),
+                Job("root", "0 2 * * *"),
+                Job("right", "after root"),
+                Job("both", "after left right"),
+                Job("often", "@every 1s"),
+                Job("jittered", "0 2 * * *", "'jitter': '10s'"),
+                Job("theirs", "0 2 * * *"),
+                Job("free", "0 2 * * *"),
             ],
-            TwoAm);
+            TwoAm
+        );
 
         var step = Assert.IsType<ChangeStep.Job>(Assert.Single(spread.Proposal.Steps));
         Assert.Equal(("free", "20 2 * * *", 5), (step.Subject, step.After!.Schedule.Text, spread.JobsWithoutDuration));
@@ -61,8 +82,20 @@ public sealed class SpreadSpec
         Assert.Contains("would run twice", spread.Proposal.LeftOut[0].Text, StringComparison.Ordinal);
     }
 
-    private static Spread PlanSpread(JobView[] jobs, DateTimeOffset hour) => Spread.Compute(ClusterWith(jobs), jobs, job => job.Name.Value != "theirs", hour, Now);
+    private static Spread PlanSpread(JobView[] jobs, DateTimeOffset hour) =>
+        Spread.Compute(ClusterWith(jobs), jobs, job => job.Name.Value != "theirs", hour, Now);
 
     private static JobView WithDuration(int minutes, JobView job) =>
-        job with { Last = [new LastOutcome(ExecutionId.Scheduled(job.Definition.Name, Now.AddMinutes(-minutes)), Outcome.Succeeded, "", Now)] };
+        job with
+        {
+            Last =
+            [
+                new LastOutcome(
+                    ExecutionId.Scheduled(job.Definition.Name, Now.AddMinutes(-minutes)),
+                    Outcome.Succeeded,
+                    "",
+                    Now
+                ),
+            ],
+        };
 }

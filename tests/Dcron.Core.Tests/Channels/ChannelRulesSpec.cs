@@ -7,7 +7,8 @@ namespace Dcron.Core.Tests.Channels;
 
 public sealed class ChannelRulesSpec
 {
-    private const string Hook = "type=http url=A headers=H body=B", Mail = "type=email smtp.host=a smtp.user=U smtp.password=P";
+    private const string Hook = "type=http url=A headers=H body=B",
+        Mail = "type=email smtp.host=a smtp.user=U smtp.password=P";
 
     private static readonly ChannelKey Key = ChannelKey.Create();
 
@@ -19,20 +20,31 @@ public sealed class ChannelRulesSpec
     [InlineData(Hook, "type=http url=Z headers=N body=", "headers=N type=http url=Z", "")]
     [InlineData(Hook, "type=http url=Z", null, "body headers")]
     [InlineData(Hook, "type=http headers=HOST:z", null, "headers")]
-    [InlineData(Mail, "type=email smtp.host=a smtp.from=f", "smtp.from=f smtp.host=a smtp.password=P smtp.user=U type=email", "")]
+    [InlineData(
+        Mail,
+        "type=email smtp.host=a smtp.from=f",
+        "smtp.from=f smtp.host=a smtp.password=P smtp.user=U type=email",
+        ""
+    )]
     [InlineData(Mail, "type=email smtp.host=z", null, "smtp.password smtp.user")]
     [InlineData(Mail, "type=email smtp.host=a smtp.port=26", null, "smtp.password smtp.user")]
     [InlineData(Mail, "type=email smtp.host=a smtp.security=none smtp.user=U", null, "smtp.password")]
     [InlineData(Mail, "type=email", null, "smtp.password smtp.user")]
-    public void An_omitted_credential_is_kept_only_for_the_same_destination(string stored, string given, string? merged, string refused)
+    public void An_omitted_credential_is_kept_only_for_the_same_destination(
+        string stored,
+        string given,
+        string? merged,
+        string refused
+    )
     {
         var channel = EncryptedChannel(stored);
-var problems = new List<Problem>();
+        var problems = new List<Problem>();
 
         var values = ChannelRules.Merge(channel, ChannelKey.Open(channel, [Key]), Values(given), problems);
 
         Assert.Equal(refused, string.Join(' ', problems.Select(problem => problem.Field)));
-        if (merged is not null) Assert.Equal(Values(merged), values);
+        if (merged is not null)
+            Assert.Equal(Values(merged), values);
     }
 
     [Fact]
@@ -46,8 +58,26 @@ var problems = new List<Problem>();
         Assert.Null(ChannelKey.Open(channel, [ChannelKey.Create()]));
         ManagedChannel[] changed =
         [
-            channel with { Name = "b" }, channel with { Settings = channel.Settings.SetItem("smtp.host", "z") },
-            channel with { Ciphertext = Convert.ToBase64String(flipped) }, channel with { Ciphertext = "?" }, channel with { Ciphertext = "" },
+            channel with
+            {
+                Name = "b",
+            },
+            channel with
+            {
+                Settings = channel.Settings.SetItem("smtp.host", "z"),
+            },
+            channel with
+            {
+                Ciphertext = Convert.ToBase64String(flipped),
+            },
+            channel with
+            {
+                Ciphertext = "?",
+            },
+            channel with
+            {
+                Ciphertext = "",
+            },
         ];
         Assert.All(changed, one => Assert.Null(ChannelKey.Open(one, [Key])));
         Assert.DoesNotContain(Key.Text, $"{Key}");
@@ -56,47 +86,96 @@ var problems = new List<Problem>();
     [Fact]
     public void A_change_that_is_based_on_an_earlier_revision_is_refused()
     {
-        var channels = ChannelRules.Decide([], new ChannelCommand.Put(EncryptedChannel(Hook), []), version: 5).Entry.ApplyTo([]);
+        var channels = ChannelRules
+            .Decide([], new ChannelCommand.Put(EncryptedChannel(Hook), []), version: 5)
+            .Entry.ApplyTo([]);
 
-        Assert.Contains("another request", ChannelRules.Decide(channels, new ChannelCommand.Put(EncryptedChannel(Mail), []), 6).Refusal);
-        Assert.Equal(6, ChannelRules.Decide(channels, new ChannelCommand.Put(EncryptedChannel(Mail) with { Revision = 5 }, []), 6).Entry.Saved[0].Revision);
+        Assert.Contains(
+            "another request",
+            ChannelRules.Decide(channels, new ChannelCommand.Put(EncryptedChannel(Mail), []), 6).Refusal
+        );
+        Assert.Equal(
+            6,
+            ChannelRules
+                .Decide(channels, new ChannelCommand.Put(EncryptedChannel(Mail) with { Revision = 5 }, []), 6)
+                .Entry.Saved[0]
+                .Revision
+        );
         Assert.True(ChannelRules.Decide(channels, new ChannelCommand.Put(channels[0], []), 6).Entry.IsEmpty);
-        Assert.True(ChannelRules.Decide(channels, new ChannelCommand.Restore([EncryptedChannel(Mail)]), 6).Entry.IsEmpty);
+        Assert.True(
+            ChannelRules.Decide(channels, new ChannelCommand.Restore([EncryptedChannel(Mail)]), 6).Entry.IsEmpty
+        );
     }
 
     [Fact]
     public void The_number_and_size_of_channels_are_limited()
     {
-        ImmutableArray<ManagedChannel> full = [.. Enumerable.Range(0, ChannelRules.MaxChannels).Select(i => new ManagedChannel($"c{i}", Values("type=email")))];
+        ImmutableArray<ManagedChannel> full =
+        [
+            .. Enumerable
+                .Range(0, ChannelRules.MaxChannels)
+                .Select(i => new ManagedChannel($"c{i}", Values("type=email"))),
+        ];
         var problems = new List<Problem>();
 
-        ChannelRules.Merge(null, ChannelField.NoValues, Values("type=http body=" + new string('x', ChannelRules.MaxBytes)), problems);
+        ChannelRules.Merge(
+            null,
+            ChannelField.NoValues,
+            Values("type=http body=" + new string('x', ChannelRules.MaxBytes)),
+            problems
+        );
 
         Assert.Contains("8192 bytes", Assert.Single(problems).Message);
-        Assert.Contains("at most 200", ChannelRules.Decide(full, new ChannelCommand.Put(EncryptedChannel(Hook), []), 1).Refusal);
-        Assert.Equal("", ChannelRules.Decide(full, new ChannelCommand.Put(EncryptedChannel(Hook) with { Name = "c1" }, []), 1).Refusal);
+        Assert.Contains(
+            "at most 200",
+            ChannelRules.Decide(full, new ChannelCommand.Put(EncryptedChannel(Hook), []), 1).Refusal
+        );
+        Assert.Equal(
+            "",
+            ChannelRules
+                .Decide(full, new ChannelCommand.Put(EncryptedChannel(Hook) with { Name = "c1" }, []), 1)
+                .Refusal
+        );
     }
 
     [Fact]
-    public void The_audit_names_changed_credentials_without_their_values() => Assert.Equal(
-        "url entered; headers removed; jobs = x", ChannelRules.Describe(Values(Hook), Values("type=http url=Z body=B jobs=x")));
+    public void The_audit_names_changed_credentials_without_their_values() =>
+        Assert.Equal(
+            "url entered; headers removed; jobs = x",
+            ChannelRules.Describe(Values(Hook), Values("type=http url=Z body=B jobs=x"))
+        );
 
     [Fact]
     public void A_document_with_every_field_round_trips()
     {
-        var values = ChannelField.NoValues.AddRange(ChannelField.All.Select(field => KeyValuePair.Create(
-            field.Name, field.Kind switch { ChannelFieldKind.Flag => "off", ChannelFieldKind.Number => "7", ChannelFieldKind.Text => "ä", _ => "a\nb" })));
+        var values = ChannelField.NoValues.AddRange(
+            ChannelField.All.Select(field =>
+                KeyValuePair.Create(
+                    field.Name,
+                    field.Kind switch
+                    {
+                        ChannelFieldKind.Flag => "off",
+                        ChannelFieldKind.Number => "7",
+                        ChannelFieldKind.Text => "ä",
+                        _ => "a\nb",
+                    }
+                )
+            )
+        );
 
         Assert.Equal(values, ChannelDocument.Read(ChannelDocument.Write(values), out var problems));
         Assert.Empty(problems);
     }
 
     private static ImmutableSortedDictionary<string, string> Values(string pairs) =>
-        ChannelField.NoValues.AddRange(pairs.Split(' ').Select(pair => pair.Split('=')).Select(pair => KeyValuePair.Create(pair[0], pair[1])));
+        ChannelField.NoValues.AddRange(
+            pairs.Split(' ').Select(pair => pair.Split('=')).Select(pair => KeyValuePair.Create(pair[0], pair[1]))
+        );
 
     private static ManagedChannel EncryptedChannel(string pairs)
     {
-        var settings = Values(pairs).RemoveRange(ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name));
+        var settings = Values(pairs)
+            .RemoveRange(ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name));
         return Key.Seal(new ManagedChannel("a", settings), Values(pairs).RemoveRange(settings.Keys));
     }
 }

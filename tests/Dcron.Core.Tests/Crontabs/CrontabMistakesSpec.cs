@@ -19,19 +19,28 @@ public sealed class CrontabMistakesSpec
     {
         text += "\n";
         var spool = new EditedCrontab().Read(text);
-var container = new EditedCrontab(EditedCrontab.Standalone).Read(text);
+        var container = new EditedCrontab(EditedCrontab.Standalone).Read(text);
         var imported = CrontabReader.Read(text, new CrontabOptions(System: false));
 
         var note = Assert.Single(CrontabReader.Check(Encoding.UTF8.GetBytes(text), isRoots: false));
 
         Assert.Contains(warning, note.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", note.Message, StringComparison.Ordinal);
-        Assert.All(new[] { spool.Hints, container.Notes, imported.Notes }, notes => Assert.Equal(note, Assert.Single(notes) with { Text = note.Text }));
-        Assert.Equal((0, 1, 1, 1), (spool.Notes.Length, spool.Lines.Length, container.Lines.Length, imported.Jobs.Length));
+        Assert.All(new[] { spool.Hints, container.Notes, imported.Notes }, notes =>
+            Assert.Equal(note, Assert.Single(notes) with { Text = note.Text })
+        );
+        Assert.Equal(
+            (0, 1, 1, 1),
+            (spool.Notes.Length, spool.Lines.Length, container.Lines.Length, imported.Jobs.Length)
+        );
     }
 
     [Theory]
-    [InlineData("0 30 2 * * * * hunter2", "bad hour: a crontab line has five time fields, but this one seems to have seven", "'30 2 * * *'")]
+    [InlineData(
+        "0 30 2 * * * * hunter2",
+        "bad hour: a crontab line has five time fields, but this one seems to have seven",
+        "'30 2 * * *'"
+    )]
     [InlineData("*/10 * * * * * * hunter2", "bad command: ", "'@every 10s'")]
     [InlineData("0 0 9 ? * 2-6 * hunter2", "bad month: ", "Quartz cron expression, write '0 9 * * ")]
     [InlineData("0 1, 2 * * * hunter2", "bad hour: ", "remove the space beside the comma")]
@@ -56,5 +65,6 @@ var container = new EditedCrontab(EditedCrontab.Standalone).Read(text);
     [InlineData("PASSWORD=pa$sword\n@daily a")]
     [InlineData("TZ=Asia/Tokyo\nCRON_TZ=Asia/Tokyo\n@daily a")]
     [InlineData("0 3 * * * 7z a backup.7z *")]
-    public void A_correct_line_gets_no_warning(string text) => Assert.Empty(CrontabReader.Check(Encoding.UTF8.GetBytes(text + "\n"), isRoots: false));
+    public void A_correct_line_gets_no_warning(string text) =>
+        Assert.Empty(CrontabReader.Check(Encoding.UTF8.GetBytes(text + "\n"), isRoots: false));
 }

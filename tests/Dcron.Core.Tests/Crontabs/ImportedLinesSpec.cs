@@ -12,7 +12,11 @@ public sealed class ImportedLinesSpec
 {
     private const string AlicesFile = "web1:/var/spool/cron/crontabs/alice";
 
-    private static readonly NodeInfo Node = new("web1", new Incarnation(1), ImmutableSortedDictionary<string, string>.Empty);
+    private static readonly NodeInfo Node = new(
+        "web1",
+        new Incarnation(1),
+        ImmutableSortedDictionary<string, string>.Empty
+    );
 
     [Theory]
     [InlineData("30 4 * * * backup.sh")]
@@ -39,12 +43,25 @@ public sealed class ImportedLinesSpec
     [InlineData("@reboot", "alice", AlicesFile, true, false, Duplication.Certain)]
     [InlineData("@reboot", "alice", AlicesFile, false, false, Duplication.OtherBoot)]
     public void An_import_replaces_only_the_line_of_the_same_machine_and_account(
-        string schedule, string? user, string source, bool isOnlyNode, bool hasOtherAccounts, Duplication expected)
+        string schedule,
+        string? user,
+        string source,
+        bool isOnlyNode,
+        bool hasOtherAccounts,
+        Duplication expected
+    )
     {
         var text = $"{schedule} ./backup.sh";
         var job = Import(text, user);
         job = job with { Labels = job.Labels.Add(ImportRecord.SourceLabel, source) };
-        var imported = new JobState { Definition = job, Revision = 1, CreatedAt = default, UpdatedAt = default, Cursor = default };
+        var imported = new JobState
+        {
+            Definition = job,
+            Revision = 1,
+            CreatedAt = default,
+            UpdatedAt = default,
+            Cursor = default,
+        };
         var site = new LineSite(Node, "web1", isOnlyNode, hasOtherAccounts);
 
         Assert.Equal(expected, ImportedLines.Compare(new EditedCrontab().Job(text), imported, site, default));
@@ -61,10 +78,20 @@ public sealed class ImportedLinesSpec
         var start = DateTimeOffset.UnixEpoch;
         var job = Import(text, "alice") with { StartsAt = start, ExpiresAt = start.AddHours(1) };
         job = job with { Labels = job.Labels.Add(ImportRecord.SourceLabel, AlicesFile) };
-        var imported = new JobState { Definition = job, Revision = 1, CreatedAt = default, UpdatedAt = default, Cursor = default };
+        var imported = new JobState
+        {
+            Definition = job,
+            Revision = 1,
+            CreatedAt = default,
+            UpdatedAt = default,
+            Cursor = default,
+        };
         var site = new LineSite(Node, "web1", IsOnlyNode: true, HasOtherAccounts: false);
 
-        Assert.Equal(expected, ImportedLines.Compare(new EditedCrontab().Job(text), imported, site, start.AddSeconds(seconds)));
+        Assert.Equal(
+            expected,
+            ImportedLines.Compare(new EditedCrontab().Job(text), imported, site, start.AddSeconds(seconds))
+        );
     }
 
     private static JobDefinition Import(string text, string? user) =>

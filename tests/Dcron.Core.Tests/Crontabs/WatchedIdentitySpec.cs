@@ -8,23 +8,31 @@ public sealed class WatchedIdentitySpec
 
     [Theory]
     [InlineData("/usr/local/bin/backup.sh >/dev/null 2>&1", "backup-sh")]
-    [InlineData("/bin/bash -l -c 'cd /app && RAILS_ENV=production bundle exec rake db:clean --silent'", "rake-db-clean")]
+    [InlineData(
+        "/bin/bash -l -c 'cd /app && RAILS_ENV=production bundle exec rake db:clean --silent'",
+        "rake-db-clean"
+    )]
     [InlineData("cd / && run-parts --report /etc/cron.hourly", "cron-hourly")]
     [InlineData("test -x /usr/sbin/anacron || { cd / && run-parts --report /etc/cron.daily; }", "cron-daily")]
     [InlineData("test -x /usr/sbin/anacron || ( cd / && run-parts /etc/cron.weekly/ )", "cron-weekly")]
-    [InlineData("[ -x /usr/lib/php/sessionclean ] && if [ ! -d /run/systemd/system ]; then /usr/lib/php/sessionclean; fi", "sessionclean")]
+    [InlineData(
+        "[ -x /usr/lib/php/sessionclean ] && if [ ! -d /run/systemd/system ]; then /usr/lib/php/sessionclean; fi",
+        "sessionclean"
+    )]
     [InlineData("flock -w 5 /run/a.lock nice -n 19 ionice -c3 timeout -s KILL 1h /opt/sync", "sync")]
     [InlineData("command -v debian-sa1 > /dev/null 2>&1 && debian-sa1 1 1", "debian-sa1")]
     [InlineData("sleep $((RANDOM \\% 60)); . $HOME/.profile; python3.11 -m reports", "reports")]
     [InlineData("php /var/www/artisan schedule:run", "artisan-schedule-run")]
     [InlineData("true", "job")]
-    public void Names_a_line_after_its_main_program_ignoring_wrappers(string command, string slug) => Assert.Equal(slug, crontab.Names($"@daily {command}")[0][..^13]);
+    public void Names_a_line_after_its_main_program_ignoring_wrappers(string command, string slug) =>
+        Assert.Equal(slug, crontab.Names($"@daily {command}")[0][..^13]);
 
     [Theory]
     [InlineData("#Ansible: Nightly DB backup", "nightly-db-backup")]
     [InlineData("#Ansible: None", "a")]
     [InlineData("# dcron: name=mine\n#Ansible: other", "mine")]
-    public void Prefers_the_name_in_a_comment(string comment, string slug) => Assert.Equal(slug, crontab.Names($"{comment}\n@daily a")[0][..^13]);
+    public void Prefers_the_name_in_a_comment(string comment, string slug) =>
+        Assert.Equal(slug, crontab.Names($"{comment}\n@daily a")[0][..^13]);
 
     [Fact]
     public void Names_and_digests_are_stable_across_releases()
@@ -58,7 +66,10 @@ public sealed class WatchedIdentitySpec
         crontab.Read("@daily a 2\n@daily b\n");
         crontab.Read("@dayly a 2\n@daily b\n");
 
-        Assert.Equal(name, Assert.Single(crontab.Read("@dayly a 2\n").Memory.Lines).GetJobName(EditedCrontab.AliceFile).Value);
+        Assert.Equal(
+            name,
+            Assert.Single(crontab.Read("@dayly a 2\n").Memory.Lines).GetJobName(EditedCrontab.AliceFile).Value
+        );
         Assert.Equal([name], crontab.Names("@hourly a 2"));
     }
 
@@ -69,7 +80,7 @@ public sealed class WatchedIdentitySpec
         other.Read($"{Once}H 0~23 * * * a old\n");
 
         var here = crontab.Job($"{Once}H 0~23 * * * a%one");
-var there = other.Job($"A=1\n{Once}H\t0~23 * * *  a%two");
+        var there = other.Job($"A=1\n{Once}H\t0~23 * * *  a%two");
 
         Assert.Equal((here.Name, here.Crontab!.Digest), (there.Name, there.Crontab!.Digest));
         Assert.Equal(here.Schedule.Next(DateTimeOffset.UnixEpoch), there.Schedule.Next(DateTimeOffset.UnixEpoch));
@@ -79,7 +90,22 @@ var there = other.Job($"A=1\n{Once}H\t0~23 * * *  a%two");
     public void Once_lines_differ_by_group_file_name_account_and_author()
     {
         var file = EditedCrontab.AliceFile;
-        var users = new[] { file, file with { Group = "staging" }, file with { Path = "/bob" }, file with { Account = "bob" } };
+        var users = new[]
+        {
+            file,
+            file with
+            {
+                Group = "staging",
+            },
+            file with
+            {
+                Path = "/bob",
+            },
+            file with
+            {
+                Account = "bob",
+            },
+        };
         var byRoot = new EditedCrontab(EditedCrontab.SystemFile).Job($"{Once}@daily alice a").Name;
         Assert.Distinct(users.Select(each => new EditedCrontab(each).Job($"{Once}@daily a").Name).Append(byRoot));
     }
@@ -89,8 +115,15 @@ var there = other.Job($"A=1\n{Once}H\t0~23 * * *  a%two");
     {
         string[] variants =
         [
-            "@daily a", "@hourly a", "@daily b", "@daily -s a", "@daily -n a", "CRON_TZ=Asia/Tokyo\n@daily a", "# dcron: timeout=1s\n@daily a",
-            "# dcron: retries=1\n@daily a", "# dcron: label=a=b\n@daily a",
+            "@daily a",
+            "@hourly a",
+            "@daily b",
+            "@daily -s a",
+            "@daily -n a",
+            "CRON_TZ=Asia/Tokyo\n@daily a",
+            "# dcron: timeout=1s\n@daily a",
+            "# dcron: retries=1\n@daily a",
+            "# dcron: label=a=b\n@daily a",
         ];
         Assert.Distinct(variants.Select(text => new EditedCrontab(EditedCrontab.Standalone).Job(text).Crontab!.Digest));
     }

@@ -15,22 +15,50 @@ public sealed class WatchedReadingSpec
     public void A_line_gets_the_variables_above_it_without_sending_them_to_the_cluster()
     {
         var file = EditedCrontab.SystemFile with { TimeZone = "Europe/Berlin", Pam = true, Sendmail = "/sendmail" };
-        var reading = new EditedCrontab(file).Read("MAILTO=\"\"\nTZ=Asia/Tokyo\nSHELL=/bin/bash\nHOME=/srv\n0 3 * * * alice -ns -q cat%hunter2\nLATE=1\n");
+        var reading = new EditedCrontab(file).Read(
+            "MAILTO=\"\"\nTZ=Asia/Tokyo\nSHELL=/bin/bash\nHOME=/srv\n0 3 * * * alice -ns -q cat%hunter2\nLATE=1\n"
+        );
 
         var line = Assert.Single(reading.Lines);
         var work = (ShellWork)line.Job.Work;
         Assert.Empty(reading.Notes);
-        Assert.Equal(["HOME=/srv", "MAILTO=", "SHELL=/bin/bash", "TZ=Asia/Tokyo"], work.Environment.Select(each => $"{each.Key}={each.Value}"));
-        Assert.True(work is { Command: "cat", Stdin: "hunter2\n", User: "alice", Shell: "/bin/bash", WorkingDirectory: "/srv", Pam: true });
-        Assert.True(line.Job is { Schedule.TimeZone: "Europe/Berlin", Overlap: OverlapPolicy.Skip, Misfire.Policy: CatchUp.Skip, Crontab.Line: 5 });
-        Assert.True(line.Launch is { Sendmail: "/sendmail", MailsOnlyFailures: true, MayUseSecrets: true, InheritsEnvironment: false });
+        Assert.Equal(
+            ["HOME=/srv", "MAILTO=", "SHELL=/bin/bash", "TZ=Asia/Tokyo"],
+            work.Environment.Select(each => $"{each.Key}={each.Value}")
+        );
+        Assert.True(
+            work
+                is {
+                    Command: "cat",
+                    Stdin: "hunter2\n",
+                    User: "alice",
+                    Shell: "/bin/bash",
+                    WorkingDirectory: "/srv",
+                    Pam: true
+                }
+        );
+        Assert.True(
+            line.Job
+                is {
+                    Schedule.TimeZone: "Europe/Berlin",
+                    Overlap: OverlapPolicy.Skip,
+                    Misfire.Policy: CatchUp.Skip,
+                    Crontab.Line: 5
+                }
+        );
+        Assert.True(
+            line.Launch
+                is { Sendmail: "/sendmail", MailsOnlyFailures: true, MayUseSecrets: true, InheritsEnvironment: false }
+        );
         Assert.DoesNotMatch("hunter2|Tokyo", JobDocument.ToJson(line.DeclaredJob));
     }
 
     [Fact]
     public void Like_cronie_opens_no_PAM_session_for_root_in_a_system_crontab()
     {
-        var reading = new EditedCrontab(EditedCrontab.SystemFile with { Pam = true, Flavor = CronFlavor.Cronie }).Read("@daily root a\n@daily alice b\n");
+        var reading = new EditedCrontab(EditedCrontab.SystemFile with { Pam = true, Flavor = CronFlavor.Cronie }).Read(
+            "@daily root a\n@daily alice b\n"
+        );
 
         Assert.Equal([false, true], reading.Lines.Select(line => ((ShellWork)line.Job.Work).Pam));
     }
@@ -41,13 +69,15 @@ public sealed class WatchedReadingSpec
     [InlineData("A=x # y\r", "x # y")]
     [InlineData("'A'=$B", "$B")]
     [InlineData("=======\nB'=1\nA=2", "2")]
-    public void Reads_values_as_cron_does(string line, string value) => Assert.Equal(value, crontab.Work($"{line}\n@daily a").Environment["A"]);
+    public void Reads_values_as_cron_does(string line, string value) =>
+        Assert.Equal(value, crontab.Work($"{line}\n@daily a").Environment["A"]);
 
     [Theory]
     [InlineData(@"echo a\\b \% \n", @"echo a\b % \n")]
     [InlineData("root x", "root x")]
     [InlineData("echo \u001b[0m\r", "echo \u001b[0m\r")]
-    public void Reads_commands_as_cron_does(string written, string command) => Assert.Equal(command, crontab.Work($"@daily {written}").Command);
+    public void Reads_commands_as_cron_does(string written, string command) =>
+        Assert.Equal(command, crontab.Work($"@daily {written}").Command);
 
     [Theory]
     [InlineData("hunter2\n", "bad minute")]
@@ -100,22 +130,36 @@ public sealed class WatchedReadingSpec
 
         var line = Assert.Single(reading.Lines);
         Assert.Equal(3, Assert.Single(reading.Notes).Line);
-        Assert.True(line.Job is { Schedule.Text: "0 0 L * *", Work: ShellWork { Pam: false }, CopyOutput: [{ To: OutputPlace.Log }] });
+        Assert.True(
+            line.Job
+                is { Schedule.Text: "0 0 L * *", Work: ShellWork { Pam: false }, CopyOutput: [{ To: OutputPlace.Log }] }
+        );
         Assert.True(line.Launch is { Sendmail: null, InheritsEnvironment: true });
     }
 
     [Fact]
     public void Directives_apply_to_the_next_line_when_watched_and_when_imported()
     {
-        const string text = "# dcron: name=report, timeout=10m\n# why\n#dcron:retries=2 overlap=queue once label=team=\"a b\"\n@daily root a\n@daily root b\n";
+        const string text =
+            "# dcron: name=report, timeout=10m\n# why\n#dcron:retries=2 overlap=queue once label=team=\"a b\"\n@daily root a\n@daily root b\n";
         var watched = new EditedCrontab(EditedCrontab.SystemFile).Read(text).Lines;
         var imported = CrontabReader.Read(text, new CrontabOptions()).Jobs;
 
-        foreach (var (first, second) in new[] { (watched[0].Job, watched[1].Job), (imported[0].Definition, imported[1].Definition) })
+        foreach (
+            var (first, second) in new[]
+            {
+                (watched[0].Job, watched[1].Job),
+                (imported[0].Definition, imported[1].Definition),
+            }
+        )
         {
-            Assert.True(first is { Timeout.TotalMinutes: 10, Retry.Attempts: 3, Overlap: OverlapPolicy.Queue, IsLocal: false });
+            Assert.True(
+                first is { Timeout.TotalMinutes: 10, Retry.Attempts: 3, Overlap: OverlapPolicy.Queue, IsLocal: false }
+            );
             Assert.Equal("a b", first.Labels["team"]);
-            Assert.True(second is { Timeout: null, Retry.Attempts: 1, Overlap: OverlapPolicy.Allow, Labels.IsEmpty: true });
+            Assert.True(
+                second is { Timeout: null, Retry.Attempts: 1, Overlap: OverlapPolicy.Allow, Labels.IsEmpty: true }
+            );
         }
 
         var plain = CrontabReader.Read("# dcron: name=report\n@daily root a", new CrontabOptions()).Jobs[0];
@@ -147,7 +191,11 @@ public sealed class WatchedReadingSpec
     {
         var reading = crontab.Read(text + "\n");
         Assert.Equal(isLocal, Assert.Single(reading.Lines).Job.IsLocal);
-        Assert.Contains(warning, Assert.Single(reading.Notes, note => note.Severity == CrontabSeverity.Warning).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            warning,
+            Assert.Single(reading.Notes, note => note.Severity == CrontabSeverity.Warning).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -168,9 +216,13 @@ public sealed class WatchedReadingSpec
         var reading = new EditedCrontab(EditedCrontab.SystemFile).Read($"{comment}\n@daily root a\n");
 
         Assert.Empty(reading.Notes);
-        Assert.Equal(Describe(new EditedCrontab(EditedCrontab.SystemFile).Job($"# dcron: {canonical}\n@daily root a")), Describe(Assert.Single(reading.Lines).Job));
+        Assert.Equal(
+            Describe(new EditedCrontab(EditedCrontab.SystemFile).Job($"# dcron: {canonical}\n@daily root a")),
+            Describe(Assert.Single(reading.Lines).Job)
+        );
 
-        static string Describe(JobDefinition job) => $"{job.IsLocal} {job.Timeout} {job.Retry} {job.Overlap} {string.Join(' ', job.Labels)}";
+        static string Describe(JobDefinition job) =>
+            $"{job.IsLocal} {job.Timeout} {job.Retry} {job.Overlap} {string.Join(' ', job.Labels)}";
     }
 
     [Fact]
@@ -179,29 +231,50 @@ public sealed class WatchedReadingSpec
         const string text = "# dcron: success=1 success=24\n@daily a";
 
         Assert.Equal([0, 1, 24], crontab.Work(text).SuccessExitCodes);
-        Assert.Equal([0, 1, 24], ((ShellWork)CrontabReader.Read(text, new CrontabOptions()).Jobs[0].Definition.Work).SuccessExitCodes);
+        Assert.Equal(
+            [0, 1, 24],
+            ((ShellWork)CrontabReader.Read(text, new CrontabOptions()).Jobs[0].Definition.Work).SuccessExitCodes
+        );
     }
 
     [Fact]
     public void The_comments_of_a_disabled_line_do_not_apply_to_the_next() =>
-        Assert.Equal(new EditedCrontab().Names("@daily b"), crontab.Names("#Ansible: old\n# dcron: once\n#0 3 * * * a\n@daily b"));
+        Assert.Equal(
+            new EditedCrontab().Names("@daily b"),
+            crontab.Names("#Ansible: old\n# dcron: once\n#0 3 * * * a\n@daily b")
+        );
 
     [Fact]
     public void Any_edit_gives_distinct_valid_names_and_jobs_that_round_trip_as_documents()
     {
         string[] samples =
         [
-            "*/5 1-4,22 1 jan,feb mon-fri root -n cd /a && b%c", "@reboot alice x", "# dcron: once", "# dcron: name=a timeout=1h label=a=b", "#Ansible: é",
-            "H 0~5 * * * root bash -c 'x'", "CRON_TZ=Asia/Tokyo", "HOME='/a'", "@every 2w from 2027-01-08 root x", "0 0 31 2 * root x", "@daily root x",
+            "*/5 1-4,22 1 jan,feb mon-fri root -n cd /a && b%c",
+            "@reboot alice x",
+            "# dcron: once",
+            "# dcron: name=a timeout=1h label=a=b",
+            "#Ansible: é",
+            "H 0~5 * * * root bash -c 'x'",
+            "CRON_TZ=Asia/Tokyo",
+            "HOME='/a'",
+            "@every 2w from 2027-01-08 root x",
+            "0 0 31 2 * root x",
+            "@daily root x",
         ];
         const string noise = " \t\r\0\u001b\u0085*/-,~#%\\\"'=|@0Hé";
         var random = new Random(28);
-var jobs = 0;
-        EditedCrontab[] files = [crontab, new(EditedCrontab.SystemFile with { Pam = true }), new(EditedCrontab.Standalone)];
+        var jobs = 0;
+        EditedCrontab[] files =
+        [
+            crontab,
+            new(EditedCrontab.SystemFile with { Pam = true }),
+            new(EditedCrontab.Standalone),
+        ];
         for (var round = 0; round < 1000; round++)
         {
             var text = (string.Join('\n', random.GetItems(samples, 6)) + "\n").ToCharArray();
-            for (var i = random.Next(4); i > 0; i--) text[random.Next(text.Length)] = noise[random.Next(noise.Length)];
+            for (var i = random.Next(4); i > 0; i--)
+                text[random.Next(text.Length)] = noise[random.Next(noise.Length)];
             var lines = files[round % 3].Read(new string(text)).Lines;
 
             Assert.Distinct(lines.Select(line => line.Job.Name));
@@ -224,17 +297,40 @@ var jobs = 0;
     public void Large_crontabs_do_not_displace_root_or_small_crontabs(int commandLength)
     {
         (string Account, int Count)[] sizes = [("a", 1001), ("b", 1000), ("small", 5), ("root", 800)];
-        var files = sizes.Select(size =>
-        {
-            var file = new WatchedFile($"/spool/{size.Account}", "web1") { Account = size.Account, IsOwnedByRoot = size.Account == "root" };
-            return (file, new EditedCrontab(file).Read(string.Concat(Enumerable.Repeat($"@daily {new string('x', commandLength)}\n", size.Count))).Lines);
-        }).ToList();
+        var files = sizes
+            .Select(size =>
+            {
+                var file = new WatchedFile($"/spool/{size.Account}", "web1")
+                {
+                    Account = size.Account,
+                    IsOwnedByRoot = size.Account == "root",
+                };
+                return (
+                    file,
+                    new EditedCrontab(file)
+                        .Read(
+                            string.Concat(Enumerable.Repeat($"@daily {new string('x', commandLength)}\n", size.Count))
+                        )
+                        .Lines
+                );
+            })
+            .ToList();
         var problems = new List<string>();
 
-        var counts = WatchedQuota.Admit(files, problems).CountBy(line => ((ShellWork)line.Job.Work).User!).ToDictionary();
+        var counts = WatchedQuota
+            .Admit(files, problems)
+            .CountBy(line => ((ShellWork)line.Job.Work).User!)
+            .ToDictionary();
 
-        Assert.Equal((WatchedFile.MaxJobsPerUser, 800, 5, 2), (files[0].Lines.Length, counts["root"], counts["small"], problems.Count));
+        Assert.Equal(
+            (WatchedFile.MaxJobsPerUser, 800, 5, 2),
+            (files[0].Lines.Length, counts["root"], counts["small"], problems.Count)
+        );
         Assert.InRange(counts["a"] - counts["b"], 0, 1);
-        Assert.InRange(counts.Values.Sum(), 1000, Math.Min(WatchedCrontabs.MaxLines, WatchedCrontabs.MaxBytes / commandLength));
+        Assert.InRange(
+            counts.Values.Sum(),
+            1000,
+            Math.Min(WatchedCrontabs.MaxLines, WatchedCrontabs.MaxBytes / commandLength)
+        );
     }
 }

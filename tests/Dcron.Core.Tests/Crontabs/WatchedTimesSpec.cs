@@ -30,9 +30,11 @@ public sealed class WatchedTimesSpec
     [InlineData("CRON_TZ=Asia/Tokyo\nCRON_TZ=\"\"", "Europe/Berlin")]
     [InlineData("CRON_TZ=Mars", "Europe/Berlin")]
     [InlineData("TZ=Asia/Tokyo", "Europe/Berlin")]
-    public void Only_CRON_TZ_changes_the_time_zone_of_a_schedule(string variables, string? zone) => Assert.Equal(zone, crontab.Job($"{variables}\n@daily a").Schedule.TimeZone);
+    public void Only_CRON_TZ_changes_the_time_zone_of_a_schedule(string variables, string? zone) =>
+        Assert.Equal(zone, crontab.Job($"{variables}\n@daily a").Schedule.TimeZone);
 
-    // Due times from 00:00 until 03:00 UTC. Berlin changes at 01:00 UTC: from 02:00 to 03:00 in spring, and back in autumn.
+    // Due times from 00:00 until 03:00 UTC. Berlin changes at 01:00 UTC: from 02:00 to 03:00 in spring, and back in
+    // autumn.
     [Theory]
     [InlineData("30 2 * * *", "01:00", "00:30")]
     [InlineData("30 1-3 * * *", "00:30 01:00 01:30", "00:30 02:30")]
@@ -52,7 +54,7 @@ public sealed class WatchedTimesSpec
         string TimesOn(int month, int day)
         {
             var start = new DateTimeOffset(2027, month, day, 0, 0, 0, TimeSpan.Zero);
-var times = new List<string>();
+            var times = new List<string>();
             for (var due = schedule.Next(start.AddSeconds(-1)); due < start.AddHours(3); due = schedule.Next(due.Value))
                 times.Add(due.Value.ToString("HH:mm", CultureInfo.InvariantCulture));
             return string.Join(' ', times);
@@ -66,10 +68,10 @@ var times = new List<string>();
         for (var round = 0; round < 1000; round++)
         {
             var minute = Field(0, 59);
-var hour = Field(0, 23);
-var day = Field(1, 31);
-var month = Field(1, 12);
-var weekday = Field(0, 7);
+            var hour = Field(0, 23);
+            var day = Field(1, 31);
+            var month = Field(1, 12);
+            var weekday = Field(0, 7);
             var text = $"{minute.Text} {hour.Text} {day.Text} {month.Text} {weekday.Text}";
             var after = new DateTimeOffset(2027, 1, 1, 0, 0, 0, TimeSpan.Zero).AddMinutes(random.Next(500_000));
             var dates = Enumerable.Range(0, 400).Select(days => (after - after.TimeOfDay).AddDays(days)).ToList();
@@ -77,30 +79,42 @@ var weekday = Field(0, 7);
                 from date in dates
                 let byDay = day.Values.Contains(date.Day)
                 let byWeekday = weekday.Values.Any(value => value % 7 == (int)date.DayOfWeek)
-                where month.Values.Contains(date.Month) && (day.Text[0] == '*' || weekday.Text[0] == '*' ? byDay && byWeekday : byDay || byWeekday)
+                where
+                    month.Values.Contains(date.Month)
+                    && (day.Text[0] == '*' || weekday.Text[0] == '*' ? byDay && byWeekday : byDay || byWeekday)
                 from h in hour.Values
                 from m in minute.Values
                 select (DateTimeOffset?)date.AddHours(h).AddMinutes(m);
 
             var next = new EditedCrontab().Job($"{text} a").Schedule.Next(after);
 
-            Assert.Equal((text, matches.FirstOrDefault(due => due > after)), (text, next < dates[^1].AddDays(1) ? next : null));
+            Assert.Equal(
+                (text, matches.FirstOrDefault(due => due > after)),
+                (text, next < dates[^1].AddDays(1) ? next : null)
+            );
         }
 
         (string Text, SortedSet<int> Values) Field(int low, int high)
         {
             var items = new List<string>();
-var values = new SortedSet<int>();
+            var values = new SortedSet<int>();
             for (var count = random.Next(1, 4); count > 0; count--)
             {
                 var a = random.Next(low, high + 1);
-var b = random.Next(low, high + 1);
-var n = random.Next(1, high + 4);
+                var b = random.Next(low, high + 1);
+                var n = random.Next(1, high + 4);
                 (string, int, int, int)[] forms =
-                    [("*", low, high, 1), ($"*/{n}", low, high, n), ($"{a}", a, a, 1), ($"{a}-{b}", a, b, 1), ($"{a}-{b}/{n}", a, b, n)];
+                [
+                    ("*", low, high, 1),
+                    ($"*/{n}", low, high, n),
+                    ($"{a}", a, a, 1),
+                    ($"{a}-{b}", a, b, 1),
+                    ($"{a}-{b}/{n}", a, b, n),
+                ];
                 var (item, first, last, step) = forms[random.Next(forms.Length)];
                 items.Add(item);
-                for (var value = first; value <= last; value += step) values.Add(value);
+                for (var value = first; value <= last; value += step)
+                    values.Add(value);
             }
 
             return (string.Join(',', items), values);

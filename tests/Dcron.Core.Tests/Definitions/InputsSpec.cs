@@ -12,11 +12,15 @@ namespace Dcron.Core.Tests.Definitions;
 
 public sealed class InputsSpec
 {
-    private static readonly JobDefinition Job = JobDocumentSpec.Read(Document("""
-        {"name": "day", "kind": "date", "description": "Which"}, {"name": "region", "choices": ["eu", "us"], "default": "eu"},
-        {"name": "most", "kind": "number", "default": 5}, {"name": "dry_run", "kind": "boolean", "default": true},
-        {"name": "note", "default": ""}, {"name": "folder", "default": "out"}
-        """));
+    private static readonly JobDefinition Job = JobDocumentSpec.Read(
+        Document(
+            """
+            {"name": "day", "kind": "date", "description": "Which"}, {"name": "region", "choices": ["eu", "us"], "default": "eu"},
+            {"name": "most", "kind": "number", "default": 5}, {"name": "dry_run", "kind": "boolean", "default": true},
+            {"name": "note", "default": ""}, {"name": "folder", "default": "out"}
+            """
+        )
+    );
 
     [Fact]
     public void Inputs_round_trip_through_json() => Assert.Equal(Job, JobDocumentSpec.Read(JobDocument.ToJson(Job)));
@@ -26,13 +30,29 @@ public sealed class InputsSpec
     [InlineData("""{"name": "dry-run"}""", "inputs[0].name: is not a valid input name")]
     [InlineData("""{"name": "a"}, {"name": "a"}""", "inputs[1].name: is already used by another input")]
     [InlineData("""{"name": "a", "kind": "choice"}""", "inputs[0].choices: is required when kind is choice")]
-    [InlineData("""{"name": "a", "kind": "date", "choices": ["x"]}""", "inputs[0].choices: applies only when kind is choice")]
+    [InlineData(
+        """{"name": "a", "kind": "date", "choices": ["x"]}""",
+        "inputs[0].choices: applies only when kind is choice"
+    )]
     [InlineData("""{"name": "a", "choices": ["${secret:db}"]}""", "inputs[0].choices: must not name a secret")]
     [InlineData("""{"name": "a", "choices": ["x"], "default": "y"}""", "inputs[0].default: must be one of x")]
-    [InlineData("""{"name": "a", "kind": "secret", "default": "y"}""", "inputs[0].default: must be empty when kind is secret")]
+    [InlineData(
+        """{"name": "a", "kind": "secret", "default": "y"}""",
+        "inputs[0].default: must be empty when kind is secret"
+    )]
     [InlineData("""{"name": "a"}""", "inputs[0].default: is required because automatic runs cannot prompt", "@daily")]
-    [InlineData("""{"name": "a"}""", "inputs: are passed as environment variables", "@manually", """{"kind": "noop"}""")]
-    public void Rejects_an_invalid_input_declaration(string inputs, string error, string schedule = "@manually", string? work = null)
+    [InlineData(
+        """{"name": "a"}""",
+        "inputs: are passed as environment variables",
+        "@manually",
+        """{"kind": "noop"}"""
+    )]
+    public void Rejects_an_invalid_input_declaration(
+        string inputs,
+        string error,
+        string schedule = "@manually",
+        string? work = null
+    )
     {
         JobDocument.TryRead(JsonElement.Parse(Document(inputs, schedule, work)), null, out _, out var problems);
 
@@ -41,7 +61,10 @@ public sealed class InputsSpec
 
     [Theory]
     [InlineData("""{}""", "input 'day' has to be given")]
-    [InlineData("""{"day": "2027-02-30", "region": "EU"}""", "such as 2027-01-31; input 'region' must be one of eu, us")]
+    [InlineData(
+        """{"day": "2027-02-30", "region": "EU"}""",
+        "such as 2027-01-31; input 'region' must be one of eu, us"
+    )]
     [InlineData("""{"regoin": "eu"}""", "no input 'regoin' (did you mean 'region'?)")]
     [InlineData("""{"most": "1,5"}""", "'most' must be a number")]
     [InlineData("""{"most": "-"}""", "'most' must be a number")]
@@ -52,7 +75,10 @@ public sealed class InputsSpec
     {
         var story = Story.Create(Job);
 
-        Assert.Contains(told, Assert.IsType<JobReply.Refused>(story.Send(ParseRunCommand($$"""{"inputs": {{inputs}} }"""))).Reason);
+        Assert.Contains(
+            told,
+            Assert.IsType<JobReply.Refused>(story.Send(ParseRunCommand($$"""{"inputs": {{inputs}} }"""))).Reason
+        );
         Assert.Empty(story.Planned);
     }
 
@@ -71,24 +97,38 @@ public sealed class InputsSpec
     [Fact]
     public void A_new_default_revokes_armed_attempts_but_a_new_description_does_not()
     {
-        Assert.False(Job.HasSameLaunches(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Default = "us" }) }));
-        Assert.True(Job.HasSameLaunches(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Description = "Where" }) }));
+        Assert.False(
+            Job.HasSameLaunches(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Default = "us" }) })
+        );
+        Assert.True(
+            Job.HasSameLaunches(
+                Job with
+                {
+                    Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Description = "Where" }),
+                }
+            )
+        );
     }
 
     [Theory]
     [InlineData("""{"inputs": {"path": "x"}}""", Right.Operate)]
     [InlineData("""{"inputs": {"a": "x"}, "environment": {"PATH": "x"}}""", Right.Edit)]
     [InlineData("""{"inputs": {"a": "x"}, "arguments": ["x"]}""", Right.Edit)]
-    public void Inputs_need_the_operate_right_and_other_overrides_the_edit_right(string body, Right right) => Assert.Equal(right, RequiredRights.For(ParseRunCommand(body)));
+    public void Inputs_need_the_operate_right_and_other_overrides_the_edit_right(string body, Right right) =>
+        Assert.Equal(right, RequiredRights.For(ParseRunCommand(body)));
 
     [Fact]
     public void Accepts_JSON_booleans_and_numbers_as_inputs_but_not_as_variables()
     {
         Assert.Equal(
             ParseRunCommand("""{"inputs": {"a": "true", "b": "false", "most": "2.5"}}""").Overrides.Environment,
-            ParseRunCommand("""{"inputs": {"a": true, "b": false, "most": 2.5}}""").Overrides.Environment);
+            ParseRunCommand("""{"inputs": {"a": true, "b": false, "most": 2.5}}""").Overrides.Environment
+        );
 
-        RunDocument.Read(JsonElement.Parse("""{"environment": {"A": true}, "inputs": {"a": [true]}}"""), out var problems);
+        RunDocument.Read(
+            JsonElement.Parse("""{"environment": {"A": true}, "inputs": {"a": [true]}}"""),
+            out var problems
+        );
         Assert.Equal(["environment.A", "inputs.a"], problems.Select(problem => problem.Field));
     }
 

@@ -10,12 +10,18 @@ public sealed class RetryPolicySpec
 
     [Fact]
     public void Delays_grow_up_to_the_maximum_and_end_with_the_last_attempt() =>
-        Assert.Equal([10, 20, 35, null], Enumerable.Range(1, 4).Select(n => Policy.DelayAfter(Attempt(0, n))?.TotalSeconds));
+        Assert.Equal(
+            [10, 20, 35, null],
+            Enumerable.Range(1, 4).Select(n => Policy.DelayAfter(Attempt(0, n))?.TotalSeconds)
+        );
 
     [Fact]
     public void Jitter_spreads_delays_evenly_within_its_fraction()
     {
-        var delays = Enumerable.Range(0, 1000).Select(i => (Policy with { Jitter = 0.4 }).DelayAfter(Attempt(i, 1))!.Value.TotalSeconds).ToList();
+        var delays = Enumerable
+            .Range(0, 1000)
+            .Select(i => (Policy with { Jitter = 0.4 }).DelayAfter(Attempt(i, 1))!.Value.TotalSeconds)
+            .ToList();
 
         Assert.All(delays, d => Assert.InRange(d, 6, 14));
         Assert.InRange(delays.Average(), 9.8, 10.2);
@@ -33,5 +39,6 @@ public sealed class RetryPolicySpec
         }
     }
 
-    private static AttemptId Attempt(int second, int number) => new(ExecutionId.Scheduled(JobId.Of("j"), Story.Noon.AddSeconds(second)), "a", number);
+    private static AttemptId Attempt(int second, int number) =>
+        new(ExecutionId.Scheduled(JobId.Of("j"), Story.Noon.AddSeconds(second)), "a", number);
 }

@@ -17,8 +17,17 @@ public sealed class ScheduleFormatsSpec
     public void Syntax_that_release_0_2_0_cannot_parse_needs_format_3(string text, string? feature)
     {
         var schedule = ScheduleParser.Parse(text, null, JobId.Of("a"));
-        var job = new JobDefinition { Name = JobId.Of("a"), Schedule = schedule, Work = new ShellWork() };
-        var calendar = new CalendarDefinition { Name = CalendarId.Of("a"), Windows = [new CalendarWindow(schedule, TimeSpan.FromHours(1))] };
+        var job = new JobDefinition
+        {
+            Name = JobId.Of("a"),
+            Schedule = schedule,
+            Work = new ShellWork(),
+        };
+        var calendar = new CalendarDefinition
+        {
+            Name = CalendarId.Of("a"),
+            Windows = [new CalendarWindow(schedule, TimeSpan.FromHours(1))],
+        };
 
         Assert.Equal((feature, feature), (JobFormats.FindFormat3Feature(job), JobFormats.FindFormat3Feature(calendar)));
     }

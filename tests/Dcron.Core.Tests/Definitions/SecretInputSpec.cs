@@ -13,19 +13,31 @@ public sealed class SecretInputSpec
 {
     private static readonly JobInput Pin = new("pin", InputKind.Secret) { Default = "" };
     private static readonly JobInput Note = new("note", InputKind.Text) { Default = "" };
-    private static readonly JobDefinition First = Story.Definition("@manually") with { Name = JobId.Of("first"), Inputs = [Note, Pin] };
-    private static readonly RunOverrides GivenValues = new(RunOverrides.None.Environment.Add(Note.Variable, "plain").Add(Pin.Variable, "hunter22"), []);
+    private static readonly JobDefinition First = Story.Definition("@manually") with
+    {
+        Name = JobId.Of("first"),
+        Inputs = [Note, Pin],
+    };
+    private static readonly RunOverrides GivenValues = new(
+        RunOverrides.None.Environment.Add(Note.Variable, "plain").Add(Pin.Variable, "hunter22"),
+        []
+    );
 
     private readonly Chain chain = new();
 
     [Fact]
     public void A_secret_input_round_trips_and_needs_format_3()
     {
-        var job = JobDocumentSpec.Read("""
+        var job = JobDocumentSpec.Read(
+            """
             {"name": "j", "schedule": "@manually", "work": {"kind": "shell", "command": "true"}, "inputs": [{"name": "pin", "kind": "secret"}]}
-            """);
+            """
+        );
 
-        Assert.Equal(new JobInput("pin", InputKind.Secret), Assert.Single(JobDocumentSpec.Read(JobDocument.ToJson(job)).Inputs));
+        Assert.Equal(
+            new JobInput("pin", InputKind.Secret),
+            Assert.Single(JobDocumentSpec.Read(JobDocument.ToJson(job)).Inputs)
+        );
         Assert.Equal("must not be empty", job.Inputs[0].WhyInvalid(""));
         Assert.Equal("a secret input", JobFormats.FindFormat3Feature(job));
         Assert.Null(JobFormats.FindFormat3Feature(job with { Inputs = [Note] }));
@@ -48,17 +60,33 @@ public sealed class SecretInputSpec
     [InlineData(InputKind.Secret)]
     public void A_secret_input_is_not_passed_to_a_dependent_job(InputKind declared)
     {
-        Start(Story.DependentJob(AfterOn.Success, AfterJoin.All, "first") with { Name = JobId.Of("next"), Inputs = [Pin with { Kind = declared }] });
+        Start(
+            Story.DependentJob(AfterOn.Success, AfterJoin.All, "first") with
+            {
+                Name = JobId.Of("next"),
+                Inputs = [Pin with { Kind = declared }],
+            }
+        );
 
         chain.FinishAll("first");
 
-        Assert.Contains("input 'pin' cannot be passed on", Assert.Single(chain.GetDecisions("next", 0, "m1")), StringComparison.Ordinal);
-        Assert.Equal(["plain", "***"], Assert.Single(chain.Events.OfType<JobEvent.ParentEnded>()).Inputs!.Environment.Values);
+        Assert.Contains(
+            "input 'pin' cannot be passed on",
+            Assert.Single(chain.GetDecisions("next", 0, "m1")),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(
+            ["plain", "***"],
+            Assert.Single(chain.Events.OfType<JobEvent.ParentEnded>()).Inputs!.Environment.Values
+        );
     }
 
     private void Start(params JobDefinition[] others)
     {
-        foreach (var job in others.Prepend(First)) chain.Ask(new JobCommand.Put(job));
-        Assert.IsType<JobReply.RunAccepted>(chain.Ask(new JobCommand.Run(First.Name, "m1") { Overrides = GivenValues }));
+        foreach (var job in others.Prepend(First))
+            chain.Ask(new JobCommand.Put(job));
+        Assert.IsType<JobReply.RunAccepted>(
+            chain.Ask(new JobCommand.Run(First.Name, "m1") { Overrides = GivenValues })
+        );
     }
 }

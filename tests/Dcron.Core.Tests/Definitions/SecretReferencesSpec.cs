@@ -12,17 +12,30 @@ public sealed class SecretReferencesSpec
     {
         WorkSpec[] works =
         [
-            new ShellWork { Command = "login " + Reference }, new ShellWork { Arguments = [Reference] }, new HttpWork { Url = "https://example.test/" + Reference },
-            new ShellWork { Arguments = ["login", Reference] }, new ShellWork { Command = "echo ${secret:-none}", Stdin = Reference },
+            new ShellWork { Command = "login " + Reference },
+            new ShellWork { Arguments = [Reference] },
+            new HttpWork { Url = "https://example.test/" + Reference },
+            new ShellWork { Arguments = ["login", Reference] },
+            new ShellWork { Command = "echo ${secret:-none}", Stdin = Reference },
         ];
 
-        Assert.Equal(["work.command", "work.arguments", "work.url", "work.arguments"], works.SelectMany(FieldsWithWarnings));
-        Assert.Equal([true, true, true, false, false], works.Select(work => work == SecretReferences.Resolve(work, _ => "value")));
+        Assert.Equal(
+            ["work.command", "work.arguments", "work.url", "work.arguments"],
+            works.SelectMany(FieldsWithWarnings)
+        );
+        Assert.Equal(
+            [true, true, true, false, false],
+            works.Select(work => work == SecretReferences.Resolve(work, _ => "value"))
+        );
 
-        static IEnumerable<string> FieldsWithWarnings(WorkSpec work) => SecretReferences.GetWarnings(work).Select(warning => warning.Split(':')[0]);
+        static IEnumerable<string> FieldsWithWarnings(WorkSpec work) =>
+            SecretReferences.GetWarnings(work).Select(warning => warning.Split(':')[0]);
     }
 
     [Fact]
     public void Inserts_a_secret_value_literally_without_further_substitution() =>
-        Assert.Equal(new ShellWork { Stdin = "$0" + Reference }, SecretReferences.Resolve(new ShellWork { Stdin = Reference }, _ => "$0" + Reference));
+        Assert.Equal(
+            new ShellWork { Stdin = "$0" + Reference },
+            SecretReferences.Resolve(new ShellWork { Stdin = Reference }, _ => "$0" + Reference)
+        );
 }

@@ -9,7 +9,12 @@ public sealed class JobDocumentAfterSpec
     [Theory]
     [InlineData("""{"jobs":["b"]}""", "after b", AfterOn.Success, AfterJoin.All)]
     [InlineData("""{"jobs":["b","c"],"on":"failure"}""", "after b, c (failure)", AfterOn.Failure, AfterJoin.All)]
-    [InlineData("""{"jobs":["c","b"],"on":"done","join":"any"}""", "after c, b (done, any)", AfterOn.Done, AfterJoin.Any)]
+    [InlineData(
+        """{"jobs":["c","b"],"on":"done","join":"any"}""",
+        "after c, b (done, any)",
+        AfterOn.Done,
+        AfterJoin.Any
+    )]
     public void Dependencies_round_trip_through_json(string after, string text, AfterOn on, AfterJoin join)
     {
         var document = $$$"""{"name":"a","after":{{{after}}},"work":{"kind":"noop"}}""";
@@ -24,7 +29,10 @@ public sealed class JobDocumentAfterSpec
 
     [Fact]
     public void Omits_default_values() =>
-        Assert.Equal("""{"name":"a","after":{"jobs":["b"]},"work":{"kind":"noop"}}""", RoundTrip("""{"name":"a","after":{"jobs":["b"],"on":"success","join":"all"},"work":{"kind":"noop"}}"""));
+        Assert.Equal(
+            """{"name":"a","after":{"jobs":["b"]},"work":{"kind":"noop"}}""",
+            RoundTrip("""{"name":"a","after":{"jobs":["b"],"on":"success","join":"all"},"work":{"kind":"noop"}}""")
+        );
 
     [Theory]
     [InlineData("""{"schedule":"@daily","after":{"jobs":["b"]}}""", "after", "cannot be combined with schedule")]
@@ -49,5 +57,7 @@ public sealed class JobDocumentAfterSpec
     }
 
     private static string RoundTrip(string document) =>
-        JobDocument.TryRead(JsonElement.Parse(document), null, out var job, out var problems) ? JobDocument.ToJson(job) : string.Join("; ", problems);
+        JobDocument.TryRead(JsonElement.Parse(document), null, out var job, out var problems)
+            ? JobDocument.ToJson(job)
+            : string.Join("; ", problems);
 }

@@ -34,7 +34,11 @@ public sealed class JobDocumentAlertsSpec
     [InlineData("""{"alerts":{"afterFailure":2}}""", "alerts.afterFailure", "did you mean 'afterFailures'")]
     [InlineData("""{"pauseAfterFailures":0}""", "pauseAfterFailures", "from 1 to 1000")]
     [InlineData("""{"pauseAfterFailures":1001}""", "pauseAfterFailures", "from 1 to 1000")]
-    [InlineData("""{"pauseAfterFailures":2,"alerts":{"afterFailures":3}}""", "pauseAfterFailures", "would pause without an alert")]
+    [InlineData(
+        """{"pauseAfterFailures":2,"alerts":{"afterFailures":3}}""",
+        "pauseAfterFailures",
+        "would pause without an alert"
+    )]
     public void Rejects_invalid_alert_fields(string members, string field, string message)
     {
         Assert.False(JobDocument.TryRead(Document(members), null, out _, out var problems));
@@ -46,7 +50,14 @@ public sealed class JobDocumentAlertsSpec
     [Fact]
     public void Accepts_equal_alert_and_pause_thresholds()
     {
-        Assert.True(JobDocument.TryRead(Document("""{"pauseAfterFailures":3,"alerts":{"afterFailures":3}}"""), null, out var job, out _));
+        Assert.True(
+            JobDocument.TryRead(
+                Document("""{"pauseAfterFailures":3,"alerts":{"afterFailures":3}}"""),
+                null,
+                out var job,
+                out _
+            )
+        );
 
         Assert.Equal("pauseAfterFailures", JobFormats.FindFormat3Feature(job));
     }
@@ -54,10 +65,18 @@ public sealed class JobDocumentAlertsSpec
     [Fact]
     public void Limits_the_length_of_the_runbook()
     {
-        Assert.False(JobDocument.TryRead(Document($$"""{"runbook":"https://example.org/{{new string('a', 2048)}}"}"""), null, out _, out var problems));
+        Assert.False(
+            JobDocument.TryRead(
+                Document($$"""{"runbook":"https://example.org/{{new string('a', 2048)}}"}"""),
+                null,
+                out _,
+                out var problems
+            )
+        );
 
         Assert.Contains("2048 bytes", Assert.Single(problems).Message);
     }
 
-    private static JsonElement Document(string members) => JsonElement.Parse("""{"name":"a","schedule":"@daily","work":{"kind":"noop"},""" + members[1..]);
+    private static JsonElement Document(string members) =>
+        JsonElement.Parse("""{"name":"a","schedule":"@daily","work":{"kind":"noop"},""" + members[1..]);
 }

@@ -10,14 +10,29 @@ public sealed class JobDocumentProblemsSpec
     [Fact]
     public void Lists_every_problem_at_once()
     {
-        var problems = Problems("""
+        var problems = Problems(
+            """
             {"name":"Nightly","schedul":"@daily","work":{"kind":"shell","command":"a","arguments":["b"],"env":{}},"retry":{"attempts":0,"backoff":0.5},
              "overlap":"wait","timeout":"-1s","labels":[],"target":{"nodes":0}}
-            """);
+            """
+        );
 
         Assert.Equal(
-            ["labels", "name", "overlap", "retry.attempts", "retry.backoff", "schedul", "schedule", "target.nodes", "timeout", "work.arguments", "work.env"],
-            problems.Select(p => p.Field).Order(StringComparer.Ordinal));
+            [
+                "labels",
+                "name",
+                "overlap",
+                "retry.attempts",
+                "retry.backoff",
+                "schedul",
+                "schedule",
+                "target.nodes",
+                "timeout",
+                "work.arguments",
+                "work.env",
+            ],
+            problems.Select(p => p.Field).Order(StringComparer.Ordinal)
+        );
         Assert.All(problems, p => Assert.False(p.Message.EndsWith('.')));
     }
 
@@ -88,7 +103,8 @@ public sealed class JobDocumentProblemsSpec
     [InlineData("""{"startsAt":"0001-01-01T00:00:00+14:00"}""", "startsAt")]
     [InlineData("""{"startsAt":1767225600}""", "startsAt")]
     [InlineData("""{"startsAt":"2027-01-02T00:00:00Z","expiresAt":"2027-01-02T02:00:00+02:00"}""", "expiresAt")]
-    public void Rejects_an_invalid_value_and_names_its_field(string document, string field) => AssertSingleProblem(document, field);
+    public void Rejects_an_invalid_value_and_names_its_field(string document, string field) =>
+        AssertSingleProblem(document, field);
 
     [Fact]
     public void Lists_missing_required_fields_with_examples()
@@ -102,7 +118,15 @@ public sealed class JobDocumentProblemsSpec
     [Fact]
     public void Rejects_invalid_UTF_8()
     {
-        byte[] bytes = [.. Encoding.UTF8.GetBytes("{\"description\":\""), 0xC3, 0x28, .. Encoding.UTF8.GetBytes("\",\""), 0xFF, .. Encoding.UTF8.GetBytes("\":1}")];
+        byte[] bytes =
+        [
+            .. Encoding.UTF8.GetBytes("{\"description\":\""),
+            0xC3,
+            0x28,
+            .. Encoding.UTF8.GetBytes("\",\""),
+            0xFF,
+            .. Encoding.UTF8.GetBytes("\":1}"),
+        ];
         using var json = JsonDocument.Parse(bytes);
 
         Assert.False(JobDocument.TryRead(json.RootElement, JobId.Of("a"), out _, out var problems));
@@ -113,7 +137,9 @@ public sealed class JobDocumentProblemsSpec
     [Fact]
     public void Lists_a_hundred_problems_and_counts_the_rest()
     {
-        var problems = Problems("{" + string.Join(",", Enumerable.Range(0, 5000).Select(i => $"\"unknown{i}\":{i}")) + "}");
+        var problems = Problems(
+            "{" + string.Join(",", Enumerable.Range(0, 5000).Select(i => $"\"unknown{i}\":{i}")) + "}"
+        );
 
         Assert.Equal(101, problems.Count);
         Assert.Equal("4903 more problems are not shown", problems[^1].Message);
@@ -121,9 +147,13 @@ public sealed class JobDocumentProblemsSpec
 
     [Fact]
     public void Truncates_and_sanitizes_field_names_in_problems() =>
-        Assert.True(Problems($$"""{"a\u0000b{{new string('x', 5000)}}":1}""").All(p => p.Field.Length <= 60 && !p.Field.Any(char.IsControl)));
+        Assert.True(
+            Problems($$"""{"a\u0000b{{new string('x', 5000)}}":1}""")
+                .All(p => p.Field.Length <= 60 && !p.Field.Any(char.IsControl))
+        );
 
-    private static Problem AssertSingleProblem(string document, string field) => Assert.Single(Problems(document), p => p.Field == field);
+    private static Problem AssertSingleProblem(string document, string field) =>
+        Assert.Single(Problems(document), p => p.Field == field);
 
     private static IReadOnlyList<Problem> Problems(string text)
     {

@@ -29,8 +29,7 @@ public sealed class JobDocumentSpec
     [Fact]
     public void Reads_and_writes_every_member()
     {
-        const string full =
-            """
+        const string full = """
             {"name":"nightly","description":"Back up\nall of it","labels":{"cost":"","team":"db"},"owner":{"name":"Ops","email":"ops@example.org"},
             "schedule":"0 3 * * *","timezone":"Europe/Berlin",
             "work":{"kind":"shell","command":"backup && echo \"done\"","shell":"/bin/bash","workingDirectory":"/srv","environment":{"LANG":"C"},"user":"backup","stdin":"x\n"},
@@ -47,8 +46,7 @@ public sealed class JobDocumentSpec
     [Fact]
     public void Reads_and_writes_every_member_of_http_work()
     {
-        const string text =
-            """
+        const string text = """
             {"name":"ping","schedule":"@hourly","work":{"kind":"http","method":"POST","url":"https://example.org/a?b=c","headers":{"Accept":"*/*"},"body":"{}","expectedStatus":[200,204],"expectedBody":"^ok","tls":{"caFile":"/ca.pem","certificateFile":"/c.pem","keyFile":"/k.pem"}}}
             """;
 
@@ -58,8 +56,12 @@ public sealed class JobDocumentSpec
     [Fact]
     public void A_single_expected_status_equals_a_one_element_array()
     {
-        var alone = Read("""{"name":"a","schedule":"@daily","work":{"kind":"http","url":"http://a","expectedStatus":204}}""");
-        var array = Read("""{"name":"a","schedule":"@daily","work":{"kind":"http","url":"http://a","expectedStatus":[204]}}""");
+        var alone = Read(
+            """{"name":"a","schedule":"@daily","work":{"kind":"http","url":"http://a","expectedStatus":204}}"""
+        );
+        var array = Read(
+            """{"name":"a","schedule":"@daily","work":{"kind":"http","url":"http://a","expectedStatus":[204]}}"""
+        );
 
         Assert.Equal(alone, array);
     }
@@ -69,17 +71,24 @@ public sealed class JobDocumentSpec
     {
         Assert.Equal(
             Read(Minimal),
-            Read("""
+            Read(
+                """
                 {"name":"a","schedule":"@daily","work":{"kind":"noop"},"timezone":null,"labels":{"x":null},"owner":null,"retry":{"attempts":null},
                  "timeout":null,"target":{"nodes":null},"history":{"maxAge":null},"startsAt":null}
-                """));
+                """
+            )
+        );
     }
 
     [Fact]
     public void Ignores_member_order_and_time_offsets()
     {
-        var one = Read("""{"name":"a","labels":{"b":"1","a":"2"},"schedule":"@daily","startsAt":"2027-01-01T02:00:00+02:00","work":{"kind":"noop"}}""");
-        var other = Read("""{"work":{"kind":"noop"},"startsAt":"2027-01-01t00:00:00z","schedule":"@daily","labels":{"a":"2","b":"1"},"name":"a"}""");
+        var one = Read(
+            """{"name":"a","labels":{"b":"1","a":"2"},"schedule":"@daily","startsAt":"2027-01-01T02:00:00+02:00","work":{"kind":"noop"}}"""
+        );
+        var other = Read(
+            """{"work":{"kind":"noop"},"startsAt":"2027-01-01t00:00:00z","schedule":"@daily","labels":{"a":"2","b":"1"},"name":"a"}"""
+        );
 
         Assert.Equal(JobDocument.ToJson(one), JobDocument.ToJson(other));
     }
@@ -120,7 +129,10 @@ public sealed class JobDocumentSpec
     internal static JobDefinition Read(string text)
     {
         using var json = JsonDocument.Parse(text);
-        Assert.True(JobDocument.TryRead(json.RootElement, null, out var job, out var problems), string.Join("\n", problems));
+        Assert.True(
+            JobDocument.TryRead(json.RootElement, null, out var job, out var problems),
+            string.Join("\n", problems)
+        );
         return job;
     }
 }

@@ -59,14 +59,17 @@ public sealed class JobDocumentWorkSpec
     [InlineData("""{"kind":"http","url":"https://a","tls":{"skipVerify":true,"caFile":"/c"}}""", "work.tls.caFile")]
     [InlineData("""{"kind":"http","url":"https://a","tls":{"verify":false}}""", "work.tls.verify")]
     [InlineData("""{"kind":"shell","command":"\r"}""", "work.command")]
-    public void Rejects_invalid_work_and_names_the_field(string work, string field) => Assert.Equal(field, Assert.Single(Problems(work)).Field);
+    public void Rejects_invalid_work_and_names_the_field(string work, string field) =>
+        Assert.Equal(field, Assert.Single(Problems(work)).Field);
 
     [Theory]
     [InlineData(@"cd /srv\r\n./backup.sh\r\n", "cd /srv\n./backup.sh\n")]
     [InlineData(@"backup.sh\r", "backup.sh")]
     public void Normalizes_Windows_line_endings_in_a_command(string written, string command)
     {
-        using var document = JsonDocument.Parse($$$"""{"name":"a","schedule":"@daily","work":{"kind":"shell","command":"{{{written}}}"}}""");
+        using var document = JsonDocument.Parse(
+            $$$"""{"name":"a","schedule":"@daily","work":{"kind":"shell","command":"{{{written}}}"}}"""
+        );
 
         Assert.True(JobDocument.TryRead(document.RootElement, null, out var job, out _));
         Assert.Equal(command, ((ShellWork)job.Work).Command);
@@ -75,8 +78,14 @@ public sealed class JobDocumentWorkSpec
     [Fact]
     public void Refuses_a_command_above_64_KiB()
     {
-        Assert.Equal("work.command", Assert.Single(Problems($$"""{"kind":"shell","command":"{{new string('x', 65537)}}"}""")).Field);
-        Assert.Equal("work.command", Assert.Single(Problems($$"""{"kind":"shell","command":"{{new string('é', 32769)}}"}""")).Field);
+        Assert.Equal(
+            "work.command",
+            Assert.Single(Problems($$"""{"kind":"shell","command":"{{new string('x', 65537)}}"}""")).Field
+        );
+        Assert.Equal(
+            "work.command",
+            Assert.Single(Problems($$"""{"kind":"shell","command":"{{new string('é', 32769)}}"}""")).Field
+        );
     }
 
     [Fact]
@@ -84,7 +93,10 @@ public sealed class JobDocumentWorkSpec
     {
         var many = string.Join(",", Enumerable.Range(0, 201).Select(i => $"\"V{i}\":\"\""));
 
-        Assert.Equal("work.environment", Assert.Single(Problems($$$"""{"kind":"shell","command":"a","environment":{{{{many}}}}}""")).Field);
+        Assert.Equal(
+            "work.environment",
+            Assert.Single(Problems($$$"""{"kind":"shell","command":"a","environment":{{{{many}}}}}""")).Field
+        );
     }
 
     [Fact]

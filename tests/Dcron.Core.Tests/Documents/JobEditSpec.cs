@@ -7,8 +7,16 @@ namespace Dcron.Core.Tests.Documents;
 public sealed class JobEditSpec
 {
     [Theory]
-    [InlineData("'tags': {'b': '2'}, 'removeTags': ['a']", "'target': {'tags': {'a': '1'}, 'nodes': 2}", "'target': {'tags': {'b': '2'}, 'nodes': 2}")]
-    [InlineData("'labels': {'B': '2'}, 'removeLabels': ['c']", "'labels': {'a': '1', 'c': '3'}", "'labels': {'a': '1', 'B': '2'}")]
+    [InlineData(
+        "'tags': {'b': '2'}, 'removeTags': ['a']",
+        "'target': {'tags': {'a': '1'}, 'nodes': 2}",
+        "'target': {'tags': {'b': '2'}, 'nodes': 2}"
+    )]
+    [InlineData(
+        "'labels': {'B': '2'}, 'removeLabels': ['c']",
+        "'labels': {'a': '1', 'c': '3'}",
+        "'labels': {'a': '1', 'B': '2'}"
+    )]
     [InlineData("'timezone': 'Asia/Tokyo'", "'timeout': '1m'", "'timeout': '1m', 'timezone': 'Asia/Tokyo'")]
     [InlineData("'timeout': '10m', 'jitter': 'none'", "'jitter': '1m'", "'timeout': '10m'")]
     [InlineData("'timeout': 'none', 'jitter': '1m'", "'timeout': '10m'", "'jitter': '1m'")]
@@ -42,7 +50,16 @@ public sealed class JobEditSpec
     [Fact]
     public void Reports_all_problems_at_once()
     {
-        Assert.False(JobEdit.TryRead(Json("'minute': 60, 'timeout': '10', 'timezone': 'Mars', 'retries': -1, 'command': 'x'"), out _, out var problems));
-        Assert.Equal(["command", "minute", "retries", "timeout", "timezone"], problems.Select(problem => problem.Field).Order());
+        Assert.False(
+            JobEdit.TryRead(
+                Json("'minute': 60, 'timeout': '10', 'timezone': 'Mars', 'retries': -1, 'command': 'x'"),
+                out _,
+                out var problems
+            )
+        );
+        Assert.Equal(
+            ["command", "minute", "retries", "timeout", "timezone"],
+            problems.Select(problem => problem.Field).Order()
+        );
     }
 }

@@ -28,7 +28,10 @@ public sealed class BacklogSpec
 
         Assert.Equal(latest.Id, Assert.Single(story.Started).Attempt.Id);
         Assert.Equal(599, story.Skipped.Count);
-        Assert.Equal("misfire: it waited 1m2s for a free slot; the job's misfire policy does not run it this late", story.Skipped[0].Reason);
+        Assert.Equal(
+            "misfire: it waited 1m2s for a free slot; the job's misfire policy does not run it this late",
+            story.Skipped[0].Reason
+        );
     }
 
     [Theory]
@@ -46,7 +49,10 @@ public sealed class BacklogSpec
         }
 
         Assert.Equal((kept, seconds - kept), (story.Started.Count, story.Skipped.Count));
-        Assert.Equal(story.Started.Select(s => s.Attempt.StartAt).Order(), story.Started.Select(s => s.Attempt.StartAt));
+        Assert.Equal(
+            story.Started.Select(s => s.Attempt.StartAt).Order(),
+            story.Started.Select(s => s.Attempt.StartAt)
+        );
         Assert.Equal(4, story.Started.CountBy(s => s.At.ToUnixTimeSeconds()).Max(second => second.Value));
     }
 
@@ -59,7 +65,9 @@ public sealed class BacklogSpec
             story.Advance(60);
         }
 
-        var waiting = story.Ledger.GetUnfinished(story.Now, JobId.Of("report")).Select(a => (story.Now - a.Since).TotalSeconds);
+        var waiting = story
+            .Ledger.GetUnfinished(story.Now, JobId.Of("report"))
+            .Select(a => (story.Now - a.Since).TotalSeconds);
         Assert.Equal([120.0, 60.0], waiting);
     }
 

@@ -74,13 +74,18 @@ public sealed class ExecutorLedgerSpec
     [Fact]
     public void Starts_attempts_by_start_time_and_then_in_arming_order()
     {
-        foreach (var seconds in (int[])[7, 5, 9]) ledger.Arm(AttemptAt(seconds));
+        foreach (var seconds in (int[])[7, 5, 9])
+            ledger.Arm(AttemptAt(seconds));
         ledger.Arm(AttemptAt(5, "k"));
 
         Assert.Equal(Noon.AddSeconds(5), ledger.NextStart);
         var started = new List<string>();
-        while (ledger.StartNextDue(Noon.AddSeconds(8))?.Attempt is { } attempt) started.Add(attempt.Id.ToString());
-        Assert.Equal([AttemptAt(5).Id.ToString(), AttemptAt(5, "k").Id.ToString(), AttemptAt(7).Id.ToString()], started);
+        while (ledger.StartNextDue(Noon.AddSeconds(8))?.Attempt is { } attempt)
+            started.Add(attempt.Id.ToString());
+        Assert.Equal(
+            [AttemptAt(5).Id.ToString(), AttemptAt(5, "k").Id.ToString(), AttemptAt(7).Id.ToString()],
+            started
+        );
         Assert.Equal(Noon.AddSeconds(9), ledger.NextStart);
     }
 
@@ -147,8 +152,13 @@ public sealed class ExecutorLedgerSpec
         ledger.StartNextDue(Noon.AddSeconds(6));
 
         Assert.Equal(
-            [(AttemptAt(5).Id, LedgerPhase.Finished), (AttemptAt(6).Id, LedgerPhase.Running), (AttemptAt(9).Id, LedgerPhase.Armed)],
-            ledger.Entries().OrderBy(e => e.Id.Execution.Due).Select(e => (e.Id, e.Phase)));
+            [
+                (AttemptAt(5).Id, LedgerPhase.Finished),
+                (AttemptAt(6).Id, LedgerPhase.Running),
+                (AttemptAt(9).Id, LedgerPhase.Armed),
+            ],
+            ledger.Entries().OrderBy(e => e.Id.Execution.Due).Select(e => (e.Id, e.Phase))
+        );
         Assert.Equal(1, ledger.CountWaiting(Noon.AddSeconds(10)));
     }
 
@@ -159,7 +169,15 @@ public sealed class ExecutorLedgerSpec
         ledger.Finish(attempt.Id, new AttemptResult(Outcome.Succeeded, 0, "", attempt.StartAt, attempt.StartAt));
     }
 
-    private static ArmedAttempt AttemptAt(int seconds, string job = "j") => new(
-        new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Noon.AddSeconds(seconds)), "a", 1),
-        Noon.AddSeconds(seconds), Trigger.Schedule, 1, new NoopWork(), null, TimeSpan.Zero, HistoryPolicy.Default);
+    private static ArmedAttempt AttemptAt(int seconds, string job = "j") =>
+        new(
+            new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Noon.AddSeconds(seconds)), "a", 1),
+            Noon.AddSeconds(seconds),
+            Trigger.Schedule,
+            1,
+            new NoopWork(),
+            null,
+            TimeSpan.Zero,
+            HistoryPolicy.Default
+        );
 }

@@ -21,7 +21,10 @@ public sealed class OverlapLedgerSpec
         Assert.Equal([5], StartDueAttempts(5));
 
         var skipped = Assert.Single(ledger.DecideOverlaps(Second(10)));
-        Assert.Equal((AttemptAt(10).Id, Outcome.Skipped, "overlap: j.20260302T120005Z was still open"), (skipped.Attempt.Id, skipped.Outcome, skipped.Reason));
+        Assert.Equal(
+            (AttemptAt(10).Id, Outcome.Skipped, "overlap: j.20260302T120005Z was still open"),
+            (skipped.Attempt.Id, skipped.Outcome, skipped.Reason)
+        );
         Assert.Empty(StartDueAttempts(11));
     }
 
@@ -71,7 +74,10 @@ public sealed class OverlapLedgerSpec
         StartDueAttempts(5);
 
         var replaced = Assert.Single(ledger.DecideOverlaps(Second(10)));
-        Assert.Equal((AttemptAt(5).Id, Outcome.Cancelled, "replaced by j.20260302T120010Z"), (replaced.Attempt.Id, replaced.Outcome, replaced.Reason));
+        Assert.Equal(
+            (AttemptAt(5).Id, Outcome.Cancelled, "replaced by j.20260302T120010Z"),
+            (replaced.Attempt.Id, replaced.Outcome, replaced.Reason)
+        );
         Assert.Empty(StartDueAttempts(11));
 
         Finish(5, Outcome.Cancelled);
@@ -81,7 +87,11 @@ public sealed class OverlapLedgerSpec
     [Fact]
     public void Replace_also_cancels_a_waiting_replacement()
     {
-        Arm(AttemptAt(5, OverlapPolicy.Replace), AttemptAt(10, OverlapPolicy.Replace), AttemptAt(15, OverlapPolicy.Replace));
+        Arm(
+            AttemptAt(5, OverlapPolicy.Replace),
+            AttemptAt(10, OverlapPolicy.Replace),
+            AttemptAt(15, OverlapPolicy.Replace)
+        );
         StartDueAttempts(5);
         ledger.DecideOverlaps(Second(10));
 
@@ -166,7 +176,10 @@ public sealed class OverlapLedgerSpec
         Assert.Equal([7], StartDueAttempts(7));
         Finish(5, Outcome.Succeeded);
 
-        Assert.Equal("overlap: j.20260302T120007Z was still open", Assert.Single(ledger.DecideOverlaps(Second(10))).Reason);
+        Assert.Equal(
+            "overlap: j.20260302T120007Z was still open",
+            Assert.Single(ledger.DecideOverlaps(Second(10))).Reason
+        );
     }
 
     [Fact]
@@ -184,7 +197,11 @@ public sealed class OverlapLedgerSpec
     [Fact]
     public void Does_not_affect_other_jobs_or_attempts_that_allow_overlap()
     {
-        Arm(AttemptAt(5, OverlapPolicy.Skip), AttemptAt(10, OverlapPolicy.Skip, "k"), AttemptAt(10, OverlapPolicy.Allow));
+        Arm(
+            AttemptAt(5, OverlapPolicy.Skip),
+            AttemptAt(10, OverlapPolicy.Skip, "k"),
+            AttemptAt(10, OverlapPolicy.Allow)
+        );
         StartDueAttempts(5);
 
         Assert.Empty(ledger.DecideOverlaps(Second(10)));
@@ -194,19 +211,26 @@ public sealed class OverlapLedgerSpec
     /// <summary>For any attempts and order of events, executions never overlap and all of them finish.</summary>
     [Fact]
     public void Never_runs_two_at_once_and_never_gets_stuck() =>
-        Gen.Select(Gen.Int[1, 3], Gen.Select(Gen.Int[0, 20], Gen.Bool).Array[1, 12], Gen.Select(Gen.Int[0, 4], Gen.Int[0, 20]).Array[0, 80])
-            .Seeded().Sample((policy, armed, steps) => new LedgerRun((OverlapPolicy)policy, armed).RunSteps(steps));
+        Gen.Select(
+                Gen.Int[1, 3],
+                Gen.Select(Gen.Int[0, 20], Gen.Bool).Array[1, 12],
+                Gen.Select(Gen.Int[0, 4], Gen.Int[0, 20]).Array[0, 80]
+            )
+            .Seeded()
+            .Sample((policy, armed, steps) => new LedgerRun((OverlapPolicy)policy, armed).RunSteps(steps));
 
     private void Arm(params ArmedAttempt[] attempts)
     {
-        foreach (var attempt in attempts) Assert.True(ledger.Arm(attempt));
+        foreach (var attempt in attempts)
+            Assert.True(ledger.Arm(attempt));
     }
 
     private int[] StartDueAttempts(int seconds)
     {
         ledger.DecideOverlaps(Second(seconds));
         var started = new List<int>();
-        while (ledger.StartNextDue(Second(seconds))?.Attempt is { } attempt) started.Add((int)(attempt.Id.Execution.Due - Noon).TotalSeconds);
+        while (ledger.StartNextDue(Second(seconds))?.Attempt is { } attempt)
+            started.Add((int)(attempt.Id.Execution.Due - Noon).TotalSeconds);
         return [.. started];
     }
 
@@ -216,14 +240,31 @@ public sealed class OverlapLedgerSpec
 
     private static DateTimeOffset Second(int seconds) => Noon.AddSeconds(seconds);
 
-    private static ArmedAttempt AttemptAt(int seconds, OverlapPolicy overlap = OverlapPolicy.Allow, string job = "j") => new(
-        new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Second(seconds)), "a", 1),
-        Second(seconds), Trigger.Schedule, 1, new NoopWork(), null, TimeSpan.Zero, HistoryPolicy.Default) { Overlap = overlap };
+    private static ArmedAttempt AttemptAt(int seconds, OverlapPolicy overlap = OverlapPolicy.Allow, string job = "j") =>
+        new(
+            new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Second(seconds)), "a", 1),
+            Second(seconds),
+            Trigger.Schedule,
+            1,
+            new NoopWork(),
+            null,
+            TimeSpan.Zero,
+            HistoryPolicy.Default
+        )
+        {
+            Overlap = overlap,
+        };
 
     private static ArmedAttempt Retry(int due, int seconds, OverlapPolicy overlap = OverlapPolicy.Allow) =>
-        AttemptAt(due, overlap) with { Id = AttemptAt(due).Id with { Number = 2 }, StartAt = Second(seconds) };
+        AttemptAt(due, overlap) with
+        {
+            Id = AttemptAt(due).Id with { Number = 2 },
+            StartAt = Second(seconds),
+        };
 
-    /// <summary>Drives a ledger through random steps: time passes, attempts finish and the scheduler acknowledges failures.</summary>
+    /// <summary>
+    /// Drives a ledger through random steps: time passes, attempts finish and the scheduler acknowledges failures.
+    /// </summary>
     private sealed class LedgerRun
     {
         private readonly ExecutorLedger ledger = new();
@@ -235,7 +276,8 @@ public sealed class OverlapLedgerSpec
         public LedgerRun(OverlapPolicy policy, (int Second, bool Retry)[] armed)
         {
             this.policy = policy;
-            foreach (var (second, retry) in armed.DistinctBy(a => a.Second)) ledger.Arm(AttemptAt(second, policy) with { RetryPossible = retry });
+            foreach (var (second, retry) in armed.DistinctBy(a => a.Second))
+                ledger.Arm(AttemptAt(second, policy) with { RetryPossible = retry });
         }
 
         public void RunSteps((int What, int Which)[] steps)
@@ -244,10 +286,18 @@ public sealed class OverlapLedgerSpec
             {
                 switch (what)
                 {
-                    case 0: now += which / 4; break;
-                    case 1 when running.Count > 0: Finish(running[which % running.Count], Outcome.Failed); break;
-                    case 2 when running.Count > 0: Finish(running[which % running.Count], Outcome.Succeeded); break;
-                    case 3 when failed.Count > 0: AcknowledgeFailure(failed[which % failed.Count], retry: which % 2 == 0); break;
+                    case 0:
+                        now += which / 4;
+                        break;
+                    case 1 when running.Count > 0:
+                        Finish(running[which % running.Count], Outcome.Failed);
+                        break;
+                    case 2 when running.Count > 0:
+                        Finish(running[which % running.Count], Outcome.Succeeded);
+                        break;
+                    case 3 when failed.Count > 0:
+                        AcknowledgeFailure(failed[which % failed.Count], retry: which % 2 == 0);
+                        break;
                 }
 
                 ProcessDueAttempts();
@@ -257,8 +307,10 @@ public sealed class OverlapLedgerSpec
             for (var i = 0; i < 100; i++)
             {
                 ProcessDueAttempts();
-                if (running.Count > 0) Finish(running[0], Outcome.Succeeded);
-                if (failed.Count > 0) AcknowledgeFailure(failed[0], retry: false);
+                if (running.Count > 0)
+                    Finish(running[0], Outcome.Succeeded);
+                if (failed.Count > 0)
+                    AcknowledgeFailure(failed[0], retry: false);
             }
 
             Assert.Equal((0, 0, 0), (ledger.ArmedCount, ledger.RunningCount, ledger.AwaitingOverlap));
@@ -267,7 +319,8 @@ public sealed class OverlapLedgerSpec
         private void ProcessDueAttempts()
         {
             while (ledger.NextOverlapDecision is { } at && at <= Second(now))
-                foreach (var overlapped in ledger.DecideOverlaps(Second(now))) Stop(overlapped);
+                foreach (var overlapped in ledger.DecideOverlaps(Second(now)))
+                    Stop(overlapped);
             while (ledger.StartNextDue(Second(now))?.Attempt is { } attempt)
             {
                 Assert.Empty(running);
@@ -278,22 +331,27 @@ public sealed class OverlapLedgerSpec
 
         private void Stop(OverlapEnd overlapped)
         {
-            if (ledger.IsRunning(overlapped.Attempt.Id)) Finish(overlapped.Attempt, overlapped.Outcome);
-            else ledger.Finish(overlapped.Attempt.Id, Result(overlapped.Outcome));
+            if (ledger.IsRunning(overlapped.Attempt.Id))
+                Finish(overlapped.Attempt, overlapped.Outcome);
+            else
+                ledger.Finish(overlapped.Attempt.Id, Result(overlapped.Outcome));
         }
 
         private void Finish(ArmedAttempt attempt, Outcome outcome)
         {
             running.RemoveAll(r => r.Id == attempt.Id);
             ledger.Finish(attempt.Id, Result(outcome));
-            if (outcome == Outcome.Failed) failed.Add(attempt);
-            else ledger.RecordSchedulerAck(attempt.Id);
+            if (outcome == Outcome.Failed)
+                failed.Add(attempt);
+            else
+                ledger.RecordSchedulerAck(attempt.Id);
         }
 
         private void AcknowledgeFailure(ArmedAttempt attempt, bool retry)
         {
             failed.Remove(attempt);
-            if (retry && attempt is { RetryPossible: true, Id.Number: 1 }) ledger.Arm(Retry((int)(attempt.Id.Execution.Due - Noon).TotalSeconds, now + 2, policy));
+            if (retry && attempt is { RetryPossible: true, Id.Number: 1 })
+                ledger.Arm(Retry((int)(attempt.Id.Execution.Due - Noon).TotalSeconds, now + 2, policy));
             ledger.RecordSchedulerAck(attempt.Id);
         }
     }

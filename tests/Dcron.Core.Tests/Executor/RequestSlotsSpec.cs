@@ -25,9 +25,17 @@ public sealed class RequestSlotsSpec
         Assert.Equal("waiting on n1 while a burst of requests starts gradually", WaitReason("call-999"));
         story.Advance();
 
-        var steps = story.Started.Where(start => start.Attempt.Work is HttpWork).CountBy(start => (start.At - began).TotalMilliseconds);
-        Assert.Equal([(0, 200), (100, 200), (200, 200), (300, 200), (400, 200)], steps.Select(step => ((int)step.Key, step.Value)));
-        Assert.Equal((1200, 1000, 100), (story.Ledger.SlotsInUse, story.Ledger.RequestSlotsInUse, story.Ledger.AwaitingSlot));
+        var steps = story
+            .Started.Where(start => start.Attempt.Work is HttpWork)
+            .CountBy(start => (start.At - began).TotalMilliseconds);
+        Assert.Equal(
+            [(0, 200), (100, 200), (200, 200), (300, 200), (400, 200)],
+            steps.Select(step => ((int)step.Key, step.Value))
+        );
+        Assert.Equal(
+            (1200, 1000, 100),
+            (story.Ledger.SlotsInUse, story.Ledger.RequestSlotsInUse, story.Ledger.AwaitingSlot)
+        );
     }
 
     [Fact]
@@ -49,10 +57,14 @@ public sealed class RequestSlotsSpec
     [InlineData(3000, 1600, "requests to api hold 1600")]
     public void Hung_requests_leave_room_for_commands_and_other_hosts(int jobs, int held, string reason)
     {
-        for (var i = 0; i < 3000; i++) story.Arm(story.CreateAttempt($"hung-{i % jobs}", Trigger.Manual, Api));
+        for (var i = 0; i < 3000; i++)
+            story.Arm(story.CreateAttempt($"hung-{i % jobs}", Trigger.Manual, Api));
         story.Advance(2);
 
-        Assert.StartsWith($"waiting for a free request slot on n1, {held} of 2000 in use; {reason},", WaitReason($"hung-{jobs - 1}"));
+        Assert.StartsWith(
+            $"waiting for a free request slot on n1, {held} of 2000 in use; {reason},",
+            WaitReason($"hung-{jobs - 1}")
+        );
         StartBurst(story, "command", 200, url: null);
         story.ArmAndStart("healthy", 1, "http://other/");
         Assert.Equal(held + 201, story.Running.Count);
@@ -117,10 +129,18 @@ public sealed class RequestSlotsSpec
     [InlineData(8192, 200, 2000)]
     public void Divides_scarce_file_descriptors_between_the_pools(long limit, int commands, int requests)
     {
-        var capacity = ExecutorCapacity.Create(200, isConfigured: false, reserved: null, new OpenFiles(limit, Open: 383));
+        var capacity = ExecutorCapacity.Create(
+            200,
+            isConfigured: false,
+            reserved: null,
+            new OpenFiles(limit, Open: 383)
+        );
 
         Assert.Equal((commands, requests), (capacity.Limit, capacity.Requests!.Limit));
-        Assert.Equal((commands < 200, requests < 2000), (capacity.OpenFileLimit == limit, capacity.Requests.OpenFileLimit == limit));
+        Assert.Equal(
+            (commands < 200, requests < 2000),
+            (capacity.OpenFileLimit == limit, capacity.Requests.OpenFileLimit == limit)
+        );
     }
 
     [Theory]
@@ -130,9 +150,21 @@ public sealed class RequestSlotsSpec
     [InlineData(2000, 1500, 20, "0 of 200 command slots and 20 of 2000 request slots", 1)]
     public void Describes_the_use_of_both_pools(int maxRequests, int requests, int running, string usage, int percent)
     {
-        var node = new NodeView("n1", "", [], ImmutableSortedDictionary<string, string>.Empty, "up", 0, running, 0, null)
+        var node = new NodeView(
+            "n1",
+            "",
+            [],
+            ImmutableSortedDictionary<string, string>.Empty,
+            "up",
+            0,
+            running,
+            0,
+            null
+        )
         {
-            MaxRunning = 200, MaxRequests = maxRequests, RunningRequests = requests,
+            MaxRunning = 200,
+            MaxRequests = maxRequests,
+            RunningRequests = requests,
         };
 
         Assert.Equal((usage, percent), (node.SlotUsage(running), node.SlotPercent(running)));
@@ -140,7 +172,8 @@ public sealed class RequestSlotsSpec
 
     private static void StartBurst(SlotsStory story, string prefix, int jobs, string? url)
     {
-        for (var i = 0; i < jobs; i++) story.Arm(story.CreateAttempt($"{prefix}-{i}", Trigger.Schedule, url));
+        for (var i = 0; i < jobs; i++)
+            story.Arm(story.CreateAttempt($"{prefix}-{i}", Trigger.Schedule, url));
         story.StartDueAttempts();
     }
 

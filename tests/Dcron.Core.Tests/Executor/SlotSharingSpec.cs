@@ -23,7 +23,8 @@ public sealed class SlotSharingSpec
 
         for (var second = 0; second < 220; second++)
         {
-            for (var i = 0; i < hung; i++) story.ArmScheduled($"hung-{i}", hungUrl);
+            for (var i = 0; i < hung; i++)
+                story.ArmScheduled($"hung-{i}", hungUrl);
             var healthy = story.ArmScheduled("healthy", healthyUrl);
             story.StartDueAttempts();
             Assert.Contains(healthy.Id, story.Running.Select(a => a.Id));
@@ -38,7 +39,8 @@ public sealed class SlotSharingSpec
     public void Starts_a_crontab_line_while_the_many_lines_of_another_account_hang()
     {
         var story = new SlotsStory(Default);
-        for (var i = 0; i < 1000; i++) StartLine($"hung-{i}", "mallory");
+        for (var i = 0; i < 1000; i++)
+            StartLine($"hung-{i}", "mallory");
 
         StartLine("healthy", "alice");
 
@@ -47,7 +49,13 @@ public sealed class SlotSharingSpec
 
         void StartLine(string job, string user)
         {
-            story.Arm(story.CreateAttempt(job, Trigger.Schedule) with { Work = new ShellWork { Command = "true", User = user }, LineDigest = "digest" });
+            story.Arm(
+                story.CreateAttempt(job, Trigger.Schedule) with
+                {
+                    Work = new ShellWork { Command = "true", User = user },
+                    LineDigest = "digest",
+                }
+            );
             story.StartDueAttempts();
         }
     }
@@ -71,7 +79,13 @@ public sealed class SlotSharingSpec
     [InlineData(200, false, 0, null, 200)]
     [InlineData(50, true, 10, null, 40)]
     [InlineData(10, true, 1000, null, 3)]
-    public void Gives_one_job_all_of_a_configured_limit_unless_a_reserve_is_set(int limit, bool configured, int? reserved, string? url, int expected)
+    public void Gives_one_job_all_of_a_configured_limit_unless_a_reserve_is_set(
+        int limit,
+        bool configured,
+        int? reserved,
+        string? url,
+        int expected
+    )
     {
         var story = new SlotsStory(ExecutorCapacity.Create(limit, configured, reserved));
 
@@ -98,15 +112,23 @@ public sealed class SlotSharingSpec
     public void Explains_why_a_job_is_waiting_for_a_slot()
     {
         var full = new SlotsStory(Default);
-var job = new SlotsStory(Default);
-var host = new SlotsStory(Shared);
-        for (var i = 0; i <= 200; i++) full.ArmAndStart($"j{i}", 1);
+        var job = new SlotsStory(Default);
+        var host = new SlotsStory(Shared);
+        for (var i = 0; i <= 200; i++)
+            full.ArmAndStart($"j{i}", 1);
         job.ArmAndStart("j200", 200);
-        for (var i = 0; i <= 200; i++) host.ArmAndStart($"j{i}", 1, $"https://ada:secret@API.example:8443/{i}");
+        for (var i = 0; i <= 200; i++)
+            host.ArmAndStart($"j{i}", 1, $"https://ada:secret@API.example:8443/{i}");
 
         Assert.Equal("waiting for a free slot on n1, 200 of 200 in use", Reason(full));
-        Assert.Equal("waiting for a free slot on n1, 160 of 200 in use; this job holds 160, and the rest is reserved for other jobs", Reason(job));
-        Assert.EndsWith("160 of 200 in use; requests to api.example:8443 hold 160, and the rest is reserved for other work", Reason(host));
+        Assert.Equal(
+            "waiting for a free slot on n1, 160 of 200 in use; this job holds 160, and the rest is reserved for other jobs",
+            Reason(job)
+        );
+        Assert.EndsWith(
+            "160 of 200 in use; requests to api.example:8443 hold 160, and the rest is reserved for other work",
+            Reason(host)
+        );
         Assert.Null(full.Ledger.GetWaitReason(JobId.Of("j0"), "n1"));
 
         static string? Reason(SlotsStory story) => story.Ledger.GetWaitReason(JobId.Of("j200"), "n1");
@@ -116,9 +138,19 @@ var host = new SlotsStory(Shared);
     [InlineData(1500, 1024, 383, 171)]
     [InlineData(200, 1024, 1000, 1)]
     [InlineData(200, 4096, 383, 200)]
-    public void Has_only_as_many_slots_as_the_open_file_limit_allows(int maxRunning, long limit, long open, int expected)
+    public void Has_only_as_many_slots_as_the_open_file_limit_allows(
+        int maxRunning,
+        long limit,
+        long open,
+        int expected
+    )
     {
-        var capacity = ExecutorCapacity.Create(maxRunning, isConfigured: true, reserved: null, new OpenFiles(limit, open));
+        var capacity = ExecutorCapacity.Create(
+            maxRunning,
+            isConfigured: true,
+            reserved: null,
+            new OpenFiles(limit, open)
+        );
 
         Assert.Equal((expected, expected < maxRunning ? limit : (long?)null), (capacity.Limit, capacity.OpenFileLimit));
     }
@@ -128,11 +160,14 @@ var host = new SlotsStory(Shared);
     {
         var story = new SlotsStory(Default);
         story.ArmAndStart("hung", 200);
-        for (var i = 0; i < 1100; i++) story.Arm(story.CreateAttempt($"n{i}", Trigger.Schedule) with { Work = new NoopWork() });
-        for (var i = 0; i < 100; i++) story.Ledger.StartNextDue(story.Now);
+        for (var i = 0; i < 1100; i++)
+            story.Arm(story.CreateAttempt($"n{i}", Trigger.Schedule) with { Work = new NoopWork() });
+        for (var i = 0; i < 100; i++)
+            story.Ledger.StartNextDue(story.Now);
 
         var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1000; i++) story.Ledger.StartNextDue(story.Now);
+        for (var i = 0; i < 1000; i++)
+            story.Ledger.StartNextDue(story.Now);
         var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
 
         Assert.Equal(160 + 1100, story.Ledger.RunningCount);
@@ -142,7 +177,8 @@ var host = new SlotsStory(Shared);
     [Fact]
     public void Random_operations_never_exceed_the_limit_starve_a_job_or_lose_attempts()
     {
-        for (var seed = 0; seed < 200; seed++) RunRandomScenario(seed);
+        for (var seed = 0; seed < 200; seed++)
+            RunRandomScenario(seed);
     }
 
     private static void RunRandomScenario(int seed)
@@ -151,29 +187,59 @@ var host = new SlotsStory(Shared);
         var isConfigured = seed % 2 == 0;
         var story = new SlotsStory(Capacity());
         var armed = new List<ArmedAttempt>();
-var disarmed = new HashSet<AttemptId>();
+        var disarmed = new HashSet<AttemptId>();
         for (var step = 0; step < 300; step++)
         {
             var before = story.Running.Count - story.Ledger.RequestSlotsInUse;
-var requestsBefore = story.Ledger.RequestSlotsInUse;
+            var requestsBefore = story.Ledger.RequestSlotsInUse;
             var job = $"j{random.Next(8)}";
             switch (random.Next(12))
             {
-                case 0: story.Advance(random.Next(1, 50)); break;
-                case 1: story.FinishRunning(_ => random.Next(4) == 0); break;
-                case 2 when armed.Count > 0: Disarm(armed[random.Next(armed.Count)].Id); break;
-                case 3 when random.Next(8) == 0: story.Ledger.Capacity = Capacity(); break;
-                case 4: armed.Add(story.Arm(story.CreateAttempt(job, Trigger.Manual) with { Work = new NoopWork() })); break;
-                case 5: armed.Add(story.Arm(story.CreateAttempt(job, Trigger.Manual, Url()))); break;
-                default: armed.Add(story.Arm(story.CreateAttempt(job, Trigger.Schedule, Url()) with { StartBy = story.Now.AddSeconds(random.Next(60, 63)) })); break;
+                case 0:
+                    story.Advance(random.Next(1, 50));
+                    break;
+                case 1:
+                    story.FinishRunning(_ => random.Next(4) == 0);
+                    break;
+                case 2 when armed.Count > 0:
+                    Disarm(armed[random.Next(armed.Count)].Id);
+                    break;
+                case 3 when random.Next(8) == 0:
+                    story.Ledger.Capacity = Capacity();
+                    break;
+                case 4:
+                    armed.Add(story.Arm(story.CreateAttempt(job, Trigger.Manual) with { Work = new NoopWork() }));
+                    break;
+                case 5:
+                    armed.Add(story.Arm(story.CreateAttempt(job, Trigger.Manual, Url())));
+                    break;
+                default:
+                    armed.Add(
+                        story.Arm(
+                            story.CreateAttempt(job, Trigger.Schedule, Url()) with
+                            {
+                                StartBy = story.Now.AddSeconds(random.Next(60, 63)),
+                            }
+                        )
+                    );
+                    break;
             }
 
             story.StartDueAttempts();
             var capacity = story.Ledger.Capacity;
-var requests = isConfigured ? 0 : story.Running.Count(a => a.Work is HttpWork);
-            Assert.True(story.Running.Count - requests <= Math.Max(before, capacity.Limit), $"seed {seed}: over the limit");
-            Assert.True(requests <= Math.Max(requestsBefore, capacity.Requests?.Limit ?? 0), $"seed {seed}: over the limit of requests");
-            Assert.True(story.Running.Count == story.Ledger.SlotsInUse && story.Ledger.ArmedCount == story.Ledger.AwaitingSlot, $"seed {seed}: wrong count");
+            var requests = isConfigured ? 0 : story.Running.Count(a => a.Work is HttpWork);
+            Assert.True(
+                story.Running.Count - requests <= Math.Max(before, capacity.Limit),
+                $"seed {seed}: over the limit"
+            );
+            Assert.True(
+                requests <= Math.Max(requestsBefore, capacity.Requests?.Limit ?? 0),
+                $"seed {seed}: over the limit of requests"
+            );
+            Assert.True(
+                story.Running.Count == story.Ledger.SlotsInUse && story.Ledger.ArmedCount == story.Ledger.AwaitingSlot,
+                $"seed {seed}: wrong count"
+            );
             var reason = story.Ledger.GetWaitReason(JobId.Of(job), "n1") ?? "";
             Assert.False(reason.Contains("this job holds 0", StringComparison.Ordinal), $"seed {seed}: {reason}");
         }
@@ -184,19 +250,39 @@ var requests = isConfigured ? 0 : story.Running.Count(a => a.Work is HttpWork);
             story.Advance();
         }
 
-        var settled = story.Started.Select(s => s.Attempt.Id).Concat(story.Skipped.Select(s => s.Attempt.Id)).Concat(disarmed).ToList();
-        Assert.True(settled.Count == armed.Count && settled.ToHashSet().SetEquals(armed.Select(a => a.Id)), $"seed {seed}: lost or doubled");
-        Assert.True(story.Skipped.TrueForAll(s => s.Attempt.Trigger == Trigger.Schedule), $"seed {seed}: a manual run was skipped");
+        var settled = story
+            .Started.Select(s => s.Attempt.Id)
+            .Concat(story.Skipped.Select(s => s.Attempt.Id))
+            .Concat(disarmed)
+            .ToList();
+        Assert.True(
+            settled.Count == armed.Count && settled.ToHashSet().SetEquals(armed.Select(a => a.Id)),
+            $"seed {seed}: lost or doubled"
+        );
+        Assert.True(
+            story.Skipped.TrueForAll(s => s.Attempt.Trigger == Trigger.Schedule),
+            $"seed {seed}: a manual run was skipped"
+        );
 
-        ExecutorCapacity Capacity() => Pool() with { Requests = isConfigured ? null : Pool() with { RecentLimit = random.Next(1, 10) } };
+        ExecutorCapacity Capacity() =>
+            Pool() with
+            {
+                Requests = isConfigured ? null : Pool() with { RecentLimit = random.Next(1, 10) },
+            };
 
-        ExecutorCapacity Pool() => ExecutorCapacity.Create(random.Next(1, 60), random.Next(2) == 0, random.Next(3) == 0 ? random.Next(20) : null);
+        ExecutorCapacity Pool() =>
+            ExecutorCapacity.Create(
+                random.Next(1, 60),
+                random.Next(2) == 0,
+                random.Next(3) == 0 ? random.Next(20) : null
+            );
 
         string? Url() => random.Next(2) == 0 ? null : $"http://h{random.Next(3)}/";
 
         void Disarm(AttemptId id)
         {
-            if (story.Ledger.FindArmed(id) is not null && story.Ledger.Disarm(id, 1) is Report.Disarmed) disarmed.Add(id);
+            if (story.Ledger.FindArmed(id) is not null && story.Ledger.Disarm(id, 1) is Report.Disarmed)
+                disarmed.Add(id);
         }
     }
 }

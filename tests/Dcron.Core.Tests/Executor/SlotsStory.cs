@@ -11,7 +11,11 @@ namespace Dcron.Core.Tests.Executor;
 /// <summary>Drives a ledger as an executor would. Attempts run until the test finishes them.</summary>
 internal sealed class SlotsStory(ExecutorCapacity capacity)
 {
-    public static readonly ExecutorCapacity Default = ExecutorCapacity.Create(ExecutorCapacity.DefaultLimit, isConfigured: false, reserved: null);
+    public static readonly ExecutorCapacity Default = ExecutorCapacity.Create(
+        ExecutorCapacity.DefaultLimit,
+        isConfigured: false,
+        reserved: null
+    );
 
     /// <summary>One pool for all work, with the default size and reserve.</summary>
     public static readonly ExecutorCapacity Shared = Default with { Requests = null };
@@ -26,10 +30,20 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
 
     public static string JobOf(ArmedAttempt attempt) => attempt.Id.Execution.Job.Value;
 
-    /// <summary>Arms a scheduled attempt that is due now, with the start deadline that the scheduler would set.</summary>
-    public ArmedAttempt ArmScheduled(string job, string? url = null, CatchUp policy = CatchUp.Latest, string schedule = "* * * * * *")
+    /// <summary>
+    /// Arms a scheduled attempt that is due now, with the start deadline that the scheduler would set.
+    /// </summary>
+    public ArmedAttempt ArmScheduled(
+        string job,
+        string? url = null,
+        CatchUp policy = CatchUp.Latest,
+        string schedule = "* * * * * *"
+    )
     {
-        var attempt = CreateAttempt(job, Trigger.Schedule, url) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Now), "n1", 1) };
+        var attempt = CreateAttempt(job, Trigger.Schedule, url) with
+        {
+            Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Now), "n1", 1),
+        };
         var definition = new JobDefinition
         {
             Name = JobId.Of(job),
@@ -40,9 +54,17 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
         return Arm(attempt with { StartBy = Misfires.LatestStart(definition, Now) });
     }
 
-    public ArmedAttempt CreateAttempt(string job, Trigger trigger, string? url = null) => new(
-        new AttemptId(new ExecutionId(JobId.Of(job), Now, $"r{++serial}"), "n1", 1), Now, trigger, 1,
-        url is null ? new ShellWork { Command = "true" } : new HttpWork { Url = url }, null, TimeSpan.Zero, HistoryPolicy.Default);
+    public ArmedAttempt CreateAttempt(string job, Trigger trigger, string? url = null) =>
+        new(
+            new AttemptId(new ExecutionId(JobId.Of(job), Now, $"r{++serial}"), "n1", 1),
+            Now,
+            trigger,
+            1,
+            url is null ? new ShellWork { Command = "true" } : new HttpWork { Url = url },
+            null,
+            TimeSpan.Zero,
+            HistoryPolicy.Default
+        );
 
     public ArmedAttempt Arm(ArmedAttempt attempt)
     {
@@ -52,7 +74,8 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
 
     public void ArmAndStart(string job, int count, string? url = null, Trigger trigger = Trigger.Manual)
     {
-        for (var i = 0; i < count; i++) Arm(CreateAttempt(job, trigger, url));
+        for (var i = 0; i < count; i++)
+            Arm(CreateAttempt(job, trigger, url));
         StartDueAttempts();
     }
 
@@ -61,8 +84,10 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
         while (Ledger.StartNextDue(Now) is { } start)
         {
             Started.Add(start);
-            if (start.Attempt.Work is NoopWork) Finish(start.Attempt, Outcome.Succeeded);
-            else Running.Add(start.Attempt);
+            if (start.Attempt.Work is NoopWork)
+                Finish(start.Attempt, Outcome.Succeeded);
+            else
+                Running.Add(start.Attempt);
         }
 
         ConcludeSkipped();

@@ -21,21 +21,33 @@ public sealed class FileTextSpec
     [InlineData("a\r\nb\r\n")]
     [InlineData("a\rb\r")]
     [InlineData("a\r\nb\r")]
-    public void Normalizes_line_endings(string text) => Assert.Equal("a\nb\n", FileText.Decode(Encoding.UTF8.GetBytes(text)));
+    public void Normalizes_line_endings(string text) =>
+        Assert.Equal("a\nb\n", FileText.Decode(Encoding.UTF8.GetBytes(text)));
 
     [Fact]
     public void Refuses_a_legacy_code_page_with_its_line_and_the_remedy()
     {
-        var wrong = Assert.Throws<UnreadableTextException>(() => FileText.Decode(Encoding.Latin1.GetBytes("a = 1\n" + Text)));
-        Assert.Equal("is not valid UTF-8; in windows-1252, line 2, column 10 reads 'ü'. "
-            + "If that is correct, convert the file: iconv -f WINDOWS-1252 -t UTF-8", wrong.Message);
+        var wrong = Assert.Throws<UnreadableTextException>(() =>
+            FileText.Decode(Encoding.Latin1.GetBytes("a = 1\n" + Text))
+        );
+        Assert.Equal(
+            "is not valid UTF-8; in windows-1252, line 2, column 10 reads 'ü'. "
+                + "If that is correct, convert the file: iconv -f WINDOWS-1252 -t UTF-8",
+            wrong.Message
+        );
     }
 
     [Fact]
     public void Names_the_line_of_a_single_broken_character()
     {
-        var wrong = Assert.Throws<UnreadableTextException>(() => FileText.Decode([.. "ok\nGröße "u8, 0xFF, .. " x\n"u8]));
-        Assert.StartsWith("is not valid UTF-8: line 2, column 7 has an invalid character", wrong.Message, StringComparison.Ordinal);
+        var wrong = Assert.Throws<UnreadableTextException>(() =>
+            FileText.Decode([.. "ok\nGröße "u8, 0xFF, .. " x\n"u8])
+        );
+        Assert.StartsWith(
+            "is not valid UTF-8: line 2, column 7 has an invalid character",
+            wrong.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -44,7 +56,9 @@ public sealed class FileTextSpec
     public void Rejects_UTF_16_without_a_byte_order_mark(string encoding, string named)
     {
         // ASCII text in UTF-16 is also valid UTF-8.
-        var wrong = Assert.Throws<UnreadableTextException>(() => FileText.Decode(Encoding.GetEncoding(encoding).GetBytes("0 3 * * * backup\n")));
+        var wrong = Assert.Throws<UnreadableTextException>(() =>
+            FileText.Decode(Encoding.GetEncoding(encoding).GetBytes("0 3 * * * backup\n"))
+        );
         Assert.Contains($"iconv -f {named} ", wrong.Message, StringComparison.Ordinal);
     }
 
@@ -52,7 +66,11 @@ public sealed class FileTextSpec
     [InlineData(new byte[] { 0x1F, 0x8B, 8, 0, 0, 0, 0, 0 }, "is not valid UTF-8 (line 1)")]
     [InlineData(new byte[] { (byte)'a', 0, 0, 0, (byte)'b', (byte)'c' }, "is not a text file")]
     public void Rejects_binary_content(byte[] bytes, string message) =>
-        Assert.StartsWith(message, Assert.Throws<UnreadableTextException>(() => FileText.Decode(bytes)).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            message,
+            Assert.Throws<UnreadableTextException>(() => FileText.Decode(bytes)).Message,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Decodes_an_empty_file_as_an_empty_string() => Assert.Equal("", FileText.Decode([]));

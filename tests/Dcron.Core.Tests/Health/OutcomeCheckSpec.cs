@@ -18,13 +18,22 @@ public sealed class OutcomeCheckSpec
     [InlineData(240, AttemptPhase.Armed, true, MissReason.NotStarted)]
     [InlineData(239, AttemptPhase.Unplaced, false, null)]
     [InlineData(240, AttemptPhase.Unplaced, false, MissReason.LimitFull)]
-    public void A_queue_or_limit_wait_becomes_a_problem_after_three_due_times(int now, AttemptPhase phase, bool isInQueue, MissReason? expected)
+    public void A_queue_or_limit_wait_becomes_a_problem_after_three_due_times(
+        int now,
+        AttemptPhase phase,
+        bool isInQueue,
+        MissReason? expected
+    )
     {
         var job = Story.Create(Story.Definition("* * * * *")).At(50).Plan().Job;
         var open = Assert.Single(job.Open);
         job = job with { Open = [open with { Attempts = [open.Attempts[0] with { Phase = phase }] }] };
 
-        var problem = OutcomeCheck.Find(job, new Context(Story.Noon.AddSeconds(now), isInQueue), late: TimeSpan.FromSeconds(15));
+        var problem = OutcomeCheck.Find(
+            job,
+            new Context(Story.Noon.AddSeconds(now), isInQueue),
+            late: TimeSpan.FromSeconds(15)
+        );
 
         Assert.Equal(expected, problem?.Reason);
     }

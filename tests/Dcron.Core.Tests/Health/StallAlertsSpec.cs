@@ -7,7 +7,13 @@ namespace Dcron.Core.Tests.Health;
 
 public sealed class StallAlertsSpec
 {
-    private static readonly Stall SlotsFull = new("n1", StallCauses.SlotsFull, Story.Noon, "2 of 2 in use", [JobId.Of("hung")]);
+    private static readonly Stall SlotsFull = new(
+        "n1",
+        StallCauses.SlotsFull,
+        Story.Noon,
+        "2 of 2 in use",
+        [JobId.Of("hung")]
+    );
     private static readonly AlertPolicy Policy = new([], TimeSpan.Zero, TimeSpan.FromDays(1), TimeSpan.Zero, 0);
 
     private readonly AlertState state = new("test");
@@ -29,7 +35,12 @@ public sealed class StallAlertsSpec
 
     private List<Alert> Evaluate(bool isSettled, params Stall[] stalls)
     {
-        var entry = Routing.Route(state, ClusterIncidents.EvaluateStalls(state.Watches, new StallReport([.. stalls], isSettled), Story.Noon), Policy, Story.Noon);
+        var entry = Routing.Route(
+            state,
+            ClusterIncidents.EvaluateStalls(state.Watches, new StallReport([.. stalls], isSettled), Story.Noon),
+            Policy,
+            Story.Noon
+        );
         state.Apply(entry);
         return [.. entry.Alerts];
     }

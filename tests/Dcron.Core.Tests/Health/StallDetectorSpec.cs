@@ -36,9 +36,11 @@ public sealed class StallDetectorSpec
         Assert.Equal(expected, Summarize(RunFor(30, new ClusterState(items, answer))));
 
     [Fact]
-    public void The_summary_includes_the_slot_usage() => Assert.Equal(
-        "Node n1 is stalled (slots-full): 2 attempts overdue and waiting for a free slot, 4 of 4 in use. Jobs: a",
-        Assert.Single(RunFor(30, new ClusterState("Running:a Waiting:c Waiting:d", "4 2")).Stalls).Summary);
+    public void The_summary_includes_the_slot_usage() =>
+        Assert.Equal(
+            "Node n1 is stalled (slots-full): 2 attempts overdue and waiting for a free slot, 4 of 4 in use. Jobs: a",
+            Assert.Single(RunFor(30, new ClusterState("Running:a Waiting:c Waiting:d", "4 2")).Stalls).Summary
+        );
 
     [Fact]
     public void Raises_a_stall_after_a_sustained_symptom_and_clears_it_afterwards()
@@ -57,24 +59,54 @@ public sealed class StallDetectorSpec
     [InlineData(SlotPool.Requests, null)]
     [InlineData(SlotPool.Commands, 0)]
     public void A_moving_queue_is_not_a_stall(SlotPool moving, int? requests) =>
-        Assert.Empty(RunFor(600, new ClusterState("Running:a Waiting:c", "4 1") { MovingPool = moving, RunningRequests = requests }).Stalls);
+        Assert.Empty(
+            RunFor(
+                600,
+                new ClusterState("Running:a Waiting:c", "4 1") { MovingPool = moving, RunningRequests = requests }
+            ).Stalls
+        );
 
     [Theory]
     [InlineData(SlotPool.Commands, SlotPool.Requests, "waiting for a free slot, 4 of 4 in use")]
     [InlineData(SlotPool.Requests, SlotPool.Commands, "waiting for a free request slot, 40 of 40 in use")]
-    public void A_full_pool_is_a_stall_while_the_other_one_moves(SlotPool full, SlotPool moving, string expected) => Assert.Equal(
-        $"Node n1 is stalled (slots-full): 1 attempt overdue and {expected}. Jobs: a",
-        Assert.Single(RunFor(30, new ClusterState("Running:a Waiting:c", "44 1") { Pool = full, MovingPool = moving, RunningRequests = 40 }).Stalls).Summary);
+    public void A_full_pool_is_a_stall_while_the_other_one_moves(SlotPool full, SlotPool moving, string expected) =>
+        Assert.Equal(
+            $"Node n1 is stalled (slots-full): 1 attempt overdue and {expected}. Jobs: a",
+            Assert
+                .Single(
+                    RunFor(
+                        30,
+                        new ClusterState("Running:a Waiting:c", "44 1")
+                        {
+                            Pool = full,
+                            MovingPool = moving,
+                            RunningRequests = 40,
+                        }
+                    ).Stalls
+                )
+                .Summary
+        );
 
     [Fact]
     public void Running_requests_do_not_fill_the_command_slots() =>
-        Assert.Equal("orders-unconfirmed c", Summarize(RunFor(30, new ClusterState("Waiting:c", "30 0") { RunningRequests = 30 })));
+        Assert.Equal(
+            "orders-unconfirmed c",
+            Summarize(RunFor(30, new ClusterState("Waiting:c", "30 0") { RunningRequests = 30 }))
+        );
 
     [Theory]
     [InlineData(-1, "start-failures a")]
     [InlineData(1, "")]
     public void A_later_successful_start_in_any_partition_clears_start_failures(int startedAfter, string expected) =>
-        Assert.Equal(expected, Summarize(RunFor(30, new ClusterState("FailedToStart:a", "0 0") { LastProcess = LongAgo.AddSeconds(startedAfter) })));
+        Assert.Equal(
+            expected,
+            Summarize(
+                RunFor(
+                    30,
+                    new ClusterState("FailedToStart:a", "0 0") { LastProcess = LongAgo.AddSeconds(startedAfter) }
+                )
+            )
+        );
 
     [Theory]
     [InlineData("up", false, "0 0", "no-work-accepted")]
@@ -82,8 +114,26 @@ public sealed class StallDetectorSpec
     [InlineData("up", false, "1 0", "")]
     [InlineData("up", true, "0 0", "")]
     [InlineData("leaving", false, "0 0", "")]
-    public void An_executor_that_takes_no_work_is_stalled_unless_it_is_drained_or_stopping(string status, bool drained, string answer, string expected) =>
-        Assert.Equal(expected, Summarize(RunFor(30, new ClusterState("", answer) { AcceptsWork = false, Status = status, IsDrained = drained })));
+    public void An_executor_that_takes_no_work_is_stalled_unless_it_is_drained_or_stopping(
+        string status,
+        bool drained,
+        string answer,
+        string expected
+    ) =>
+        Assert.Equal(
+            expected,
+            Summarize(
+                RunFor(
+                    30,
+                    new ClusterState("", answer)
+                    {
+                        AcceptsWork = false,
+                        Status = status,
+                        IsDrained = drained,
+                    }
+                )
+            )
+        );
 
     [Fact]
     public void An_unresponsive_partition_is_a_stall_and_keeps_other_stalls_open()
@@ -93,13 +143,19 @@ public sealed class StallDetectorSpec
 
         var stalls = RunFor(35, full with { IsFirstPartitionSilent = true }).Stalls;
 
-        Assert.Equal([("n1", StallCauses.SlotsFull), ("s", StallCauses.PartitionStuck)], stalls.Select(stall => (stall.Node, stall.Cause)));
+        Assert.Equal(
+            [("n1", StallCauses.SlotsFull), ("s", StallCauses.PartitionStuck)],
+            stalls.Select(stall => (stall.Node, stall.Cause))
+        );
         Assert.Empty(RunFor(5, new ClusterState("", "0 0")).Stalls);
     }
 
     [Fact]
     public void A_quarantined_job_is_a_stall_of_the_scheduler() =>
-        Assert.Equal("job-quarantined q", Summarize(RunFor(30, new ClusterState("", "0 0") { Quarantined = [JobId.Of("q")] })));
+        Assert.Equal(
+            "job-quarantined q",
+            Summarize(RunFor(30, new ClusterState("", "0 0") { Quarantined = [JobId.Of("q")] }))
+        );
 
     [Theory]
     [InlineData(3600)]
@@ -129,11 +185,18 @@ public sealed class StallDetectorSpec
         for (var round = 0; round < 3; round++)
         {
             now += Times.SampleInterval;
-            detector.RecordSample(0, new WorkSample(now) { Items = [.. names.Select(name => new WorkItem(name, JobId.Of("a"), WorkState.Running, LongAgo))] });
+            detector.RecordSample(
+                0,
+                new WorkSample(now)
+                {
+                    Items = [.. names.Select(name => new WorkItem(name, JobId.Of("a"), WorkState.Running, LongAgo))],
+                }
+            );
             detector.RecordSample(1, new WorkSample(now));
             detector.Evaluate(now);
             probed.AddRange(detector.NodesToProbe);
-            foreach (var name in detector.NodesToProbe) detector.RecordProbe(name, new ExecutorProbe(now, new NodeAttempts([], 1, 0, 0)));
+            foreach (var name in detector.NodesToProbe)
+                detector.RecordProbe(name, new ExecutorProbe(now, new NodeAttempts([], 1, 0, 0)));
         }
 
         Assert.Equal(names.Order(StringComparer.Ordinal), probed.Order(StringComparer.Ordinal));
@@ -145,12 +208,14 @@ public sealed class StallDetectorSpec
     private StallReport RunFor(int seconds, ClusterState world)
     {
         var report = new StallReport([], IsSettled: false);
-        for (var end = now.AddSeconds(seconds); now < end;)
+        for (var end = now.AddSeconds(seconds); now < end; )
         {
             detector.RecordNodes([world.Node]);
-            if (!world.IsFirstPartitionSilent) detector.RecordSample(0, world.SampleFirstPartition(now));
+            if (!world.IsFirstPartitionSilent)
+                detector.RecordSample(0, world.SampleFirstPartition(now));
             detector.RecordSample(1, world.SampleSecondPartition(now));
-            foreach (var node in detector.NodesToProbe) detector.RecordProbe(node, new ExecutorProbe(now, world.Attempts));
+            foreach (var node in detector.NodesToProbe)
+                detector.RecordProbe(node, new ExecutorProbe(now, world.Attempts));
             now += Times.SampleInterval;
             report = detector.Evaluate(now);
         }
@@ -173,31 +238,50 @@ public sealed class StallDetectorSpec
         public DateTimeOffset LastProcess { get; init; } = DateTimeOffset.MinValue;
         public ImmutableArray<JobId> Quarantined { get; init; } = [];
 
-        public NodeView Node => new("n1", "", [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty, Status, 0, Attempts?.Running, 0, null)
-        {
-            MaxRunning = 4,
-            MaxRequests = RunningRequests is null ? 0 : 40,
-            RunningRequests = RunningRequests ?? 0,
-            Drain = IsDrained ? new Drain("n1", "", "", LongAgo) : null,
-        };
+        public NodeView Node =>
+            new(
+                "n1",
+                "",
+                [NodeRoles.Executor],
+                ImmutableSortedDictionary<string, string>.Empty,
+                Status,
+                0,
+                Attempts?.Running,
+                0,
+                null
+            )
+            {
+                MaxRunning = 4,
+                MaxRequests = RunningRequests is null ? 0 : 40,
+                RunningRequests = RunningRequests ?? 0,
+                Drain = IsDrained ? new Drain("n1", "", "", LongAgo) : null,
+            };
 
-        public NodeAttempts? Attempts => Answer.Split(' ') is [var running, var queued] ? new([], int.Parse(running), int.Parse(queued), 0) : null;
+        public NodeAttempts? Attempts =>
+            Answer.Split(' ') is [var running, var queued] ? new([], int.Parse(running), int.Parse(queued), 0) : null;
 
-        public WorkSample SampleFirstPartition(DateTimeOffset at) => new(at)
-        {
-            Items =
-            [
-                .. Items.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(item => item.Split(':'))
-                    .Select(item => new WorkItem("n1", JobId.Of(item[1]), Enum.Parse<WorkState>(item[0]), LongAgo) { Pool = Pool }),
-            ],
-            Quarantined = Quarantined,
-        };
+        public WorkSample SampleFirstPartition(DateTimeOffset at) =>
+            new(at)
+            {
+                Items =
+                [
+                    .. Items
+                        .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                        .Select(item => item.Split(':'))
+                        .Select(item => new WorkItem("n1", JobId.Of(item[1]), Enum.Parse<WorkState>(item[0]), LongAgo)
+                        {
+                            Pool = Pool,
+                        }),
+                ],
+                Quarantined = Quarantined,
+            };
 
-        public WorkSample SampleSecondPartition(DateTimeOffset at) => new(at)
-        {
-            AcceptingNodes = AcceptsWork ? ["n1"] : [],
-            MovingQueues = MovingPool is { } pool ? [("n1", pool)] : [],
-            LastProcessStarts = ImmutableDictionary<string, DateTimeOffset>.Empty.Add("n1", LastProcess),
-        };
+        public WorkSample SampleSecondPartition(DateTimeOffset at) =>
+            new(at)
+            {
+                AcceptingNodes = AcceptsWork ? ["n1"] : [],
+                MovingQueues = MovingPool is { } pool ? [("n1", pool)] : [],
+                LastProcessStarts = ImmutableDictionary<string, DateTimeOffset>.Empty.Add("n1", LastProcess),
+            };
     }
 }

@@ -13,7 +13,8 @@ namespace Dcron.Core.Tests.Health;
 /// <summary>The job is due each minute, first at 60 s. Work is late after 15 s.</summary>
 public sealed class WorkSamplerSpec
 {
-    private const string CgroupError = "not started: the limits of dcron.executor.limits could not be set in /sys/fs/cgroup: denied";
+    private const string CgroupError =
+        "not started: the limits of dcron.executor.limits could not be set in /sys/fs/cgroup: denied";
 
     private static readonly JobDefinition Minutely = Story.Definition("* * * * *");
     private static readonly Incarnation Process = new(1);
@@ -27,8 +28,12 @@ public sealed class WorkSamplerSpec
     [InlineData(80, 70, false, "")]
     [InlineData(85, 70, false, "Waiting")]
     [InlineData(85, 0, true, "")]
-    public void Lateness_counts_from_the_due_time_or_failover_unless_in_doubt(int now, int failover, bool inDoubt, string expected) =>
-        Assert.Equal(expected, States(Sample(Armed(Minutely).At(now), failover, inDoubt)));
+    public void Lateness_counts_from_the_due_time_or_failover_unless_in_doubt(
+        int now,
+        int failover,
+        bool inDoubt,
+        string expected
+    ) => Assert.Equal(expected, States(Sample(Armed(Minutely).At(now), failover, inDoubt)));
 
     [Theory]
     [InlineData(null, 74, "")]
@@ -37,7 +42,13 @@ public sealed class WorkSamplerSpec
     [InlineData(20, 100, "Overrun")]
     public void A_running_attempt_overruns_after_its_timeout_and_kill_grace(int? timeout, int now, string expected)
     {
-        var story = Armed(Minutely with { Timeout = timeout is { } seconds ? TimeSpan.FromSeconds(seconds) : null, KillGrace = TimeSpan.FromSeconds(5) });
+        var story = Armed(
+            Minutely with
+            {
+                Timeout = timeout is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+                KillGrace = TimeSpan.FromSeconds(5),
+            }
+        );
         Start(story.At(60), 60);
 
         Assert.Equal(expected, States(Sample(story.At(now))));
@@ -88,10 +99,18 @@ public sealed class WorkSamplerSpec
         var story = Armed(Minutely);
         switch (change)
         {
-            case "pause": story.Pause(); break;
-            case "delete": story.Delete(); break;
-            case "edit": story.Put(Minutely with { Work = new NoopWork() }); break;
-            default: story.DrainNode("a"); break;
+            case "pause":
+                story.Pause();
+                break;
+            case "delete":
+                story.Delete();
+                break;
+            case "edit":
+                story.Put(Minutely with { Work = new NoopWork() });
+                break;
+            default:
+                story.DrainNode("a");
+                break;
         }
 
         Assert.True(story.Job.IsRevoking);
@@ -103,7 +122,12 @@ public sealed class WorkSamplerSpec
     [InlineData(false, SlotPool.Requests)]
     public void Reports_the_slot_pool_that_an_attempt_waits_for(bool isShell, SlotPool expected)
     {
-        var story = Armed(Minutely with { Work = isShell ? new ShellWork { Command = "true" } : new HttpWork { Url = "http://api/" } });
+        var story = Armed(
+            Minutely with
+            {
+                Work = isShell ? new ShellWork { Command = "true" } : new HttpWork { Url = "http://api/" },
+            }
+        );
 
         Assert.Equal(expected, Assert.Single(Sample(story.At(75)).Items).Pool);
         sampler.RecordReport(Process, new Report.Started(story.FirstAttempt(60), story.Now), story.Now);
@@ -119,9 +143,13 @@ public sealed class WorkSamplerSpec
         var story = Armed(Minutely);
         Sample(story.At(now));
 
-        Report report = what == "started"
-            ? new Report.Started(story.FirstAttempt(60), story.Now)
-            : new Report.Finished(story.FirstAttempt(60), new AttemptResult(Outcome.Skipped, null, "misfire", null, story.Now));
+        Report report =
+            what == "started"
+                ? new Report.Started(story.FirstAttempt(60), story.Now)
+                : new Report.Finished(
+                    story.FirstAttempt(60),
+                    new AttemptResult(Outcome.Skipped, null, "misfire", null, story.Now)
+                );
         sampler.RecordReport(Process, report, story.Now);
 
         Assert.Equal(moves, Sample(story.At(now + 15)).MovingQueues.Contains(("a", SlotPools.ForWork(Minutely.Work))));
@@ -136,16 +164,27 @@ public sealed class WorkSamplerSpec
     [InlineData(CgroupError, "succeeds", "")]
     [InlineData(CgroupError, "pause", "")]
     [InlineData(CgroupError, "restart", "")]
-    public void A_node_start_failure_counts_until_a_success_pause_or_restart(string reason, string then, string expected)
+    public void A_node_start_failure_counts_until_a_success_pause_or_restart(
+        string reason,
+        string then,
+        string expected
+    )
     {
         var story = Armed(Minutely).At(60);
         var failure = new AttemptResult(Outcome.Failed, null, reason, story.Now, story.Now);
         sampler.RecordReport(Process, new Report.Finished(story.FirstAttempt(60), failure), story.Now);
         story.FinishWith(story.FirstAttempt(60), failure);
 
-        if (then == "succeeds") sampler.RecordReport(Process, new Report.Finished(story.FirstAttempt(120), failure with { Outcome = Outcome.Succeeded }), story.Now);
-        if (then == "pause") story.Pause();
-        if (then == "restart") story.Nodes = [Story.Node("a", 2)];
+        if (then == "succeeds")
+            sampler.RecordReport(
+                Process,
+                new Report.Finished(story.FirstAttempt(120), failure with { Outcome = Outcome.Succeeded }),
+                story.Now
+            );
+        if (then == "pause")
+            story.Pause();
+        if (then == "restart")
+            story.Nodes = [Story.Node("a", 2)];
 
         Assert.Equal(expected, States(Sample(story.At(90))));
     }
@@ -161,5 +200,15 @@ public sealed class WorkSamplerSpec
     }
 
     private WorkSample Sample(Story story, int failover = 0, bool inDoubt = false) =>
-        sampler.Sample([story.Job], new SampleContext(story.Now, Story.Noon.AddSeconds(failover), started, story.Nodes, _ => story.Job, _ => inDoubt));
+        sampler.Sample(
+            [story.Job],
+            new SampleContext(
+                story.Now,
+                Story.Noon.AddSeconds(failover),
+                started,
+                story.Nodes,
+                _ => story.Job,
+                _ => inDoubt
+            )
+        );
 }

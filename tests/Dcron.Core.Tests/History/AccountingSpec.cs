@@ -20,9 +20,18 @@ public sealed class AccountingSpec
         var entries = GetEntries(Job(open: Open(5)), recorded, from: 0, to: 8, now: 6);
 
         Assert.Equal(
-            ["12:01 Succeeded n1 ", "12:02 Failed n1 n1 Failed", "12:03 Skipped - overlap", "12:04 Skipped - overlap", "12:05 Open n1 running",
-             "12:06 Unknown - no record yet; it may still be written", "12:07 Pending - ", "12:08 Pending - "],
-            Format(entries));
+            [
+                "12:01 Succeeded n1 ",
+                "12:02 Failed n1 n1 Failed",
+                "12:03 Skipped - overlap",
+                "12:04 Skipped - overlap",
+                "12:05 Open n1 running",
+                "12:06 Unknown - no record yet; it may still be written",
+                "12:07 Pending - ",
+                "12:08 Pending - ",
+            ],
+            Format(entries)
+        );
         Assert.Equal(Id(2), entries[1].Execution);
     }
 
@@ -34,27 +43,45 @@ public sealed class AccountingSpec
     public void A_due_time_removed_by_retention_is_trimmed_rather_than_unknown() =>
         Assert.Equal(
             ["12:01 Trimmed - removed by history retention", "12:02 Unknown - no record"],
-            Format(GetEntries(Job(), Range(trimmed: Noon.AddMinutes(1)), 0, 2, now: 60)));
+            Format(GetEntries(Job(), Range(trimmed: Noon.AddMinutes(1)), 0, 2, now: 60))
+        );
 
     [Fact]
     public void The_range_excludes_its_start_and_includes_its_end() =>
-        Assert.Equal([Noon.AddMinutes(1), Noon.AddMinutes(2)], GetEntries(Job(), Range([Recorded(0, "n1/1 Failed"), Recorded(3, "n1/1 Failed")]), 0, 2, 0).Select(e => e.Due));
+        Assert.Equal(
+            [Noon.AddMinutes(1), Noon.AddMinutes(2)],
+            GetEntries(Job(), Range([Recorded(0, "n1/1 Failed"), Recorded(3, "n1/1 Failed")]), 0, 2, 0)
+                .Select(e => e.Due)
+        );
 
     [Fact]
     public void Before_the_last_edit_only_recorded_due_times_are_listed() =>
         Assert.Equal(
             ["12:01 Succeeded n1 ", "12:05 Skipped - overlap", "12:11 Unknown - no record"],
-            Format(GetEntries(Job(updatedAt: Noon.AddMinutes(10)), Range([Recorded(1, "n1/1 Succeeded")], [Skip(2, 8, "*/5 * * * *")]), 0, 11, now: 60)));
+            Format(
+                GetEntries(
+                    Job(updatedAt: Noon.AddMinutes(10)),
+                    Range([Recorded(1, "n1/1 Succeeded")], [Skip(2, 8, "*/5 * * * *")]),
+                    0,
+                    11,
+                    now: 60
+                )
+            )
+        );
 
     [Fact]
     public void Lists_executions_of_an_earlier_schedule() =>
-        Assert.Equal(["12:01 Lost n1 n1 Lost"], Format(GetEntries(Job("0 0 * * *"), Range([Recorded(1, "n1/1 Lost")]), 0, 59, 60)));
+        Assert.Equal(
+            ["12:01 Lost n1 n1 Lost"],
+            Format(GetEntries(Job("0 0 * * *"), Range([Recorded(1, "n1/1 Lost")]), 0, 59, 60))
+        );
 
     [Fact]
     public void Due_times_of_a_paused_job_are_pending() =>
         Assert.Equal(
             ["12:01 Unknown - no record", "12:02 Pending - the job is paused", "12:03 Pending - the job is paused"],
-            Format(GetEntries(Job(pause: new Pause(Noon.AddMinutes(1), "")), Range(), 0, 3, now: 2_000)));
+            Format(GetEntries(Job(pause: new Pause(Noon.AddMinutes(1), "")), Range(), 0, 3, now: 2_000))
+        );
 
     [Fact]
     public void Expands_a_skip_into_the_due_times_after_calendar_moves()
@@ -62,37 +89,65 @@ public sealed class AccountingSpec
         // The calendar excludes Monday, so Monday's due time moves to today, a Tuesday.
         var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Weekly = [DayOfWeek.Monday] };
         var job = Job("3 12 * * 1 | 5 12 * * 2");
-        var moved = job with { Definition = (job.Definition with { Calendars = [calendar.Name], OnExcluded = OnExcluded.Next }).BindCalendars(CalendarCatalogue.Create(1, [calendar])) };
+        var moved = job with
+        {
+            Definition = (
+                job.Definition with
+                {
+                    Calendars = [calendar.Name],
+                    OnExcluded = OnExcluded.Next,
+                }
+            ).BindCalendars(CalendarCatalogue.Create(1, [calendar])),
+        };
 
-        Assert.Equal(["12:03 Skipped - overlap", "12:05 Skipped - overlap"], Format(GetEntries(moved, Range(skips: [Skip(-2000, 8, "3 12 * * 1 | 5 12 * * 2")]), -2000, 9, now: 60)));
+        Assert.Equal(
+            ["12:03 Skipped - overlap", "12:05 Skipped - overlap"],
+            Format(GetEntries(moved, Range(skips: [Skip(-2000, 8, "3 12 * * 1 | 5 12 * * 2")]), -2000, 9, now: 60))
+        );
     }
 
     [Fact]
     public void A_rerun_due_time_shows_its_latest_outcome()
     {
         var failed = Recorded(1, "n1/1 Failed");
-var again = Attempt(Id(1, "m1"), "n1/1 Succeeded", Trigger.Backfill);
-        var later = new RecordedExecution(again.Id.Execution, [again with { Result = again.Result with { FinishedAt = Noon.AddMinutes(9) } }]);
+        var again = Attempt(Id(1, "m1"), "n1/1 Succeeded", Trigger.Backfill);
+        var later = new RecordedExecution(
+            again.Id.Execution,
+            [again with { Result = again.Result with { FinishedAt = Noon.AddMinutes(9) } }]
+        );
 
         Assert.Equal(["12:01 Succeeded n1 "], Format(GetEntries(Job(), Range([failed, later]), 0, 1, now: 60)));
     }
 
     [Fact]
     public void Omits_manual_runs() =>
-        Assert.Empty(GetEntries(
-            Job("@manually", open: Open(3, trigger: Trigger.Manual)),
-            Range([new RecordedExecution(Id(1, "m1"), [Attempt(Id(1, "m1"), "n1/1 Failed", Trigger.Manual)])]), 0, 9, 9));
+        Assert.Empty(
+            GetEntries(
+                Job("@manually", open: Open(3, trigger: Trigger.Manual)),
+                Range([new RecordedExecution(Id(1, "m1"), [Attempt(Id(1, "m1"), "n1/1 Failed", Trigger.Manual)])]),
+                0,
+                9,
+                9
+            )
+        );
 
     [Fact]
     public void Distinguishes_dependents_of_manual_runs_from_scheduled_ones_by_suffix()
     {
         var recorded = Range(
-            [new RecordedExecution(Id(1), [Attempt(Id(1), "n1/1 Succeeded", Trigger.After)]), new RecordedExecution(Id(2, "m2"), [Attempt(Id(2, "m2"), "n1/1 Failed", Trigger.After)])],
-            [Skip(0, 1, "after end", "misfire") with { Suffix = "m1" }, Skip(1, 2, "after end", "overlap")]);
+            [
+                new RecordedExecution(Id(1), [Attempt(Id(1), "n1/1 Succeeded", Trigger.After)]),
+                new RecordedExecution(Id(2, "m2"), [Attempt(Id(2, "m2"), "n1/1 Failed", Trigger.After)]),
+            ],
+            [Skip(0, 1, "after end", "misfire") with { Suffix = "m1" }, Skip(1, 2, "after end", "overlap")]
+        );
 
         var entries = GetEntries(Job("@manually"), recorded, 0, 9, 9);
 
-        Assert.Equal(["12:01 Succeeded n1 ", "12:01 Skipped - misfire", "12:02 Skipped - overlap", "12:02 Failed n1 n1 Failed"], Format(entries));
+        Assert.Equal(
+            ["12:01 Succeeded n1 ", "12:01 Skipped - misfire", "12:02 Skipped - overlap", "12:02 Failed n1 n1 Failed"],
+            Format(entries)
+        );
         Assert.Equal(["", "m1", "", "m2"], entries.Select(e => e.Suffix));
     }
 
@@ -100,13 +155,39 @@ var again = Attempt(Id(1, "m1"), "n1/1 Succeeded", Trigger.Backfill);
     public void A_backfill_determines_the_outcome_of_its_due_time() =>
         Assert.Equal(
             ["12:01 Succeeded n1 "],
-            Format(GetEntries(Job(), Range([new RecordedExecution(Id(1, "b1"), [Attempt(Id(1, "b1"), "n1/1 Succeeded", Trigger.Backfill)])], [Skip(0, 1)]), 0, 1, 9)));
+            Format(
+                GetEntries(
+                    Job(),
+                    Range(
+                        [
+                            new RecordedExecution(
+                                Id(1, "b1"),
+                                [Attempt(Id(1, "b1"), "n1/1 Succeeded", Trigger.Backfill)]
+                            ),
+                        ],
+                        [Skip(0, 1)]
+                    ),
+                    0,
+                    1,
+                    9
+                )
+            )
+        );
 
     [Fact]
     public void An_open_execution_overrides_its_record_which_overrides_a_skip() =>
         Assert.Equal(
             ["12:01 Open n1 armed", "12:02 Failed n1 n1 Failed"],
-            Format(GetEntries(Job(open: Open(1, AttemptState.Armed)), Range([Recorded(1, "n2/1 Failed"), Recorded(2, "n1/1 Failed")], [Skip(0, 2)]), 0, 2, 9)));
+            Format(
+                GetEntries(
+                    Job(open: Open(1, AttemptState.Armed)),
+                    Range([Recorded(1, "n2/1 Failed"), Recorded(2, "n1/1 Failed")], [Skip(0, 2)]),
+                    0,
+                    2,
+                    9
+                )
+            )
+        );
 
     [Theory]
     [InlineData("n1, n2", "n1/1 Succeeded", "n2/1 Succeeded")]
@@ -120,56 +201,86 @@ var again = Attempt(Id(1, "m1"), "n1/1 Succeeded", Trigger.Backfill);
     public void A_past_due_time_beyond_the_cursor_is_pending() =>
         Assert.Equal(
             ["12:01 Unknown - no record", "12:02 Pending - waiting for a node or for the scheduler"],
-            Format(GetEntries(Job(cursor: Noon.AddMinutes(1)), Range(), 0, 2, 9)));
+            Format(GetEntries(Job(cursor: Noon.AddMinutes(1)), Range(), 0, 2, 9))
+        );
 
     [Fact]
     public void Lists_a_skip_whose_schedule_can_no_longer_be_parsed() =>
         Assert.Contains(
             "12:05 Skipped - overlap (due times through here of '@fortnightly', which can no longer be read)",
-            Format(GetEntries(Job("@manually"), Range(skips: [Skip(2, 5, "@fortnightly")]), 0, 9, 9)));
+            Format(GetEntries(Job("@manually"), Range(skips: [Skip(2, 5, "@fortnightly")]), 0, 9, 9))
+        );
 
     [Fact]
     public void Clips_a_skip_to_the_requested_range() =>
-        Assert.Equal([Noon.AddMinutes(3), Noon.AddMinutes(4)], GetEntries(Job("@manually"), Range(skips: [Skip(-500, 500)]), 2, 4, 9).Select(e => e.Due));
+        Assert.Equal(
+            [Noon.AddMinutes(3), Noon.AddMinutes(4)],
+            GetEntries(Job("@manually"), Range(skips: [Skip(-500, 500)]), 2, 4, 9).Select(e => e.Due)
+        );
 
     [Fact]
     public void Rejects_a_range_with_too_many_due_times()
     {
-        Assert.Equal(Accounting.MaxEntries, GetEntries(Job(updatedAt: Noon), Range(), 0, Accounting.MaxEntries, 0).Length);
-        var error = Assert.Throws<TooManyDueTimesException>(() => GetEntries(Job(updatedAt: Noon), Range(), 0, Accounting.MaxEntries + 1, 0));
+        Assert.Equal(
+            Accounting.MaxEntries,
+            GetEntries(Job(updatedAt: Noon), Range(), 0, Accounting.MaxEntries, 0).Length
+        );
+        var error = Assert.Throws<TooManyDueTimesException>(() =>
+            GetEntries(Job(updatedAt: Noon), Range(), 0, Accounting.MaxEntries + 1, 0)
+        );
         Assert.Contains("backup has more than 10000 due times", error.Message, StringComparison.Ordinal);
-        Assert.Throws<TooManyDueTimesException>(() => GetEntries(Job("@manually"), Range(skips: [Skip(0, 99_999)]), 0, 99_999, 0));
+        Assert.Throws<TooManyDueTimesException>(() =>
+            GetEntries(Job("@manually"), Range(skips: [Skip(0, 99_999)]), 0, 99_999, 0)
+        );
     }
 
     [Fact]
     public void Every_due_time_has_one_entry_for_any_mix_of_records() =>
-        Gen.Select(Gen.Int[0, 4].Array[1, 60], Gen.Int[0, 70], Gen.Int[0, 20], (fates, now, changed) => (fates, now, changed)).Seeded().Sample(x =>
-        {
-            var executions = MinutesWithFate(x.fates, 1).Select(m => Recorded(m, "n1/1 Succeeded")).ToArray();
-            var skips = MinutesWithFate(x.fates, 2).Select(m => Skip(m - 1, m)).ToArray();
-            var open = MinutesWithFate(x.fates, 3).Select(m => Open(m)).ToArray();
-
-            var entries = GetEntries(Job(updatedAt: Noon.AddMinutes(x.changed), open: open), Range(executions, skips), 0, x.fates.Length, x.now);
-
-            Assert.Equal(entries.Select(e => e.Due).Distinct().Order(), entries.Select(e => e.Due));
-            for (var minute = 1; minute <= x.fates.Length; minute++)
+        Gen.Select(Gen.Int[0, 4].Array[1, 60], Gen.Int[0, 70], Gen.Int[0, 20], (fates, now, changed) =>
+                (fates, now, changed)
+            )
+            .Seeded()
+            .Sample(x =>
             {
-                var entry = entries.SingleOrDefault(e => e.Due == Noon.AddMinutes(minute));
-                var expected = x.fates[minute - 1] switch
+                var executions = MinutesWithFate(x.fates, 1).Select(m => Recorded(m, "n1/1 Succeeded")).ToArray();
+                var skips = MinutesWithFate(x.fates, 2).Select(m => Skip(m - 1, m)).ToArray();
+                var open = MinutesWithFate(x.fates, 3).Select(m => Open(m)).ToArray();
+
+                var entries = GetEntries(
+                    Job(updatedAt: Noon.AddMinutes(x.changed), open: open),
+                    Range(executions, skips),
+                    0,
+                    x.fates.Length,
+                    x.now
+                );
+
+                Assert.Equal(entries.Select(e => e.Due).Distinct().Order(), entries.Select(e => e.Due));
+                for (var minute = 1; minute <= x.fates.Length; minute++)
                 {
-                    1 => "Succeeded",
-                    2 => "Skipped",
-                    3 => "Open",
-                    _ => minute <= x.changed ? null : minute > x.now ? "Pending" : "Unknown",
-                };
-                Assert.Equal(expected, entry?.Outcome);
-            }
-        });
+                    var entry = entries.SingleOrDefault(e => e.Due == Noon.AddMinutes(minute));
+                    var expected = x.fates[minute - 1] switch
+                    {
+                        1 => "Succeeded",
+                        2 => "Skipped",
+                        3 => "Open",
+                        _ => minute <= x.changed ? null
+                        : minute > x.now ? "Pending"
+                        : "Unknown",
+                    };
+                    Assert.Equal(expected, entry?.Outcome);
+                }
+            });
 
-    private static IEnumerable<int> MinutesWithFate(int[] fates, int fate) => Enumerable.Range(1, fates.Length).Where(m => fates[m - 1] == fate);
+    private static IEnumerable<int> MinutesWithFate(int[] fates, int fate) =>
+        Enumerable.Range(1, fates.Length).Where(m => fates[m - 1] == fate);
 
-    private static ImmutableArray<AccountingEntry> GetEntries(JobView job, RecordedRange recorded, int from, int to, int now) =>
-        Accounting.BuildEntries(job, recorded, Noon.AddMinutes(from), Noon.AddMinutes(to), Noon.AddMinutes(now));
+    private static ImmutableArray<AccountingEntry> GetEntries(
+        JobView job,
+        RecordedRange recorded,
+        int from,
+        int to,
+        int now
+    ) => Accounting.BuildEntries(job, recorded, Noon.AddMinutes(from), Noon.AddMinutes(to), Noon.AddMinutes(now));
 
     private static IEnumerable<string> Format(IEnumerable<AccountingEntry> entries) =>
         entries.Select(e => $"{e.Due:HH:mm} {e.Outcome} {e.Node ?? "-"} {e.Reason}");

@@ -28,7 +28,9 @@ public sealed class ChartBuilderSpec
     [InlineData(60, -1)]
     [InlineData(60, 0.5)]
     public void Rejects_an_invalid_range_or_step(double seconds, double step) =>
-        Assert.Throws<ArgumentException>(() => new ChartBuilder(Noon, Noon.AddSeconds(seconds), TimeSpan.FromSeconds(step)));
+        Assert.Throws<ArgumentException>(() =>
+            new ChartBuilder(Noon, Noon.AddSeconds(seconds), TimeSpan.FromSeconds(step))
+        );
 
     [Theory]
     [InlineData(new long[] { 5 }, 5, 5, 5)]
@@ -38,8 +40,16 @@ public sealed class ChartBuilderSpec
     public void Summarizes_lateness_percentiles_with_reduced_precision(long[] lateness, int median, int p99, int worst)
     {
         var builder = new ChartBuilder(Noon, Noon.AddMinutes(1), TimeSpan.FromMinutes(1));
-        foreach (var late in lateness) builder.Add(0, Outcome.Succeeded, late, 1);
+        foreach (var late in lateness)
+            builder.Add(0, Outcome.Succeeded, late, 1);
 
-        Assert.Equal(new ChartLateness(TimeSpan.FromMilliseconds(median), TimeSpan.FromMilliseconds(p99), TimeSpan.FromMilliseconds(worst)), builder.Build().Steps[0].Lateness);
+        Assert.Equal(
+            new ChartLateness(
+                TimeSpan.FromMilliseconds(median),
+                TimeSpan.FromMilliseconds(p99),
+                TimeSpan.FromMilliseconds(worst)
+            ),
+            builder.Build().Steps[0].Lateness
+        );
     }
 }

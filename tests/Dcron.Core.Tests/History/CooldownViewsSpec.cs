@@ -17,7 +17,11 @@ public sealed class CooldownViewsSpec
 {
     private const string Reason = "cooldown: the previous run, backup.20261124T120000Z, had not finished";
 
-    private static readonly JobDefinition JobWithCooldown = Story.Definition("*/5 * * * *") with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromHours(1) };
+    private static readonly JobDefinition JobWithCooldown = Story.Definition("*/5 * * * *") with
+    {
+        Overlap = OverlapPolicy.Skip,
+        Cooldown = TimeSpan.FromHours(1),
+    };
 
     [Theory]
     [InlineData("'schedule':'@hourly','overlap':'skip','cooldown':'10m'", "")]
@@ -34,24 +38,39 @@ public sealed class CooldownViewsSpec
         using var json = JsonDocument.Parse(("{'name':'a','work':{'kind':'noop'}," + fields + "}").Replace('\'', '"'));
 
         Assert.Equal(problem.Length == 0, JobDocument.TryRead(json.RootElement, null, out _, out var problems));
-        Assert.All(problems, found => Assert.StartsWith($"cooldown {problem}", $"{found.Field} {found.Message}", StringComparison.Ordinal));
+        Assert.All(problems, found =>
+            Assert.StartsWith($"cooldown {problem}", $"{found.Field} {found.Message}", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
     public void A_cooldown_needs_format_3_and_excludes_the_fast_path_and_crontab_export()
     {
-        Assert.Equal(("cooldown", "cooldown"), (JobFormats.FindFormat3Feature(JobWithCooldown), JobFields.OffFastPath.FindFirstSetField(JobWithCooldown)));
-        Assert.Contains("a crontab cannot express overlap, cooldown", CrontabWriter.Write([JobWithCooldown], system: false).Text, StringComparison.Ordinal);
+        Assert.Equal(
+            ("cooldown", "cooldown"),
+            (JobFormats.FindFormat3Feature(JobWithCooldown), JobFields.OffFastPath.FindFirstSetField(JobWithCooldown))
+        );
+        Assert.Contains(
+            "a crontab cannot express overlap, cooldown",
+            CrontabWriter.Write([JobWithCooldown], system: false).Text,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public void Why_names_a_cooldown_until_it_ends()
     {
-        var job = Job() with { Definition = JobWithCooldown, Next = [Noon.AddHours(1)], CooldownUntil = Noon.AddHours(1) };
+        var job = Job() with
+        {
+            Definition = JobWithCooldown,
+            Next = [Noon.AddHours(1)],
+            CooldownUntil = Noon.AddHours(1),
+        };
 
         Assert.Equal(
             ["The job is in its 1h cooldown. Runs due before 2026-11-24T13:00:00Z are skipped."],
-            WhyExplainer.ExplainBlockers(job, CandidateHistory.Empty(job), _ => null, Noon));
+            WhyExplainer.ExplainBlockers(job, CandidateHistory.Empty(job), _ => null, Noon)
+        );
         Assert.Empty(WhyExplainer.ExplainBlockers(job, CandidateHistory.Empty(job), _ => null, Noon.AddHours(1)));
     }
 
@@ -59,12 +78,18 @@ public sealed class CooldownViewsSpec
     public void Reports_and_backfills_do_not_count_cooldown_skips_as_missed()
     {
         var recorded = Range(skips: [Skip(0, 2, reason: Reason), Skip(2, 3, reason: "misfire: away")]);
-var now = Noon.AddHours(1);
+        var now = Noon.AddHours(1);
 
         var entries = Accounting.BuildEntries(Job(), recorded, Noon, Noon.AddMinutes(3), now);
 
-        Assert.Equal([Fate.LeftOut, Fate.LeftOut, Fate.NeverRan], DueFate.FromEntries(Job(), entries, now).Select(due => due.Fate));
-        Assert.Equal([Noon.AddMinutes(3)], BackfillPlan.Create(Job(), recorded, Noon.AddMinutes(1), Noon.AddMinutes(3), now).Missing.ToList());
+        Assert.Equal(
+            [Fate.LeftOut, Fate.LeftOut, Fate.NeverRan],
+            DueFate.FromEntries(Job(), entries, now).Select(due => due.Fate)
+        );
+        Assert.Equal(
+            [Noon.AddMinutes(3)],
+            BackfillPlan.Create(Job(), recorded, Noon.AddMinutes(1), Noon.AddMinutes(3), now).Missing.ToList()
+        );
     }
 
     // Minutes are relative to the deadline. The last due time before it is at -5.
@@ -76,13 +101,32 @@ var now = Noon.AddHours(1);
     [InlineData(60, -80, 30, Outcome.Succeeded, -5, true)]
     [InlineData(0, -50, -40, Outcome.Succeeded, -5, true)]
     [InlineData(4000, -2000, -1990, Outcome.Failed, null, false)]
-    public void A_deadline_applies_to_the_run_that_started_the_cooldown(int cooldown, int due, int end, Outcome outcome, int? owed, bool overdue)
+    public void A_deadline_applies_to_the_run_that_started_the_cooldown(
+        int cooldown,
+        int due,
+        int end,
+        Outcome outcome,
+        int? owed,
+        bool overdue
+    )
     {
-        var job = JobWithCooldown with { Cooldown = TimeSpan.FromMinutes(cooldown), Expect = new Expectations { DoneBy = new TimeOnly(12, 0) } };
-        var last = new LastOutcome(ExecutionId.Scheduled(job.Name, Noon.AddMinutes(due)), outcome, "", Noon.AddMinutes(end));
+        var job = JobWithCooldown with
+        {
+            Cooldown = TimeSpan.FromMinutes(cooldown),
+            Expect = new Expectations { DoneBy = new TimeOnly(12, 0) },
+        };
+        var last = new LastOutcome(
+            ExecutionId.Scheduled(job.Name, Noon.AddMinutes(due)),
+            outcome,
+            "",
+            Noon.AddMinutes(end)
+        );
         var facts = new JobAlertFacts(job, Noon.AddDays(-9), Noon.AddDays(-9), [last]);
 
-        facts = facts with { RequiredDueTime = ExpectationRules.FindRequiredDueTime(facts, Noon, new Dictionary<JobId, JobAlertFacts>()) };
+        facts = facts with
+        {
+            RequiredDueTime = ExpectationRules.FindRequiredDueTime(facts, Noon, new Dictionary<JobId, JobAlertFacts>()),
+        };
 
         Assert.Equal(owed, (int?)(facts.RequiredDueTime - Noon)?.TotalMinutes);
         Assert.Equal(overdue, ExpectationRules.WhyOverdue(facts) is not null);

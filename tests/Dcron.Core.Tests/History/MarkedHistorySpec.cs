@@ -13,7 +13,17 @@ public sealed class MarkedHistorySpec
 {
     private static readonly DateTimeOffset Due = Story.Noon;
     private static readonly DateTimeOffset Now = Due.AddMinutes(50);
-    private static readonly JobView Job = new(Story.Definition("0 * * * *"), 1, Due.AddDays(-1), Due.AddDays(-1), null, Now, [], [], []);
+    private static readonly JobView Job = new(
+        Story.Definition("0 * * * *"),
+        1,
+        Due.AddDays(-1),
+        Due.AddDays(-1),
+        null,
+        Now,
+        [],
+        [],
+        []
+    );
 
     [Theory]
     [InlineData(Outcome.Failed, 0, 1, Fate.Marked)]
@@ -22,10 +32,29 @@ public sealed class MarkedHistorySpec
     [InlineData(Outcome.Skipped, 20, 20, Fate.Marked)]
     [InlineData(Outcome.Failed, 20, 21, Fate.Failed)]
     [InlineData(Outcome.Succeeded, 20, 21, Fate.Ran)]
-    public void Only_a_rerun_that_began_after_the_mark_overrides_it(Outcome outcome, int planned, int finished, Fate fate)
+    public void Only_a_rerun_that_began_after_the_mark_overrides_it(
+        Outcome outcome,
+        int planned,
+        int finished,
+        Fate fate
+    )
     {
-        var entries = Accounting.BuildEntries(Job, new RecordedRange([CreateExecution("r1", "", outcome, planned, finished), Mark("")], []), Due.AddSeconds(-1), Due, Now);
-        var manual = DueFate.ForWorkflowRun(Job, "m1", [ExecutionViews.FromRecord(CreateExecution("r1", "m1", outcome, planned, finished)), ExecutionViews.FromRecord(Mark("m1"))], Now);
+        var entries = Accounting.BuildEntries(
+            Job,
+            new RecordedRange([CreateExecution("r1", "", outcome, planned, finished), Mark("")], []),
+            Due.AddSeconds(-1),
+            Due,
+            Now
+        );
+        var manual = DueFate.ForWorkflowRun(
+            Job,
+            "m1",
+            [
+                ExecutionViews.FromRecord(CreateExecution("r1", "m1", outcome, planned, finished)),
+                ExecutionViews.FromRecord(Mark("m1")),
+            ],
+            Now
+        );
 
         Assert.Equal((fate, fate), (Assert.Single(DueFate.FromEntries(Job, entries, Now)).Fate, manual!.Fate));
     }
@@ -33,7 +62,13 @@ public sealed class MarkedHistorySpec
     [Fact]
     public void A_backfill_skips_a_marked_due_time()
     {
-        var plan = BackfillPlan.Create(Job, new RecordedRange([CreateExecution("", null, Outcome.Skipped, 0, 0), Mark("")], []), Due, Due, Now);
+        var plan = BackfillPlan.Create(
+            Job,
+            new RecordedRange([CreateExecution("", null, Outcome.Skipped, 0, 0), Mark("")], []),
+            Due,
+            Due,
+            Now
+        );
 
         Assert.Equal((0, 1), (plan.Missing.Length, plan.Executed));
     }
@@ -47,13 +82,44 @@ public sealed class MarkedHistorySpec
         Assert.False(StoredReason.IsMark(Outcome.Failed, reason));
     }
 
-    private static RecordedExecution Mark(string place) => CreateExecution("s1", place, Outcome.Skipped, 10, 10, StoredReason.Mark("ada", "loaded manually"));
+    private static RecordedExecution Mark(string place) =>
+        CreateExecution("s1", place, Outcome.Skipped, 10, 10, StoredReason.Mark("ada", "loaded manually"));
 
-    private static RecordedExecution CreateExecution(string suffix, string? inPlaceOf, Outcome outcome, int planned, int finished, string reason = "")
+    private static RecordedExecution CreateExecution(
+        string suffix,
+        string? inPlaceOf,
+        Outcome outcome,
+        int planned,
+        int finished,
+        string reason = ""
+    )
     {
         var id = new ExecutionId(Job.Definition.Name, Due, suffix);
-        var result = new AttemptResult(outcome, null, reason, outcome == Outcome.Skipped ? null : Due.AddMinutes(planned), Due.AddMinutes(finished));
-        var record = new AttemptRecord(new AttemptId(id, "", 1), inPlaceOf is null ? Trigger.Schedule : Trigger.Backfill, 1, result, "", 0, HistoryPolicy.Default);
-        return new RecordedExecution(id, [record with { PlannedAt = Due.AddMinutes(planned), Request = RunRequest.None with { InPlaceOf = inPlaceOf } }]);
+        var result = new AttemptResult(
+            outcome,
+            null,
+            reason,
+            outcome == Outcome.Skipped ? null : Due.AddMinutes(planned),
+            Due.AddMinutes(finished)
+        );
+        var record = new AttemptRecord(
+            new AttemptId(id, "", 1),
+            inPlaceOf is null ? Trigger.Schedule : Trigger.Backfill,
+            1,
+            result,
+            "",
+            0,
+            HistoryPolicy.Default
+        );
+        return new RecordedExecution(
+            id,
+            [
+                record with
+                {
+                    PlannedAt = Due.AddMinutes(planned),
+                    Request = RunRequest.None with { InPlaceOf = inPlaceOf },
+                },
+            ]
+        );
     }
 }

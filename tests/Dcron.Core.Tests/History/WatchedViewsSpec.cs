@@ -25,7 +25,9 @@ public sealed class WatchedViewsSpec
         var fates = GetFates(WatchedJob("a"));
 
         Assert.Equal([Fate.Unknown, Fate.Open], fates.Select(due => due.Fate));
-        Assert.All(fates, due => Assert.Equal(("Pending", "not reported yet by node a"), (due.Entry.Outcome, due.Entry.Reason)));
+        Assert.All(fates, due =>
+            Assert.Equal(("Pending", "not reported yet by node a"), (due.Entry.Outcome, due.Entry.Reason))
+        );
         Assert.False((fates[0] with { Fate = Fate.Failed }).CanRunAgain);
     }
 
@@ -33,9 +35,20 @@ public sealed class WatchedViewsSpec
     public void A_due_time_without_a_node_record_is_unknown_rather_than_skipped()
     {
         var job = WatchedJob("a") with { Cursor = Later };
-        var gap = new SkipRecord(job.Definition.Name, Now, Later, "node a has no record of this due time; it may have run", "0 * * * *", null, Later);
+        var gap = new SkipRecord(
+            job.Definition.Name,
+            Now,
+            Later,
+            "node a has no record of this due time; it may have run",
+            "0 * * * *",
+            null,
+            Later
+        );
 
-        Assert.Equal(["Unknown", "Unknown"], Accounting.BuildEntries(job, new RecordedRange([], [gap]), Now, Later, Later).Select(entry => entry.Outcome));
+        Assert.Equal(
+            ["Unknown", "Unknown"],
+            Accounting.BuildEntries(job, new RecordedRange([], [gap]), Now, Later, Later).Select(entry => entry.Outcome)
+        );
     }
 
     [Fact]
@@ -46,7 +59,10 @@ public sealed class WatchedViewsSpec
 
         var groups = RootCauses.GroupByCause([.. jobs.Select(job => GetFates(job)[0])], chains, _ => null);
 
-        Assert.Equal(["not reported yet by node web1", "not reported yet by node web2"], groups.Select(group => group.Cause));
+        Assert.Equal(
+            ["not reported yet by node web1", "not reported yet by node web2"],
+            groups.Select(group => group.Cause)
+        );
     }
 
     [Theory]
@@ -56,13 +72,24 @@ public sealed class WatchedViewsSpec
     [InlineData("b", false, 56, null)]
     [InlineData("a", true, 56, null)]
     [InlineData("c", true, 1, "cannot run: no node with this crontab line is up (c)")]
-    public void Health_depends_only_on_the_nodes_that_have_the_line(string node, bool once, int minutes, string? expected)
+    public void Health_depends_only_on_the_nodes_that_have_the_line(
+        string node,
+        bool once,
+        int minutes,
+        string? expected
+    )
     {
         NodeView[] nodes = [Nodes[0], Nodes[1] with { Drain = new Drain("b", "", "", Now) }];
 
-        var health = JobsHealth.Evaluate([Job("other", "@hourly"), WatchedJob(node, once)], new JobBlockers(nodes, _ => true, Now.AddMinutes(minutes)));
+        var health = JobsHealth.Evaluate(
+            [Job("other", "@hourly"), WatchedJob(node, once)],
+            new JobBlockers(nodes, _ => true, Now.AddMinutes(minutes))
+        );
 
-        Assert.Equal(expected, health.Failing.Select(job => $"{job.StatusText}: {job.Finding.Cause}").SingleOrDefault());
+        Assert.Equal(
+            expected,
+            health.Failing.Select(job => $"{job.StatusText}: {job.Finding.Cause}").SingleOrDefault()
+        );
     }
 
     [Theory]
@@ -73,7 +100,12 @@ public sealed class WatchedViewsSpec
         var job = WatchedJob("c", once) with { Next = [Later.AddMinutes(59)] };
         var roster = Roster.None.Add([new RosterChange(Now, "a", NodeStanding.Able, Nodes[0].Tags)]);
 
-        Assert.StartsWith(expected, Assert.Single(WhyExplainer.ExplainBlockers(job, new CandidateHistory(job, roster, ["api"]), _ => null, Later)));
+        Assert.StartsWith(
+            expected,
+            Assert.Single(
+                WhyExplainer.ExplainBlockers(job, new CandidateHistory(job, roster, ["api"]), _ => null, Later)
+            )
+        );
     }
 
     [Fact]
@@ -81,7 +113,14 @@ public sealed class WatchedViewsSpec
     {
         JobView[] jobs = [WatchedJob("a"), WatchedJob("b")];
 
-        var impact = Assert.Single(Forecast.Compute(ClusterWith(jobs), Proposal.Drain("b", "", ""), Now, cancel: TestContext.Current.CancellationToken));
+        var impact = Assert.Single(
+            Forecast.Compute(
+                ClusterWith(jobs),
+                Proposal.Drain("b", "", ""),
+                Now,
+                cancel: TestContext.Current.CancellationToken
+            )
+        );
 
         Assert.Equal(ImpactKind.LosesNode, impact.Kind);
         Assert.Equal([JobId.Of("php-b")], PinnedJobs.FindPinnedTo(Nodes[1], Nodes, jobs));
@@ -105,22 +144,33 @@ public sealed class WatchedViewsSpec
     [InlineData("Failed Succeeded Failed Succeeded", true, "")]
     [InlineData("Failed Succeeded Lost Failed Cancelled", true, "failed")]
     [InlineData("Failed Succeeded Failed Failed", false, "failed recovered failed")]
-    public void Results_uploaded_after_an_outage_alert_only_on_the_last_one(string outcomes, bool isUpload, string expected)
+    public void Results_uploaded_after_an_outage_alert_only_on_the_last_one(
+        string outcomes,
+        bool isUpload,
+        string expected
+    )
     {
         var all = outcomes.Split(' ');
-var raised = new List<Alert>();
-var watch = (Watch?)null;
+        var raised = new List<Alert>();
+        var watch = (Watch?)null;
         var reconnected = Now.AddHours(all.Length).AddMinutes(30);
         var job = new JobAlertFacts(WatchedJob("a").Definition, isUpload ? reconnected : Now, Now, []);
         foreach (var (i, outcome) in all.Index())
         {
             var at = Now.AddHours(i + 1);
-            job = job with { Last = [new(new(job.Name, at, ""), Enum.Parse<Outcome>(outcome), "", at), .. job.Last], FirstUnreported = at.AddHours(1) };
+            job = job with
+            {
+                Last = [new(new(job.Name, at, ""), Enum.Parse<Outcome>(outcome), "", at), .. job.Last],
+                FirstUnreported = at.AddHours(1),
+            };
             var now = isUpload ? reconnected : at;
             var found = JobIncidents.Evaluate(job, watch, now.AddHours(-1), now);
             raised.AddRange(found.Alerts);
             watch = found.Watches.SingleOrDefault() ?? watch;
-            Assert.True(JobIncidents.Evaluate(job, watch, now.AddHours(-1), now).IsEmpty, "A new scheduler would repeat it.");
+            Assert.True(
+                JobIncidents.Evaluate(job, watch, now.AddHours(-1), now).IsEmpty,
+                "A new scheduler would repeat it."
+            );
         }
 
         Assert.Equal(expected, string.Join(' ', raised.Select(alert => alert.Kind.ToName())));
@@ -133,14 +183,26 @@ var watch = (Watch?)null;
             from node in Nodes
             let job = WatchedJob(node.Name).Definition
             let failure = new LastOutcome(new(job.Name, Later, ""), Outcome.Failed, "exit code 1", Later)
-            select Assert.Single(JobIncidents.Evaluate(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts);
+            select Assert.Single(
+                JobIncidents.Evaluate(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts
+            );
 
         Assert.Equal("2 jobs failed", AlertWords.Title(Assert.Single(AlertWords.GroupByReason(alerts)), 0));
     }
 
-    private static List<DueFate> GetFates(JobView job) => [.. DueFate.FromEntries(job, Accounting.BuildEntries(job, new RecordedRange([], []), Now, Later, Later), Later)];
+    private static List<DueFate> GetFates(JobView job) =>
+        [
+            .. DueFate.FromEntries(
+                job,
+                Accounting.BuildEntries(job, new RecordedRange([], []), Now, Later, Later),
+                Later
+            ),
+        ];
 
-    private static JobView WatchedJob(string node, bool once = false) => Job(
-        $"php-{node}", "0 * * * *",
-        $"'crontab': {{'file': '/etc/cron.d/php', 'line': 3, 'nodes': ['{node}'], 'key': 'k', 'digest': 'd', 'once': {(once ? "true" : "false")}}}");
+    private static JobView WatchedJob(string node, bool once = false) =>
+        Job(
+            $"php-{node}",
+            "0 * * * *",
+            $"'crontab': {{'file': '/etc/cron.d/php', 'line': 3, 'nodes': ['{node}'], 'key': 'k', 'digest': 'd', 'once': {(once ? "true" : "false")}}}"
+        );
 }

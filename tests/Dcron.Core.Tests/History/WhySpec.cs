@@ -12,7 +12,10 @@ namespace Dcron.Core.Tests.History;
 
 public sealed class WhySpec
 {
-    private static readonly ImmutableSortedDictionary<string, string> NoTags = ImmutableSortedDictionary<string, string>.Empty;
+    private static readonly ImmutableSortedDictionary<string, string> NoTags = ImmutableSortedDictionary<
+        string,
+        string
+    >.Empty;
     private static readonly DateTimeOffset Now = Noon.AddMinutes(30);
 
     [Fact]
@@ -22,10 +25,15 @@ public sealed class WhySpec
     public void Reports_who_paused_the_job_when_and_how_it_resumes()
     {
         Assert.Equal(
-            ["The job was paused at 2026-11-24T12:00:00Z by ada (migration). To resume it, run 'dcron job resume backup'."],
-            GetBlockers(RunnableJob() with { Pause = new Pause(Noon, "migration") { By = "ada" } }));
-        Assert.Equal(["The job was paused at 2026-11-24T12:00:00Z. It resumes at 2026-11-24T13:00:00Z."],
-            GetBlockers(RunnableJob() with { Pause = new Pause(Noon, "") { Until = Noon.AddHours(1) } }));
+            [
+                "The job was paused at 2026-11-24T12:00:00Z by ada (migration). To resume it, run 'dcron job resume backup'.",
+            ],
+            GetBlockers(RunnableJob() with { Pause = new Pause(Noon, "migration") { By = "ada" } })
+        );
+        Assert.Equal(
+            ["The job was paused at 2026-11-24T12:00:00Z. It resumes at 2026-11-24T13:00:00Z."],
+            GetBlockers(RunnableJob() with { Pause = new Pause(Noon, "") { Until = Noon.AddHours(1) } })
+        );
     }
 
     [Fact]
@@ -34,10 +42,14 @@ public sealed class WhySpec
         var job = JobWith(d => d with { Labels = NoTags.Add("app", "shop").Add("pool", "db") });
 
         Assert.EndsWith("All jobs are paused. To resume them, run 'dcron cluster resume'.", PauseMessage(null));
-        Assert.EndsWith("To resume them, run 'dcron job resume --label pool=db'.", PauseMessage(new JobLabel("pool", "db")));
+        Assert.EndsWith(
+            "To resume them, run 'dcron job resume --label pool=db'.",
+            PauseMessage(new JobLabel("pool", "db"))
+        );
         Assert.EndsWith("Run 'dcron cluster show' to list the pauses.", PauseMessage(new JobLabel("pool", "web")));
 
-        string PauseMessage(JobLabel? label) => Assert.Single(GetBlockers(job with { Pause = new Pause(Noon, "") { Rule = PauseRule.GetId(label) } }));
+        string PauseMessage(JobLabel? label) =>
+            Assert.Single(GetBlockers(job with { Pause = new Pause(Noon, "") { Rule = PauseRule.GetId(label) } }));
     }
 
     [Fact]
@@ -59,8 +71,10 @@ public sealed class WhySpec
         var job = JobWith(d => d with { Target = new Target(NoTags.Add("gpu", "yes"), 1) });
 
         Assert.Equal(["No node can run the job: no node has the tag gpu=yes."], GetBlockers(job, AvailableNode("n1")));
-        Assert.Equal(["No node can run the job: n1: it was unreachable."],
-            GetBlockers(job, new RosterChange(Noon, "n1", NodeStanding.Unreachable, NoTags.Add("gpu", "yes"))));
+        Assert.Equal(
+            ["No node can run the job: n1: it was unreachable."],
+            GetBlockers(job, new RosterChange(Noon, "n1", NodeStanding.Unreachable, NoTags.Add("gpu", "yes")))
+        );
     }
 
     [Fact]
@@ -69,38 +83,67 @@ public sealed class WhySpec
         var open = Open(1, AttemptState.Unplaced);
         var waiting = open with { Attempts = [open.Attempts[0] with { Reason = "it waits for a slot of pool=db" }] };
 
-        var said = WhyExplainer.ExplainBlockers(RunnableJob() with { Open = [waiting] }, CreateCandidateHistory(RunnableJob()), id => id == waiting.Id ? 3 : null, Now);
+        var said = WhyExplainer.ExplainBlockers(
+            RunnableJob() with
+            {
+                Open = [waiting],
+            },
+            CreateCandidateHistory(RunnableJob()),
+            id => id == waiting.Id ? 3 : null,
+            Now
+        );
 
-        Assert.Equal(["backup.20261124T120100Z has not started: it waits for a slot of pool=db; position 3 in the queue."], said);
+        Assert.Equal(
+            ["backup.20261124T120100Z has not started: it waits for a slot of pool=db; position 3 in the queue."],
+            said
+        );
     }
 
     [Fact]
     public void Reports_a_running_execution_as_a_blocker_under_overlap_skip() =>
-        Assert.Contains("has been running on n1", Assert.Single(GetBlockers(JobWith(d => d with { Overlap = OverlapPolicy.Skip }) with { Open = [Open(1)] })));
+        Assert.Contains(
+            "has been running on n1",
+            Assert.Single(GetBlockers(JobWith(d => d with { Overlap = OverlapPolicy.Skip }) with { Open = [Open(1)] }))
+        );
 
     [Theory]
     [InlineData(AttemptState.Running, OverlapPolicy.Allow, "")]
     [InlineData(AttemptState.Running, OverlapPolicy.Skip, " The overlap policy 'skip' skips runs meanwhile.")]
     [InlineData(AttemptState.Armed, OverlapPolicy.Queue, "")]
     [InlineData(AttemptState.Revoking, OverlapPolicy.Allow, " No further runs are planned until then.")]
-    public void Reports_the_deadline_of_an_attempt_awaiting_its_node(AttemptState state, OverlapPolicy overlap, string meanwhile)
+    public void Reports_the_deadline_of_an_attempt_awaiting_its_node(
+        AttemptState state,
+        OverlapPolicy overlap,
+        string meanwhile
+    )
     {
         var open = Open(1, state);
-        var awaited = open with { Attempts = [open.Attempts[0] with { Reason = "node n1 is away", AwaitedUntil = Now.AddMinutes(1) }] };
+        var awaited = open with
+        {
+            Attempts = [open.Attempts[0] with { Reason = "node n1 is away", AwaitedUntil = Now.AddMinutes(1) }],
+        };
 
         Assert.Equal(
             "backup.20261124T120100Z may still be running on n1, which is away. It is awaited until 2026-11-24T12:31:00Z, and then recorded as lost."
                 + $"{meanwhile} Run 'dcron cluster down n1' only if the machine is dead, because commands may still be running on it.",
-            Assert.Single(GetBlockers(JobWith(d => d with { Overlap = overlap }) with { Open = [awaited] })));
+            Assert.Single(GetBlockers(JobWith(d => d with { Overlap = overlap }) with { Open = [awaited] }))
+        );
     }
 
     [Fact]
     public void Says_that_the_kill_of_an_awaited_attempt_is_pending()
     {
         var open = Open(1);
-        var killed = open with { Reason = "killed by ada", Attempts = [open.Attempts[0] with { AwaitedUntil = Now.AddMinutes(1) }] };
+        var killed = open with
+        {
+            Reason = "killed by ada",
+            Attempts = [open.Attempts[0] with { AwaitedUntil = Now.AddMinutes(1) }],
+        };
 
-        Assert.Contains("Its kill takes effect when the node returns.", Assert.Single(GetBlockers(RunnableJob() with { Open = [killed] })));
+        Assert.Contains(
+            "Its kill takes effect when the node returns.",
+            Assert.Single(GetBlockers(RunnableJob() with { Open = [killed] }))
+        );
     }
 
     [Fact]
@@ -108,10 +151,23 @@ public sealed class WhySpec
     {
         var after = new AfterSchedule([JobId.Of("load"), JobId.Of("check")], AfterOn.Success, AfterJoin.All);
 
-        Assert.Contains("The upstream job 'load' does not exist, so this job does not run", MissingUpstreamMessage(after, "load"));
-        Assert.Contains("so this job runs after its other upstream jobs only", MissingUpstreamMessage(new AfterSchedule(after.Jobs, AfterOn.Success, AfterJoin.Any), "load"));
+        Assert.Contains(
+            "The upstream job 'load' does not exist, so this job does not run",
+            MissingUpstreamMessage(after, "load")
+        );
+        Assert.Contains(
+            "so this job runs after its other upstream jobs only",
+            MissingUpstreamMessage(new AfterSchedule(after.Jobs, AfterOn.Success, AfterJoin.Any), "load")
+        );
 
-        static string MissingUpstreamMessage(AfterSchedule after, string parent) => WhyExplainer.ExplainBlockers(JobWith(d => d with { Schedule = after }), CreateCandidateHistory(RunnableJob()), _ => null, Now, JobId.Of(parent))[^1];
+        static string MissingUpstreamMessage(AfterSchedule after, string parent) =>
+            WhyExplainer.ExplainBlockers(
+                JobWith(d => d with { Schedule = after }),
+                CreateCandidateHistory(RunnableJob()),
+                _ => null,
+                Now,
+                JobId.Of(parent)
+            )[^1];
     }
 
     [Theory]
@@ -119,28 +175,60 @@ public sealed class WhySpec
     [InlineData("2026-11-20T00:00:00Z", "The job was last changed at 2026-11-23T12:00:00Z.")]
     [InlineData("2026-11-24T12:00:30Z", "The schedule '* * * * *' (UTC) is not due at 2026-11-24T12:00:30Z.")]
     public void Says_why_nothing_was_due(string at, string expected) =>
-        Assert.StartsWith(expected, Assert.Single(WhyExplainer.ExplainNothingDue(RunnableJob(), [], DateTimeOffset.Parse(at))));
+        Assert.StartsWith(
+            expected,
+            Assert.Single(WhyExplainer.ExplainNothingDue(RunnableJob(), [], DateTimeOffset.Parse(at)))
+        );
 
     [Fact]
     public void Says_why_nothing_was_due_before_startsAt_after_expiresAt_and_during_a_pause()
     {
-        Assert.StartsWith("The job is not active before 2026-11-24T13:00:00Z",
-            Assert.Single(WhyExplainer.ExplainNothingDue(JobWith(d => d with { StartsAt = Noon.AddHours(1) }), [], Noon)));
-        Assert.StartsWith("The job expired at 2026-11-24T12:00:00Z", Assert.Single(WhyExplainer.ExplainNothingDue(JobWith(d => d with { ExpiresAt = Noon }), [], Noon)));
-        Assert.StartsWith("The job was paused at", WhyExplainer.ExplainNothingDue(RunnableJob() with { Pause = new Pause(Noon, "") }, [], Noon.AddSeconds(30))[1]);
+        Assert.StartsWith(
+            "The job is not active before 2026-11-24T13:00:00Z",
+            Assert.Single(
+                WhyExplainer.ExplainNothingDue(JobWith(d => d with { StartsAt = Noon.AddHours(1) }), [], Noon)
+            )
+        );
+        Assert.StartsWith(
+            "The job expired at 2026-11-24T12:00:00Z",
+            Assert.Single(WhyExplainer.ExplainNothingDue(JobWith(d => d with { ExpiresAt = Noon }), [], Noon))
+        );
+        Assert.StartsWith(
+            "The job was paused at",
+            WhyExplainer.ExplainNothingDue(RunnableJob() with { Pause = new Pause(Noon, "") }, [], Noon.AddSeconds(30))[
+                1
+            ]
+        );
     }
 
     [Fact]
     public void Gives_no_explanation_when_the_instant_was_a_due_time() =>
-        Assert.Empty(WhyExplainer.ExplainNothingDue(RunnableJob(), [new AccountingEntry(Noon, "Succeeded", "", "n1", Id(0))], Noon.AddMilliseconds(400)));
+        Assert.Empty(
+            WhyExplainer.ExplainNothingDue(
+                RunnableJob(),
+                [new AccountingEntry(Noon, "Succeeded", "", "n1", Id(0))],
+                Noon.AddMilliseconds(400)
+            )
+        );
 
     [Fact]
     public void Finds_the_due_time_itself_or_those_on_either_side()
     {
-        ImmutableArray<AccountingEntry> entries = [.. Enumerable.Range(0, 5).Select(i => new AccountingEntry(Noon.AddMinutes(i), "Succeeded", "", "n1", Id(i)))];
+        ImmutableArray<AccountingEntry> entries =
+        [
+            .. Enumerable
+                .Range(0, 5)
+                .Select(i => new AccountingEntry(Noon.AddMinutes(i), "Succeeded", "", "n1", Id(i))),
+        ];
 
-        Assert.Equal([Noon.AddMinutes(2)], WhyExplainer.FindNearestEntries(entries, Noon.AddMinutes(2)).Select(e => e.Due));
-        Assert.Equal([Noon.AddMinutes(2), Noon.AddMinutes(3)], WhyExplainer.FindNearestEntries(entries, Noon.AddMinutes(2.5)).Select(e => e.Due));
+        Assert.Equal(
+            [Noon.AddMinutes(2)],
+            WhyExplainer.FindNearestEntries(entries, Noon.AddMinutes(2)).Select(e => e.Due)
+        );
+        Assert.Equal(
+            [Noon.AddMinutes(2), Noon.AddMinutes(3)],
+            WhyExplainer.FindNearestEntries(entries, Noon.AddMinutes(2.5)).Select(e => e.Due)
+        );
     }
 
     [Theory]
@@ -154,13 +242,20 @@ public sealed class WhySpec
         var (after, through) = WhyExplainer.GetQueryRange(job, new WhyQuestion(null, null, null), Now);
 
         Assert.Equal(Now, through);
-        Assert.Equal(expected, DueTimes.Between(job.Definition, after > job.CreatedAt ? after : job.CreatedAt, through).Count());
+        Assert.Equal(
+            expected,
+            DueTimes.Between(job.Definition, after > job.CreatedAt ? after : job.CreatedAt, through).Count()
+        );
     }
 
     [Fact]
     public void The_range_around_an_instant_spans_the_adjacent_due_times()
     {
-        var (after, through) = WhyExplainer.GetQueryRange(RunnableJob(), new WhyQuestion(Noon.AddSeconds(30), null, null), Now);
+        var (after, through) = WhyExplainer.GetQueryRange(
+            RunnableJob(),
+            new WhyQuestion(Noon.AddSeconds(30), null, null),
+            Now
+        );
 
         Assert.Equal([Noon, Noon.AddMinutes(1)], DueTimes.Between(RunnableJob().Definition, after, through));
     }
@@ -177,16 +272,48 @@ public sealed class WhySpec
     [Fact]
     public void Lists_the_candidates_at_planning_time_excluding_nodes_barred_for_a_retry()
     {
-        var job = JobWith(d => d with { Retry = new RetryPolicy(2, TimeSpan.FromSeconds(1), 1, TimeSpan.FromHours(1)) { OtherNode = true } });
-        var book = CreateCandidateHistory(job, AvailableNode("n1"), AvailableNode("n2"), AvailableNode("n3") with { At = Noon.AddMinutes(5) });
+        var job = JobWith(d =>
+            d with
+            {
+                Retry = new RetryPolicy(2, TimeSpan.FromSeconds(1), 1, TimeSpan.FromHours(1)) { OtherNode = true },
+            }
+        );
+        var book = CreateCandidateHistory(
+            job,
+            AvailableNode("n1"),
+            AvailableNode("n2"),
+            AvailableNode("n3") with
+            {
+                At = Noon.AddMinutes(5),
+            }
+        );
         var recorded = Recorded(1, "n1/1 Failed", "n2/2 Succeeded");
-        var planned = recorded with { Attempts = [recorded.Attempts[0] with { PlannedAt = Noon.AddSeconds(45) }, recorded.Attempts[1] with { PlannedAt = Noon.AddSeconds(62) }] };
+        var planned = recorded with
+        {
+            Attempts =
+            [
+                recorded.Attempts[0] with
+                {
+                    PlannedAt = Noon.AddSeconds(45),
+                },
+                recorded.Attempts[1] with
+                {
+                    PlannedAt = Noon.AddSeconds(62),
+                },
+            ],
+        };
 
         var entry = Assert.Single(Accounting.BuildEntries(job, Range([planned]), Noon, Noon.AddMinutes(1), Now, book));
 
-        Assert.Equal((Noon.AddSeconds(45), Noon.AddMinutes(1), TimeSpan.Zero), (entry.DecidedAt, entry.StartedAt, entry.Lateness));
+        Assert.Equal(
+            (Noon.AddSeconds(45), Noon.AddMinutes(1), TimeSpan.Zero),
+            (entry.DecidedAt, entry.StartedAt, entry.Lateness)
+        );
         Assert.Equal(["n2"], entry.Candidates!.Names);
-        Assert.Equal([new RejectedCandidate("n1", "attempt 1 ran there, and retries use another node")], entry.Candidates.Others);
+        Assert.Equal(
+            [new RejectedCandidate("n1", "attempt 1 ran there, and retries use another node")],
+            entry.Candidates.Others
+        );
     }
 
     [Fact]
@@ -195,18 +322,31 @@ public sealed class WhySpec
         var recorded = Recorded(1, "n1/1 Failed");
         var planned = recorded with { Attempts = [recorded.Attempts[0] with { PlannedAt = Noon.AddSeconds(45) }] };
 
-        var entry = Accounting.BuildEntries(Job(updatedAt: Noon.AddMinutes(9)), Range([planned]), Noon, Noon.AddMinutes(1), Now, CreateCandidateHistory(Job(updatedAt: Noon.AddMinutes(9)), AvailableNode("n1")))[0];
+        var entry = Accounting.BuildEntries(
+            Job(updatedAt: Noon.AddMinutes(9)),
+            Range([planned]),
+            Noon,
+            Noon.AddMinutes(1),
+            Now,
+            CreateCandidateHistory(Job(updatedAt: Noon.AddMinutes(9)), AvailableNode("n1"))
+        )[0];
 
         Assert.Null(entry.Candidates);
     }
 
     private static JobView RunnableJob() => Job() with { Next = [Noon.AddMinutes(31)] };
 
-    private static JobView JobWith(Func<JobDefinition, JobDefinition> change) => RunnableJob() with { Definition = change(RunnableJob().Definition) };
+    private static JobView JobWith(Func<JobDefinition, JobDefinition> change) =>
+        RunnableJob() with
+        {
+            Definition = change(RunnableJob().Definition),
+        };
 
-    private static ImmutableArray<string> GetBlockers(JobView job, params RosterChange[] nodes) => WhyExplainer.ExplainBlockers(job, CreateCandidateHistory(job, nodes), _ => null, Now);
+    private static ImmutableArray<string> GetBlockers(JobView job, params RosterChange[] nodes) =>
+        WhyExplainer.ExplainBlockers(job, CreateCandidateHistory(job, nodes), _ => null, Now);
 
-    private static CandidateHistory CreateCandidateHistory(JobView job, params RosterChange[] nodes) => new(job, Roster.None.Add(nodes), []);
+    private static CandidateHistory CreateCandidateHistory(JobView job, params RosterChange[] nodes) =>
+        new(job, Roster.None.Add(nodes), []);
 
     private static RosterChange AvailableNode(string node) => new(Noon.AddSeconds(-1), node, NodeStanding.Able, NoTags);
 }

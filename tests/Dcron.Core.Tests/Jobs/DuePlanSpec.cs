@@ -14,14 +14,25 @@ public sealed class DuePlanSpec
 
     [Fact]
     public void Counts_the_due_times_of_each_step() =>
-        AssertPlan([4, 5, 4], [Job("a", "*/15 * * * *"), Job("b", "30 13 * * *"), Job("c", "@manually")], Noon.AddSeconds(-1));
+        AssertPlan(
+            [4, 5, 4],
+            [Job("a", "*/15 * * * *"), Job("b", "30 13 * * *"), Job("c", "@manually")],
+            Noon.AddSeconds(-1)
+        );
 
     [Fact]
     public void Omits_past_due_times() => AssertPlan([1, 4, 4], [Job("a", "*/15 * * * *")], Noon.AddMinutes(30));
 
     [Fact]
     public void Omits_due_times_during_a_pause() =>
-        AssertPlan([0, 2, 4], [Job("a", "*/15 * * * *", new Pause(Noon, "") { Until = Noon.AddMinutes(90) }), Job("b", "* * * * *", new Pause(Noon, ""))], Noon);
+        AssertPlan(
+            [0, 2, 4],
+            [
+                Job("a", "*/15 * * * *", new Pause(Noon, "") { Until = Noon.AddMinutes(90) }),
+                Job("b", "* * * * *", new Pause(Noon, "")),
+            ],
+            Noon
+        );
 
     [Fact]
     public void Omits_excluded_and_expired_due_times()
@@ -38,7 +49,8 @@ public sealed class DuePlanSpec
     {
         var jobs = Enumerable.Range(0, 200).Select(i => Job("job-" + i, "H * * * *")).ToList();
         var expected = new int[180];
-        foreach (var due in jobs.SelectMany(j => DueTimes.Between(j.Job, Noon, Noon.AddHours(3).AddTicks(-1)))) expected[(int)(due - Noon).TotalMinutes]++;
+        foreach (var due in jobs.SelectMany(j => DueTimes.Between(j.Job, Noon, Noon.AddHours(3).AddTicks(-1))))
+            expected[(int)(due - Noon).TotalMinutes]++;
 
         var plan = DuePlan.Compute(jobs, Noon, TimeSpan.FromMinutes(1), 180, Noon);
 
@@ -48,7 +60,11 @@ public sealed class DuePlanSpec
     [Fact]
     public void Stops_at_the_evaluation_limit_and_counts_the_omitted_jobs()
     {
-        var jobs = Enumerable.Range(0, 1_000).Select(i => Job("each-" + i, "@every 1m")).Append(Job("a", "*/2 * * * *")).Append(Job("b", "*/3 * * * *"));
+        var jobs = Enumerable
+            .Range(0, 1_000)
+            .Select(i => Job("each-" + i, "@every 1m"))
+            .Append(Job("a", "*/2 * * * *"))
+            .Append(Job("b", "*/3 * * * *"));
 
         var plan = DuePlan.Compute(jobs, Noon, Hour, 1, Noon, maxDueTimes: 60);
 
@@ -59,7 +75,14 @@ public sealed class DuePlanSpec
     [Fact]
     public void Omits_a_job_entirely_if_it_exceeds_the_evaluation_limit()
     {
-        var plan = DuePlan.Compute([Job("each", "@every 1s"), Job("a", "@manually")], Noon, TimeSpan.FromDays(366), 10, Noon, maxDueTimes: 1_000);
+        var plan = DuePlan.Compute(
+            [Job("each", "@every 1s"), Job("a", "@manually")],
+            Noon,
+            TimeSpan.FromDays(366),
+            10,
+            Noon,
+            maxDueTimes: 1_000
+        );
 
         Assert.Equal((0, 1), (plan.Counts.Sum(), plan.JobsLeftOut));
     }
@@ -67,10 +90,20 @@ public sealed class DuePlanSpec
     [Fact]
     public void Terminates_when_a_calendar_excludes_every_day()
     {
-        var always = new CalendarDefinition { Name = CalendarId.Of("always"), Weekly = [.. Enum.GetValues<DayOfWeek>()] };
+        var always = new CalendarDefinition
+        {
+            Name = CalendarId.Of("always"),
+            Weekly = [.. Enum.GetValues<DayOfWeek>()],
+        };
         var never = Job("a", "* * * * *").Job with { Calendars = [always.Name] };
 
-        var plan = DuePlan.Compute([(never.BindCalendars(CalendarCatalogue.Create(1, [always])), null)], Noon, TimeSpan.FromDays(366), 2_000, Noon);
+        var plan = DuePlan.Compute(
+            [(never.BindCalendars(CalendarCatalogue.Create(1, [always])), null)],
+            Noon,
+            TimeSpan.FromDays(366),
+            2_000,
+            Noon
+        );
 
         Assert.Equal(0, plan.Counts.Sum());
     }
@@ -86,7 +119,9 @@ public sealed class DuePlanSpec
             yield return Job("b", "@every 1s");
         }
 
-        Assert.Throws<OperationCanceledException>(() => DuePlan.Compute(Jobs(), Noon, Hour, 1, Noon, cancel: cancellation.Token));
+        Assert.Throws<OperationCanceledException>(() =>
+            DuePlan.Compute(Jobs(), Noon, Hour, 1, Noon, cancel: cancellation.Token)
+        );
     }
 
     private static void AssertPlan(int[] counts, (JobDefinition, Pause?)[] jobs, DateTimeOffset now)
@@ -97,5 +132,13 @@ public sealed class DuePlanSpec
     }
 
     private static (JobDefinition Job, Pause? Pause) Job(string name, string schedule, Pause? pause = null) =>
-        (new JobDefinition { Name = JobId.Of(name), Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)), Work = new ShellWork { Command = "true" } }, pause);
+        (
+            new JobDefinition
+            {
+                Name = JobId.Of(name),
+                Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+                Work = new ShellWork { Command = "true" },
+            },
+            pause
+        );
 }

@@ -19,14 +19,24 @@ public sealed class EarlierDefinitionSpec
         Assert.Equal([13L, 12, 11, 10, 9], story.Job.EarlierDefinitions.Select(e => e.Revision));
         var latest = story.Job.EarlierDefinitions[0];
         Assert.Equal(Story.Noon.AddSeconds(13), latest.Until);
-        Assert.Equal("""{"name":"j","schedule":"12 0 * * *","work":{"kind":"shell","command":"true"}}""", Encoding.UTF8.GetString(latest.Document.AsSpan()));
+        Assert.Equal(
+            """{"name":"j","schedule":"12 0 * * *","work":{"kind":"shell","command":"true"}}""",
+            Encoding.UTF8.GetString(latest.Document.AsSpan())
+        );
     }
 
     [Fact]
     public void Keeps_no_definition_that_differs_only_in_description_or_labels()
     {
         var story = Story.Create("@hourly");
-        for (var build = 1; build <= 3; build++) story.Put(Story.Definition("@hourly") with { Description = $"Build {build}", Labels = story.Job.Definition.Labels.SetItem("build", $"{build}") });
+        for (var build = 1; build <= 3; build++)
+            story.Put(
+                Story.Definition("@hourly") with
+                {
+                    Description = $"Build {build}",
+                    Labels = story.Job.Definition.Labels.SetItem("build", $"{build}"),
+                }
+            );
         Assert.Empty(story.Job.EarlierDefinitions);
 
         story.Put(Story.Definition("@daily"));
@@ -38,7 +48,8 @@ public sealed class EarlierDefinitionSpec
     public void Keeps_fewer_large_definitions_but_always_the_latest()
     {
         var story = Story.Create("@hourly");
-        foreach (var size in (int[])[30_000, 30_001, 30_002, 500_000]) story.Put(Story.Definition("@hourly") with { Work = new ShellWork { Command = new string('x', size) } });
+        foreach (var size in (int[])[30_000, 30_001, 30_002, 500_000])
+            story.Put(Story.Definition("@hourly") with { Work = new ShellWork { Command = new string('x', size) } });
         Assert.Equal([4L, 3], story.Job.EarlierDefinitions.Select(e => e.Revision));
 
         story.Put(Story.Definition("@hourly"));

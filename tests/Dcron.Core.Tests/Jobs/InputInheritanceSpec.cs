@@ -19,11 +19,18 @@ public sealed class InputInheritanceSpec
     [InlineData("dry_run=true removed=a", "", "dry_run=true")]
     [InlineData("db_password=***", "db_password=x", "db_password=x")]
     [InlineData(null, "dry_run=true note=a db_password=x", "dry_run=true note=a db_password=x")]
-    public void A_rerun_inherits_the_inputs_that_it_does_not_specify(string? replaced, string requested, string expected)
+    public void A_rerun_inherits_the_inputs_that_it_does_not_specify(
+        string? replaced,
+        string requested,
+        string expected
+    )
     {
         var job = Story.Definition("@manually") with { Inputs = [DryRun, Note, Password] };
 
-        Assert.Equal((Values(expected), null), InputInheritance.ForRerun(job, replaced is null ? null : Values(replaced), Values(requested)));
+        Assert.Equal(
+            (Values(expected), null),
+            InputInheritance.ForRerun(job, replaced is null ? null : Values(replaced), Values(requested))
+        );
     }
 
     [Fact]
@@ -31,8 +38,14 @@ public sealed class InputInheritanceSpec
     {
         var job = Story.Definition("@manually") with { Inputs = [DryRun, Password] };
 
-        Assert.Contains("specify input 'db_password' again", InputInheritance.ForRerun(job, Values("db_password=***"), RunOverrides.None).Refusal);
-        Assert.Contains("specify input 'dry_run' explicitly", InputInheritance.ForRerun(job, null, Values("db_password=x")).Refusal);
+        Assert.Contains(
+            "specify input 'db_password' again",
+            InputInheritance.ForRerun(job, Values("db_password=***"), RunOverrides.None).Refusal
+        );
+        Assert.Contains(
+            "specify input 'dry_run' explicitly",
+            InputInheritance.ForRerun(job, null, Values("db_password=x")).Refusal
+        );
         Assert.NotNull(InputInheritance.ForRerun(job, RunOverrides.Omitted, RunOverrides.None).Refusal);
     }
 
@@ -66,12 +79,16 @@ public sealed class InputInheritanceSpec
     public void Inputs_propagate_through_a_skipped_job_and_survive_a_pause()
     {
         var chain = StartChain("dry_run=true", DryRun);
-        chain.Ask(new JobCommand.Put(Story.DependentJob(AfterOn.Done, AfterJoin.All, "middle") with
-        {
-            Name = JobId.Of("last"),
-            Inputs = [DryRun],
-            Misfire = chain.Find("last").Definition.Misfire with { Policy = CatchUp.All },
-        }));
+        chain.Ask(
+            new JobCommand.Put(
+                Story.DependentJob(AfterOn.Done, AfterJoin.All, "middle") with
+                {
+                    Name = JobId.Of("last"),
+                    Inputs = [DryRun],
+                    Misfire = chain.Find("last").Definition.Misfire with { Policy = CatchUp.All },
+                }
+            )
+        );
         chain.At(1).Ask(new JobCommand.Pause(JobId.Of("last"), ""));
         chain.Ask(new JobCommand.Run(JobId.Of("first"), "m2") { Overrides = Values("dry_run=true"), Force = true });
 
@@ -84,7 +101,12 @@ public sealed class InputInheritanceSpec
     [Theory]
     [InlineData("note=many", "note", InputKind.Number, "input 'note' must be a number")]
     [InlineData("db_password=hunter2", "db_password", InputKind.Text, "input 'db_password' cannot be passed on")]
-    public void A_dependent_job_is_skipped_rather_than_run_with_its_default(string given, string name, InputKind kind, string reason)
+    public void A_dependent_job_is_skipped_rather_than_run_with_its_default(
+        string given,
+        string name,
+        InputKind kind,
+        string reason
+    )
     {
         var chain = StartChain(given, new JobInput(name, kind) { Default = "1" });
 
@@ -92,22 +114,47 @@ public sealed class InputInheritanceSpec
         chain.FinishAll("middle");
 
         Assert.Contains(reason, Assert.Single(chain.GetDecisions("last", 0, "first")));
-        Assert.DoesNotContain(chain.Events.OfType<JobEvent.ParentEnded>(), end => end.Inputs!.Environment.ContainsValue("hunter2"));
+        Assert.DoesNotContain(chain.Events.OfType<JobEvent.ParentEnded>(), end =>
+            end.Inputs!.Environment.ContainsValue("hunter2")
+        );
     }
 
     private static Chain StartChain(string given, JobInput lastJobInput)
     {
         var chain = new Chain();
-        chain.Ask(new JobCommand.Put(Story.Definition("@manually") with { Name = JobId.Of("first"), Inputs = [DryRun, Note, Password] }));
+        chain.Ask(
+            new JobCommand.Put(
+                Story.Definition("@manually") with
+                {
+                    Name = JobId.Of("first"),
+                    Inputs = [DryRun, Note, Password],
+                }
+            )
+        );
         chain.PutAfter("middle", "first");
-        chain.Ask(new JobCommand.Put(Story.DependentJob(AfterOn.Success, AfterJoin.All, "middle") with { Name = JobId.Of("last"), Inputs = [lastJobInput] }));
-        Assert.IsType<JobReply.RunAccepted>(chain.Ask(new JobCommand.Run(JobId.Of("first"), "first") { Overrides = Values(given) }));
+        chain.Ask(
+            new JobCommand.Put(
+                Story.DependentJob(AfterOn.Success, AfterJoin.All, "middle") with
+                {
+                    Name = JobId.Of("last"),
+                    Inputs = [lastJobInput],
+                }
+            )
+        );
+        Assert.IsType<JobReply.RunAccepted>(
+            chain.Ask(new JobCommand.Run(JobId.Of("first"), "first") { Overrides = Values(given) })
+        );
         return chain;
     }
 
-    private static RunOverrides Values(string pairs) => RunOverrides.None with
-    {
-        Environment = RunOverrides.None.Environment.AddRange(pairs.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            .Select(pair => pair.Split('=')).Select(pair => KeyValuePair.Create(JobInput.ToVariableName(pair[0]), pair[1]))),
-    };
+    private static RunOverrides Values(string pairs) =>
+        RunOverrides.None with
+        {
+            Environment = RunOverrides.None.Environment.AddRange(
+                pairs
+                    .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                    .Select(pair => pair.Split('='))
+                    .Select(pair => KeyValuePair.Create(JobInput.ToVariableName(pair[0]), pair[1]))
+            ),
+        };
 }

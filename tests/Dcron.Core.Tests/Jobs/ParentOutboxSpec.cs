@@ -17,7 +17,10 @@ public sealed class ParentOutboxSpec
         story.At(120).Plan();
         story.Finish(story.FirstAttempt(120), Outcome.Succeeded);
 
-        Assert.Equal([(1L, Outcome.Failed, 2), (2L, Outcome.Succeeded, 2)], story.Job.ParentOutbox.Undelivered.Select(u => (u.Number, u.Outcome, u.Dependents.Length)));
+        Assert.Equal(
+            [(1L, Outcome.Failed, 2), (2L, Outcome.Succeeded, 2)],
+            story.Job.ParentOutbox.Undelivered.Select(u => (u.Number, u.Outcome, u.Dependents.Length))
+        );
         story.AcknowledgeDelivery("x", 2);
         story.AcknowledgeDelivery("y", 1);
         Assert.Equal([JobId.Of("y")], Assert.Single(story.Job.ParentOutbox.Undelivered).Dependents);
@@ -35,7 +38,10 @@ public sealed class ParentOutboxSpec
         }
 
         Assert.Equal(ParentOutbox.MaxUndelivered, story.Job.ParentOutbox.Undelivered.Length);
-        Assert.Equal((3L, ParentOutbox.MaxUndelivered + 2L), (story.Job.ParentOutbox.Undelivered[0].Number, story.Job.ParentOutbox.Undelivered[^1].Number));
+        Assert.Equal(
+            (3L, ParentOutbox.MaxUndelivered + 2L),
+            (story.Job.ParentOutbox.Undelivered[0].Number, story.Job.ParentOutbox.Undelivered[^1].Number)
+        );
     }
 
     [Fact]

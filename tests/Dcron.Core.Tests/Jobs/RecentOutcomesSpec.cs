@@ -9,13 +9,16 @@ public sealed class RecentOutcomesSpec
 {
     [Fact]
     public void Keeps_the_last_twenty_outcomes() =>
-        Gen.Enum<Outcome>().Array[0, 50].Seeded().Sample(all =>
-        {
-            var recent = all.Aggregate(RecentOutcomes.None, (known, outcome) => known.With(outcome));
+        Gen.Enum<Outcome>()
+            .Array[0, 50]
+            .Seeded()
+            .Sample(all =>
+            {
+                var recent = all.Aggregate(RecentOutcomes.None, (known, outcome) => known.With(outcome));
 
-            Assert.Equal(all.Reverse().Take(20), recent);
-            Assert.Equal(recent, RecentOutcomes.FromOutcomes(all.Reverse()));
-        });
+                Assert.Equal(all.Reverse().Take(20), recent);
+                Assert.Equal(recent, RecentOutcomes.FromOutcomes(all.Reverse()));
+            });
 
     [Fact]
     public void Tracks_more_outcomes_than_the_detailed_list_of_last_runs()
@@ -29,6 +32,9 @@ public sealed class RecentOutcomesSpec
         }
 
         Assert.Equal(JobState.MaxLastOutcomes, story.Job.Last.Length);
-        Assert.Equal("Succeeded Succeeded Succeeded Succeeded Succeeded Failed Succeeded", string.Join(' ', story.Job.Recent));
+        Assert.Equal(
+            "Succeeded Succeeded Succeeded Succeeded Succeeded Failed Succeeded",
+            string.Join(' ', story.Job.Recent)
+        );
     }
 }

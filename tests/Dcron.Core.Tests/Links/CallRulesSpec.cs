@@ -15,7 +15,13 @@ public sealed class CallRulesSpec
     [InlineData("web", "api", 1L << 40, "eu", "lacks the executor role")]
     [InlineData("web", "executor", 17, "eu", "claims the identity of another node")]
     [InlineData("web", "executor", 1L << 40, "e\tu", "control characters")]
-    public void A_connecting_executor_must_match_its_certificate(string name, string role, long process, string tag, string why)
+    public void A_connecting_executor_must_match_its_certificate(
+        string name,
+        string role,
+        long process,
+        string tag,
+        string why
+    )
     {
         var node = Web with { Name = name, Process = new Incarnation(process), Tags = Web.Tags.Add("dc", tag) };
         Assert.Matches(why, LinkAdmissionRules.WhyInvalidNode(node, new NodeIdentity("c", "web", [role])) ?? "");
@@ -28,12 +34,34 @@ public sealed class CallRulesSpec
     [InlineData("on", true, true, null)]
     [InlineData("barred", false, false, true)]
     [InlineData("full", false, false, false)]
-    public void Refuses_a_connection_temporarily_or_permanently_based_on_the_registry(string registry, bool wasAdmitted, bool isNameTaken, bool? isRefusedForGood)
+    public void Refuses_a_connection_temporarily_or_permanently_based_on_the_registry(
+        string registry,
+        bool wasAdmitted,
+        bool isNameTaken,
+        bool? isRefusedForGood
+    )
     {
-        var listed = registry == "full" ? Web with { Process = default, Address = new string('x', ExecutorRegistry.MaxBytes) } : Web;
+        var listed =
+            registry == "full"
+                ? Web with
+                {
+                    Process = default,
+                    Address = new string('x', ExecutorRegistry.MaxBytes),
+                }
+                : Web;
         var known = ExecutorRegistry.Empty.With(
-            new RegistryChange(0, 1, registry == "empty" ? [] : [listed], registry == "barred" ? [new BarredExecutor(Web.Process, "")] : [], []));
-        Assert.Equal(isRefusedForGood, LinkAdmissionRules.CheckAgainstRegistry(Web, known, wasAdmitted, _ => isNameTaken)?.IsFinal);
+            new RegistryChange(
+                0,
+                1,
+                registry == "empty" ? [] : [listed],
+                registry == "barred" ? [new BarredExecutor(Web.Process, "")] : [],
+                []
+            )
+        );
+        Assert.Equal(
+            isRefusedForGood,
+            LinkAdmissionRules.CheckAgainstRegistry(Web, known, wasAdmitted, _ => isNameTaken)?.IsFinal
+        );
     }
 
     [Theory]
@@ -49,8 +77,19 @@ public sealed class CallRulesSpec
         var views = new GatewayViews();
         foreach (var step in story.Split(", "))
         {
-            if (step.Split(' ') is not [var hub, var term, var seen]) views.OnConnectionClosed(step);
-            else views.RecordView(new GatewayView(hub, int.Parse(term), LinkOffer.Open, [.. seen.Select(c => $"{c}")], [], TimeSpan.Zero));
+            if (step.Split(' ') is not [var hub, var term, var seen])
+                views.OnConnectionClosed(step);
+            else
+                views.RecordView(
+                    new GatewayView(
+                        hub,
+                        int.Parse(term),
+                        LinkOffer.Open,
+                        [.. seen.Select(c => $"{c}")],
+                        [],
+                        TimeSpan.Zero
+                    )
+                );
         }
 
         Assert.Equal(needed, string.Concat(views.Gateways));
@@ -60,9 +99,17 @@ public sealed class CallRulesSpec
     [InlineData(false, 0, true)]
     [InlineData(false, 1, false)]
     [InlineData(true, 0, false)]
-    public void An_executor_may_follow_old_schedulers_that_survived_the_cluster_being_reformed(bool allWereDead, long admittedUnder, bool may)
+    public void An_executor_may_follow_old_schedulers_that_survived_the_cluster_being_reformed(
+        bool allWereDead,
+        long admittedUnder,
+        bool may
+    )
     {
-        var list = MemberList.CreateInitial("c", "dcron", new ListChange("", ListChangeKind.Founded, "a", "", default, []) { Free = allWereDead });
+        var list = MemberList.CreateInitial(
+            "c",
+            "dcron",
+            new ListChange("", ListChangeKind.Founded, "a", "", default, []) { Free = allWereDead }
+        );
         Assert.Equal(may, (Web with { ListNumber = admittedUnder }).MayHaveLeaseFromOldCluster(list));
     }
 }

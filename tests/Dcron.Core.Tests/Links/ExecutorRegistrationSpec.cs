@@ -4,11 +4,21 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Tests.Links;
 
-/// <summary>One linked executor and three gateways; the first is on the active scheduler's node. One character per gateway gives its view of the executor: H connected, M missing, C port closed, F graceful shutdown, D down requested, B outdated registry, ? no report, - gateway left the cluster.</summary>
+/// <summary>
+/// One linked executor and three gateways; the first is on the active scheduler's node. One character per gateway gives
+/// its view of the executor: H connected, M missing, C port closed, F graceful shutdown, D down requested, B outdated
+/// registry, ? no report, - gateway left the cluster.
+/// </summary>
 public sealed class ExecutorRegistrationSpec
 {
-    internal static readonly LinkedNode Web =
-        new(new Incarnation(1L << 40), "web", "", ImmutableSortedDictionary<string, string>.Empty, "1", TimeSpan.FromSeconds(3));
+    internal static readonly LinkedNode Web = new(
+        new Incarnation(1L << 40),
+        "web",
+        "",
+        ImmutableSortedDictionary<string, string>.Empty,
+        "1",
+        TimeSpan.FromSeconds(3)
+    );
 
     private static readonly LinkedNode Successor = Web with { Process = new Incarnation(1L << 41) };
 
@@ -52,8 +62,10 @@ public sealed class ExecutorRegistrationSpec
         Admit(Web);
         foreach (var part in story.Split(", "))
         {
-            if (part.Split(' ') is [var hubs, var seconds]) Advance(hubs, int.Parse(seconds));
-            else FailOver();
+            if (part.Split(' ') is [var hubs, var seconds])
+                Advance(hubs, int.Parse(seconds));
+            else
+                FailOver();
         }
 
         Assert.Equal(expected, Standing);
@@ -111,14 +123,17 @@ public sealed class ExecutorRegistrationSpec
     {
         get
         {
-            if (removals is [var end]) return end.StoppedBy is null ? "gone" : "stopped";
-            if (registration.Registry.Barred.ContainsKey(Web.Process)) return "barred";
+            if (removals is [var end])
+                return end.StoppedBy is null ? "gone" : "stopped";
+            if (registration.Registry.Barred.ContainsKey(Web.Process))
+                return "barred";
 
             return route is { } hub ? $"by {hub}" : "unheard";
         }
     }
 
-    private static ExecutorRegistration CreateRegistration() => new(new Incarnation(0), term: 7, TimeSpan.FromSeconds(3), new LinkTimeouts(Silent: 4, Absent: 5));
+    private static ExecutorRegistration CreateRegistration() =>
+        new(new Incarnation(0), term: 7, TimeSpan.FromSeconds(3), new LinkTimeouts(Silent: 4, Absent: 5));
 
     private void Admit(LinkedNode node) => Advance("HHH", 2, new LinkCall(node, 0, 0));
 
@@ -131,19 +146,32 @@ public sealed class ExecutorRegistrationSpec
 
     private void Advance(string gateways, int seconds, params ImmutableArray<LinkCall> calls)
     {
-        registration.SetGateways(gateways.Index().Where(hub => hub.Item != '-').Select(hub => new Incarnation(hub.Index)));
+        registration.SetGateways(
+            gateways.Index().Where(hub => hub.Item != '-').Select(hub => new Incarnation(hub.Index))
+        );
         for (var end = second + seconds; second < end; second++)
         {
             registration.Tick();
             foreach (var (index, how) in gateways.Index().Where(hub => hub.Item != '?'))
             {
-                ImmutableArray<Absence> absent = how is 'H' or 'D' ? [] : [new(Web.Process, how is 'C' or 'F' ? DateTimeOffset.UnixEpoch : null, how == 'F')];
+                ImmutableArray<Absence> absent = how is 'H' or 'D'
+                    ? []
+                    : [new(Web.Process, how is 'C' or 'F' ? DateTimeOffset.UnixEpoch : null, how == 'F')];
                 registration.RecordReport(
-                    new ConnectionsReport(new Incarnation(index), how == 'B' ? 1 : registration.Registry.Version, calls, absent, how == 'D' ? [new(Web.Process, "")] : []));
+                    new ConnectionsReport(
+                        new Incarnation(index),
+                        how == 'B' ? 1 : registration.Registry.Version,
+                        calls,
+                        absent,
+                        how == 'D' ? [new(Web.Process, "")] : []
+                    )
+                );
             }
 
-            foreach (var (_, hub) in registration.TakeChangedRoutes()) route = hub;
-            if (registration.DecideNextChange(TimeSpan.FromSeconds(second), listNumber: 0) is not { } step) continue;
+            foreach (var (_, hub) in registration.TakeChangedRoutes())
+                route = hub;
+            if (registration.DecideNextChange(TimeSpan.FromSeconds(second), listNumber: 0) is not { } step)
+                continue;
             registration.Apply(step.Change);
             removals.AddRange(step.Removals);
         }

@@ -31,7 +31,8 @@ public sealed class NameClashesSpec
     {
         for (var second = 0; second < seconds; second++)
         {
-            if (isCalling) clashes.RecordRefusal("web", "10.0.0.7");
+            if (isCalling)
+                clashes.RecordRefusal("web", "10.0.0.7");
             clashes.Tick();
         }
     }

@@ -13,11 +13,24 @@ public sealed class PulsePaceSpec
     [InlineData(3600, Never, Never, "0 10")]
     [InlineData(15, 8, Never, "0 5 8 9 10")]
     [InlineData(15, Never, 2, "0 2 7")]
-    public void Renews_three_times_per_lease_and_immediately_after_expiry_or_clock_jumps(int lease, int lapses, int clockIsSet, string seconds)
+    public void Renews_three_times_per_lease_and_immediately_after_expiry_or_clock_jumps(
+        int lease,
+        int lapses,
+        int clockIsSet,
+        string seconds
+    )
     {
         var pace = new LeaseRenewalPacer(LeaseRenewalPacer.GetIntervalSeconds(TimeSpan.FromSeconds(lease)));
 
-        var asked = Enumerable.Range(0, 11).Where(s => pace.TryBeginRenewal(s < lapses, DateTimeOffset.UnixEpoch.AddSeconds(s < clockIsSet ? s : s + 1), s * 1000L));
+        var asked = Enumerable
+            .Range(0, 11)
+            .Where(s =>
+                pace.TryBeginRenewal(
+                    s < lapses,
+                    DateTimeOffset.UnixEpoch.AddSeconds(s < clockIsSet ? s : s + 1),
+                    s * 1000L
+                )
+            );
 
         Assert.Equal(seconds, string.Join(' ', asked));
     }

@@ -4,7 +4,8 @@ namespace Dcron.Core.Tests.Membership;
 
 public sealed class EvictionRuleSpec
 {
-    // Scheduler nodes are reachable unless marked otherwise. An answer of "+" confirms the membership, and "-" denies it.
+    // Scheduler nodes are reachable unless marked otherwise. An answer of "+" confirms the membership, and "-" denies
+    // it.
     [Theory]
     [InlineData("s1", "+s1", false, EvictionVerdict.Member)]
     [InlineData("s1:unreachable", "+s1", false, EvictionVerdict.Member)] // other nodes cannot reach s1
@@ -21,9 +22,15 @@ public sealed class EvictionRuleSpec
     [InlineData("s1:unreachable", "+s2 -s3", false, EvictionVerdict.Stranded)]
     [InlineData("s1:unreachable s2:down", "+s2", false, EvictionVerdict.Stranded)] // a new process has the address of s2
     [InlineData("", "+s2", false, EvictionVerdict.Stranded)]
-    public void Derives_the_verdict_from_the_answers_of_scheduler_nodes(string known, string answered, bool isQuarantined, EvictionVerdict verdict)
+    public void Derives_the_verdict_from_the_answers_of_scheduler_nodes(
+        string known,
+        string answered,
+        bool isQuarantined,
+        EvictionVerdict verdict
+    )
     {
-        var schedulers = Words(known).Select(w => new KnownScheduler(w[..2], IsDown: w[2..] == ":down", IsReachable: w[2..] != ":unreachable"));
+        var schedulers = Words(known)
+            .Select(w => new KnownScheduler(w[..2], IsDown: w[2..] == ":down", IsReachable: w[2..] != ":unreachable"));
         var answers = Words(answered).Select(w => new MembershipAnswer(w[1..], IsMember: w[0] == '+'));
 
         Assert.Equal(verdict, EvictionRule.Decide([.. schedulers], [.. answers], isQuarantined));

@@ -6,12 +6,16 @@ namespace Dcron.Core.Tests.Membership;
 /// <summary>Node b joined through a node that died before gossiping the join to the others.</summary>
 public sealed class GossipSplitSpec
 {
-    private static readonly ListedNode A = Node("a"), B = Node("b");
+    private static readonly ListedNode A = Node("a"),
+        B = Node("b");
 
     [Fact]
     public void The_first_node_downs_a_node_missing_from_gossip_without_releasing_its_work()
     {
-        var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = GossipWith(A) }.SetHeartbeat(B, moves: true);
+        var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = GossipWith(A) }.SetHeartbeat(
+            B,
+            moves: true
+        );
 
         Assert.Null(story.RunUntilStep(10));
 
@@ -24,17 +28,27 @@ public sealed class GossipSplitSpec
     [Fact]
     public void A_node_stops_if_its_gossip_lacks_the_first_node()
     {
-        var story = new MembershipStory(A) { Table = TableWith(B, A), Gossip = GossipWith(A) }.SetHeartbeat(B, moves: true);
+        var story = new MembershipStory(A) { Table = TableWith(B, A), Gossip = GossipWith(A) }.SetHeartbeat(
+            B,
+            moves: true
+        );
 
         Assert.Null(story.RunUntilStep(10));
 
-        Assert.StartsWith("the cluster has split", Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Why, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "the cluster has split",
+            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Why,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public void A_node_that_appears_late_in_gossip_stays_a_member()
     {
-        var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = GossipWith(A) }.SetHeartbeat(B, moves: true);
+        var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = GossipWith(A) }.SetHeartbeat(
+            B,
+            moves: true
+        );
         Assert.Null(story.RunUntilStep(9));
 
         story.Gossip = GossipWith(A, B);
@@ -49,7 +63,11 @@ public sealed class GossipSplitSpec
 
         Assert.Null(story.RunUntilStep(29));
 
-        Assert.StartsWith("it is still joining", Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Why, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "it is still joining",
+            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Why,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -7,7 +7,9 @@ namespace Dcron.Core.Tests.Membership;
 /// <summary>Tests the decisions of a single node and their timing. The simulation covers whole clusters.</summary>
 public sealed class ListKeeperSpec
 {
-    private static readonly ListedNode A = Node("a"), B = Node("b"), C = Node("c");
+    private static readonly ListedNode A = Node("a"),
+        B = Node("b"),
+        C = Node("c");
 
     [Fact]
     public void Founds_a_cluster_immediately_on_a_new_store_after_writing_the_table()
@@ -21,7 +23,9 @@ public sealed class ListKeeperSpec
     [Fact]
     public void Joins_only_nodes_with_an_advancing_heartbeat()
     {
-        var story = new MembershipStory(A) { Table = TableWith(B, C) }.SetHeartbeat(B, moves: true).SetHeartbeat(C, moves: false);
+        var story = new MembershipStory(A) { Table = TableWith(B, C) }
+            .SetHeartbeat(B, moves: true)
+            .SetHeartbeat(C, moves: false);
 
         Assert.Equal([B.Address], Assert.IsType<MembershipStep.Join>(story.RunUntilStep(2)?.Step).Addresses);
     }
@@ -29,19 +33,26 @@ public sealed class ListKeeperSpec
     [Fact]
     public void Soon_retries_the_join_when_another_heartbeat_starts_advancing()
     {
-        var story = new MembershipStory(A) { Table = TableWith(B, C) }.SetHeartbeat(B, moves: true).SetHeartbeat(C, moves: false);
+        var story = new MembershipStory(A) { Table = TableWith(B, C) }
+            .SetHeartbeat(B, moves: true)
+            .SetHeartbeat(C, moves: false);
         Assert.NotNull(story.RunUntilStep(2));
 
         story.SetHeartbeat(C, moves: true);
 
-        Assert.Equal([B.Address, C.Address], Assert.IsType<MembershipStep.Join>(story.RunUntilStep(1.5)?.Step).Addresses);
+        Assert.Equal(
+            [B.Address, C.Address],
+            Assert.IsType<MembershipStep.Join>(story.RunUntilStep(1.5)?.Step).Addresses
+        );
     }
 
     [Fact]
     public void Does_not_join_a_downed_node_that_still_sends_heartbeats()
     {
         var list = TableWith(B, C).With(new ListChange("out", ListChangeKind.TakenOut, B.Name, "", default, [C]));
-        var story = new MembershipStory(A) { Table = list }.SetHeartbeat(B, moves: true).SetHeartbeat(C, moves: true);
+        var story = new MembershipStory(A) { Table = list }
+            .SetHeartbeat(B, moves: true)
+            .SetHeartbeat(C, moves: true);
 
         Assert.Equal([B.Address], Assert.IsType<MembershipStep.Join>(story.RunUntilStep(2)?.Step).Addresses);
     }
@@ -50,7 +61,11 @@ public sealed class ListKeeperSpec
     public void Confirms_leases_as_soon_as_it_is_in_the_membership_table()
     {
         var joining = new SeenNode(A, IsScheduler: true, UsesMembershipTable: true, SeenStatus.Joining);
-        var story = new MembershipStory(A) { Table = TableWith(B), Gossip = new GossipView([joining, .. GossipWith(B).Nodes], []) };
+        var story = new MembershipStory(A)
+        {
+            Table = TableWith(B),
+            Gossip = new GossipView([joining, .. GossipWith(B).Nodes], []),
+        };
         story.RunUntilStep(1);
         Assert.Null(story.GetLeaseVerdict(B).ObservationAge);
 
@@ -71,7 +86,8 @@ public sealed class ListKeeperSpec
         story.SimulateStoreOutage(10);
         story.Gossip = story.Gossip with { Silent = [B.Process] };
         var executor = new SeenNode(Node("e"), IsScheduler: false, UsesMembershipTable: false, SeenStatus.Joining);
-        if (executorJoinsAfterTheCut) story.Gossip = story.Gossip with { Nodes = [.. story.Gossip.Nodes, executor] };
+        if (executorJoinsAfterTheCut)
+            story.Gossip = story.Gossip with { Nodes = [.. story.Gossip.Nodes, executor] };
 
         Assert.Null(story.RunUntilStep(3.5));
         Assert.IsType<MembershipStep.Write>(story.RunUntilStep(1)?.Step);
@@ -81,7 +97,11 @@ public sealed class ListKeeperSpec
     public void Delays_downing_an_unreachable_executor_after_its_own_isolation()
     {
         var executor = new SeenNode(Node("e"), IsScheduler: false, UsesMembershipTable: false, SeenStatus.Up);
-        var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = new([.. GossipWith(A, B).Nodes, executor], []) };
+        var story = new MembershipStory(A)
+        {
+            Table = TableWith(A, B),
+            Gossip = new([.. GossipWith(A, B).Nodes, executor], []),
+        };
         story.RunUntilStep(1);
 
         story.SimulateStoreOutage(8);
@@ -98,8 +118,11 @@ public sealed class ListKeeperSpec
     [InlineData(true, 3)] // the other nodes have restarted, so their old processes are gone
     public void Founds_a_new_cluster_when_no_member_is_alive(bool othersAreBack, double after)
     {
-        var story = new MembershipStory(Node("a", 2)) { Table = TableWith(A, B) }.SetHeartbeat(A, moves: false).SetHeartbeat(B, moves: false);
-        if (othersAreBack) story.SetHeartbeat(Node("b", 2), moves: true, belongs: false);
+        var story = new MembershipStory(Node("a", 2)) { Table = TableWith(A, B) }
+            .SetHeartbeat(A, moves: false)
+            .SetHeartbeat(B, moves: false);
+        if (othersAreBack)
+            story.SetHeartbeat(Node("b", 2), moves: true, belongs: false);
 
         Assert.Equal([Node("a", 2)], ExpectWrite(story, within: after + 1, notBefore: after).Nodes);
         Assert.IsType<MembershipStep.FoundCluster>(story.RunUntilStep(1)?.Step);
@@ -109,10 +132,16 @@ public sealed class ListKeeperSpec
     public void Waits_for_the_heartbeat_of_a_node_that_just_founded_a_cluster()
     {
         var other = Node("b", 2);
-        var story = new MembershipStory(Node("a", 2)) { Table = TableWith(A, B) }.SetHeartbeat(other, moves: true, belongs: false);
+        var story = new MembershipStory(Node("a", 2)) { Table = TableWith(A, B) }.SetHeartbeat(
+            other,
+            moves: true,
+            belongs: false
+        );
         Assert.Null(story.RunUntilStep(2.5));
 
-        story.Table = story.Table!.With(new ListChange("x", ListChangeKind.Founded, "b", "none of its scheduler nodes was left", default, [other]));
+        story.Table = story.Table!.With(
+            new ListChange("x", ListChangeKind.Founded, "b", "none of its scheduler nodes was left", default, [other])
+        );
         Assert.Null(story.RunUntilStep(2));
         story.SetHeartbeat(other, moves: true, belongs: true);
 
@@ -126,7 +155,8 @@ public sealed class ListKeeperSpec
 
         Assert.Equal([B.Address], Assert.IsType<MembershipStep.Join>(story.RunUntilStep(0)?.Step).Addresses);
         var next = story.RunUntilStep(30);
-        while (next?.Step is MembershipStep.Join) next = story.RunUntilStep(30);
+        while (next?.Step is MembershipStep.Join)
+            next = story.RunUntilStep(30);
         Assert.Equal(ListChangeKind.Founded, Assert.IsType<MembershipStep.Write>(next?.Step).Next.Changes[^1].Kind);
     }
 
@@ -169,9 +199,16 @@ public sealed class ListKeeperSpec
     [InlineData("a", true, 0)] // the majority acts immediately
     [InlineData("c", true, 4)] // the minority lets the majority act first
     [InlineData("c", false, 0)] // the majority cannot reach the store either
-    public void After_a_partition_the_minority_waits_for_a_live_majority_to_act(string self, bool othersReachTheStore, double after)
+    public void After_a_partition_the_minority_waits_for_a_live_majority_to_act(
+        string self,
+        bool othersReachTheStore,
+        double after
+    )
     {
-        var story = CreateMember(self == "a" ? [A, B, C] : [C, A, B], TableWith(A, B, C)).SetHeartbeat(A, othersReachTheStore).SetHeartbeat(B, othersReachTheStore).SetHeartbeat(C, othersReachTheStore);
+        var story = CreateMember(self == "a" ? [A, B, C] : [C, A, B], TableWith(A, B, C))
+            .SetHeartbeat(A, othersReachTheStore)
+            .SetHeartbeat(B, othersReachTheStore)
+            .SetHeartbeat(C, othersReachTheStore);
         Assert.Null(story.RunUntilStep(5));
 
         story.Gossip = story.Gossip with { Silent = self == "a" ? [C.Process] : [A.Process, B.Process] };
@@ -197,7 +234,10 @@ public sealed class ListKeeperSpec
 
         story.Gossip = GossipWith(A, again, C);
 
-        Assert.Equal((ListChangeKind.Left, "b"), (ExpectWrite(story, within: 0) is var left ? left.Kind : default, Assert.Single(left.Nodes).Name));
+        Assert.Equal(
+            (ListChangeKind.Left, "b"),
+            (ExpectWrite(story, within: 0) is var left ? left.Kind : default, Assert.Single(left.Nodes).Name)
+        );
         Assert.Equal([again, C], ExpectWrite(story, within: 0).Nodes);
     }
 
@@ -207,9 +247,14 @@ public sealed class ListKeeperSpec
         var story = CreateMember(A, B);
         story.RunUntilStep(1);
 
-        story.Table = story.Table!.With(new ListChange("x", ListChangeKind.TakenOut, "b", "it has crashed", default, [A]));
+        story.Table = story.Table!.With(
+            new ListChange("x", ListChangeKind.TakenOut, "b", "it has crashed", default, [A])
+        );
 
-        Assert.Equal("node b removed it from the cluster: it has crashed", Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Why);
+        Assert.Equal(
+            "node b removed it from the cluster: it has crashed",
+            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Why
+        );
     }
 
     [Fact]
@@ -223,7 +268,11 @@ public sealed class ListKeeperSpec
 
         story.Table = older;
 
-        Assert.StartsWith("the store has reverted to an older state", Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Why, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "the store has reverted to an older state",
+            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Why,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -246,7 +295,11 @@ public sealed class ListKeeperSpec
 
         var why = Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Why;
 
-        Assert.Contains("belongs to cluster 'reports', but this node belongs to 'payroll'", why, StringComparison.Ordinal);
+        Assert.Contains(
+            "belongs to cluster 'reports', but this node belongs to 'payroll'",
+            why,
+            StringComparison.Ordinal
+        );
         Assert.Contains("key-prefix", why, StringComparison.Ordinal);
     }
 
@@ -265,10 +318,12 @@ public sealed class ListKeeperSpec
         Assert.Null(story.RunUntilStep(3));
     }
 
-    private static MembershipStory CreateMember(params ImmutableArray<ListedNode> nodes) => CreateMember(nodes, TableWith(nodes));
+    private static MembershipStory CreateMember(params ImmutableArray<ListedNode> nodes) =>
+        CreateMember(nodes, TableWith(nodes));
 
     // The first node is the one under test.
-    private static MembershipStory CreateMember(ImmutableArray<ListedNode> nodes, MemberList list) => new(nodes[0]) { Table = list, Gossip = GossipWith(nodes) };
+    private static MembershipStory CreateMember(ImmutableArray<ListedNode> nodes, MemberList list) =>
+        new(nodes[0]) { Table = list, Gossip = GossipWith(nodes) };
 
     private static ListChange ExpectWrite(MembershipStory story, double within, double notBefore = 0)
     {

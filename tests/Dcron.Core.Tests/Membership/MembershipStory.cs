@@ -21,7 +21,7 @@ internal sealed class MembershipStory
     public MembershipStory(ListedNode self, params ImmutableArray<string> seeds)
     {
         this.self = self;
-now = startTime;
+        now = startTime;
         Coordinator = new MembershipCoordinator(self, Name, seeds, () => $"id{++lastId}");
     }
 
@@ -37,10 +37,15 @@ now = startTime;
     public bool HasTerms { get; init; }
 
     /// <summary>Creates an incarnation of a node. The node's name is also its host name.</summary>
-    public static ListedNode Node(string name, long process = 1) => new(new Incarnation((1000 * process) + name[0]), name, $"{name}:4053");
+    public static ListedNode Node(string name, long process = 1) =>
+        new(new Incarnation((1000 * process) + name[0]), name, $"{name}:4053");
 
     public static MemberList TableWith(params ImmutableArray<ListedNode> nodes) =>
-        MemberList.CreateInitial("c1", Name, new ListChange("first", ListChangeKind.Founded, nodes[0].Name, "", Noon, nodes) { Free = true });
+        MemberList.CreateInitial(
+            "c1",
+            Name,
+            new ListChange("first", ListChangeKind.Founded, nodes[0].Name, "", Noon, nodes) { Free = true }
+        );
 
     public static GossipView GossipWith(params ImmutableArray<ListedNode> up) =>
         new([.. up.Select(n => new SeenNode(n, IsScheduler: true, UsesMembershipTable: true, SeenStatus.Up))], []);
@@ -51,7 +56,8 @@ now = startTime;
         return this;
     }
 
-    public void RefuseConnections(ListedNode node, bool isCertain = false) => Coordinator.RecordRefusal(node.Process, isCertain, now);
+    public void RefuseConnections(ListedNode node, bool isCertain = false) =>
+        Coordinator.RecordRefusal(node.Process, isCertain, now);
 
     /// <summary>Advances the clock without polling the store.</summary>
     public void SimulateStoreOutage(double seconds) => now += TimeSpan.FromSeconds(seconds);
@@ -80,10 +86,20 @@ now = startTime;
     private ImmutableArray<MembershipStep> Poll()
     {
         foreach (var (node, beat) in heartbeats.ToList())
-            if (beat.Moves) heartbeats[node] = beat with { Count = beat.Count + 1 };
+            if (beat.Moves)
+                heartbeats[node] = beat with { Count = beat.Count + 1 };
         Coordinator.RecordGossip(Gossip, now);
         var stored = heartbeats.Select(b => new StoreHeartbeat(b.Key, b.Value.Count, b.Value.Belongs));
-        Coordinator.RecordObservation(new MembershipObservation(Table, [.. stored], now, TimeSpan.Zero, Table is null && !HasTerms, ++OwnHeartbeatCount));
+        Coordinator.RecordObservation(
+            new MembershipObservation(
+                Table,
+                [.. stored],
+                now,
+                TimeSpan.Zero,
+                Table is null && !HasTerms,
+                ++OwnHeartbeatCount
+            )
+        );
         var steps = Coordinator.Decide(now, Noon + (now - startTime));
         foreach (var write in steps.OfType<MembershipStep.Write>())
         {

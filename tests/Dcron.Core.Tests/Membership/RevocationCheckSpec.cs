@@ -7,8 +7,12 @@ public sealed class RevocationCheckSpec
 {
     private static readonly DateTimeOffset At = new(2026, 11, 25, 12, 0, 0, TimeSpan.Zero);
 
-    private readonly MembershipCoordinator coordinator = new(Node("a"), Name, [], () => "id") { ChecksRevocations = true };
-    private readonly MemberList abandoned = TableWith(Node("b")).With(new ListChange("left", ListChangeKind.Left, "b", "", At, [Node("b")]));
+    private readonly MembershipCoordinator coordinator = new(Node("a"), Name, [], () => "id")
+    {
+        ChecksRevocations = true,
+    };
+    private readonly MemberList abandoned = TableWith(Node("b"))
+        .With(new ListChange("left", ListChangeKind.Left, "b", "", At, [Node("b")]));
 
     [Fact]
     public void A_revocation_after_the_first_read_still_prevents_founding()

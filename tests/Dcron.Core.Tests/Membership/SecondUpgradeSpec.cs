@@ -3,10 +3,15 @@ using static Dcron.Core.Tests.Membership.MembershipStory;
 
 namespace Dcron.Core.Tests.Membership;
 
-/// <summary>A cluster that was rolled back to a release without a membership table is alive, although its table has no heartbeats.</summary>
+/// <summary>
+/// A cluster that was rolled back to a release without a membership table is alive, although its table has no
+/// heartbeats.
+/// </summary>
 public sealed class SecondUpgradeSpec
 {
-    private static readonly ListedNode A = Node("a"), Restarted = Node("a", 2), LegacyNode = Node("b");
+    private static readonly ListedNode A = Node("a"),
+        Restarted = Node("a", 2),
+        LegacyNode = Node("b");
 
     [Fact]
     public void The_first_upgraded_node_joins_the_seeds_and_takes_over_the_table()
@@ -24,7 +29,8 @@ public sealed class SecondUpgradeSpec
     {
         var story = new MembershipStory(Restarted, LegacyNode.Address) { Table = TableAfterRollback() };
 
-        for (var asked = 0; asked < 4; asked++) Assert.IsType<MembershipStep.Join>(story.RunUntilStep(6)?.Step);
+        for (var asked = 0; asked < 4; asked++)
+            Assert.IsType<MembershipStep.Join>(story.RunUntilStep(6)?.Step);
 
         Assert.IsType<MembershipStep.Write>(story.RunUntilStep(6)?.Step);
     }
@@ -32,13 +38,24 @@ public sealed class SecondUpgradeSpec
     [Fact]
     public void Tries_the_seeds_even_if_all_nodes_were_stopped_for_the_rollback()
     {
-        var adopted = MemberList.CreateInitial("c1", Name, new ListChange("1", ListChangeKind.Founded, "a", MemberList.AdoptedReason, default, [A]));
-        var story = new MembershipStory(Restarted, LegacyNode.Address) { Table = adopted.With(new ListChange("2", ListChangeKind.Left, "a", "", default, [A])) };
+        var adopted = MemberList.CreateInitial(
+            "c1",
+            Name,
+            new ListChange("1", ListChangeKind.Founded, "a", MemberList.AdoptedReason, default, [A])
+        );
+        var story = new MembershipStory(Restarted, LegacyNode.Address)
+        {
+            Table = adopted.With(new ListChange("2", ListChangeKind.Left, "a", "", default, [A])),
+        };
 
         Assert.IsType<MembershipStep.Join>(story.RunUntilStep(1)?.Step);
     }
 
-    private static GossipView GossipWithLegacyNode(ListedNode node) => new([.. GossipWith(node).Nodes, new(LegacyNode, IsScheduler: true, UsesMembershipTable: false, SeenStatus.Up)], []);
+    private static GossipView GossipWithLegacyNode(ListedNode node) =>
+        new(
+            [.. GossipWith(node).Nodes, new(LegacyNode, IsScheduler: true, UsesMembershipTable: false, SeenStatus.Up)],
+            []
+        );
 
     private static MemberList TableAfterRollback()
     {

@@ -6,7 +6,10 @@ namespace Dcron.Core.Tests.Nodes;
 public sealed class CandidatesSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly Target Gpu = new(ImmutableSortedDictionary<string, string>.Empty.Add("gpu", "yes").Add("dc", "eu"), 1);
+    private static readonly Target Gpu = new(
+        ImmutableSortedDictionary<string, string>.Empty.Add("gpu", "yes").Add("dc", "eu"),
+        1
+    );
 
     [Theory]
     [InlineData("gpu=yes dc=eu", NodeStanding.Able, null)]
@@ -26,7 +29,12 @@ public sealed class CandidatesSpec
     [Fact]
     public void Omits_departed_nodes_and_lists_nodes_without_the_executor_role()
     {
-        var candidates = Candidates.Evaluate(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "", NodeStanding.Gone)), ["s1", "n1"], _ => null);
+        var candidates = Candidates.Evaluate(
+            Target.AnyOneNode,
+            Roster(Node("n1", ""), Node("n2", "", NodeStanding.Gone)),
+            ["s1", "n1"],
+            _ => null
+        );
 
         Assert.Equal(["n1"], candidates.Names);
         Assert.Equal([new RejectedCandidate("s1", "it does not have the executor role")], candidates.Others);
@@ -35,7 +43,9 @@ public sealed class CandidatesSpec
     [Fact]
     public void Excludes_nodes_that_a_retry_must_avoid()
     {
-        var candidates = Candidates.Evaluate(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "")), [], n => n == "n1" ? "attempt 1 ran there" : null);
+        var candidates = Candidates.Evaluate(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "")), [], n =>
+            n == "n1" ? "attempt 1 ran there" : null
+        );
 
         Assert.Equal(["n2"], candidates.Names);
         Assert.Equal([new RejectedCandidate("n1", "attempt 1 ran there")], candidates.Others);
@@ -44,7 +54,10 @@ public sealed class CandidatesSpec
     [Fact]
     public void Lists_a_limited_number_of_candidates_but_counts_all()
     {
-        var candidates = FindCandidates(Target.AnyOneNode, [.. Enumerable.Range(100, 50).Select(i => Node($"n{i}", ""))]);
+        var candidates = FindCandidates(
+            Target.AnyOneNode,
+            [.. Enumerable.Range(100, 50).Select(i => Node($"n{i}", ""))]
+        );
 
         Assert.Equal((Candidates.MaxListed, 50, 0), (candidates.Names.Length, candidates.Count, candidates.OtherCount));
         Assert.Equal("n100", candidates.Names[0]);
@@ -62,12 +75,22 @@ public sealed class CandidatesSpec
     {
         var alike = Settings("dcron.limits.cluster=10 dcron.executor.warrant=3s");
 
-        var found = AgreedSettings.Find([("n1", alike), ("n2", alike), ("n3", Settings("dcron.limits.cluster=20 dcron.executor.warrant=3s")), ("old", Settings(""))]);
+        var found = AgreedSettings.Find([
+            ("n1", alike),
+            ("n2", alike),
+            ("n3", Settings("dcron.limits.cluster=20 dcron.executor.warrant=3s")),
+            ("old", Settings("")),
+        ]);
 
         var differs = Assert.Single(found);
-        Assert.Equal("dcron.limits.cluster is 10 on n1, n2 and 20 on n3; set the same value on all of these nodes and reload or restart the ones you change",
-            differs.Text);
-        Assert.Equal("its dcron.limits.cluster is 20, but 10 on n1, n2; set the same value on all of these nodes", differs.DescribeForNode("n3"));
+        Assert.Equal(
+            "dcron.limits.cluster is 10 on n1, n2 and 20 on n3; set the same value on all of these nodes and reload or restart the ones you change",
+            differs.Text
+        );
+        Assert.Equal(
+            "its dcron.limits.cluster is 20, but 10 on n1, n2; set the same value on all of these nodes",
+            differs.DescribeForNode("n3")
+        );
         Assert.True(differs.Concerns("n1"));
         Assert.False(differs.Concerns("old"));
     }
@@ -75,19 +98,30 @@ public sealed class CandidatesSpec
     [Fact]
     public void Carries_settings_in_gossip_beside_roles_and_tags()
     {
-        string[] roles = [.. NodeRoles.Encode(["executor"], "n1", Settings("dc=eu"), Settings("dcron.limits.labels=pool=db:4"))];
+        string[] roles =
+        [
+            .. NodeRoles.Encode(["executor"], "n1", Settings("dc=eu"), Settings("dcron.limits.labels=pool=db:4")),
+        ];
 
         Assert.Equal(["executor"], NodeRoles.RolesOf(roles));
-        Assert.Equal(("n1", "eu", "pool=db:4"), (NodeRoles.NameOf(roles), NodeRoles.TagsOf(roles)["dc"], NodeRoles.SettingsOf(roles)["dcron.limits.labels"]));
+        Assert.Equal(
+            ("n1", "eu", "pool=db:4"),
+            (NodeRoles.NameOf(roles), NodeRoles.TagsOf(roles)["dc"], NodeRoles.SettingsOf(roles)["dcron.limits.labels"])
+        );
         Assert.Single(NodeRoles.TagsOf(roles));
     }
 
-    private static Candidates FindCandidates(Target target, params RosterChange[] nodes) => Candidates.Evaluate(target, Roster(nodes), [], _ => null);
+    private static Candidates FindCandidates(Target target, params RosterChange[] nodes) =>
+        Candidates.Evaluate(target, Roster(nodes), [], _ => null);
 
-    private static SortedDictionary<string, RosterChange> Roster(params RosterChange[] nodes) => new(nodes.ToDictionary(n => n.Node), StringComparer.Ordinal);
+    private static SortedDictionary<string, RosterChange> Roster(params RosterChange[] nodes) =>
+        new(nodes.ToDictionary(n => n.Node), StringComparer.Ordinal);
 
-    private static RosterChange Node(string name, string tags, NodeStanding standing = NodeStanding.Able) => new(Noon, name, standing, Settings(tags));
+    private static RosterChange Node(string name, string tags, NodeStanding standing = NodeStanding.Able) =>
+        new(Noon, name, standing, Settings(tags));
 
     private static ImmutableSortedDictionary<string, string> Settings(string text) =>
-        text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(p => p.Split('=', 2)).ToImmutableSortedDictionary(p => p[0], p => p[1], StringComparer.Ordinal);
+        text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(p => p.Split('=', 2))
+            .ToImmutableSortedDictionary(p => p[0], p => p[1], StringComparer.Ordinal);
 }

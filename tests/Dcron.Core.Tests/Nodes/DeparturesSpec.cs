@@ -10,7 +10,8 @@ public sealed class DeparturesSpec
     [InlineData("s1 e2", "e2", null)]
     [InlineData("s1 e2", "s1", "'s1' is the only scheduler node that is up")]
     [InlineData("s1 s2!", "s1", "'s1' is the only scheduler node that is up")]
-    public void Explains_why_a_node_should_not_leave(string cluster, string node, string? why) => AssertReason(why, Departures.WhyNotLeave(Find(cluster, node), Nodes(cluster)));
+    public void Explains_why_a_node_should_not_leave(string cluster, string node, string? why) =>
+        AssertReason(why, Departures.WhyNotLeave(Find(cluster, node), Nodes(cluster)));
 
     [Theory]
     [InlineData("s1 s2 s3!", "s3", null)]
@@ -34,17 +35,36 @@ public sealed class DeparturesSpec
     [InlineData(3, null)]
     [InlineData(2, "it has running attempts (1)")]
     public void Adoptable_commands_do_not_block_a_handover(int adoptable, string? why) =>
-        AssertReason(why, Departures.WhyNotHandOver(Find("s1 s2", "s1") with { Running = 3, Adoptable = adoptable }, Nodes("s1 s2")));
+        AssertReason(
+            why,
+            Departures.WhyNotHandOver(Find("s1 s2", "s1") with { Running = 3, Adoptable = adoptable }, Nodes("s1 s2"))
+        );
 
     private static void AssertReason(string? expected, string? actual)
     {
-        if (expected is null) Assert.Null(actual);
-        else Assert.Contains(expected, actual);
+        if (expected is null)
+            Assert.Null(actual);
+        else
+            Assert.Contains(expected, actual);
     }
 
     // "s1" is a scheduler node, and "e2!" is an unreachable executor.
-    private static ImmutableArray<NodeView> Nodes(string cluster) => [.. cluster.Split(' ').Select(text => new NodeView(
-        text.TrimEnd('!'), "", [text[0] == 's' ? NodeRoles.Scheduler : NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty, text.EndsWith('!') ? "unreachable" : "up", 0, 0, 0, null))];
+    private static ImmutableArray<NodeView> Nodes(string cluster) =>
+        [
+            .. cluster
+                .Split(' ')
+                .Select(text => new NodeView(
+                    text.TrimEnd('!'),
+                    "",
+                    [text[0] == 's' ? NodeRoles.Scheduler : NodeRoles.Executor],
+                    ImmutableSortedDictionary<string, string>.Empty,
+                    text.EndsWith('!') ? "unreachable" : "up",
+                    0,
+                    0,
+                    0,
+                    null
+                )),
+        ];
 
     private static NodeView Find(string cluster, string name) => Nodes(cluster).Single(n => n.Name == name);
 }

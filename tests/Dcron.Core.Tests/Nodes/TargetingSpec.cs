@@ -24,15 +24,20 @@ public sealed class TargetingSpec
         Assert.Equal(expected, Targeting.Matches(new Target(Tags(wanted), 1), Node("a", has)));
 
     [Fact]
-    public void Spreads_the_executions_of_one_job_evenly() => AssertEven(Enumerable.Range(0, 10_000).Select(i => ExecutionAt("j", i)));
+    public void Spreads_the_executions_of_one_job_evenly() =>
+        AssertEven(Enumerable.Range(0, 10_000).Select(i => ExecutionAt("j", i)));
 
     [Fact]
-    public void Spreads_many_jobs_of_one_due_time_evenly() => AssertEven(Enumerable.Range(0, 10_000).Select(i => ExecutionAt($"job-{i}", 0)));
+    public void Spreads_many_jobs_of_one_due_time_evenly() =>
+        AssertEven(Enumerable.Range(0, 10_000).Select(i => ExecutionAt($"job-{i}", 0)));
 
     [Fact]
     public void Node_selection_is_deterministic()
     {
-        Assert.Equal(Targeting.Choose(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7)), Targeting.Choose(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7)));
+        Assert.Equal(
+            Targeting.Choose(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7)),
+            Targeting.Choose(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7))
+        );
     }
 
     [Theory]
@@ -60,21 +65,33 @@ public sealed class TargetingSpec
     public void Explains_why_no_node_is_eligible()
     {
         Assert.Equal("no eligible node: no executor is up", Targeting.WhyNoEligibleNode(Target.AnyOneNode, []));
-        Assert.Contains("dc=eu and disk=ssd", Targeting.WhyNoEligibleNode(new Target(Tags("dc=eu disk=ssd"), 1), TenNodes), StringComparison.Ordinal);
+        Assert.Contains(
+            "dc=eu and disk=ssd",
+            Targeting.WhyNoEligibleNode(new Target(Tags("dc=eu disk=ssd"), 1), TenNodes),
+            StringComparison.Ordinal
+        );
     }
 
     // Allows 1,000 ± 100 per node. Three standard deviations are 90, so a 5 % tolerance would fail by chance.
     private static void AssertEven(IEnumerable<ExecutionId> executions)
     {
-        var counts = executions.GroupBy(e => Targeting.Choose(Target.AnyOneNode, TenNodes, e)[0].Name).ToDictionary(g => g.Key, g => g.Count());
+        var counts = executions
+            .GroupBy(e => Targeting.Choose(Target.AnyOneNode, TenNodes, e)[0].Name)
+            .ToDictionary(g => g.Key, g => g.Count());
         Assert.Equal(10, counts.Count);
         Assert.All(counts, c => Assert.InRange(c.Value, 900, 1100));
     }
 
-    private static ExecutionId ExecutionAt(string job, int seconds) => ExecutionId.Scheduled(JobId.Of(job), new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero).AddSeconds(seconds));
+    private static ExecutionId ExecutionAt(string job, int seconds) =>
+        ExecutionId.Scheduled(
+            JobId.Of(job),
+            new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero).AddSeconds(seconds)
+        );
 
     private static NodeInfo Node(string name, string tags) => new(name, new Incarnation(name.Length), Tags(tags));
 
     private static ImmutableSortedDictionary<string, string> Tags(string text) =>
-        text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(t => t.Split('=')).ToImmutableSortedDictionary(t => t[0], t => t[1]);
+        text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(t => t.Split('='))
+            .ToImmutableSortedDictionary(t => t[0], t => t[1]);
 }

@@ -26,5 +26,7 @@ public sealed class ByteSizeTextSpec
 
     [Fact]
     public void Formatted_sizes_round_trip() =>
-        Gen.Long[0, long.MaxValue].Seeded().Sample(bytes => ByteSizeText.TryParse(ByteSizeText.Format(bytes), out var read) && read == bytes);
+        Gen.Long[0, long.MaxValue]
+            .Seeded()
+            .Sample(bytes => ByteSizeText.TryParse(ByteSizeText.Format(bytes), out var read) && read == bytes);
 }

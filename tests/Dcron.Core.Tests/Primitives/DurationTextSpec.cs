@@ -41,7 +41,10 @@ public sealed class DurationTextSpec
     public void The_parse_error_describes_the_duration_format()
     {
         var refused = Assert.Throws<FormatException>(() => DurationText.Parse("soon"));
-        Assert.Equal("'soon' is not a duration: numbers with the units w, d, h, m, s, ms, the larger first (for example: 1h30m)", refused.Message);
+        Assert.Equal(
+            "'soon' is not a duration: numbers with the units w, d, h, m, s, ms, the larger first (for example: 1h30m)",
+            refused.Message
+        );
     }
 
     [Theory]
@@ -51,7 +54,8 @@ public sealed class DurationTextSpec
     [InlineData("36h", "1d12h")]
     [InlineData("1500ms", "1s500ms")]
     [InlineData("60m", "1h")]
-    public void Formats_a_duration_in_canonical_form(string text, string written) => Assert.Equal(written, DurationText.Format(DurationText.Parse(text)));
+    public void Formats_a_duration_in_canonical_form(string text, string written) =>
+        Assert.Equal(written, DurationText.Format(DurationText.Parse(text)));
 
     [Fact]
     public void Refuses_to_write_a_negative_span() =>
@@ -59,9 +63,11 @@ public sealed class DurationTextSpec
 
     [Fact]
     public void Formatted_durations_round_trip() =>
-        Gen.Long[0, TimeSpan.MaxValue.Ticks / TimeSpan.TicksPerMillisecond].Seeded().Sample(milliseconds =>
-        {
-            var span = TimeSpan.FromTicks(milliseconds * TimeSpan.TicksPerMillisecond);
-            return DurationText.Parse(DurationText.Format(span)) == span;
-        });
+        Gen.Long[0, TimeSpan.MaxValue.Ticks / TimeSpan.TicksPerMillisecond]
+            .Seeded()
+            .Sample(milliseconds =>
+            {
+                var span = TimeSpan.FromTicks(milliseconds * TimeSpan.TicksPerMillisecond);
+                return DurationText.Parse(DurationText.Format(span)) == span;
+            });
 }

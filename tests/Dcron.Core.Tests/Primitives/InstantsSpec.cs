@@ -22,7 +22,7 @@ public sealed class InstantsSpec
     public void Finds_the_earliest_and_latest_instant_ignoring_nulls()
     {
         var noon = DateTimeOffset.UnixEpoch.AddHours(12);
-var later = DateTimeOffset.UnixEpoch.AddHours(13);
+        var later = DateTimeOffset.UnixEpoch.AddHours(13);
 
         Assert.Equal((noon, later), (Instants.Earlier(later, noon), Instants.Later(noon, later)));
         Assert.Equal((noon, later), (Instants.Earliest(null, later, noon), Instants.Latest(null, later, noon)));

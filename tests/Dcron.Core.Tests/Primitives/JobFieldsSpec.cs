@@ -34,27 +34,48 @@ public sealed class JobFieldsSpec
     ];
 
     [Fact]
-    public void Every_field_of_a_job_is_classified() => Assert.All(Fields(typeof(JobDefinition)), field => Assert.True(
-        field.Traits is not null, $"{field.Name} needs [JobField], or its type needs [JobPart] and a [JobField] on each property."));
+    public void Every_field_of_a_job_is_classified() =>
+        Assert.All(Fields(typeof(JobDefinition)), field =>
+            Assert.True(
+                field.Traits is not null,
+                $"{field.Name} needs [JobField], or its type needs [JobPart] and a [JobField] on each property."
+            )
+        );
 
     [Fact]
     public void A_field_that_release_0_2_0_lacks_needs_a_newer_format()
     {
-        var released = from line in Format2Fields let parts = line.Split(": ") from name in parts[1].Split(' ') select $"{parts[0]}.{name}";
+        var released =
+            from line in Format2Fields
+            let parts = line.Split(": ")
+            from name in parts[1].Split(' ')
+            select $"{parts[0]}.{name}";
 
-        Assert.All(Fields(typeof(JobDefinition)).ExceptBy(released, field => field.Name), field => Assert.True(
-            field.Traits?.Format == 3, $"Release 0.2.0 cannot read a document with {field.Name}: declare it with Format = 3."));
+        Assert.All(Fields(typeof(JobDefinition)).ExceptBy(released, field => field.Name), field =>
+            Assert.True(
+                field.Traits?.Format == 3,
+                $"Release 0.2.0 cannot read a document with {field.Name}: declare it with Format = 3."
+            )
+        );
     }
 
     [Fact]
     public void Masking_covers_every_secret_field() => Assert.All(Fields(typeof(JobDefinition)), field => Assert.True(
-        field.Traits?.Secrecy switch
-        {
-            Secrecy.Secret => !field.InList && (field.Type == typeof(string) || field.Type == typeof(ImmutableSortedDictionary<string, string>)),
-            Secrecy.Custom => field.Name is "JobInput.Default" or "ConnectorWork.Fields" or "ForeignWork.Reason",
-            _ => true,
-        },
-        $"Only texts and maps outside lists are masked by their declaration. {field.Name} needs Secrecy.Custom, a rule in Masking and its name here."));
+                field.Traits?.Secrecy switch
+                {
+                    Secrecy.Secret => !field.InList
+                        && (
+                            field.Type == typeof(string)
+                            || field.Type == typeof(ImmutableSortedDictionary<string, string>)
+                        ),
+                    Secrecy.Custom => field.Name
+                        is "JobInput.Default"
+                            or "ConnectorWork.Fields"
+                            or "ForeignWork.Reason",
+                    _ => true,
+                },
+                $"Only texts and maps outside lists are masked by their declaration. {field.Name} needs Secrecy.Custom, a rule in Masking and its name here."
+            ));
 
     [Fact]
     public void An_unclassified_field_is_masked_rearms_and_never_takes_the_fast_path()
@@ -72,7 +93,7 @@ public sealed class JobFieldsSpec
     public void A_new_field_affects_the_fast_path_and_format_only_when_set()
     {
         var unset = EverySecond with { Work = new NewWork() };
-var set = EverySecond with { Work = new NewWork { IsNew = true } };
+        var set = EverySecond with { Work = new NewWork { IsNew = true } };
 
         Assert.Equal((true, (string?)null), (IsSteady(unset), JobFormats.FindFormat3Feature(unset)));
         Assert.Equal((false, (string?)"work.isNew"), (IsSteady(set), JobFormats.FindFormat3Feature(set)));
@@ -83,19 +104,51 @@ var set = EverySecond with { Work = new NewWork { IsNew = true } };
     [Fact]
     public void Ephemeral_and_round_robin_jobs_stay_off_the_fast_path()
     {
-        Assert.True(IsSteady(EverySecond with { Priority = 5, Timeout = TimeSpan.FromMinutes(1), Work = new ShellWork { Command = "true" } }));
+        Assert.True(
+            IsSteady(
+                EverySecond with
+                {
+                    Priority = 5,
+                    Timeout = TimeSpan.FromMinutes(1),
+                    Work = new ShellWork { Command = "true" },
+                }
+            )
+        );
         Assert.False(IsSteady(EverySecond with { Ephemeral = true }));
-        Assert.False(IsSteady(EverySecond with { Target = Target.AnyOneNode with { Place = PlacementPolicy.RoundRobin } }));
+        Assert.False(
+            IsSteady(EverySecond with { Target = Target.AnyOneNode with { Place = PlacementPolicy.RoundRobin } })
+        );
     }
 
     [Fact]
     public void Editing_a_nested_field_rearms_according_to_its_attribute()
     {
-        var job = EverySecond with { Work = new HttpWork { Url = "https://example.org" }, CopyOutput = [new OutputCopy(OutputPlace.Log)] };
+        var job = EverySecond with
+        {
+            Work = new HttpWork { Url = "https://example.org" },
+            CopyOutput = [new OutputCopy(OutputPlace.Log)],
+        };
 
-        Assert.True(job.HasSameLaunches(job with { Retry = job.Retry with { Attempts = 3 }, CopyOutput = [new OutputCopy(OutputPlace.Log)] }));
-        Assert.False(job.HasSameLaunches(job with { Work = (HttpWork)job.Work with { Tls = HttpTls.Default with { SkipVerify = true } } }));
-        Assert.False(job.HasSameLaunches(job with { CopyOutput = [new OutputCopy(OutputPlace.Log) { BodyOnly = true }] }));
+        Assert.True(
+            job.HasSameLaunches(
+                job with
+                {
+                    Retry = job.Retry with { Attempts = 3 },
+                    CopyOutput = [new OutputCopy(OutputPlace.Log)],
+                }
+            )
+        );
+        Assert.False(
+            job.HasSameLaunches(
+                job with
+                {
+                    Work = (HttpWork)job.Work with { Tls = HttpTls.Default with { SkipVerify = true } },
+                }
+            )
+        );
+        Assert.False(
+            job.HasSameLaunches(job with { CopyOutput = [new OutputCopy(OutputPlace.Log) { BodyOnly = true }] })
+        );
         Assert.False(job.HasSameLaunches(job with { CopyOutput = [] }));
         Assert.False(job.HasSameLaunches(job with { Work = new NoopWork() }));
     }
@@ -114,7 +167,15 @@ var set = EverySecond with { Work = new NewWork { IsNew = true } };
         let held = property.PropertyType.GenericTypeArguments is [var item] ? item : property.PropertyType
         from field in held.IsDefined(typeof(JobPartAttribute))
             ? Fields(held, inList || held != property.PropertyType)
-            : [new Field($"{type.Name}.{property.Name}", property.PropertyType, property.GetCustomAttribute<JobFieldAttribute>(), inList)]
+            :
+            [
+                new Field(
+                    $"{type.Name}.{property.Name}",
+                    property.PropertyType,
+                    property.GetCustomAttribute<JobFieldAttribute>(),
+                    inList
+                ),
+            ]
         select field;
 
     private sealed record Field(string Name, Type Type, JobFieldAttribute? Traits, bool InList);

@@ -20,7 +20,9 @@ public sealed class BackfillsSpec
 
         var planned = story.Planned.Skip(before).ToList();
         Assert.Equal([-180, -120], planned.Select(p => Story.Seconds(p.Execution.Due)));
-        Assert.All(planned, p => Assert.Equal((Trigger.Backfill, "b1", story.Now), (p.Trigger, p.Execution.Suffix, p.Attempts[0].StartAt)));
+        Assert.All(planned, p =>
+            Assert.Equal((Trigger.Backfill, "b1", story.Now), (p.Trigger, p.Execution.Suffix, p.Attempts[0].StartAt))
+        );
 
         story.Finish(Attempt(story, -180), Outcome.Succeeded);
         story.Finish(Attempt(story, -120), Outcome.Failed);
@@ -82,7 +84,10 @@ public sealed class BackfillsSpec
         story.Nodes = [];
         StartBackfill(story, 1, -60);
 
-        Assert.Equal(story.Now.AddSeconds(1), Planning.GetWakeTime(story.Job, null, new PlanningContext(story.Now, default, default, [])));
+        Assert.Equal(
+            story.Now.AddSeconds(1),
+            Planning.GetWakeTime(story.Job, null, new PlanningContext(story.Now, default, default, []))
+        );
         story.Nodes = [Story.Node("a", 1)];
         story.At(5000).Plan();
 
@@ -96,7 +101,10 @@ public sealed class BackfillsSpec
         StartBackfill(story, 1, -120, -60);
 
         Assert.Equal(JobChange.None, Assert.IsType<JobReply.Accepted>(StartBackfill(story, 1, -120, -60)).Change);
-        Assert.Contains("1 of 2 due times left", Assert.IsType<JobReply.Refused>(StartBackfill(story, 1, id: "b2", due: [-60])).Reason);
+        Assert.Contains(
+            "1 of 2 due times left",
+            Assert.IsType<JobReply.Refused>(StartBackfill(story, 1, id: "b2", due: [-60])).Reason
+        );
     }
 
     [Fact]
@@ -125,28 +133,72 @@ public sealed class BackfillsSpec
     public void Includes_skipped_and_pre_creation_due_times_but_not_unknown_ones()
     {
         var noon = Story.Noon;
-        var job = new JobView(Story.Definition("@every 60s"), 4, noon, noon, null, noon.AddSeconds(600), [], [new ExecutionView(Id(180), Trigger.Schedule, 4, [])], []);
-        var ran = new AttemptRecord(new AttemptId(Id(120), "a", 1), Trigger.Schedule, 4, new AttemptResult(Outcome.Failed, 1, "", noon, noon), "", 0, HistoryPolicy.Default);
-        var recorded = new RecordedRange([new RecordedExecution(Id(120), [ran])], [new SkipRecord(JobId.Of("j"), noon.AddSeconds(60), noon.AddSeconds(119), "", "x", null, noon), new SkipRecord(JobId.Of("j"), noon, noon.AddSeconds(60), "", "@every 60s", null, noon)], noon.AddSeconds(-120));
+        var job = new JobView(
+            Story.Definition("@every 60s"),
+            4,
+            noon,
+            noon,
+            null,
+            noon.AddSeconds(600),
+            [],
+            [new ExecutionView(Id(180), Trigger.Schedule, 4, [])],
+            []
+        );
+        var ran = new AttemptRecord(
+            new AttemptId(Id(120), "a", 1),
+            Trigger.Schedule,
+            4,
+            new AttemptResult(Outcome.Failed, 1, "", noon, noon),
+            "",
+            0,
+            HistoryPolicy.Default
+        );
+        var recorded = new RecordedRange(
+            [new RecordedExecution(Id(120), [ran])],
+            [
+                new SkipRecord(JobId.Of("j"), noon.AddSeconds(60), noon.AddSeconds(119), "", "x", null, noon),
+                new SkipRecord(JobId.Of("j"), noon, noon.AddSeconds(60), "", "@every 60s", null, noon),
+            ],
+            noon.AddSeconds(-120)
+        );
 
-        var plan = BackfillPlan.Create(job, recorded, noon.AddSeconds(-180), noon.AddSeconds(660), noon.AddSeconds(630));
+        var plan = BackfillPlan.Create(
+            job,
+            recorded,
+            noon.AddSeconds(-180),
+            noon.AddSeconds(660),
+            noon.AddSeconds(630)
+        );
 
         // Unknown: -180 and -120 may have been trimmed, and the records of 240 to 600 are missing. Pending: 660.
         Assert.Equal([-60, 0, 60], plan.Missing.Select(Story.Seconds));
         Assert.Equal((2, 9, 1), (plan.Executed, plan.Unknown, plan.Pending));
     }
 
-    private static ExecutionId Id(double seconds) => ExecutionId.Scheduled(JobId.Of("j"), Story.Noon.AddSeconds(seconds));
+    private static ExecutionId Id(double seconds) =>
+        ExecutionId.Scheduled(JobId.Of("j"), Story.Noon.AddSeconds(seconds));
 
-    private static JobReply StartBackfill(Story story, int parallel, params double[] due) => StartBackfill(story, parallel, "b1", due);
+    private static JobReply StartBackfill(Story story, int parallel, params double[] due) =>
+        StartBackfill(story, parallel, "b1", due);
 
-    private static JobReply StartBackfill(Story story, int parallel, string id, double[] due) => story.Send(Command(story.Job.Revision, parallel, id, due));
+    private static JobReply StartBackfill(Story story, int parallel, string id, double[] due) =>
+        story.Send(Command(story.Job.Revision, parallel, id, due));
 
     private static JobCommand.Backfill Command(long revision, int parallel, string id, double[] due) =>
-        new(JobId.Of("j"), id, revision, Story.Noon, Story.Noon, [.. due.Select(d => Story.Noon.AddSeconds(d))], parallel);
+        new(
+            JobId.Of("j"),
+            id,
+            revision,
+            Story.Noon,
+            Story.Noon,
+            [.. due.Select(d => Story.Noon.AddSeconds(d))],
+            parallel
+        );
 
-    private static AttemptId Attempt(Story story, double due) => story.Job.Open.Single(o => o.Trigger == Trigger.Backfill && Story.Seconds(o.Due) == due).Attempts[0].Id;
+    private static AttemptId Attempt(Story story, double due) =>
+        story.Job.Open.Single(o => o.Trigger == Trigger.Backfill && Story.Seconds(o.Due) == due).Attempts[0].Id;
 
-    private static (int Succeeded, int Failed, int Running, int Cancelled, DateTimeOffset? EndedAt) GetProgress(Story story) =>
-        story.Job.Backfill is { } b ? (b.Succeeded, b.Failed, b.Running, b.Cancelled, b.EndedAt) : default;
+    private static (int Succeeded, int Failed, int Running, int Cancelled, DateTimeOffset? EndedAt) GetProgress(
+        Story story
+    ) => story.Job.Backfill is { } b ? (b.Succeeded, b.Failed, b.Running, b.Cancelled, b.EndedAt) : default;
 }

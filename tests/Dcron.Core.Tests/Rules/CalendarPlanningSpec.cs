@@ -12,37 +12,76 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class CalendarPlanningSpec
 {
     private static readonly CalendarId Name = CalendarId.Of("c");
-    private static readonly CalendarDefinition Weekends = new() { Name = Name, Weekly = [DayOfWeek.Saturday, DayOfWeek.Sunday] };
+    private static readonly CalendarDefinition Weekends = new()
+    {
+        Name = Name,
+        Weekly = [DayOfWeek.Saturday, DayOfWeek.Sunday],
+    };
 
     private static readonly DateTimeOffset Friday = new(2026, 3, 6, 0, 0, 0, TimeSpan.Zero);
 
     // From 12:01 for one minute.
-    private static readonly CalendarDefinition OneMinuteWindow = new() { Name = Name, Windows = [new CalendarWindow(ScheduleParser.Parse("@at 2026-03-02T12:01:00Z", null, JobId.Of("c")), TimeSpan.FromMinutes(1))] };
+    private static readonly CalendarDefinition OneMinuteWindow = new()
+    {
+        Name = Name,
+        Windows =
+        [
+            new CalendarWindow(
+                ScheduleParser.Parse("@at 2026-03-02T12:01:00Z", null, JobId.Of("c")),
+                TimeSpan.FromMinutes(1)
+            ),
+        ],
+    };
 
     [Fact]
     public void Skips_an_excluded_due_time_and_records_the_reason()
     {
         var story = new Story().SetCalendars(OneMinuteWindow);
         story.Put(JobWithCalendar("@every 20s"));
-        for (var t = 0; t <= 130; t++) FinishDueAttempts(story.At(t).Plan());
+        for (var t = 0; t <= 130; t++)
+            FinishDueAttempts(story.At(t).Plan());
 
         Assert.Equal([20.0, 40, 120, 140], story.Planned.Select(p => Story.Seconds(p.Execution.Due)));
-        Assert.All(story.Skips, s => Assert.Equal("calendar 'c': its window from 2026-03-02T12:01:00Z, 1m long", s.Reason));
-        Assert.Equal([60.0, 80, 100], story.Skips.SelectMany(s => DueTimes.Between(story.Job.Definition, s.After, s.Through)).Select(Story.Seconds));
+        Assert.All(story.Skips, s =>
+            Assert.Equal("calendar 'c': its window from 2026-03-02T12:01:00Z, 1m long", s.Reason)
+        );
+        Assert.Equal(
+            [60.0, 80, 100],
+            story
+                .Skips.SelectMany(s => DueTimes.Between(story.Job.Definition, s.After, s.Through))
+                .Select(Story.Seconds)
+        );
     }
 
     [Fact]
-    public void Plans_or_skips_each_due_time_once_for_any_window_length() => Gen.Select(Gen.Int[1, 7], Gen.Int[1, 29]).Seeded().Sample((every, seconds) =>
-    {
-        var window = new CalendarWindow(ScheduleParser.Parse("@every 30s", null, JobId.Of("c")), TimeSpan.FromSeconds(seconds));
-        var story = new Story { ArmAhead = TimeSpan.Zero }.SetCalendars(new CalendarDefinition { Name = Name, Windows = [window] });
-        story.Put(JobWithCalendar($"@every {every}s"));
-        for (var t = 0; t <= 60; t += 3) FinishDueAttempts(story.At(t).Plan());
+    public void Plans_or_skips_each_due_time_once_for_any_window_length() =>
+        Gen.Select(Gen.Int[1, 7], Gen.Int[1, 29])
+            .Seeded()
+            .Sample(
+                (every, seconds) =>
+                {
+                    var window = new CalendarWindow(
+                        ScheduleParser.Parse("@every 30s", null, JobId.Of("c")),
+                        TimeSpan.FromSeconds(seconds)
+                    );
+                    var story = new Story { ArmAhead = TimeSpan.Zero }.SetCalendars(
+                        new CalendarDefinition { Name = Name, Windows = [window] }
+                    );
+                    story.Put(JobWithCalendar($"@every {every}s"));
+                    for (var t = 0; t <= 60; t += 3)
+                        FinishDueAttempts(story.At(t).Plan());
 
-        var due = DueTimes.Between(story.Job.Definition, Story.Noon, Story.Noon.AddSeconds(60)).ToLookup(d => story.Job.Definition.WhyExcluded(d) is null);
-        Assert.Equal(due[true], story.Planned.Select(p => p.Execution.Due));
-        Assert.Equal(due[false], story.Skips.SelectMany(s => DueTimes.Between(story.Job.Definition, s.After, s.Through)));
-    }, iter: 200);
+                    var due = DueTimes
+                        .Between(story.Job.Definition, Story.Noon, Story.Noon.AddSeconds(60))
+                        .ToLookup(d => story.Job.Definition.WhyExcluded(d) is null);
+                    Assert.Equal(due[true], story.Planned.Select(p => p.Execution.Due));
+                    Assert.Equal(
+                        due[false],
+                        story.Skips.SelectMany(s => DueTimes.Between(story.Job.Definition, s.After, s.Through))
+                    );
+                },
+                iter: 200
+            );
 
     [Fact]
     public void Moves_a_due_time_to_the_next_working_day()
@@ -67,7 +106,12 @@ public sealed class CalendarPlanningSpec
     public void Never_catches_up_excluded_due_times()
     {
         var story = new Story { Now = Friday }.SetCalendars(Weekends);
-        story.Put(JobWithCalendar("0 * * * *") with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromDays(30)) });
+        story.Put(
+            JobWithCalendar("0 * * * *") with
+            {
+                Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromDays(30)),
+            }
+        );
         story.Now = Friday.AddDays(3).AddHours(2).AddMinutes(30);
         story.Plan();
 
@@ -80,12 +124,20 @@ public sealed class CalendarPlanningSpec
     public void Runs_the_latest_misfire_that_no_calendar_excludes()
     {
         var story = new Story { Now = Friday }.SetCalendars(Weekends);
-        story.Put(JobWithCalendar("0 * * * *") with { Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromDays(30)) });
+        story.Put(
+            JobWithCalendar("0 * * * *") with
+            {
+                Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromDays(30)),
+            }
+        );
         story.Now = Friday.AddDays(2).AddHours(5).AddMinutes(30);
         story.Plan();
 
         Assert.Equal(Friday.AddHours(23), Assert.Single(story.Planned).Execution.Due);
-        Assert.Equal([true, false, false], story.Skips.Select(s => s.Reason.StartsWith("misfire", StringComparison.Ordinal)));
+        Assert.Equal(
+            [true, false, false],
+            story.Skips.Select(s => s.Reason.StartsWith("misfire", StringComparison.Ordinal))
+        );
     }
 
     // A machine that sleeps from Friday evening still runs it, because excluded due times do not supersede it.
@@ -93,7 +145,12 @@ public sealed class CalendarPlanningSpec
     public void An_unstarted_attempt_stays_valid_until_the_next_non_excluded_due_time()
     {
         var story = new Story { Now = Friday }.SetCalendars(Weekends);
-        story.Put(JobWithCalendar("0 18 * * *") with { Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromDays(5)) });
+        story.Put(
+            JobWithCalendar("0 18 * * *") with
+            {
+                Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromDays(5)),
+            }
+        );
 
         Assert.Equal(Friday.AddDays(3).AddHours(18), Misfires.LatestStart(story.Job.Definition, Friday.AddHours(18)));
     }
@@ -101,8 +158,19 @@ public sealed class CalendarPlanningSpec
     [Fact]
     public void Does_not_rerun_a_lost_attempt_whose_due_time_became_excluded()
     {
-        var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2)] }.SetCalendars(OneMinuteWindow with { Windows = [] });
-        story.Put(JobWithCalendar("0 12 * * *") with { Schedule = ScheduleParser.Parse("@at 2026-03-02T12:01:30Z", null, JobId.Of("j")), OnLost = OnLost.Rerun });
+        var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2)] }.SetCalendars(
+            OneMinuteWindow with
+            {
+                Windows = [],
+            }
+        );
+        story.Put(
+            JobWithCalendar("0 12 * * *") with
+            {
+                Schedule = ScheduleParser.Parse("@at 2026-03-02T12:01:30Z", null, JobId.Of("j")),
+                OnLost = OnLost.Rerun,
+            }
+        );
         story.At(80).Plan();
         var armed = Assert.Single(story.Job.Open).Attempts[0].Id;
         story.SetCalendars(OneMinuteWindow);
@@ -116,7 +184,12 @@ public sealed class CalendarPlanningSpec
     public void A_calendar_change_during_a_pause_does_not_prevent_catch_up()
     {
         var story = new Story().SetCalendars(new CalendarDefinition { Name = Name });
-        story.Put(JobWithCalendar("0 13 * * *") with { Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromHours(8)) });
+        story.Put(
+            JobWithCalendar("0 13 * * *") with
+            {
+                Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromHours(8)),
+            }
+        );
         story.Pause();
         story.At(2 * 3600).SetCalendars(new CalendarDefinition { Name = Name, Dates = [new DateOnly(2026, 12, 25)] });
 
@@ -142,7 +215,10 @@ public sealed class CalendarPlanningSpec
         var story = new Story().SetCalendars(new CalendarDefinition { Name = Name });
         story.Put(JobWithCalendar("@every 5s"));
         Assert.Equal([5.0, 10, 15], story.OpenDueTimes);
-        var window = new CalendarWindow(ScheduleParser.Parse("@at 2026-03-02T12:00:10Z", null, JobId.Of("c")), TimeSpan.FromSeconds(3));
+        var window = new CalendarWindow(
+            ScheduleParser.Parse("@at 2026-03-02T12:00:10Z", null, JobId.Of("c")),
+            TimeSpan.FromSeconds(3)
+        );
 
         story.At(1).SetCalendars(new CalendarDefinition { Name = Name, Windows = [window] });
         Assert.True(story.Job.IsRevoking);
@@ -160,7 +236,14 @@ public sealed class CalendarPlanningSpec
         var story = new Story().SetCalendars(OneMinuteWindow);
         story.At(45).Put(JobWithCalendar("@every 20s"));
         Assert.Empty(story.Skips);
-        Assert.Equal(Story.Noon.AddSeconds(60), Planning.GetWakeTime(story.Job, story.Job.NextDue, new PlanningContext(story.Now, story.ArmAhead, TimeSpan.Zero, story.Nodes)));
+        Assert.Equal(
+            Story.Noon.AddSeconds(60),
+            Planning.GetWakeTime(
+                story.Job,
+                story.Job.NextDue,
+                new PlanningContext(story.Now, story.ArmAhead, TimeSpan.Zero, story.Nodes)
+            )
+        );
 
         story.At(50).SetCalendars(new CalendarDefinition { Name = Name });
 
@@ -175,16 +258,30 @@ public sealed class CalendarPlanningSpec
         story.Put(JobWithCalendar("@every 5s"));
         var before = story.Events.Count;
 
-        story.At(1).SetCalendars(OneMinuteWindow with { Description = "maintenance" }, new CalendarDefinition { Name = CalendarId.Of("other"), Weekly = [DayOfWeek.Monday] });
+        story
+            .At(1)
+            .SetCalendars(
+                OneMinuteWindow with
+                {
+                    Description = "maintenance",
+                },
+                new CalendarDefinition { Name = CalendarId.Of("other"), Weekly = [DayOfWeek.Monday] }
+            );
 
-        Assert.Equal(before, story.Events.OfType<JobEvent>().Count(e => e is not JobEvent.ExecutionPlanned { At.Second: 1 }));
+        Assert.Equal(
+            before,
+            story.Events.OfType<JobEvent>().Count(e => e is not JobEvent.ExecutionPlanned { At.Second: 1 })
+        );
         Assert.False(story.Job.IsRevoking);
     }
 
     [Fact]
     public void Adding_a_label_that_matches_a_blackout_revokes_armed_attempts()
     {
-        var freeze = OneMinuteWindow with { Blackout = new Blackout(Story.Definition("@daily").Labels.Add("team", "billing")) };
+        var freeze = OneMinuteWindow with
+        {
+            Blackout = new Blackout(Story.Definition("@daily").Labels.Add("team", "billing")),
+        };
         var story = new Story().SetCalendars(freeze);
         var job = Story.Definition("@every 5s");
         story.At(57).Put(job);
@@ -195,7 +292,10 @@ public sealed class CalendarPlanningSpec
         story.At(71).Plan();
 
         Assert.Empty(story.Job.Open);
-        Assert.Equal(3, story.Skips.SelectMany(s => DueTimes.Between(story.Job.Definition, s.After, s.Through)).Count());
+        Assert.Equal(
+            3,
+            story.Skips.SelectMany(s => DueTimes.Between(story.Job.Definition, s.After, s.Through)).Count()
+        );
         Assert.All(story.Skips, s => Assert.StartsWith("blackout 'c'", s.Reason, StringComparison.Ordinal));
     }
 
@@ -223,13 +323,28 @@ public sealed class CalendarPlanningSpec
         story.ReceiveUpstreamResult("a", 65, suffix: "m1", number: 2);
 
         Assert.Equal("m1", Assert.Single(story.Planned).Execution.Suffix);
-        Assert.StartsWith("calendar 'c'", Assert.Single(story.Events.OfType<JobEvent.JoinSkipped>()).Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "calendar 'c'",
+            Assert.Single(story.Events.OfType<JobEvent.JoinSkipped>()).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     private static void FinishDueAttempts(Story story)
     {
-        foreach (var id in story.Job.Open.Where(o => o.Due <= story.Now).SelectMany(o => o.Attempts).Select(a => a.Id).ToList()) story.Finish(id, Outcome.Succeeded);
+        foreach (
+            var id in story
+                .Job.Open.Where(o => o.Due <= story.Now)
+                .SelectMany(o => o.Attempts)
+                .Select(a => a.Id)
+                .ToList()
+        )
+            story.Finish(id, Outcome.Succeeded);
     }
 
-    private static JobDefinition JobWithCalendar(string schedule) => Story.Definition(schedule) with { Calendars = [Name] };
+    private static JobDefinition JobWithCalendar(string schedule) =>
+        Story.Definition(schedule) with
+        {
+            Calendars = [Name],
+        };
 }

@@ -15,17 +15,25 @@ public sealed class ChainPropertiesSpec
     {
         var dependent = Gen.Select(Gen.Int[1, 1000], Gen.Enum<AfterOn>(), Gen.Enum<AfterJoin>());
         var step = Gen.Select(Gen.Int[0, 13], Gen.Int[0, 1000], Gen.Int[1, 6]);
-        Gen.Select(dependent.Array[2, 5], step.Array[1, 50]).Seeded().Sample((dependents, steps) =>
-        {
-            var chain = Build(dependents);
-            var time = 0;
-            foreach (var (what, which, outcome) in steps) time = ApplyStep(chain, what, which, (Outcome)outcome, time);
-            RunToCompletion(chain);
+        Gen.Select(dependent.Array[2, 5], step.Array[1, 50])
+            .Seeded()
+            .Sample(
+                (dependents, steps) =>
+                {
+                    var chain = Build(dependents);
+                    var time = 0;
+                    foreach (var (what, which, outcome) in steps)
+                        time = ApplyStep(chain, what, which, (Outcome)outcome, time);
+                    RunToCompletion(chain);
 
-            Assert.All(chain.Jobs, job => Assert.Empty(Joins.GetAwaitedParents(job)));
-            Assert.All(chain.Jobs, job => Assert.DoesNotContain(job.DependentInbox.Joins, join => !join.Settled));
-            AssertResolvedOnce(chain);
-        }, iter: 1000);
+                    Assert.All(chain.Jobs, job => Assert.Empty(Joins.GetAwaitedParents(job)));
+                    Assert.All(chain.Jobs, job =>
+                        Assert.DoesNotContain(job.DependentInbox.Joins, join => !join.Settled)
+                    );
+                    AssertResolvedOnce(chain);
+                },
+                iter: 1000
+            );
     }
 
     // Two scheduled jobs, one at half the rate, and dependent jobs with any earlier jobs upstream.
@@ -33,10 +41,23 @@ public sealed class ChainPropertiesSpec
     {
         var chain = new Chain();
         chain.Put("j0", "@every 10s");
-        chain.Ask(new JobCommand.Put(Story.Definition("@every 20s") with { Name = JobId.Of("j1"), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) }));
+        chain.Ask(
+            new JobCommand.Put(
+                Story.Definition("@every 20s") with
+                {
+                    Name = JobId.Of("j1"),
+                    Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)),
+                }
+            )
+        );
         foreach (var (i, (parents, on, join)) in dependents.Index())
         {
-            var named = Enumerable.Range(0, i + 2).Where(p => (parents >> p & 1) == 1).DefaultIfEmpty(i + 1).Select(p => $"j{p}").ToArray();
+            var named = Enumerable
+                .Range(0, i + 2)
+                .Where(p => (parents >> p & 1) == 1)
+                .DefaultIfEmpty(i + 1)
+                .Select(p => $"j{p}")
+                .ToArray();
             chain.PutAfter($"j{i + 2}", on, join, named);
         }
 
@@ -46,22 +67,40 @@ public sealed class ChainPropertiesSpec
     private static int ApplyStep(Chain chain, int action, int selector, Outcome outcome, int time)
     {
         var jobs = chain.Jobs.Where(j => !j.Deleted).OrderBy(j => j.Name).ToList();
-        if (jobs.Count == 0) return time;
+        if (jobs.Count == 0)
+            return time;
         var job = jobs[selector % jobs.Count];
         switch (action)
         {
-            case 0 when selector % 5 == 0: chain.Ask(new JobCommand.Delete(job.Name)); break;
-            case 1: chain.Ask(new JobCommand.Pause(job.Name, "")); break;
-            case 2: chain.Ask(new JobCommand.Resume(job.Name)); break;
-            case 3: chain.Run(job.Name.Value); break;
-            case 4 or 5 when job.Last is { IsEmpty: false } last: chain.Rerun(GetOriginalExecution(chain, last[selector % last.Length].Execution)); break;
-            case 6: chain.CheckAwaitedResults(); break;
+            case 0 when selector % 5 == 0:
+                chain.Ask(new JobCommand.Delete(job.Name));
+                break;
+            case 1:
+                chain.Ask(new JobCommand.Pause(job.Name, ""));
+                break;
+            case 2:
+                chain.Ask(new JobCommand.Resume(job.Name));
+                break;
+            case 3:
+                chain.Run(job.Name.Value);
+                break;
+            case 4 or 5 when job.Last is { IsEmpty: false } last:
+                chain.Rerun(GetOriginalExecution(chain, last[selector % last.Length].Execution));
+                break;
+            case 6:
+                chain.CheckAwaitedResults();
+                break;
             case 7 or 8 or 9:
                 time += 10;
                 chain.At(time);
                 break;
             default:
-                if (job.Open is { IsEmpty: false } open && open[selector % open.Length] is var one && one.Due <= chain.Now) chain.Finish(one, outcome);
+                if (
+                    job.Open is { IsEmpty: false } open
+                    && open[selector % open.Length] is var one
+                    && one.Due <= chain.Now
+                )
+                    chain.Finish(one, outcome);
                 break;
         }
 
@@ -70,15 +109,22 @@ public sealed class ChainPropertiesSpec
 
     // Maps a rerun to the execution that it replaced.
     private static ExecutionId GetOriginalExecution(Chain chain, ExecutionId id) =>
-        chain.Events.OfType<JobEvent.ExecutionPlanned>().FirstOrDefault(e => e.Execution == id)?.InPlaceOf is { } place ? id with { Suffix = place } : id;
+        chain.Events.OfType<JobEvent.ExecutionPlanned>().FirstOrDefault(e => e.Execution == id)?.InPlaceOf is { } place
+            ? id with
+            {
+                Suffix = place,
+            }
+            : id;
 
     private static void RunToCompletion(Chain chain)
     {
-        foreach (var job in chain.Jobs.Where(j => j.Pause is not null).Select(j => j.Name).ToList()) chain.Ask(new JobCommand.Resume(job));
+        foreach (var job in chain.Jobs.Where(j => j.Pause is not null).Select(j => j.Name).ToList())
+            chain.Ask(new JobCommand.Resume(job));
         // Each round propagates results by at least one job.
         for (var i = 0; i < chain.Jobs.Count() || chain.Jobs.Any(j => !j.Open.IsEmpty); i++)
         {
-            foreach (var open in chain.Jobs.SelectMany(j => j.Open).ToList()) chain.Finish(open, Outcome.Succeeded);
+            foreach (var open in chain.Jobs.SelectMany(j => j.Open).ToList())
+                chain.Finish(open, Outcome.Succeeded);
             chain.CheckAwaitedResults();
             Assert.True(i < 100, "the chain comes to no end");
         }
@@ -88,24 +134,39 @@ public sealed class ChainPropertiesSpec
     {
         foreach (var decisions in chain.Events.GroupBy(GetResolvedExecution).Where(g => g.Key is not null))
         {
-            // Manual reruns are unlimited, but a dependency triggers at most one run. A due time is skipped again only after a rerun has revived it.
+            // Manual reruns are unlimited, but a dependency triggers at most one run. A due time is skipped again only
+            // after a rerun has revived it.
             var fates = decisions.Select(e => e is JobEvent.JoinSkipped ? "skipped" : "runs").ToList();
-            var revived = chain.Events.OfType<JobEvent.ParentEnded>().Count(e => e.Revives && e.Parent with { Job = e.Job } == decisions.Key);
-            Assert.True(fates.Count <= 1 + revived && !fates.SkipLast(1).Contains("runs"), $"{decisions.Key}: {string.Join(", ", fates)}, revived {revived} times");
+            var revived = chain
+                .Events.OfType<JobEvent.ParentEnded>()
+                .Count(e => e.Revives && e.Parent with { Job = e.Job } == decisions.Key);
+            Assert.True(
+                fates.Count <= 1 + revived && !fates.SkipLast(1).Contains("runs"),
+                $"{decisions.Key}: {string.Join(", ", fates)}, revived {revived} times"
+            );
         }
 
         // Every upstream result must have led to a run or a skip.
         foreach (var upstreamResult in chain.Events.OfType<JobEvent.ParentEnded>())
         {
             var id = upstreamResult.Parent with { Job = upstreamResult.Job };
-            Assert.True(upstreamResult.Again || chain.Events.Any(e => GetResolvedExecution(e) == id || e is JobEvent.ExecutionPlanned { InPlaceOf: { } place } x && x.Execution with { Suffix = place } == id), $"{id} has no fate");
+            Assert.True(
+                upstreamResult.Again
+                    || chain.Events.Any(e =>
+                        GetResolvedExecution(e) == id
+                        || e is JobEvent.ExecutionPlanned { InPlaceOf: { } place } x
+                            && x.Execution with { Suffix = place } == id
+                    ),
+                $"{id} has no fate"
+            );
         }
     }
 
-    private static ExecutionId? GetResolvedExecution(JobEvent e) => e switch
-    {
-        JobEvent.ExecutionPlanned { Trigger: Trigger.After } x => x.Execution,
-        JobEvent.JoinSkipped x => x.Execution,
-        _ => null,
-    };
+    private static ExecutionId? GetResolvedExecution(JobEvent e) =>
+        e switch
+        {
+            JobEvent.ExecutionPlanned { Trigger: Trigger.After } x => x.Execution,
+            JobEvent.JoinSkipped x => x.Execution,
+            _ => null,
+        };
 }

@@ -19,7 +19,10 @@ public sealed class ChainsSpec
 
         Assert.Equal(["after: 'transform' failed, so 'load' did not run"], chain.GetDecisions("load", 60));
         Assert.Equal(["after: 'transform' failed, so 'report' did not run"], chain.GetDecisions("report", 60));
-        Assert.Equal((chain.Id("report", 60), Outcome.Skipped), (chain.Find("report").Last[0].Execution, Assert.Single(chain.Find("report").Recent)));
+        Assert.Equal(
+            (chain.Id("report", 60), Outcome.Skipped),
+            (chain.Find("report").Last[0].Execution, Assert.Single(chain.Find("report").Recent))
+        );
     }
 
     // These cases match the table in the manual.
@@ -48,7 +51,10 @@ public sealed class ChainsSpec
         chain.FinishAll("extract", Outcome.Failed);
 
         Assert.Equal("done", GetTriggeredConditions(chain));
-        Assert.Equal(["after: 'extract' failed, so 'on-failure' did not run: it runs on failure"], chain.GetDecisions("on-failure", 60));
+        Assert.Equal(
+            ["after: 'extract' failed, so 'on-failure' did not run: it runs on failure"],
+            chain.GetDecisions("on-failure", 60)
+        );
     }
 
     [Fact]
@@ -59,7 +65,10 @@ public sealed class ChainsSpec
         chain.At(200).Ask(new JobCommand.Resume(JobId.Of("extract")));
 
         Assert.Equal("", GetTriggeredConditions(chain, 60));
-        Assert.Contains("'extract' was skipped (misfire: the job was paused", Assert.Single(chain.GetDecisions("report", 60)));
+        Assert.Contains(
+            "'extract' was skipped (misfire: the job was paused",
+            Assert.Single(chain.GetDecisions("report", 60))
+        );
         Assert.Empty(chain.Find("report").Recent);
     }
 
@@ -73,7 +82,10 @@ public sealed class ChainsSpec
 
         foreach (var job in (string[])["transform", "load", "report"])
         {
-            Assert.StartsWith("after: 'extract' was skipped (no eligible node", Assert.Single(chain.GetDecisions(job, 60)));
+            Assert.StartsWith(
+                "after: 'extract' was skipped (no eligible node",
+                Assert.Single(chain.GetDecisions(job, 60))
+            );
             Assert.Equal([Outcome.Skipped], chain.Find(job).Recent);
         }
     }
@@ -84,7 +96,10 @@ public sealed class ChainsSpec
     {
         var chain = Chain.CreateFourStepPipeline().At(200);
 
-        Assert.Contains($"'extract' was skipped (misfire: {Planning.SchedulerUnavailableCause}", Assert.Single(chain.GetDecisions("report", 60)));
+        Assert.Contains(
+            $"'extract' was skipped (misfire: {Planning.SchedulerUnavailableCause}",
+            Assert.Single(chain.GetDecisions("report", 60))
+        );
         Assert.Equal([chain.Id("report", 60)], chain.Find("report").Last.Select(l => l.Execution));
     }
 
@@ -92,7 +107,13 @@ public sealed class ChainsSpec
     public void A_skip_event_from_an_older_release_replays_as_an_expected_skip()
     {
         var chain = Chain.CreateFourStepPipeline();
-        var skipped = new JobEvent.DueTimesSkipped(JobId.Of("extract"), chain.Now, chain.Now, Story.Noon.AddSeconds(60), "no node")
+        var skipped = new JobEvent.DueTimesSkipped(
+            JobId.Of("extract"),
+            chain.Now,
+            chain.Now,
+            Story.Noon.AddSeconds(60),
+            "no node"
+        )
         {
             Dependents = [JobId.Of("transform")],
             NotifiedDueTimes = [Story.Noon.AddSeconds(60)],
@@ -110,7 +131,10 @@ public sealed class ChainsSpec
         chain.PutAfter("alert", AfterOn.Failure, AfterJoin.All, "extract");
         chain.At(60).FinishAll("extract");
 
-        Assert.Equal(["after: 'extract' succeeded, so 'alert' did not run: it runs on failure"], chain.GetDecisions("alert", 60));
+        Assert.Equal(
+            ["after: 'extract' succeeded, so 'alert' did not run: it runs on failure"],
+            chain.GetDecisions("alert", 60)
+        );
         Assert.Empty(chain.Find("alert").Recent);
     }
 
@@ -144,11 +168,20 @@ public sealed class ChainsSpec
         chain.PutAfter("after-gone", "gone");
         chain.PutAfter("after-daily", "daily");
         chain.Put("deleted", "@every 1h");
-        chain.Ask(new JobCommand.Put(Story.Definition("@every 60s") with { Name = JobId.Of("paused"), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) }));
+        chain.Ask(
+            new JobCommand.Put(
+                Story.Definition("@every 60s") with
+                {
+                    Name = JobId.Of("paused"),
+                    Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)),
+                }
+            )
+        );
         chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
         chain.PutAfter("stock", "extract", parent);
         chain.At(60).FinishAll("extract");
-        if (parent == "deleted") chain.Ask(new JobCommand.Delete(JobId.Of(parent)));
+        if (parent == "deleted")
+            chain.Ask(new JobCommand.Delete(JobId.Of(parent)));
 
         Assert.Empty(chain.GetDecisions("stock", 60));
         chain.CheckAwaitedResults();
@@ -184,7 +217,15 @@ public sealed class ChainsSpec
     {
         var chain = Chain.CreateFourStepPipeline();
         chain.Put("slow", "@every 60s");
-        chain.Ask(new JobCommand.Put(Story.Definition("@every 60s") with { Name = JobId.Of("paused"), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) }));
+        chain.Ask(
+            new JobCommand.Put(
+                Story.Definition("@every 60s") with
+                {
+                    Name = JobId.Of("paused"),
+                    Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)),
+                }
+            )
+        );
         chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
         chain.PutAfter("stock", AfterOn.Success, AfterJoin.Any, "extract", "slow", "paused");
         chain.At(60).FinishAll("extract", Outcome.Failed);
@@ -207,7 +248,10 @@ public sealed class ChainsSpec
         chain.FinishAll("load");
         chain.CheckAwaitedResults();
 
-        Assert.Equal(["after: 'extract' has no part in this run, so 'stock' did not run"], chain.GetDecisions("stock", 60, "m1"));
+        Assert.Equal(
+            ["after: 'extract' has no part in this run, so 'stock' did not run"],
+            chain.GetDecisions("stock", 60, "m1")
+        );
     }
 
     [Fact]
@@ -219,9 +263,11 @@ public sealed class ChainsSpec
         Assert.Single(chain.GetDecisions("stock", 60));
 
         chain.At(90).Rerun(chain.Id("transform", 60));
-        foreach (var job in (string[])["transform", "load", "report", "stock"]) chain.FinishAll(job);
+        foreach (var job in (string[])["transform", "load", "report", "stock"])
+            chain.FinishAll(job);
 
-        foreach (var job in (string[])["load", "report", "stock"]) Assert.Equal("runs", chain.GetDecisions(job, 60).Last());
+        foreach (var job in (string[])["load", "report", "stock"])
+            Assert.Equal("runs", chain.GetDecisions(job, 60).Last());
         Assert.Equal([Outcome.Succeeded, Outcome.Skipped], chain.Find("report").Recent);
     }
 
@@ -229,7 +275,8 @@ public sealed class ChainsSpec
     public void An_upstream_rerun_does_not_repeat_completed_downstream_runs()
     {
         var chain = CreatePipelineWithJoin().At(60);
-        foreach (var job in (string[])["extract", "transform", "load", "stock", "report"]) chain.FinishAll(job);
+        foreach (var job in (string[])["extract", "transform", "load", "stock", "report"])
+            chain.FinishAll(job);
 
         foreach (var again in (string[])["transform", "extract", "load", "transform"])
         {
@@ -237,7 +284,8 @@ public sealed class ChainsSpec
             chain.FinishAll(again);
         }
 
-        foreach (var job in (string[])["load", "report", "stock"]) Assert.Equal(["runs"], chain.GetDecisions(job, 60));
+        foreach (var job in (string[])["load", "report", "stock"])
+            Assert.Equal(["runs"], chain.GetDecisions(job, 60));
     }
 
     [Fact]
@@ -280,7 +328,10 @@ public sealed class ChainsSpec
 
         Assert.Contains("still running or queued", Refusal(chain.Rerun(chain.Id("extract", 60))));
         Assert.Contains("is not due yet", Refusal(chain.Rerun(chain.Id("extract", 120))));
-        Assert.Contains("not an execution of job", Refusal(chain.Ask(new JobCommand.Run(JobId.Of("load"), "m9") { InPlaceOf = chain.Id("extract", 0) })));
+        Assert.Contains(
+            "not an execution of job",
+            Refusal(chain.Ask(new JobCommand.Run(JobId.Of("load"), "m9") { InPlaceOf = chain.Id("extract", 0) }))
+        );
     }
 
     private static string Refusal(JobReply reply) => Assert.IsType<JobReply.Refused>(reply).Reason;
@@ -294,12 +345,18 @@ public sealed class ChainsSpec
 
     private static Chain AddDependentPerCondition(string parent, Chain chain)
     {
-        foreach (var on in Enum.GetValues<AfterOn>()) chain.PutAfter("on-" + ConditionName(on), on, AfterJoin.All, parent);
+        foreach (var on in Enum.GetValues<AfterOn>())
+            chain.PutAfter("on-" + ConditionName(on), on, AfterJoin.All, parent);
         return chain;
     }
 
     private static string GetTriggeredConditions(Chain chain, double due = 60) =>
-        string.Join(' ', Enum.GetValues<AfterOn>().Select(ConditionName).Where(word => chain.GetDecisions("on-" + word, due).Contains("runs")));
+        string.Join(
+            ' ',
+            Enum.GetValues<AfterOn>()
+                .Select(ConditionName)
+                .Where(word => chain.GetDecisions("on-" + word, due).Contains("runs"))
+        );
 
     private static string ConditionName(AfterOn on) => on.ToString().ToLowerInvariant();
 }

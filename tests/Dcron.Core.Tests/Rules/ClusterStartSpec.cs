@@ -11,10 +11,25 @@ public sealed class ClusterStartSpec
     public void A_reboot_job_runs_once_when_the_cluster_starts()
     {
         var story = Story.Create("@reboot");
-        var decision = JobDecisions.ClusterStarted(story.Job, new PlanningContext(story.Now, TimeSpan.Zero, TimeSpan.Zero, story.Nodes), TimeSpan.Zero);
+        var decision = JobDecisions.ClusterStarted(
+            story.Job,
+            new PlanningContext(story.Now, TimeSpan.Zero, TimeSpan.Zero, story.Nodes),
+            TimeSpan.Zero
+        );
 
-        Assert.Equal(Trigger.Schedule, Assert.IsType<JobEvent.ExecutionPlanned>(Assert.Single(decision.Events)).Trigger);
-        Assert.Empty(JobDecisions.ClusterStarted(Story.Create("@every 1s").Job, new PlanningContext(story.Now, TimeSpan.Zero, TimeSpan.Zero, story.Nodes), TimeSpan.Zero).Events);
+        Assert.Equal(
+            Trigger.Schedule,
+            Assert.IsType<JobEvent.ExecutionPlanned>(Assert.Single(decision.Events)).Trigger
+        );
+        Assert.Empty(
+            JobDecisions
+                .ClusterStarted(
+                    Story.Create("@every 1s").Job,
+                    new PlanningContext(story.Now, TimeSpan.Zero, TimeSpan.Zero, story.Nodes),
+                    TimeSpan.Zero
+                )
+                .Events
+        );
     }
 
     // After a power failure, it takes a while to learn that the previous run was lost.

@@ -9,7 +9,11 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class CooldownSpec
 {
-    private static readonly JobDefinition CooldownJob = Story.Definition("* * * * *") with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromMinutes(5) };
+    private static readonly JobDefinition CooldownJob = Story.Definition("* * * * *") with
+    {
+        Overlap = OverlapPolicy.Skip,
+        Cooldown = TimeSpan.FromMinutes(5),
+    };
 
     [Theory]
     [InlineData(Outcome.Succeeded, 70, 420)]
@@ -29,7 +33,12 @@ public sealed class CooldownSpec
 
         Assert.Equal([60, next], PlannedDueTimes(story));
         Assert.Equal(Enumerable.Range(2, ((int)next / 60) - 2).Select(minute => minute * 60d), SkippedDueTimes(story));
-        Assert.All(story.Skips, skip => Assert.True(StoredReason.IsCooldown(skip.Reason) && !skip.Unintended && RunFailure.FromEvent(skip) is null, skip.ToString()));
+        Assert.All(story.Skips, skip =>
+            Assert.True(
+                StoredReason.IsCooldown(skip.Reason) && !skip.Unintended && RunFailure.FromEvent(skip) is null,
+                skip.ToString()
+            )
+        );
     }
 
     [Fact]
@@ -44,7 +53,8 @@ public sealed class CooldownSpec
                 "cooldown: the previous run, j.20260302T120100Z, had not finished",
                 "cooldown: the previous run ended at 2026-03-02T12:02:10Z, so runs due before 2026-03-02T12:07:11Z are skipped",
             ],
-            PlanThrough(story, 180).Skips.Select(skip => skip.Reason));
+            PlanThrough(story, 180).Skips.Select(skip => skip.Reason)
+        );
     }
 
     [Theory]
@@ -68,7 +78,10 @@ public sealed class CooldownSpec
     {
         var story = PlanThrough(Story.Create(CooldownJob), 200);
 
-        story.FinishWith(story.FirstAttempt(60), new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(reported)));
+        story.FinishWith(
+            story.FirstAttempt(60),
+            new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(reported))
+        );
 
         Assert.Equal([60, next], PlannedDueTimes(PlanThrough(story, 600)));
     }
@@ -98,10 +111,16 @@ public sealed class CooldownSpec
     [Fact]
     public void Counts_from_the_last_of_several_nodes_in_whatever_order_they_report()
     {
-        var story = PlanThrough(Story.OnThreeNodes(CooldownJob with { Target = Target.AnyOneNode with { Nodes = null } }), 200);
+        var story = PlanThrough(
+            Story.OnThreeNodes(CooldownJob with { Target = Target.AnyOneNode with { Nodes = null } }),
+            200
+        );
 
         foreach (var (node, end) in new[] { ("a", 70), ("b", 190), ("c", 80) })
-            story.FinishWith(story.FirstAttempt(60, node), new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(end)));
+            story.FinishWith(
+                story.FirstAttempt(60, node),
+                new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(end))
+            );
 
         Assert.Equal([60, 540], PlannedDueTimes(PlanThrough(story, 600)));
     }
@@ -124,9 +143,19 @@ public sealed class CooldownSpec
     {
         var story = AfterFirstRun(CooldownJob);
         var first = Story.Noon.AddSeconds(-120);
-var second = Story.Noon.AddSeconds(-60);
+        var second = Story.Noon.AddSeconds(-60);
 
-        story.Send(new JobCommand.Backfill(CooldownJob.Name, "b1", story.Job.Revision, first, second, [first, second], MaxParallel: 1));
+        story.Send(
+            new JobCommand.Backfill(
+                CooldownJob.Name,
+                "b1",
+                story.Job.Revision,
+                first,
+                second,
+                [first, second],
+                MaxParallel: 1
+            )
+        );
         story.At(80).Finish(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
         PlanThrough(story, 130).Finish(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
 
@@ -139,14 +168,27 @@ var second = Story.Noon.AddSeconds(-60);
     [InlineData(CatchUp.Latest, 1000, 900d, 1)]
     [InlineData(CatchUp.All, 1000, 420d, 0)]
     [InlineData(CatchUp.Skip, 1000, 960d, 1)]
-    public void Applies_the_misfire_policy_only_after_the_cooldown(CatchUp policy, double back, double? runs, int misfires)
+    public void Applies_the_misfire_policy_only_after_the_cooldown(
+        CatchUp policy,
+        double back,
+        double? runs,
+        int misfires
+    )
     {
-        var story = AfterFirstRun(CooldownJob with { Misfire = MisfirePolicy.Default with { Policy = policy } }).At(back).Plan();
+        var story = AfterFirstRun(CooldownJob with { Misfire = MisfirePolicy.Default with { Policy = policy } })
+            .At(back)
+            .Plan();
 
         Assert.Equal(runs, story.OpenDueTimes.Select(due => (double?)due).SingleOrDefault());
-        Assert.Equal((369d, true), (Story.Seconds(story.Skips.First().Through), StoredReason.IsCooldown(story.Skips.First().Reason)));
+        Assert.Equal(
+            (369d, true),
+            (Story.Seconds(story.Skips.First().Through), StoredReason.IsCooldown(story.Skips.First().Reason))
+        );
         Assert.Equal(misfires, story.Skips.Count(skip => skip.Unintended));
-        Assert.Equal(Enumerable.Range(1, (int)back / 60).Select(minute => minute * 60d), PlannedDueTimes(story).Concat(SkippedDueTimes(story)).Order());
+        Assert.Equal(
+            Enumerable.Range(1, (int)back / 60).Select(minute => minute * 60d),
+            PlannedDueTimes(story).Concat(SkippedDueTimes(story)).Order()
+        );
     }
 
     [Theory]
@@ -161,7 +203,10 @@ var second = Story.Noon.AddSeconds(-60);
         story.At(resumed).Resume();
 
         Assert.Equal([60, next], PlannedDueTimes(PlanThrough(story, 600)));
-        Assert.Equal(Enumerable.Range(1, 10).Select(minute => minute * 60d), PlannedDueTimes(story).Concat(SkippedDueTimes(story)).Order());
+        Assert.Equal(
+            Enumerable.Range(1, 10).Select(minute => minute * 60d),
+            PlannedDueTimes(story).Concat(SkippedDueTimes(story)).Order()
+        );
     }
 
     [Theory]
@@ -214,12 +259,18 @@ var second = Story.Noon.AddSeconds(-60);
     /// <summary>Plans once per second, like a scheduler without an outage.</summary>
     private static Story PlanThrough(Story story, double end)
     {
-        for (var second = Math.Floor(Story.Seconds(story.Now)) + 1; second < end; second++) story.At(second).Plan();
+        for (var second = Math.Floor(Story.Seconds(story.Now)) + 1; second < end; second++)
+            story.At(second).Plan();
         return story.At(end).Plan();
     }
 
-    private static double[] PlannedDueTimes(Story story) => [.. story.Planned.Select(planned => Story.Seconds(planned.Execution.Due))];
+    private static double[] PlannedDueTimes(Story story) =>
+        [.. story.Planned.Select(planned => Story.Seconds(planned.Execution.Due))];
 
     private static double[] SkippedDueTimes(Story story) =>
-        [.. story.Skips.SelectMany(skip => DueTimes.Between(CooldownJob, skip.After, skip.Through)).Select(Story.Seconds)];
+        [
+            .. story
+                .Skips.SelectMany(skip => DueTimes.Between(CooldownJob, skip.After, skip.Through))
+                .Select(Story.Seconds),
+        ];
 }

@@ -17,7 +17,10 @@ public sealed class DecisionsSpec
         var story = Story.Create(EveryTen);
         var before = story.Events.Count;
 
-        Assert.Equal(JobChange.None, Assert.IsType<JobReply.Accepted>(story.Send(new JobCommand.Put(EveryTen with { }))).Change);
+        Assert.Equal(
+            JobChange.None,
+            Assert.IsType<JobReply.Accepted>(story.Send(new JobCommand.Put(EveryTen with { }))).Change
+        );
         Assert.Equal(before, story.Events.Count);
     }
 
@@ -67,7 +70,8 @@ public sealed class DecisionsSpec
         story.At(10.1).RefuseRevocation(story.FirstAttempt(10));
         story.DisarmAll();
         story.At(11).Finish(story.FirstAttempt(10), Outcome.Succeeded);
-        for (var t = 11; t < 60; t++) story.At(t).Plan();
+        for (var t = 11; t < 60; t++)
+            story.At(t).Plan();
 
         Assert.Single(story.Planned, p => p.Execution.Due == Story.Noon.AddSeconds(10));
         Assert.Single(story.EndedExecutions);
@@ -105,7 +109,9 @@ public sealed class DecisionsSpec
         story.At(10.1).MarkStarted(story.FirstAttempt(10));
         story.At(10.5).Put(OtherWork);
 
-        Assert.DoesNotContain(story.Events.OfType<JobEvent.AttemptsRevoked>().SelectMany(e => e.Attempts), a => a == story.FirstAttempt(10));
+        Assert.DoesNotContain(story.Events.OfType<JobEvent.AttemptsRevoked>().SelectMany(e => e.Attempts), a =>
+            a == story.FirstAttempt(10)
+        );
     }
 
     [Fact]
@@ -175,7 +181,10 @@ public sealed class DecisionsSpec
         story.At(10.5).Pause();
         story.ConfirmDisarmed(story.FirstAttempt(10));
 
-        Assert.Equal((Outcome.Cancelled, "the job was paused before it started"), (story.EndedExecutions.Single().Outcome, story.EndedExecutions.Single().Reason));
+        Assert.Equal(
+            (Outcome.Cancelled, "the job was paused before it started"),
+            (story.EndedExecutions.Single().Outcome, story.EndedExecutions.Single().Reason)
+        );
     }
 
     [Fact]
@@ -187,7 +196,10 @@ public sealed class DecisionsSpec
         story.At(35).Put(Story.Definition("*/7 * * * * *"));
 
         var skip = Assert.Single(story.Skips);
-        Assert.Equal(("the job was paused", Story.Noon.AddSeconds(5), Story.Noon.AddSeconds(35)), (skip.Reason, skip.After, skip.Through));
+        Assert.Equal(
+            ("the job was paused", Story.Noon.AddSeconds(5), Story.Noon.AddSeconds(35)),
+            (skip.Reason, skip.After, skip.Through)
+        );
         story.At(36).Resume();
         Assert.Equal([42.0, 49], story.OpenDueTimes);
     }
@@ -255,7 +267,10 @@ public sealed class DecisionsSpec
         var story = Story.Create("@manually");
         var first = story.Run("m1");
         var again = story.At(3).Run("m1");
-        story.Finish(((JobReply.RunAccepted)first).Execution is var id ? new AttemptId(id, "a", 1) : default, Outcome.Succeeded);
+        story.Finish(
+            ((JobReply.RunAccepted)first).Execution is var id ? new AttemptId(id, "a", 1) : default,
+            Outcome.Succeeded
+        );
 
         Assert.Equal(first, again);
         Assert.Equal(first, story.At(9).Run("m1"));
@@ -268,13 +283,22 @@ public sealed class DecisionsSpec
         var story = Story.Create(Story.Definition("@manually") with { Overlap = OverlapPolicy.Skip });
         story.Run("m1");
 
-        Assert.Contains("overlap", Assert.IsType<JobReply.Refused>(story.At(5).Run("m2")).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "overlap",
+            Assert.IsType<JobReply.Refused>(story.At(5).Run("m2")).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public void A_run_that_no_node_can_take_is_refused_with_the_reason()
     {
-        var story = Story.Create(Story.Definition("@manually") with { Target = new Target(Target.AnyOneNode.Tags.Add("dc", "eu"), 1) });
+        var story = Story.Create(
+            Story.Definition("@manually") with
+            {
+                Target = new Target(Target.AnyOneNode.Tags.Add("dc", "eu"), 1),
+            }
+        );
 
         Assert.Contains("dc=eu", Assert.IsType<JobReply.Refused>(story.Run("m1")).Reason, StringComparison.Ordinal);
     }

@@ -13,8 +13,17 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class ExitCodesSpec
 {
-    private static readonly ShellWork Work = new() { Command = "rsync", SuccessExitCodes = [24], NoRetryExitCodes = [2] };
-    private static readonly JobDefinition Job = Story.Definition("* * * * *") with { Work = Work, Retry = RetryPolicy.None with { Attempts = 3 } };
+    private static readonly ShellWork Work = new()
+    {
+        Command = "rsync",
+        SuccessExitCodes = [24],
+        NoRetryExitCodes = [2],
+    };
+    private static readonly JobDefinition Job = Story.Definition("* * * * *") with
+    {
+        Work = Work,
+        Retry = RetryPolicy.None with { Attempts = 3 },
+    };
 
     [Theory]
     [InlineData(Failed, 2, false)]
@@ -45,7 +54,10 @@ public sealed class ExitCodesSpec
         var retry = Assert.Single(story.Job.Open[0].Attempts, attempt => !attempt.IsFinished).Id;
         story.FinishWith(retry, Result(story, Succeeded, 0));
 
-        Assert.Equal(("b", Failed, 1), (retry.Node, Assert.Single(story.EndedExecutions).Outcome, story.Job.ConsecutiveFailures));
+        Assert.Equal(
+            ("b", Failed, 1),
+            (retry.Node, Assert.Single(story.EndedExecutions).Outcome, story.Job.ConsecutiveFailures)
+        );
     }
 
     [Fact]
@@ -61,7 +73,17 @@ public sealed class ExitCodesSpec
         var story = Story.Create(Story.Definition("* * * * * *") with { Work = Work }).At(1);
         var steady = SteadyJob.TryCreate(story.Job, story.PlanningContext)!;
 
-        Assert.Equal(24, steady.TryRecordSuccess(story.Nodes[0].Incarnation, story.FirstAttempt(1), Result(story, Succeeded, 24), story.PlanningContext)?.Result.ExitCode);
+        Assert.Equal(
+            24,
+            steady
+                .TryRecordSuccess(
+                    story.Nodes[0].Incarnation,
+                    story.FirstAttempt(1),
+                    Result(story, Succeeded, 24),
+                    story.PlanningContext
+                )
+                ?.Result.ExitCode
+        );
     }
 
     [Theory]
@@ -71,10 +93,19 @@ public sealed class ExitCodesSpec
     public void Warns_of_a_matching_executor_that_ignores_success_codes(string version, string dc, bool warns)
     {
         var tags = ImmutableSortedDictionary<string, string>.Empty;
-        var node = new NodeView("old", "", [NodeRoles.Executor], tags.Add("dc", dc), "up", null, null, null, null) { IsLinked = true, Version = version };
+        var node = new NodeView("old", "", [NodeRoles.Executor], tags.Add("dc", dc), "up", null, null, null, null)
+        {
+            IsLinked = true,
+            Version = version,
+        };
         var job = Job with { Target = Target.AnyOneNode with { Tags = tags.Add("dc", "eu") } };
 
-        Assert.Equal(warns, JobWarnings.ForOldExecutors(job, [node]).Any(warning => warning.EndsWith("upgrade old", StringComparison.Ordinal)));
+        Assert.Equal(
+            warns,
+            JobWarnings
+                .ForOldExecutors(job, [node])
+                .Any(warning => warning.EndsWith("upgrade old", StringComparison.Ordinal))
+        );
         Assert.Empty(JobWarnings.ForOldExecutors(job with { Work = Work with { SuccessExitCodes = [] } }, [node]));
     }
 
@@ -84,20 +115,59 @@ public sealed class ExitCodesSpec
     [InlineData("noRetryExitCodes", "[65535]")]
     public void An_exit_code_list_needs_format_3(string field, string codes)
     {
-        Assert.True(JobDocument.TryRead(Document($$"""{"kind":"shell","command":"x","{{field}}":{{codes}}}"""), null, out var job, out _));
+        Assert.True(
+            JobDocument.TryRead(
+                Document($$"""{"kind":"shell","command":"x","{{field}}":{{codes}}}"""),
+                null,
+                out var job,
+                out _
+            )
+        );
 
         Assert.Equal($"work.{field}", JobFormats.FindFormat3Feature(job));
     }
 
     [Theory]
-    [InlineData("""{"kind":"shell","command":"x","successExitCodes":[-1]}""", "work.successExitCodes[0]", "from 0 to 65535")]
-    [InlineData("""{"kind":"shell","command":"x","successExitCodes":[1,65536]}""", "work.successExitCodes[1]", "from 0 to 65535")]
-    [InlineData("""{"kind":"shell","command":"x","successExitCodes":[]}""", "work.successExitCodes", "must not be empty")]
-    [InlineData("""{"kind":"shell","command":"x","successExitCodes":[3,3]}""", "work.successExitCodes", "lists 3 twice")]
-    [InlineData("""{"kind":"shell","command":"x","noRetryExitCodes":[0]}""", "work.noRetryExitCodes[0]", "from 1 to 65535")]
-    [InlineData("""{"kind":"shell","command":"x","noRetryExitCodes":["1-3"]}""", "work.noRetryExitCodes[0]", "whole number")]
-    [InlineData("""{"kind":"shell","command":"x","successExitCodes":[1,2],"noRetryExitCodes":2}""", "work.noRetryExitCodes", "shares 2 with")]
-    [InlineData("""{"kind":"http","url":"http://localhost/","noRetryExitCodes":[404]}""", "work.noRetryExitCodes", "not a known field")]
+    [InlineData(
+        """{"kind":"shell","command":"x","successExitCodes":[-1]}""",
+        "work.successExitCodes[0]",
+        "from 0 to 65535"
+    )]
+    [InlineData(
+        """{"kind":"shell","command":"x","successExitCodes":[1,65536]}""",
+        "work.successExitCodes[1]",
+        "from 0 to 65535"
+    )]
+    [InlineData(
+        """{"kind":"shell","command":"x","successExitCodes":[]}""",
+        "work.successExitCodes",
+        "must not be empty"
+    )]
+    [InlineData(
+        """{"kind":"shell","command":"x","successExitCodes":[3,3]}""",
+        "work.successExitCodes",
+        "lists 3 twice"
+    )]
+    [InlineData(
+        """{"kind":"shell","command":"x","noRetryExitCodes":[0]}""",
+        "work.noRetryExitCodes[0]",
+        "from 1 to 65535"
+    )]
+    [InlineData(
+        """{"kind":"shell","command":"x","noRetryExitCodes":["1-3"]}""",
+        "work.noRetryExitCodes[0]",
+        "whole number"
+    )]
+    [InlineData(
+        """{"kind":"shell","command":"x","successExitCodes":[1,2],"noRetryExitCodes":2}""",
+        "work.noRetryExitCodes",
+        "shares 2 with"
+    )]
+    [InlineData(
+        """{"kind":"http","url":"http://localhost/","noRetryExitCodes":[404]}""",
+        "work.noRetryExitCodes",
+        "not a known field"
+    )]
     [InlineData("""{"kind":"noop","successExitCodes":[1]}""", "work.successExitCodes", "not a known field")]
     public void Rejects_invalid_exit_code_lists(string work, string field, string message)
     {
@@ -107,7 +177,9 @@ public sealed class ExitCodesSpec
         Assert.Contains(message, problems[0].Message);
     }
 
-    private static AttemptResult Result(Story story, Outcome outcome, int? code) => new(outcome, code, "", story.Now, story.Now);
+    private static AttemptResult Result(Story story, Outcome outcome, int? code) =>
+        new(outcome, code, "", story.Now, story.Now);
 
-    private static JsonElement Document(string work) => JsonElement.Parse($$"""{"name":"a","schedule":"@daily","work":{{work}}}""");
+    private static JsonElement Document(string work) =>
+        JsonElement.Parse($$"""{"name":"a","schedule":"@daily","work":{{work}}}""");
 }

@@ -22,7 +22,8 @@ public sealed class FailureGuardSpec
     {
         var story = Story.Create(GuardedJob(3));
 
-        foreach (var outcome in outcomes) RunNext(story, outcome);
+        foreach (var outcome in outcomes)
+            RunNext(story, outcome);
 
         Assert.Equal(isPaused ? Pause.ByFailureGuard : null, story.Job.Pause?.By);
     }
@@ -35,11 +36,21 @@ public sealed class FailureGuardSpec
         var decision = new Decision(story.Job, story.PlanningContext);
         Assert.Null(story.Job.Pause);
 
-        Results.Finish(decision, story.FirstAttempt(10) with { Number = 2 }, new(Failed, 1, "exit code 1", story.Now, story.Now));
+        Results.Finish(
+            decision,
+            story.FirstAttempt(10) with
+            {
+                Number = 2,
+            },
+            new(Failed, 1, "exit code 1", story.Now, story.Now)
+        );
 
         Assert.Equal(["AttemptFinished", "ExecutionEnded", "Paused"], decision.Events.Select(e => e.GetType().Name));
         Assert.True(decision.State!.Pause is { IsAutomatic: true, Until: null });
-        Assert.Equal("execution j.20260302T120010Z failed (pauseAfterFailures is 1); fix the cause, then resume the job", decision.State.Pause.Reason);
+        Assert.Equal(
+            "execution j.20260302T120010Z failed (pauseAfterFailures is 1); fix the cause, then resume the job",
+            decision.State.Pause.Reason
+        );
     }
 
     [Theory]
@@ -53,7 +64,8 @@ public sealed class FailureGuardSpec
         Assert.Empty(story.Job.Open);
         Assert.Equal(Story.Noon.AddSeconds(10), story.WakeAt);
 
-        foreach (var second in new[] { 10, 19, 20, 30 }) Assert.Equal([story.FirstAttempt(10)], ArmedAttempts(story.At(second).Plan()));
+        foreach (var second in new[] { 10, 19, 20, 30 })
+            Assert.Equal([story.FirstAttempt(10)], ArmedAttempts(story.At(second).Plan()));
         story.Finish(story.FirstAttempt(10), Failed);
 
         Assert.Empty(story.At(100).Plan().Job.Open);
@@ -64,16 +76,23 @@ public sealed class FailureGuardSpec
     public void Limits_overlapping_runs_to_the_number_of_remaining_failures()
     {
         var story = Story.Create(GuardedJob(2));
-        foreach (var second in new[] { 10, 20, 30, 40 }) story.At(second).Plan();
+        foreach (var second in new[] { 10, 20, 30, 40 })
+            story.At(second).Plan();
         var third = story.Job.Open[2];
 
         Assert.Equal([story.FirstAttempt(10), story.FirstAttempt(20)], ArmedAttempts(story));
-        Assert.Contains("waiting for j.20260302T120010Z", OverlapRules.WhyWaiting(story.Job, third, third.Attempts[0], story.Now));
+        Assert.Contains(
+            "waiting for j.20260302T120010Z",
+            OverlapRules.WhyWaiting(story.Job, third, third.Attempts[0], story.Now)
+        );
         story.Finish(story.FirstAttempt(10), Failed);
         Assert.Equal([story.FirstAttempt(20)], ArmedAttempts(story));
         story.At(41).Finish(story.FirstAttempt(20), Succeeded);
         Assert.Equal([story.FirstAttempt(30), story.FirstAttempt(40)], ArmedAttempts(story));
-        Assert.Equal(story.Now, PendingPlacement.GetUnblockedTime(story.Job.Definition, story.Job.Last, asked: null, third.Due));
+        Assert.Equal(
+            story.Now,
+            PendingPlacement.GetUnblockedTime(story.Job.Definition, story.Job.Last, asked: null, third.Due)
+        );
     }
 
     [Fact]
@@ -87,7 +106,8 @@ public sealed class FailureGuardSpec
             RunNext(story, Failed);
             Assert.StartsWith("2 consecutive executions failed", story.Job.Pause?.Reason);
 
-            if (round == 1) story.Pause();
+            if (round == 1)
+                story.Pause();
             story.Resume();
         }
     }
@@ -110,7 +130,9 @@ public sealed class FailureGuardSpec
     {
         var story = Story.Create(GuardedJob(1)).At(10).Plan();
         story.MarkStarted(story.FirstAttempt(10));
-        story.Send(new JobCommand.Pause(JobName, "") { By = "ada", Until = seconds is { } s ? Story.Noon.AddSeconds(s) : null });
+        story.Send(
+            new JobCommand.Pause(JobName, "") { By = "ada", Until = seconds is { } s ? Story.Noon.AddSeconds(s) : null }
+        );
 
         story.Finish(story.FirstAttempt(10), Failed);
 
@@ -156,12 +178,16 @@ public sealed class FailureGuardSpec
     {
         var story = Story.Create(GuardedJob(2));
         DateTimeOffset[] due = [.. Enumerable.Range(-6, 5).Select(i => Story.Noon.AddSeconds(10 * i))];
-        story.Send(new JobCommand.Backfill(JobName, "b1", story.Job.Revision, due[0], due[^1], [.. due], MaxParallel: 5));
+        story.Send(
+            new JobCommand.Backfill(JobName, "b1", story.Job.Revision, due[0], due[^1], [.. due], MaxParallel: 5)
+        );
 
-        while (ArmedAttempts(story) is [var attempt, ..]) story.Finish(attempt, Failed);
+        while (ArmedAttempts(story) is [var attempt, ..])
+            story.Finish(attempt, Failed);
         Assert.Equal((2, 3), (story.Planned.Count(), story.Job.Backfill!.Left.Length));
         story.Resume();
-        while (ArmedAttempts(story) is [var attempt, ..]) story.Finish(attempt, Succeeded);
+        while (ArmedAttempts(story) is [var attempt, ..])
+            story.Finish(attempt, Succeeded);
 
         Assert.Equal((2, 3), (story.Job.Backfill.Failed, story.Job.Backfill.Succeeded));
     }
@@ -169,16 +195,25 @@ public sealed class FailureGuardSpec
     [Fact]
     public void A_catch_up_and_a_burst_of_upstream_runs_stop_at_the_limit()
     {
-        var late = Story.Create(GuardedJob(2) with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) }).At(600).Plan();
-        var dependent = Story.Create(Story.DependentJob(AfterOn.Success, AfterJoin.All, "a") with { PauseAfterFailures = 2 }).At(600);
-        for (var i = 1; i <= 5; i++) dependent.ReceiveUpstreamResult("a", i, number: i);
+        var late = Story
+            .Create(GuardedJob(2) with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) })
+            .At(600)
+            .Plan();
+        var dependent = Story
+            .Create(Story.DependentJob(AfterOn.Success, AfterJoin.All, "a") with { PauseAfterFailures = 2 })
+            .At(600);
+        for (var i = 1; i <= 5; i++)
+            dependent.ReceiveUpstreamResult("a", i, number: i);
 
         foreach (var story in new[] { late, dependent })
         {
-            while (ArmedAttempts(story) is [var attempt, ..]) story.Finish(attempt, Failed);
+            while (ArmedAttempts(story) is [var attempt, ..])
+                story.Finish(attempt, Failed);
 
             Assert.Equal(2, story.Job.Counters.Failed);
-            Assert.All(story.EndedExecutions.Skip(2), end => Assert.Equal((Cancelled, "the job was paused before it started"), (end.Outcome, end.Reason)));
+            Assert.All(story.EndedExecutions.Skip(2), end =>
+                Assert.Equal((Cancelled, "the job was paused before it started"), (end.Outcome, end.Reason))
+            );
             Assert.Equal(story.Planned.Count(), story.EndedExecutions.Count());
         }
     }
@@ -187,7 +222,8 @@ public sealed class FailureGuardSpec
     public void Adding_the_limit_revokes_armed_attempts_and_applies_at_the_next_failure()
     {
         var story = Story.Create(GuardedJob(0));
-        for (var i = 0; i < 3; i++) RunNext(story, Failed);
+        for (var i = 0; i < 3; i++)
+            RunNext(story, Failed);
 
         story.Put(GuardedJob(2));
         story.DisarmAll();
@@ -200,10 +236,19 @@ public sealed class FailureGuardSpec
     [Fact]
     public void A_crontab_line_cannot_set_a_failure_guard_or_exit_codes()
     {
-        var line = Assert.Single(new EditedCrontab(EditedCrontab.SystemFile).Read("0 3 * * * root backup\n").Lines).DeclaredJob;
+        var line = Assert
+            .Single(new EditedCrontab(EditedCrontab.SystemFile).Read("0 3 * * * root backup\n").Lines)
+            .DeclaredJob;
         var work = (ShellWork)line.Work;
 
-        var admitted = WatchedJobs.SanitizeDeclaration(line with { PauseAfterFailures = 1, Work = work with { SuccessExitCodes = [1] } }, line.Crontab!.Nodes[0]);
+        var admitted = WatchedJobs.SanitizeDeclaration(
+            line with
+            {
+                PauseAfterFailures = 1,
+                Work = work with { SuccessExitCodes = [1] },
+            },
+            line.Crontab!.Nodes[0]
+        );
 
         Assert.True(admitted is { PauseAfterFailures: 0, Work: ShellWork { SuccessExitCodes.IsEmpty: true } });
     }
@@ -216,7 +261,11 @@ public sealed class FailureGuardSpec
     public void Only_the_pauses_of_the_guards_are_automatic(string by, string? rule, bool isAutomatic) =>
         Assert.Equal(isAutomatic, new Pause(Story.Noon, "") { By = by, Rule = rule }.IsAutomatic);
 
-    private static JobDefinition GuardedJob(int failures) => Story.Definition("*/10 * * * * *") with { PauseAfterFailures = failures };
+    private static JobDefinition GuardedJob(int failures) =>
+        Story.Definition("*/10 * * * * *") with
+        {
+            PauseAfterFailures = failures,
+        };
 
     private static void RunNext(Story story, Outcome outcome)
     {
@@ -225,5 +274,10 @@ public sealed class FailureGuardSpec
     }
 
     private static List<AttemptId> ArmedAttempts(Story story) =>
-        [.. story.Job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Armed).Select(attempt => attempt.Id)];
+        [
+            .. story
+                .Job.Open.SelectMany(open => open.Attempts)
+                .Where(attempt => attempt.Phase == AttemptPhase.Armed)
+                .Select(attempt => attempt.Id),
+        ];
 }

@@ -26,7 +26,10 @@ public sealed class FailureStreakSpec
     [Fact]
     public void Counts_an_execution_once_after_its_last_retry()
     {
-        var story = Story.Create(Story.Definition("* * * * *") with { Retry = RetryPolicy.None with { Attempts = 2 } }).At(60).Plan();
+        var story = Story
+            .Create(Story.Definition("* * * * *") with { Retry = RetryPolicy.None with { Attempts = 2 } })
+            .At(60)
+            .Plan();
 
         story.Finish(story.FirstAttempt(60), Failed);
         Assert.Equal(0, story.Job.ConsecutiveFailures);

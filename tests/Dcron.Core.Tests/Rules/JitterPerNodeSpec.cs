@@ -59,7 +59,12 @@ public sealed class JitterPerNodeSpec
     [InlineData(true, null, 0)]
     public void Has_no_effect_when_disabled_on_one_node_or_without_jitter(bool perNode, int? nodes, int jitter)
     {
-        var job = Staggered with { JitterPerNode = perNode, Target = Target.AnyOneNode with { Nodes = nodes }, Jitter = TimeSpan.FromSeconds(jitter) };
+        var job = Staggered with
+        {
+            JitterPerNode = perNode,
+            Target = Target.AnyOneNode with { Nodes = nodes },
+            Jitter = TimeSpan.FromSeconds(jitter),
+        };
         var shared = (job with { JitterPerNode = false }).GetPlannedStart(Story.Noon.AddSeconds(Due));
 
         Assert.Equal([Story.Seconds(shared)], PlannedStarts(Story.OnThreeNodes(job).At(Due - 15).Plan()).Distinct());
@@ -68,9 +73,16 @@ public sealed class JitterPerNodeSpec
     [Fact]
     public void Staggers_an_execution_that_waited_in_the_queue()
     {
-        var story = Story.OnThreeNodes(Staggered with { Overlap = OverlapPolicy.Queue }).At(Due).Plan().At(2 * Due).Plan().At(10_000);
+        var story = Story
+            .OnThreeNodes(Staggered with { Overlap = OverlapPolicy.Queue })
+            .At(Due)
+            .Plan()
+            .At(2 * Due)
+            .Plan()
+            .At(10_000);
 
-        foreach (var node in Nodes) story.Finish(story.FirstAttempt(Due, node), Outcome.Succeeded);
+        foreach (var node in Nodes)
+            story.Finish(story.FirstAttempt(Due, node), Outcome.Succeeded);
 
         Assert.Equal(ExpectedStarts(10_000), PlannedStarts(story));
     }
@@ -78,7 +90,11 @@ public sealed class JitterPerNodeSpec
     [Fact]
     public void Staggers_an_execution_that_waited_for_a_slot()
     {
-        var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2), Story.Node("c", 3)], Slots = new SlotState(new SlotLimits(5, [])) };
+        var story = new Story
+        {
+            Nodes = [Story.Node("a", 1), Story.Node("b", 2), Story.Node("c", 3)],
+            Slots = new SlotState(new SlotLimits(5, [])),
+        };
         story.Put(Staggered);
         var waiting = story.At(Due).Plan().Job.Open.Single().Attempts.Single();
         Assert.Equal(Due, Story.Seconds(waiting.StartAt));
@@ -116,7 +132,7 @@ public sealed class JitterPerNodeSpec
     public void Gives_each_node_the_whole_misfire_threshold()
     {
         var job = Staggered with { Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip } };
-var due = Story.Noon;
+        var due = Story.Noon;
 
         Assert.Equal(due.AddMinutes(21), Misfires.LatestStart(job, due, startAt: due.AddMinutes(20)));
     }
@@ -128,9 +144,19 @@ var due = Story.Noon;
     public void Does_not_count_an_offset_as_a_late_start(int planned, int started, int delay)
     {
         var id = ExecutionId.Scheduled(Staggered.Name, Story.Noon);
-        var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, id.Due.AddSeconds(planned), id.Due.AddSeconds(started), null);
+        var attempt = new AttemptView(
+            new AttemptId(id, "a", 1),
+            AttemptState.Running,
+            id.Due.AddSeconds(planned),
+            id.Due.AddSeconds(started),
+            null
+        );
 
-        var times = RunTimes.FromExecution(new ExecutionView(id, Trigger.Schedule, 1, [attempt]), Staggered, id.Due.AddHours(1));
+        var times = RunTimes.FromExecution(
+            new ExecutionView(id, Trigger.Schedule, 1, [attempt]),
+            Staggered,
+            id.Due.AddHours(1)
+        );
 
         Assert.Equal(TimeSpan.FromSeconds(delay), times.Delay);
     }
@@ -140,11 +166,21 @@ var due = Story.Noon;
     {
         Assert.False(Staggered.HasSameLaunches(Staggered with { JitterPerNode = false }));
         Assert.Equal("jitterPerNode", JobFormats.FindFormat3Feature(Staggered));
-        Assert.Contains("a crontab cannot express jitter, jitterPerNode", CrontabWriter.Write([Staggered], system: false).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "a crontab cannot express jitter, jitterPerNode",
+            CrontabWriter.Write([Staggered], system: false).Text,
+            StringComparison.Ordinal
+        );
     }
 
-    private static double[] ExpectedStarts(double start) => [.. Nodes.Select(node => start + Staggered.GetNodeOffset(node).TotalSeconds)];
+    private static double[] ExpectedStarts(double start) =>
+        [.. Nodes.Select(node => start + Staggered.GetNodeOffset(node).TotalSeconds)];
 
     private static double[] PlannedStarts(Story story) =>
-        [.. story.Job.Open[^1].Attempts.OrderBy(a => a.Id.Node, StringComparer.Ordinal).Select(a => Story.Seconds(a.StartAt))];
+        [
+            .. story
+                .Job.Open[^1]
+                .Attempts.OrderBy(a => a.Id.Node, StringComparer.Ordinal)
+                .Select(a => Story.Seconds(a.StartAt)),
+        ];
 }

@@ -10,17 +10,21 @@ public sealed class JitterSpec
     [Fact]
     public void The_start_time_is_deterministic_and_within_the_jitter_window()
     {
-        Gen.Select(Gen.Int[0, 1_000_000], Gen.Int[0, 7200]).Seeded().Sample((due, seconds) =>
-        {
-            var job = Story.Definition("@every 1s") with { Jitter = TimeSpan.FromSeconds(seconds) };
-            var at = Story.Noon.AddSeconds(due);
+        Gen.Select(Gen.Int[0, 1_000_000], Gen.Int[0, 7200])
+            .Seeded()
+            .Sample(
+                (due, seconds) =>
+                {
+                    var job = Story.Definition("@every 1s") with { Jitter = TimeSpan.FromSeconds(seconds) };
+                    var at = Story.Noon.AddSeconds(due);
 
-            var start = job.GetPlannedStart(at);
+                    var start = job.GetPlannedStart(at);
 
-            Assert.InRange(start, at, at.AddSeconds(Math.Max(0, seconds - 1)));
-            Assert.Equal(0, start.Ticks % TimeSpan.TicksPerSecond);
-            Assert.Equal(start, (job with { Description = "other" }).GetPlannedStart(at));
-        });
+                    Assert.InRange(start, at, at.AddSeconds(Math.Max(0, seconds - 1)));
+                    Assert.Equal(0, start.Ticks % TimeSpan.TicksPerSecond);
+                    Assert.Equal(start, (job with { Description = "other" }).GetPlannedStart(at));
+                }
+            );
     }
 
     [Fact]
@@ -28,7 +32,11 @@ public sealed class JitterSpec
     {
         var job = Story.Definition("@every 1s") with { Jitter = TimeSpan.FromSeconds(10) };
 
-        var counts = Enumerable.Range(0, 10_000).GroupBy(i => (job.GetPlannedStart(Story.Noon.AddSeconds(i)) - Story.Noon.AddSeconds(i)).TotalSeconds).Select(g => g.Count()).ToList();
+        var counts = Enumerable
+            .Range(0, 10_000)
+            .GroupBy(i => (job.GetPlannedStart(Story.Noon.AddSeconds(i)) - Story.Noon.AddSeconds(i)).TotalSeconds)
+            .Select(g => g.Count())
+            .ToList();
 
         Assert.Equal(10, counts.Count);
         Assert.All(counts, count => Assert.InRange(count, 850, 1150));
@@ -41,21 +49,36 @@ public sealed class JitterSpec
         var planned = Assert.Single(story.At(45).Plan().Planned);
 
         Assert.Equal(Story.Noon.AddSeconds(60), planned.Execution.Due);
-        Assert.Equal(story.Job.Definition.GetPlannedStart(planned.Execution.Due), Assert.Single(planned.Attempts).StartAt);
+        Assert.Equal(
+            story.Job.Definition.GetPlannedStart(planned.Execution.Due),
+            Assert.Single(planned.Attempts).StartAt
+        );
     }
 
     [Fact]
     public void Counts_misfires_from_the_start_and_not_from_the_due_time()
     {
         var story = new Story { ArmAhead = TimeSpan.Zero };
-        story.Put(Story.Definition("@every 60s") with { Jitter = TimeSpan.FromMinutes(10), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) });
+        story.Put(
+            Story.Definition("@every 60s") with
+            {
+                Jitter = TimeSpan.FromMinutes(10),
+                Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)),
+            }
+        );
         story.At(900).Plan();
 
         for (var due = 60; due <= 900; due += 60)
         {
-            var misfire = Misfires.IsMisfire(story.Job.Definition.GetPlannedStart(Story.Noon.AddSeconds(due)), story.Now);
+            var misfire = Misfires.IsMisfire(
+                story.Job.Definition.GetPlannedStart(Story.Noon.AddSeconds(due)),
+                story.Now
+            );
             Assert.Equal(!misfire, story.OpenDueTimes.Contains(due));
-            Assert.Equal(misfire, story.Skips.Any(s => s.After < Story.Noon.AddSeconds(due) && Story.Noon.AddSeconds(due) <= s.Through));
+            Assert.Equal(
+                misfire,
+                story.Skips.Any(s => s.After < Story.Noon.AddSeconds(due) && Story.Noon.AddSeconds(due) <= s.Through)
+            );
         }
 
         Assert.All(story.Planned, p => Assert.Equal(Trigger.Schedule, p.Trigger));

@@ -14,7 +14,11 @@ public sealed class JobWarningsSpec
     [InlineData("gpu=a100", "a:up b:up:gpu=t4", "target: none of 2 executors has gpu=a100")]
     [InlineData("gpu=a100", "a:up b:down:gpu=a100", "target: none of 1 executors has gpu=a100")]
     [InlineData("gpu=a100", "a:up b:drained:gpu=a100", "target: no node can run it now: b is drained")]
-    [InlineData("gpu=a100", "a:unreachable:gpu=a100 b:drained:gpu=a100", "target: no node can run it now: a is unreachable, b is drained")]
+    [InlineData(
+        "gpu=a100",
+        "a:unreachable:gpu=a100 b:drained:gpu=a100",
+        "target: no node can run it now: a is unreachable, b is drained"
+    )]
     [InlineData("gpu=a100", "a:joining:gpu=a100", null)]
     [InlineData("", "a:api", "target: no executor is up")]
     [InlineData("gpu=a100", "", null)] // no node is known yet, not even this one
@@ -23,13 +27,21 @@ public sealed class JobWarningsSpec
         var known = nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Node).ToList();
         Assert.True(ScheduleParser.TryParse("@manually", null, JobId.Of("train"), out var schedule, out _));
 
-        Assert.Equal(warning is null ? [] : [warning], (IEnumerable<string>)JobWarnings.Collect(Target.AnyOneNode with { Tags = Tags(tags) }, schedule, known, _ => true));
+        Assert.Equal(
+            warning is null ? [] : [warning],
+            (IEnumerable<string>)
+                JobWarnings.Collect(Target.AnyOneNode with { Tags = Tags(tags) }, schedule, known, _ => true)
+        );
     }
 
     [Fact]
     public void Warns_about_each_upstream_job_that_does_not_exist()
     {
-        var after = new AfterSchedule([JobId.Of("extract"), JobId.Of("load"), JobId.Of("stock")], AfterOn.Success, AfterJoin.All);
+        var after = new AfterSchedule(
+            [JobId.Of("extract"), JobId.Of("load"), JobId.Of("stock")],
+            AfterOn.Success,
+            AfterJoin.All
+        );
 
         var warnings = JobWarnings.Collect(Target.AnyOneNode, after, [Node("a:up")], job => job.Value == "load");
 
@@ -40,10 +52,27 @@ public sealed class JobWarningsSpec
     private static NodeView Node(string text)
     {
         var parts = text.Split(':');
-        var view = new NodeView(parts[0], "", [parts[1] == "api" ? NodeRoles.Api : NodeRoles.Executor], Tags(parts.ElementAtOrDefault(2) ?? ""), parts[1] is "api" or "drained" ? "up" : parts[1], null, null, null, null);
-        return parts[1] == "drained" ? view with { Drain = new Drain(parts[0], "", "", DateTimeOffset.UnixEpoch) } : view;
+        var view = new NodeView(
+            parts[0],
+            "",
+            [parts[1] == "api" ? NodeRoles.Api : NodeRoles.Executor],
+            Tags(parts.ElementAtOrDefault(2) ?? ""),
+            parts[1] is "api" or "drained" ? "up" : parts[1],
+            null,
+            null,
+            null,
+            null
+        );
+        return parts[1] == "drained"
+            ? view with
+            {
+                Drain = new Drain(parts[0], "", "", DateTimeOffset.UnixEpoch),
+            }
+            : view;
     }
 
     private static ImmutableSortedDictionary<string, string> Tags(string text) =>
-        text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(t => t.Split('=')).ToImmutableSortedDictionary(t => t[0], t => t[1], StringComparer.Ordinal);
+        text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(t => t.Split('='))
+            .ToImmutableSortedDictionary(t => t[0], t => t[1], StringComparer.Ordinal);
 }

@@ -21,7 +21,10 @@ public sealed class JoinsSpec
         story.ReceiveUpstreamResult("a", 60);
 
         var planned = Assert.Single(story.Planned);
-        Assert.Equal((Story.Noon.AddSeconds(60), "", Trigger.After), (planned.Execution.Due, planned.Execution.Suffix, planned.Trigger));
+        Assert.Equal(
+            (Story.Noon.AddSeconds(60), "", Trigger.After),
+            (planned.Execution.Due, planned.Execution.Suffix, planned.Trigger)
+        );
         Assert.Equal(story.Now, planned.Attempts[0].StartAt);
     }
 
@@ -48,7 +51,11 @@ public sealed class JoinsSpec
             story.ReceiveUpstreamResult("a", 60, outcome);
 
             Assert.Equal(wanted.Contains(outcome) ? 1 : 0, story.Planned.Count());
-            if (!wanted.Contains(outcome)) Assert.Matches($"^after: 'a' .*, so 'j' did not run{(on == AfterOn.Success ? "" : $": it runs on {on.ToString().ToLowerInvariant()}")}$", Assert.Single(Skips(story)).Reason);
+            if (!wanted.Contains(outcome))
+                Assert.Matches(
+                    $"^after: 'a' .*, so 'j' did not run{(on == AfterOn.Success ? "" : $": it runs on {on.ToString().ToLowerInvariant()}")}$",
+                    Assert.Single(Skips(story)).Reason
+                );
         }
     }
 
@@ -230,7 +237,10 @@ public sealed class JoinsSpec
         var story = Story.Create(AfterA).At(65);
         story.Nodes = [];
         story.ReceiveUpstreamResult("a", 60);
-        Assert.Equal(story.Now.AddSeconds(1), Planning.GetWakeTime(story.Job, null, new PlanningContext(story.Now, default, default, [])));
+        Assert.Equal(
+            story.Now.AddSeconds(1),
+            Planning.GetWakeTime(story.Job, null, new PlanningContext(story.Now, default, default, []))
+        );
 
         story.At(74).Plan();
         Assert.Empty(Skips(story));
@@ -243,42 +253,54 @@ public sealed class JoinsSpec
     [Fact]
     public void Respects_startsAt_and_expiresAt()
     {
-        var story = Story.Create(AfterA with { StartsAt = Story.Noon.AddSeconds(60), ExpiresAt = Story.Noon.AddSeconds(120) }).At(130);
+        var story = Story
+            .Create(AfterA with { StartsAt = Story.Noon.AddSeconds(60), ExpiresAt = Story.Noon.AddSeconds(120) })
+            .At(130);
 
-        foreach (var (due, number) in new (double, long)[] { (59, 1), (60, 2), (120, 3) }) story.ReceiveUpstreamResult("a", due, number: number);
+        foreach (var (due, number) in new (double, long)[] { (59, 1), (60, 2), (120, 3) })
+            story.ReceiveUpstreamResult("a", due, number: number);
 
         Assert.Equal([60], story.Planned.Select(p => Story.Seconds(p.Execution.Due)));
         Assert.Equal(2, Skips(story).Count());
     }
 
-    /// <summary>Each due time runs at most once or is skipped, even if upstream results are reordered or duplicated.</summary>
+    /// <summary>
+    /// Each due time runs at most once or is skipped, even if upstream results are reordered or duplicated.
+    /// </summary>
     [Fact]
     public void Resolves_each_due_time_exactly_once_in_any_result_order()
     {
         var end = Gen.Select(Gen.Int[0, 2], Gen.Int[1, 8], Gen.Int[1, 6]);
-        Gen.Select(end.Array[1, 60], Gen.Enum<AfterOn>(), Gen.Enum<AfterJoin>()).Seeded().Sample((ends, on, join) =>
-        {
-            var story = Story.Create(Story.DependentJob(on, join, "p0", "p1", "p2")).At(100);
-            var delivered = new Dictionary<(int, int), (long Number, Outcome Outcome)>();
-            var numbers = new long[3];
-            foreach (var (parent, due, outcome) in ends)
-            {
-                // A redelivered result keeps its sequence number.
-                if (!delivered.TryGetValue((parent, due), out var result)) delivered[(parent, due)] = result = (++numbers[parent], (Outcome)outcome);
-                story.ReceiveUpstreamResult($"p{parent}", due, result.Outcome, result.Number);
-            }
+        Gen.Select(end.Array[1, 60], Gen.Enum<AfterOn>(), Gen.Enum<AfterJoin>())
+            .Seeded()
+            .Sample(
+                (ends, on, join) =>
+                {
+                    var story = Story.Create(Story.DependentJob(on, join, "p0", "p1", "p2")).At(100);
+                    var delivered = new Dictionary<(int, int), (long Number, Outcome Outcome)>();
+                    var numbers = new long[3];
+                    foreach (var (parent, due, outcome) in ends)
+                    {
+                        // A redelivered result keeps its sequence number.
+                        if (!delivered.TryGetValue((parent, due), out var result))
+                            delivered[(parent, due)] = result = (++numbers[parent], (Outcome)outcome);
+                        story.ReceiveUpstreamResult($"p{parent}", due, result.Outcome, result.Number);
+                    }
 
-            var runs = story.Planned.Select(p => p.Execution).ToList();
-            Assert.Equal(runs.Distinct(), runs);
-            foreach (var due in delivered.Keys.Select(k => k.Item2).Distinct())
-            {
-                var at = Story.Noon.AddSeconds(due);
-                var settled = runs.Count(r => r.Due == at) + Skips(story).Count(s => s.Due == at);
-                var waits = story.Job.DependentInbox.Joins.Count(j => j.Due == at && !j.Settled);
-                Assert.Equal(1, settled + waits);
-                if (delivered.Keys.Count(k => k.Item2 == due) == 3) Assert.Equal(1, settled);
-            }
-        }, iter: 2000);
+                    var runs = story.Planned.Select(p => p.Execution).ToList();
+                    Assert.Equal(runs.Distinct(), runs);
+                    foreach (var due in delivered.Keys.Select(k => k.Item2).Distinct())
+                    {
+                        var at = Story.Noon.AddSeconds(due);
+                        var settled = runs.Count(r => r.Due == at) + Skips(story).Count(s => s.Due == at);
+                        var waits = story.Job.DependentInbox.Joins.Count(j => j.Due == at && !j.Settled);
+                        Assert.Equal(1, settled + waits);
+                        if (delivered.Keys.Count(k => k.Item2 == due) == 3)
+                            Assert.Equal(1, settled);
+                    }
+                },
+                iter: 2000
+            );
     }
 
     private static AttemptId FirstOpenAttempt(Story story) => story.Job.Open[0].Attempts[0].Id;

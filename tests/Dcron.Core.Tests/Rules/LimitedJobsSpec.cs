@@ -9,7 +9,10 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class LimitedJobsSpec
 {
     private static readonly SlotLimits OneDbSlot = new(0, [(new JobLabel("pool", "db"), 1)]);
-    private static readonly JobDefinition LimitedJob = Story.Definition("@every 60s") with { Labels = Story.Definition("@every 60s").Labels.Add("pool", "db") };
+    private static readonly JobDefinition LimitedJob = Story.Definition("@every 60s") with
+    {
+        Labels = Story.Definition("@every 60s").Labels.Add("pool", "db"),
+    };
 
     [Fact]
     public void Is_not_armed_ahead_and_waits_at_its_due_time()
@@ -21,11 +24,20 @@ public sealed class LimitedJobsSpec
         var attempt = story.At(60).Plan().Job.Open.Single().Attempts.Single();
 
         Assert.Equal(AttemptPhase.Unplaced, attempt.Phase);
-        Assert.Equal("waiting for a slot under the concurrency limit pool=db",
-            PendingPlacement.WhyUnplaced(story.Job, story.PlanningContext, story.Job.Open.Single(), attempt));
         Assert.Equal(
-            new JobSlots(LimitedJob.Name, ["pool=db"], 0, 0, [new SlotRequest(attempt.Id, Story.Noon.AddSeconds(60), 1)]),
-            story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext));
+            "waiting for a slot under the concurrency limit pool=db",
+            PendingPlacement.WhyUnplaced(story.Job, story.PlanningContext, story.Job.Open.Single(), attempt)
+        );
+        Assert.Equal(
+            new JobSlots(
+                LimitedJob.Name,
+                ["pool=db"],
+                0,
+                0,
+                [new SlotRequest(attempt.Id, Story.Noon.AddSeconds(60), 1)]
+            ),
+            story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)
+        );
         Assert.Null(story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext));
     }
 
@@ -112,22 +124,39 @@ public sealed class LimitedJobsSpec
     [Fact]
     public void Loses_no_execution_when_the_jitter_exceeds_the_interval()
     {
-        var story = CreateStory(LimitedJob with { Jitter = TimeSpan.FromMinutes(5), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
+        var story = CreateStory(
+            LimitedJob with
+            {
+                Jitter = TimeSpan.FromMinutes(5),
+                Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero),
+            }
+        );
         for (var t = 1; t <= 1500; t++)
         {
             story.At(t).Plan();
-            foreach (var request in story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)?.Waiting ?? []) Assert.True(request.StartAt <= story.Now);
+            foreach (
+                var request in story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)?.Waiting ?? []
+            )
+                Assert.True(request.StartAt <= story.Now);
         }
 
         Assert.Empty(story.Skips);
         Assert.Equal(25, story.Planned.Count());
-        Assert.All(story.Job.Open, open => Assert.Equal(story.Job.Definition.GetPlannedStart(open.Due), open.Attempts[0].StartAt));
+        Assert.All(story.Job.Open, open =>
+            Assert.Equal(story.Job.Definition.GetPlannedStart(open.Due), open.Attempts[0].StartAt)
+        );
     }
 
     [Fact]
     public void Does_not_wake_up_before_its_jittered_start()
     {
-        var story = CreateStory(LimitedJob with { Schedule = Story.Definition("@every 1h").Schedule, Jitter = TimeSpan.FromMinutes(5) });
+        var story = CreateStory(
+            LimitedJob with
+            {
+                Schedule = Story.Definition("@every 1h").Schedule,
+                Jitter = TimeSpan.FromMinutes(5),
+            }
+        );
         var start = story.At(3600).Plan().Job.Open.Single().Attempts.Single().StartAt;
         Assert.InRange(start, Story.Noon.AddSeconds(3602), Story.Noon.AddSeconds(3900));
 
@@ -157,10 +186,13 @@ public sealed class LimitedJobsSpec
     public void At_most_a_thousand_executions_wait_for_a_slot()
     {
         var story = CreateStory(LimitedJob with { Schedule = Story.Definition("@every 1s").Schedule });
-        for (var t = 1; t <= 1005; t++) story.At(t).Plan();
+        for (var t = 1; t <= 1005; t++)
+            story.At(t).Plan();
 
         Assert.Equal(1000, story.Job.Open.Length);
-        Assert.All(story.Skips, skip => Assert.Equal("1000 executions of the job wait already, and no more may", skip.Reason));
+        Assert.All(story.Skips, skip =>
+            Assert.Equal("1000 executions of the job wait already, and no more may", skip.Reason)
+        );
         Assert.Equal(5, story.Skips.Count());
         Assert.IsType<JobReply.Refused>(story.Run("m1"));
     }
@@ -178,7 +210,12 @@ public sealed class LimitedJobsSpec
         Assert.True(story.Job.IsRevoking);
         story.At(62).Run("m1");
 
-        Assert.Equal((1, 0), story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext) is { } slots ? (slots.Taken, slots.Waiting.Length) : default);
+        Assert.Equal(
+            (1, 0),
+            story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext) is { } slots
+                ? (slots.Taken, slots.Waiting.Length)
+                : default
+        );
     }
 
     private static Story CreateStory(JobDefinition job)

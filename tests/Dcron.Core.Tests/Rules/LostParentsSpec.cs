@@ -11,7 +11,12 @@ public sealed class LostParentsSpec
     [InlineData(AfterJoin.All, "b", "b", true)]
     [InlineData(AfterJoin.Any, "b", "b", false)]
     [InlineData(AfterJoin.Any, "ba", "a b", true)]
-    public void Lists_missing_upstream_jobs_and_whether_they_block_the_job(AfterJoin join, string missing, string named, bool stopped)
+    public void Lists_missing_upstream_jobs_and_whether_they_block_the_job(
+        AfterJoin join,
+        string missing,
+        string named,
+        bool stopped
+    )
     {
         var job = Story.DependentJob(AfterOn.Success, join, "a", "b");
 
@@ -21,7 +26,8 @@ public sealed class LostParentsSpec
     }
 
     [Fact]
-    public void A_scheduled_job_has_no_missing_upstream_jobs() => Assert.Empty(MissingParentRules.Find(Story.Definition("@daily"), _ => false));
+    public void A_scheduled_job_has_no_missing_upstream_jobs() =>
+        Assert.Empty(MissingParentRules.Find(Story.Definition("@daily"), _ => false));
 
     [Fact]
     public void The_deletion_warning_names_every_dependent_job()
@@ -29,7 +35,13 @@ public sealed class LostParentsSpec
         var load = JobId.Of("load");
 
         Assert.Null(MissingParentRules.GetDeletionWarning(load, []));
-        Assert.Contains("'report' depends on the deleted job 'load'", MissingParentRules.GetDeletionWarning(load, [JobId.Of("report")]));
-        Assert.Contains("'report', 'stock' depend on the deleted job 'load'", MissingParentRules.GetDeletionWarning(load, [JobId.Of("report"), JobId.Of("stock")]));
+        Assert.Contains(
+            "'report' depends on the deleted job 'load'",
+            MissingParentRules.GetDeletionWarning(load, [JobId.Of("report")])
+        );
+        Assert.Contains(
+            "'report', 'stock' depend on the deleted job 'load'",
+            MissingParentRules.GetDeletionWarning(load, [JobId.Of("report"), JobId.Of("stock")])
+        );
     }
 }

@@ -13,7 +13,8 @@ public sealed class ManyJoinsSpec
     public void Evicts_the_oldest_joins_with_a_reason_and_never_runs_them()
     {
         var story = Story.Create(AfterBoth).At(10_000);
-        for (var i = 1; i <= DependencyInbox.MaxJoins + 3; i++) story.ReceiveUpstreamResult("a", i, number: i);
+        for (var i = 1; i <= DependencyInbox.MaxJoins + 3; i++)
+            story.ReceiveUpstreamResult("a", i, number: i);
 
         Assert.Equal(DependencyInbox.MaxJoins, story.Job.DependentInbox.Joins.Length);
         Assert.Equal(3, Skips(story).Count());
@@ -31,12 +32,17 @@ public sealed class ManyJoinsSpec
     public void Records_a_skip_for_every_evicted_join()
     {
         var story = Story.Create(AfterBoth).At(10_000);
-        foreach (var suffix in (string[])["m1", "m2", "m3"]) story.ReceiveUpstreamResult("a", 1, number: suffix[1] - '0', suffix: suffix);
-        for (var i = 1; i <= DependencyInbox.MaxJoins; i++) story.ReceiveUpstreamResult("a", 10 + i, number: 3 + i);
+        foreach (var suffix in (string[])["m1", "m2", "m3"])
+            story.ReceiveUpstreamResult("a", 1, number: suffix[1] - '0', suffix: suffix);
+        for (var i = 1; i <= DependencyInbox.MaxJoins; i++)
+            story.ReceiveUpstreamResult("a", 10 + i, number: 3 + i);
         Assert.Equal(["m1", "m2", "m3"], Skips(story).Select(s => s.Suffix));
 
         story.ReceiveUpstreamResult("a", 9, number: 1000);
-        Assert.Equal((Story.Noon.AddSeconds(9), DependencyInbox.MaxJoins), (Skips(story).Last().Due, story.Job.DependentInbox.Joins.Count(j => !j.Settled)));
+        Assert.Equal(
+            (Story.Noon.AddSeconds(9), DependencyInbox.MaxJoins),
+            (Skips(story).Last().Due, story.Job.DependentInbox.Joins.Count(j => !j.Settled))
+        );
     }
 
     private static IEnumerable<JobEvent.JoinSkipped> Skips(Story story) => story.Events.OfType<JobEvent.JoinSkipped>();

@@ -68,7 +68,8 @@ public sealed class MarksSpec
     public void A_paused_job_stays_paused_and_a_paused_dependent_job_waits()
     {
         chain.At(60).FinishAll("extract", Outcome.Failed);
-        foreach (var job in new[] { "extract", "transform" }) chain.Ask(new JobCommand.Pause(JobId.Of(job), "broken"));
+        foreach (var job in new[] { "extract", "transform" })
+            chain.Ask(new JobCommand.Pause(JobId.Of(job), "broken"));
 
         Assert.Equal(JobChange.Updated, AcceptedChange(Mark("extract", 60)));
         Assert.Empty(chain.Find("transform").Open);
@@ -82,7 +83,8 @@ public sealed class MarksSpec
     public void Dependent_jobs_get_the_inputs_of_a_marked_manual_run()
     {
         var day = new JobInput("day", InputKind.Text) { Default = "today" };
-        foreach (var job in new[] { "extract", "load" }) chain.Ask(new JobCommand.Put(chain.Find(job).Definition with { Inputs = [day] }));
+        foreach (var job in new[] { "extract", "load" })
+            chain.Ask(new JobCommand.Put(chain.Find(job).Definition with { Inputs = [day] }));
         var given = RunOverrides.None with { Environment = RunOverrides.None.Environment.Add(day.Variable, "monday") };
         chain.Ask(new JobCommand.Run(JobId.Of("extract"), "m1") { Overrides = given });
         chain.FinishAll("extract", Outcome.Failed);
@@ -162,13 +164,22 @@ public sealed class MarksSpec
     private AlertEntry EvaluateAlerts(Watch? known)
     {
         var job = chain.Find("extract");
-        return JobIncidents.Evaluate(new JobAlertFacts(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last), known, Story.Noon, chain.Now);
+        return JobIncidents.Evaluate(
+            new JobAlertFacts(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last),
+            known,
+            Story.Noon,
+            chain.Now
+        );
     }
 
     private JobReply Mark(string job, int due, string suffix = "") => chain.Ask(Command(job, due, suffix));
 
     private JobCommand.MarkSucceeded Command(string job, int due, string suffix = "") =>
-        new(chain.Id(job, due, suffix), $"s{++markCount}", "loaded manually") { By = "ada", CheckedThrough = chain.Now };
+        new(chain.Id(job, due, suffix), $"s{++markCount}", "loaded manually")
+        {
+            By = "ada",
+            CheckedThrough = chain.Now,
+        };
 
     private static JobChange AcceptedChange(JobReply reply) => Assert.IsType<JobReply.Accepted>(reply).Change;
 

@@ -16,9 +16,18 @@ public sealed class MisfiresSpec
     [InlineData(CatchUp.Latest, 10, 1)]
     [InlineData(CatchUp.All, 10, 2)]
     [InlineData(CatchUp.Latest, 1, 0)]
-    public void Catches_up_according_to_the_policy_after_a_half_hour_outage(CatchUp policy, int windowMinutes, int launches)
+    public void Catches_up_according_to_the_policy_after_a_half_hour_outage(
+        CatchUp policy,
+        int windowMinutes,
+        int launches
+    )
     {
-        var story = Story.Create(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(policy, TimeSpan.FromMinutes(windowMinutes)) });
+        var story = Story.Create(
+            Story.Definition("*/5 * * * *") with
+            {
+                Misfire = new MisfirePolicy(policy, TimeSpan.FromMinutes(windowMinutes)),
+            }
+        );
         story.At(32 * 60).Plan();
 
         Assert.Equal(launches, story.Planned.Count());
@@ -34,11 +43,22 @@ public sealed class MisfiresSpec
     [InlineData("* * * * * *", CatchUp.Latest, 120, 1)]
     [InlineData("@at 2026-03-02T13:00:00Z", CatchUp.Latest, 120, 120)]
     [InlineData("* * * * * *", CatchUp.All, 120, 120)]
-    public void The_misfire_policy_sets_the_latest_start_of_an_armed_attempt(string schedule, CatchUp policy, int windowMinutes, int minutes)
+    public void The_misfire_policy_sets_the_latest_start_of_an_armed_attempt(
+        string schedule,
+        CatchUp policy,
+        int windowMinutes,
+        int minutes
+    )
     {
-        var job = Story.Definition(schedule) with { Misfire = new MisfirePolicy(policy, TimeSpan.FromMinutes(windowMinutes)) };
+        var job = Story.Definition(schedule) with
+        {
+            Misfire = new MisfirePolicy(policy, TimeSpan.FromMinutes(windowMinutes)),
+        };
 
-        Assert.Equal(TimeSpan.FromMinutes(minutes), Misfires.LatestStart(job, Story.Noon.AddHours(1)) - Story.Noon.AddHours(1));
+        Assert.Equal(
+            TimeSpan.FromMinutes(minutes),
+            Misfires.LatestStart(job, Story.Noon.AddHours(1)) - Story.Noon.AddHours(1)
+        );
     }
 
     [Theory]
@@ -47,17 +67,33 @@ public sealed class MisfiresSpec
     [InlineData(CatchUp.All)]
     public void Runs_due_times_up_to_a_minute_late_under_any_policy(CatchUp policy)
     {
-        var story = Story.Create(Story.Definition("@every 20s") with { Misfire = new MisfirePolicy(policy, TimeSpan.Zero) });
+        var story = Story.Create(
+            Story.Definition("@every 20s") with
+            {
+                Misfire = new MisfirePolicy(policy, TimeSpan.Zero),
+            }
+        );
         story.At(120).Plan();
 
-        Assert.Equal([60.0, 80, 100, 120], story.Planned.Where(p => p.Trigger == Trigger.Schedule && p.Execution.Due > Story.Noon.AddSeconds(20)).Select(p => Story.Seconds(p.Execution.Due)).Take(4));
+        Assert.Equal(
+            [60.0, 80, 100, 120],
+            story
+                .Planned.Where(p => p.Trigger == Trigger.Schedule && p.Execution.Due > Story.Noon.AddSeconds(20))
+                .Select(p => Story.Seconds(p.Execution.Due))
+                .Take(4)
+        );
         AssertEachDueTimeResolvedOnce(story, 0, 120);
     }
 
     [Fact]
     public void Records_the_reason_for_a_misfire_skip()
     {
-        var story = Story.Create(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
+        var story = Story.Create(
+            Story.Definition("*/5 * * * *") with
+            {
+                Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero),
+            }
+        );
         story.At(32 * 60).Plan();
 
         var skip = Assert.Single(story.Skips);
@@ -68,7 +104,12 @@ public sealed class MisfiresSpec
     [Fact]
     public void Caps_catch_up_runs_and_skips_the_rest_with_a_reason()
     {
-        var story = Story.Create(Story.Definition("@every 1s") with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromDays(1)) });
+        var story = Story.Create(
+            Story.Definition("@every 1s") with
+            {
+                Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromDays(1)),
+            }
+        );
         story.At(7200).Plan();
 
         Assert.Equal(MisfirePolicy.MaxCatchUp, story.Planned.Count(p => p.Trigger == Trigger.CatchUp));
@@ -84,7 +125,13 @@ public sealed class MisfiresSpec
     {
         var job = Story.Definition("* * * * * *");
         var schedule = new CountingSchedule(job.Schedule);
-        var story = Story.Create(job with { Schedule = schedule, Misfire = new MisfirePolicy(policy, TimeSpan.FromDays(30)) });
+        var story = Story.Create(
+            job with
+            {
+                Schedule = schedule,
+                Misfire = new MisfirePolicy(policy, TimeSpan.FromDays(30)),
+            }
+        );
         schedule.Evaluations = 0;
         story.At(14 * 86400).Plan();
 
@@ -96,12 +143,21 @@ public sealed class MisfiresSpec
     [Fact]
     public void Names_the_pause_as_the_reason_for_its_misfires()
     {
-        var story = Story.Create(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
+        var story = Story.Create(
+            Story.Definition("*/5 * * * *") with
+            {
+                Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero),
+            }
+        );
         story.At(10).Pause();
         story.At(32 * 60).Resume();
 
         Assert.Empty(story.Planned);
-        Assert.Contains("the job was paused from 2026-03-02T12:00:10Z", Assert.Single(story.Skips).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "the job was paused from 2026-03-02T12:00:10Z",
+            Assert.Single(story.Skips).Reason,
+            StringComparison.Ordinal
+        );
         AssertEachDueTimeResolvedOnce(story, 0, 32 * 60);
     }
 
@@ -110,11 +166,21 @@ public sealed class MisfiresSpec
     {
         var job = Story.Create("*/5 * * * *").Job;
         var restarted = Story.Noon.AddMinutes(32);
-        var context = new PlanningContext(restarted.AddSeconds(1), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(10), []) { ActiveSince = restarted };
+        var context = new PlanningContext(
+            restarted.AddSeconds(1),
+            TimeSpan.FromSeconds(15),
+            TimeSpan.FromSeconds(10),
+            []
+        )
+        {
+            ActiveSince = restarted,
+        };
 
         var waiting = new Decision(job, context);
         Planning.Plan(waiting);
-        Assert.DoesNotContain(waiting.Events, e => e is JobEvent.DueTimesSkipped { Through: var through } && through >= Story.Noon.AddMinutes(30));
+        Assert.DoesNotContain(waiting.Events, e =>
+            e is JobEvent.DueTimesSkipped { Through: var through } && through >= Story.Noon.AddMinutes(30)
+        );
 
         var found = new Decision(waiting.State, context with { Nodes = [Story.Node("a", 1)] });
         Planning.Plan(found);
@@ -122,16 +188,24 @@ public sealed class MisfiresSpec
 
         var givenUp = new Decision(waiting.State, context with { Now = restarted.AddSeconds(10) });
         Planning.Plan(givenUp);
-        Assert.Contains(givenUp.Events, e => e is JobEvent.DueTimesSkipped { Through: var through } && through == Story.Noon.AddMinutes(30));
+        Assert.Contains(givenUp.Events, e =>
+            e is JobEvent.DueTimesSkipped { Through: var through } && through == Story.Noon.AddMinutes(30)
+        );
     }
 
     private static void AssertEachDueTimeResolvedOnce(Story story, double after, double through)
     {
         var planned = story.Planned.Select(p => p.Execution.Due).ToList();
         var once = planned.ToHashSet();
-var skips = story.Skips.ToList();
+        var skips = story.Skips.ToList();
         Assert.Equal(once.Count, planned.Count);
-        foreach (var due in DueTimes.Between(story.Job.Definition, Story.Noon.AddSeconds(after), Story.Noon.AddSeconds(through)))
+        foreach (
+            var due in DueTimes.Between(
+                story.Job.Definition,
+                Story.Noon.AddSeconds(after),
+                Story.Noon.AddSeconds(through)
+            )
+        )
         {
             var entries = (once.Contains(due) ? 1 : 0) + skips.Count(s => s.After < due && due <= s.Through);
             Assert.True(entries == 1, $"{due:O} has {entries} entries");

@@ -42,7 +42,9 @@ public sealed class OneOffsSpec
     [Fact]
     public void Warns_about_an_edit_to_a_past_time()
     {
-        var warning = Assert.Single(OneOffs.Warnings(Story.Definition(AtNoon).Schedule, StoredJob("@daily", -60, ranAt: 30), Later));
+        var warning = Assert.Single(
+            OneOffs.Warnings(Story.Definition(AtNoon).Schedule, StoredJob("@daily", -60, ranAt: 30), Later)
+        );
 
         Assert.StartsWith("schedule: 2026-03-02T12:00:00Z has passed", warning, StringComparison.Ordinal);
     }
@@ -54,10 +56,21 @@ public sealed class OneOffsSpec
     private static JobView StoredJob(string schedule, int savedAt, int? ranAt, string suffix = "")
     {
         var job = Story.Definition(schedule);
-var saved = Story.Noon.AddSeconds(savedAt);
+        var saved = Story.Noon.AddSeconds(savedAt);
         var view = new JobView(job, 1, saved, saved, null, Later, [], [], []);
         return ranAt is { } seconds
-            ? view with { Last = [new LastOutcome(new ExecutionId(job.Name, Story.Noon.AddSeconds(seconds), suffix), Outcome.Succeeded, "", Later)] }
+            ? view with
+            {
+                Last =
+                [
+                    new LastOutcome(
+                        new ExecutionId(job.Name, Story.Noon.AddSeconds(seconds), suffix),
+                        Outcome.Succeeded,
+                        "",
+                        Later
+                    ),
+                ],
+            }
             : view;
     }
 }

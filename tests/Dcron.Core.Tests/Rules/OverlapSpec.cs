@@ -6,7 +6,9 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>The scheduler's part of overlap handling: arming ahead of unfinished executions, and deciding when no executor can.</summary>
+/// <summary>
+/// The scheduler's part of overlap handling: arming ahead of unfinished executions, and deciding when no executor can.
+/// </summary>
 public sealed class OverlapSpec
 {
     private static readonly JobDefinition EveryTenSeconds = Story.Definition("@every 10s");
@@ -18,7 +20,8 @@ public sealed class OverlapSpec
     public void Arms_ahead_on_the_node_that_has_the_unfinished_executions(OverlapPolicy overlap)
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
-        for (var t = 0; t < 60; t += 5) story.At(t).Plan();
+        for (var t = 0; t < 60; t += 5)
+            story.At(t).Plan();
 
         Assert.Equal([10.0, 20, 30, 40, 50, 60, 70], story.OpenDueTimes);
         Assert.Single(story.Job.Open.SelectMany(o => o.Attempts).Select(a => a.On).Distinct());
@@ -29,7 +32,8 @@ public sealed class OverlapSpec
     public void Chooses_a_node_again_when_no_execution_is_open()
     {
         var story = Story.OnThreeNodes(Story.Definition("@every 60s") with { Overlap = OverlapPolicy.Skip });
-        for (var t = 50; t < 1000; t += 60) story.At(t).Plan().At(t + 15).Finish(story.Job.Open[0].Attempts[0].Id, Outcome.Succeeded);
+        for (var t = 50; t < 1000; t += 60)
+            story.At(t).Plan().At(t + 15).Finish(story.Job.Open[0].Attempts[0].Id, Outcome.Succeeded);
 
         Assert.Equal(3, story.Planned.Select(p => p.Attempts[0].Node).Distinct().Count());
     }
@@ -71,7 +75,10 @@ public sealed class OverlapSpec
         var first = story.Job.Open[0];
         story.At(20).Plan();
 
-        Assert.Equal((first.Id, $"replaced by {ExecutionId.Scheduled(first.Id.Job, Story.Noon.AddSeconds(20))}"), Assert.Single(Kills(story)));
+        Assert.Equal(
+            (first.Id, $"replaced by {ExecutionId.Scheduled(first.Id.Job, Story.Noon.AddSeconds(20))}"),
+            Assert.Single(Kills(story))
+        );
         story.At(30).Plan();
         Assert.Equal([10.0, 30], story.OpenDueTimes);
         story.Finish(first.Attempts[0].Id, Outcome.Cancelled);
@@ -82,11 +89,16 @@ public sealed class OverlapSpec
     public void Queues_at_most_a_hundred_executions()
     {
         var story = Story.Create(Story.Definition("@every 1s") with { Overlap = OverlapPolicy.Queue });
-        for (var t = 0; t <= 130; t++) story.At(t).Plan();
+        for (var t = 0; t <= 130; t++)
+            story.At(t).Plan();
 
         Assert.Equal(OverlapRules.MaxQueued, story.Job.Open.Length);
         Assert.Contains("100 executions", story.Skips.First().Reason, StringComparison.Ordinal);
-        Assert.Contains("100 executions", Assert.IsType<JobReply.Refused>(story.Run("m1")).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "100 executions",
+            Assert.IsType<JobReply.Refused>(story.Run("m1")).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -94,12 +106,19 @@ public sealed class OverlapSpec
     [InlineData(2)]
     public void Places_a_queued_execution_on_all_its_nodes_when_dequeued(int? nodes)
     {
-        var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, Target = Target.AnyOneNode with { Nodes = nodes } });
+        var story = Story.OnThreeNodes(
+            EveryTenSeconds with
+            {
+                Overlap = OverlapPolicy.Queue,
+                Target = Target.AnyOneNode with { Nodes = nodes },
+            }
+        );
         story.At(10).Plan().At(20).Plan();
         Assert.Equal([10.0, 20], story.OpenDueTimes);
         Assert.Equal(AttemptPhase.Unplaced, Phase(story, 20));
 
-        foreach (var attempt in story.Job.Open[0].Attempts) story.Finish(attempt.Id, Outcome.Succeeded);
+        foreach (var attempt in story.Job.Open[0].Attempts)
+            story.Finish(attempt.Id, Outcome.Succeeded);
         Assert.Equal(nodes ?? 3, story.Job.Open[0].Attempts.Count(a => a.Phase == AttemptPhase.Armed));
     }
 
@@ -113,7 +132,10 @@ public sealed class OverlapSpec
         story.At(15).Plan().RemoveNode(first.Node);
 
         var open = story.Job.Open.SelectMany(o => o.Attempts).Where(a => !a.IsFinished).ToList();
-        Assert.Equal([(10.0, 2), (20.0, 1), (30.0, 1)], open.Select(a => (Story.Seconds(a.Id.Execution.Due), a.Id.Number)));
+        Assert.Equal(
+            [(10.0, 2), (20.0, 1), (30.0, 1)],
+            open.Select(a => (Story.Seconds(a.Id.Execution.Due), a.Id.Number))
+        );
         Assert.Single(open.Select(a => a.On).Distinct());
         Assert.DoesNotContain(open, a => a.Id.Node == first.Node);
     }
@@ -135,11 +157,13 @@ public sealed class OverlapSpec
     [Fact]
     public void The_scheduler_decides_overlap_when_a_retry_is_on_another_node()
     {
-        var story = Story.OnThreeNodes(EveryTenSeconds with
-        {
-            Overlap = OverlapPolicy.Skip,
-            Retry = RetryPolicy.None with { Attempts = 2, Delay = TimeSpan.FromSeconds(30), OtherNode = true },
-        });
+        var story = Story.OnThreeNodes(
+            EveryTenSeconds with
+            {
+                Overlap = OverlapPolicy.Skip,
+                Retry = RetryPolicy.None with { Attempts = 2, Delay = TimeSpan.FromSeconds(30), OtherNode = true },
+            }
+        );
         story.At(10).Plan();
         var first = story.Job.Open[0].Attempts[0].Id;
         story.At(11).Finish(first, Outcome.Failed);
@@ -156,17 +180,25 @@ public sealed class OverlapSpec
         {
             var retry = new RetryPolicy(5, TimeSpan.FromSeconds(7), 3, TimeSpan.FromHours(1)) { Jitter = 1 };
             var failing = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap, Retry = retry });
-var plain = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
+            var plain = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
             for (var t = 0; t < 200; t++)
             {
-                foreach (var attempt in failing.Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Armed && a.StartAt <= failing.Now).ToList())
+                foreach (
+                    var attempt in failing
+                        .Job.Open.SelectMany(o => o.Attempts)
+                        .Where(a => a.Phase == AttemptPhase.Armed && a.StartAt <= failing.Now)
+                        .ToList()
+                )
                     failing.Finish(attempt.Id, Outcome.Failed);
                 failing.At(t).Plan();
                 plain.At(t).Plan();
             }
 
             Assert.Equal(plain.Planned.Select(p => p.Execution), failing.Planned.Select(p => p.Execution));
-            Assert.Equal(plain.Planned.Select(p => p.Attempts[0].StartAt), failing.Planned.Select(p => p.Attempts[0].StartAt));
+            Assert.Equal(
+                plain.Planned.Select(p => p.Attempts[0].StartAt),
+                failing.Planned.Select(p => p.Attempts[0].StartAt)
+            );
         }
     }
 
@@ -174,13 +206,15 @@ var plain = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
     private static Story RunningOnUnreachableNode(OverlapPolicy overlap)
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
-        foreach (var ahead in story.Job.Open[1..]) story.Finish(ahead.Attempts[0].Id, Outcome.Skipped);
+        foreach (var ahead in story.Job.Open[1..])
+            story.Finish(ahead.Attempts[0].Id, Outcome.Skipped);
         story.MarkStarted(story.Job.Open[0].Attempts[0].Id);
         story.Nodes.RemoveAll(n => n.Incarnation == story.Job.Open[0].Attempts[0].On);
         return story.At(12).Plan();
     }
 
-    private static AttemptPhase Phase(Story story, double due) => story.Job.Open.Single(o => Story.Seconds(o.Due) == due).Attempts.Single().Phase;
+    private static AttemptPhase Phase(Story story, double due) =>
+        story.Job.Open.Single(o => Story.Seconds(o.Due) == due).Attempts.Single().Phase;
 
     private static string? GetWaitReason(Story story, double due)
     {
@@ -188,5 +222,6 @@ var plain = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
         return OverlapRules.WhyWaiting(story.Job, open, open.Attempts[0], story.Now);
     }
 
-    private static IEnumerable<(ExecutionId, string)> Kills(Story story) => story.Events.OfType<JobEvent.ExecutionKilled>().Select(e => (e.Execution, e.Reason));
+    private static IEnumerable<(ExecutionId, string)> Kills(Story story) =>
+        story.Events.OfType<JobEvent.ExecutionKilled>().Select(e => (e.Execution, e.Reason));
 }

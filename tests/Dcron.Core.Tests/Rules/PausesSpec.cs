@@ -21,7 +21,10 @@ public sealed class PausesSpec
         var story = Story.Create(EveryTen);
         story.At(5).Send(new JobCommand.Pause(JobName, "disk") { By = "ada", Until = Story.Noon.AddSeconds(60) });
 
-        Assert.Equal(new Pause(Story.Noon.AddSeconds(5), "disk") { By = "ada", Until = Story.Noon.AddSeconds(60) }, story.Job.Pause);
+        Assert.Equal(
+            new Pause(Story.Noon.AddSeconds(5), "disk") { By = "ada", Until = Story.Noon.AddSeconds(60) },
+            story.Job.Pause
+        );
     }
 
     [Theory]
@@ -31,7 +34,8 @@ public sealed class PausesSpec
     {
         var story = Story.Create(EveryTen with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) });
         story.At(5).Pause();
-        if (isDisarmed) story.DisarmAll();
+        if (isDisarmed)
+            story.DisarmAll();
 
         story.At(125).Send(new JobCommand.Resume(JobName) { SkipsMissed = true });
         story.DisarmAll();
@@ -74,8 +78,14 @@ public sealed class PausesSpec
     {
         var story = Story.Create(EveryTen);
         story.At(5).Send(new JobCommand.Pause(JobName, "disk"));
-        Assert.Equal(JobChange.None, Assert.IsType<JobReply.Accepted>(story.At(6).Send(new JobCommand.Pause(JobName, "disk"))).Change);
-        Assert.Equal(JobChange.Updated, Assert.IsType<JobReply.Accepted>(story.At(7).Send(new JobCommand.Pause(JobName, "two disks"))).Change);
+        Assert.Equal(
+            JobChange.None,
+            Assert.IsType<JobReply.Accepted>(story.At(6).Send(new JobCommand.Pause(JobName, "disk"))).Change
+        );
+        Assert.Equal(
+            JobChange.Updated,
+            Assert.IsType<JobReply.Accepted>(story.At(7).Send(new JobCommand.Pause(JobName, "two disks"))).Change
+        );
 
         Assert.Equal(new Pause(Story.Noon.AddSeconds(5), "two disks"), story.Job.Pause);
     }
@@ -223,46 +233,70 @@ public sealed class PausesSpec
     public void Parses_a_label(string text, string? name, string? value)
     {
         Assert.Equal(name is not null, JobLabel.TryParse(text, out var label));
-        if (name is not null) Assert.Equal(new JobLabel(name, value!), label);
+        if (name is not null)
+            Assert.Equal(new JobLabel(name, value!), label);
     }
 
     // The steps come in random order. A paused job must also start nothing.
     [Fact]
     public void Is_paused_exactly_while_a_rule_or_its_own_pause_applies()
     {
-        Gen.Select(Gen.Int[0, 6], Gen.Int[1, 8]).Array[1, 30].Seeded().Sample(steps =>
-        {
-            var story = Story.Create(Labelled);
-            DateTimeOffset? until = null;
-            var own = false;
-            var seconds = 0;
-            foreach (var (what, wait) in steps)
+        Gen.Select(Gen.Int[0, 6], Gen.Int[1, 8])
+            .Array[1, 30]
+            .Seeded()
+            .Sample(steps =>
             {
-                seconds += wait;
-                story.At(seconds);
-                if (own && until <= story.Now) own = false;
-                switch (what)
+                var story = Story.Create(Labelled);
+                DateTimeOffset? until = null;
+                var own = false;
+                var seconds = 0;
+                foreach (var (what, wait) in steps)
                 {
-                    case 0: story.SetPauseRules(CreateRules(PausePoolRule)); break;
-                    case 1: story.SetPauseRules(CreateRules(PauseAllRule, PausePoolRule)); break;
-                    case 2: story.SetPauseRules(PauseRules.None); break;
-                    case 3: own = true;
-until = null; story.Send(new JobCommand.Pause(JobName, "x")); break;
-                    case 4: own = true;
-until = story.Now.AddSeconds(5); story.Send(new JobCommand.Pause(JobName, "y") { Until = until }); break;
-                    case 5: if (story.Send(new JobCommand.Resume(JobName)) is JobReply.Accepted) own = false; break;
-                    default: story.Put(Labelled with { Description = $"{seconds}" }); break;
-                }
+                    seconds += wait;
+                    story.At(seconds);
+                    if (own && until <= story.Now)
+                        own = false;
+                    switch (what)
+                    {
+                        case 0:
+                            story.SetPauseRules(CreateRules(PausePoolRule));
+                            break;
+                        case 1:
+                            story.SetPauseRules(CreateRules(PauseAllRule, PausePoolRule));
+                            break;
+                        case 2:
+                            story.SetPauseRules(PauseRules.None);
+                            break;
+                        case 3:
+                            own = true;
+                            until = null;
+                            story.Send(new JobCommand.Pause(JobName, "x"));
+                            break;
+                        case 4:
+                            own = true;
+                            until = story.Now.AddSeconds(5);
+                            story.Send(new JobCommand.Pause(JobName, "y") { Until = until });
+                            break;
+                        case 5:
+                            if (story.Send(new JobCommand.Resume(JobName)) is JobReply.Accepted)
+                                own = false;
+                            break;
+                        default:
+                            story.Put(Labelled with { Description = $"{seconds}" });
+                            break;
+                    }
 
-                story.DisarmAll();
-                story.Plan();
-                Assert.Equal(own || !story.Rules.Rules.IsEmpty, story.Job.Pause is not null);
-                if (story.Job.Pause is { At: var at }) Assert.DoesNotContain(story.Job.Open, o => o.Due > at && !o.Attempts.All(a => a.IsFinished));
-            }
-        });
+                    story.DisarmAll();
+                    story.Plan();
+                    Assert.Equal(own || !story.Rules.Rules.IsEmpty, story.Job.Pause is not null);
+                    if (story.Job.Pause is { At: var at })
+                        Assert.DoesNotContain(story.Job.Open, o => o.Due > at && !o.Attempts.All(a => a.IsFinished));
+                }
+            });
     }
 
-    private static PauseRules CreateRules(params PauseRule[] rules) => rules.Aggregate(PauseRules.None, (all, rule) => all.With(rule));
+    private static PauseRules CreateRules(params PauseRule[] rules) =>
+        rules.Aggregate(PauseRules.None, (all, rule) => all.With(rule));
 
     private static PauseRule Rule(JobLabel? label, string reason) => new(label, reason, "ada", Story.Noon, null);
 }

@@ -11,7 +11,14 @@ public sealed class PlanningSpec
     {
         var story = Story.Create("@every 60s");
         Assert.Empty(story.Planned);
-        Assert.Equal(Story.Noon.AddSeconds(45), Planning.GetWakeTime(story.Job, story.Job.NextDue, new PlanningContext(story.Now, story.ArmAhead, TimeSpan.Zero, story.Nodes)));
+        Assert.Equal(
+            Story.Noon.AddSeconds(45),
+            Planning.GetWakeTime(
+                story.Job,
+                story.Job.NextDue,
+                new PlanningContext(story.Now, story.ArmAhead, TimeSpan.Zero, story.Nodes)
+            )
+        );
 
         Assert.Empty(story.At(44.9).Plan().Planned);
         var planned = Assert.Single(story.At(45).Plan().Planned);
@@ -25,9 +32,13 @@ public sealed class PlanningSpec
     public void Plans_each_due_time_once()
     {
         var story = Story.Create("@every 1s");
-        for (var t = 0.0; t < 30; t += 0.4) story.At(t).Plan();
+        for (var t = 0.0; t < 30; t += 0.4)
+            story.At(t).Plan();
 
-        Assert.Equal(Enumerable.Range(1, 44).Select(i => (double)i), story.Planned.Select(p => Story.Seconds(p.Execution.Due)));
+        Assert.Equal(
+            Enumerable.Range(1, 44).Select(i => (double)i),
+            story.Planned.Select(p => Story.Seconds(p.Execution.Due))
+        );
     }
 
     [Fact]

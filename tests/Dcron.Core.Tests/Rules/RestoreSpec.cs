@@ -15,7 +15,16 @@ public sealed class RestoreSpec
         var deleted = DeletedJob.FromState(story.Job, story.Now);
         story.Delete();
 
-        var reply = story.At(600).Send(new JobCommand.Put(Story.Definition("*/2 * * * *")) { Expected = JobVersion.Absent, Paused = deleted.Pause, Restores = deleted });
+        var reply = story
+            .At(600)
+            .Send(
+                new JobCommand.Put(Story.Definition("*/2 * * * *"))
+                {
+                    Expected = JobVersion.Absent,
+                    Paused = deleted.Pause,
+                    Restores = deleted,
+                }
+            );
 
         Assert.Equal((JobChange.Created, 3L), (((JobReply.Accepted)reply).Change, ((JobReply.Accepted)reply).Revision));
         Assert.Equal(("it deletes too much", "ada"), (story.Job.Pause!.Reason, story.Job.Pause.By));
@@ -45,7 +54,9 @@ public sealed class RestoreSpec
     {
         var story = Story.Create("@hourly");
 
-        var reply = story.Send(new JobCommand.Put(Story.Definition("@hourly")) { Paused = new Pause(default, "imported as paused") });
+        var reply = story.Send(
+            new JobCommand.Put(Story.Definition("@hourly")) { Paused = new Pause(default, "imported as paused") }
+        );
 
         Assert.Equal((JobChange.Updated, 1L), (((JobReply.Accepted)reply).Change, story.Job.Revision));
         Assert.NotNull(story.Job.Pause);

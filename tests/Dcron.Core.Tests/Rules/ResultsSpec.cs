@@ -15,14 +15,31 @@ public sealed class ResultsSpec
     [Fact]
     public void An_attempt_rejected_by_node_policy_tries_each_other_node_once()
     {
-        var story = Story.OnThreeNodes(Story.Definition("@manually") with { Retry = ThreeAttempts with { Attempts = 9 } });
+        var story = Story.OnThreeNodes(
+            Story.Definition("@manually") with
+            {
+                Retry = ThreeAttempts with { Attempts = 9 },
+            }
+        );
         story.Run("x");
         var asked = new List<string>();
 
-        while (story.Job.Open.SelectMany(open => open.Attempts).FirstOrDefault(attempt => !attempt.IsFinished) is { Id: var id })
+        while (
+            story.Job.Open.SelectMany(open => open.Attempts).FirstOrDefault(attempt => !attempt.IsFinished)
+                is { Id: var id }
+        )
         {
             asked.Add(id.Node);
-            story.FinishWith(id, new AttemptResult(Outcome.Failed, null, NotAllowed.FormatReason(id.Node, "a rule"), story.Now, story.Now));
+            story.FinishWith(
+                id,
+                new AttemptResult(
+                    Outcome.Failed,
+                    null,
+                    NotAllowed.FormatReason(id.Node, "a rule"),
+                    story.Now,
+                    story.Now
+                )
+            );
         }
 
         Assert.Equal(story.Nodes.Select(node => node.Name), asked.Order());
@@ -44,7 +61,14 @@ public sealed class ResultsSpec
     [InlineData(Outcome.TimedOut)]
     public void A_failure_is_retried_on_the_same_node_with_backoff(Outcome outcome)
     {
-        var story = CreateArmedStory(EveryMinute with { Retry = ThreeAttempts }, Story.Node("a", 1), Story.Node("b", 2));
+        var story = CreateArmedStory(
+            EveryMinute with
+            {
+                Retry = ThreeAttempts,
+            },
+            Story.Node("a", 1),
+            Story.Node("b", 2)
+        );
         var first = story.Job.Open[0].Attempts[0].Id;
         story.At(61).Finish(first, outcome);
         var second = Assert.Single(story.Job.Open[0].Attempts, a => a.Phase == AttemptPhase.Armed);
@@ -122,7 +146,10 @@ public sealed class ResultsSpec
         story.At(58.9).RemoveNode("a");
 
         var attempt = Assert.Single(story.Job.Open[0].Attempts);
-        Assert.Equal((story.FirstAttempt(60, "b"), new Incarnation(2), Story.Noon.AddSeconds(60)), (attempt.Id, attempt.On, attempt.StartAt));
+        Assert.Equal(
+            (story.FirstAttempt(60, "b"), new Incarnation(2), Story.Noon.AddSeconds(60)),
+            (attempt.Id, attempt.On, attempt.StartAt)
+        );
         Assert.Empty(story.EndedExecutions);
     }
 
@@ -163,7 +190,8 @@ public sealed class ResultsSpec
         Assert.Equal(Outcome.Lost, story.EndedExecutions.Single().Outcome);
     }
 
-    // The lost node may have started the attempt if its clock was ahead, although it is not yet due by the scheduler's clock.
+    // The lost node may have started the attempt if its clock was ahead, although it is not yet due by the scheduler's
+    // clock.
     [Fact]
     public void A_rerun_does_not_start_before_the_due_time()
     {
@@ -178,7 +206,16 @@ public sealed class ResultsSpec
     [Fact]
     public void A_rerun_avoids_nodes_with_an_active_or_same_numbered_attempt()
     {
-        var story = CreateArmedStory(EveryMinute with { OnLost = OnLost.Rerun, Target = Target.AnyOneNode with { Nodes = 3 } }, Story.Node("a", 1), Story.Node("b", 2), Story.Node("c", 3));
+        var story = CreateArmedStory(
+            EveryMinute with
+            {
+                OnLost = OnLost.Rerun,
+                Target = Target.AnyOneNode with { Nodes = 3 },
+            },
+            Story.Node("a", 1),
+            Story.Node("b", 2),
+            Story.Node("c", 3)
+        );
         story.At(61).RemoveNode("a");
 
         var waits = Assert.Single(story.Job.Open[0].Attempts, a => a.Id.Number == 2);
@@ -190,18 +227,35 @@ public sealed class ResultsSpec
     [Fact]
     public void An_execution_on_several_nodes_ends_with_its_last_attempt_and_the_worst_outcome()
     {
-        var story = CreateArmedStory(EveryMinute with { Target = Target.AnyOneNode with { Nodes = null } }, Story.Node("a", 1), Story.Node("b", 2));
+        var story = CreateArmedStory(
+            EveryMinute with
+            {
+                Target = Target.AnyOneNode with { Nodes = null },
+            },
+            Story.Node("a", 1),
+            Story.Node("b", 2)
+        );
         story.At(61).Finish(story.FirstAttempt(60), Outcome.Failed);
         Assert.Single(story.Job.Open);
         story.Finish(story.FirstAttempt(60, "b"), Outcome.Succeeded);
 
-        Assert.Equal((Outcome.Failed, "it was Failed"), (story.EndedExecutions.Single().Outcome, story.EndedExecutions.Single().Reason));
+        Assert.Equal(
+            (Outcome.Failed, "it was Failed"),
+            (story.EndedExecutions.Single().Outcome, story.EndedExecutions.Single().Reason)
+        );
     }
 
     [Fact]
     public void A_node_that_leaves_before_the_due_time_of_an_all_nodes_job_does_not_count()
     {
-        var story = CreateArmedStory(EveryMinute with { Target = Target.AnyOneNode with { Nodes = null } }, Story.Node("a", 1), Story.Node("b", 2));
+        var story = CreateArmedStory(
+            EveryMinute with
+            {
+                Target = Target.AnyOneNode with { Nodes = null },
+            },
+            Story.Node("a", 1),
+            Story.Node("b", 2)
+        );
         story.At(50).RemoveNode("a");
         story.At(61).Finish(story.FirstAttempt(60, "b"), Outcome.Succeeded);
 
@@ -211,7 +265,14 @@ public sealed class ResultsSpec
     [Fact]
     public void An_all_nodes_job_ignores_drained_nodes_and_waits_if_none_remain()
     {
-        var story = CreateArmedStory(EveryMinute with { Target = Target.AnyOneNode with { Nodes = null, Wait = TimeSpan.FromHours(1) } }, Story.Node("a", 1), Story.Node("b", 2));
+        var story = CreateArmedStory(
+            EveryMinute with
+            {
+                Target = Target.AnyOneNode with { Nodes = null, Wait = TimeSpan.FromHours(1) },
+            },
+            Story.Node("a", 1),
+            Story.Node("b", 2)
+        );
         story.At(50).DrainNode("a");
         story.DisarmAll();
         Assert.Single(story.Job.Open[0].Attempts, a => !a.IsFinished);
@@ -279,29 +340,52 @@ public sealed class ResultsSpec
         story.At(61).Finish(story.FirstAttempt(60), Outcome.Succeeded);
         Assert.Equal(1, story.Job.Counters.Succeeded);
 
-        Assert.Equal(JobChange.Updated, Assert.IsType<JobReply.Accepted>(story.Send(new JobCommand.ResetCounters(story.Job.Name))).Change);
+        Assert.Equal(
+            JobChange.Updated,
+            Assert.IsType<JobReply.Accepted>(story.Send(new JobCommand.ResetCounters(story.Job.Name))).Change
+        );
         Assert.Equal(Counters.None, story.Job.Counters);
-        Assert.Equal(JobChange.None, Assert.IsType<JobReply.Accepted>(story.Send(new JobCommand.ResetCounters(story.Job.Name))).Change);
+        Assert.Equal(
+            JobChange.None,
+            Assert.IsType<JobReply.Accepted>(story.Send(new JobCommand.ResetCounters(story.Job.Name))).Change
+        );
     }
 
     [Fact]
     public void An_undelivered_attempt_is_rearmed_unless_the_misfire_policy_forbids_it()
     {
-        var story = CreateArmedStory(EveryMinute with { Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromMinutes(5)) });
+        var story = CreateArmedStory(
+            EveryMinute with
+            {
+                Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromMinutes(5)),
+            }
+        );
         var attempt = story.Job.Open[0].Attempts[0];
 
         Assert.True(ArmAgain(300));
         Assert.False(ArmAgain(361));
 
-        bool ArmAgain(double seconds) => Results.TryPrepareRearm(
-            new Decision(story.Job, new PlanningContext(Story.Noon.AddSeconds(seconds), TimeSpan.Zero, TimeSpan.Zero, story.Nodes)), attempt);
+        bool ArmAgain(double seconds) =>
+            Results.TryPrepareRearm(
+                new Decision(
+                    story.Job,
+                    new PlanningContext(Story.Noon.AddSeconds(seconds), TimeSpan.Zero, TimeSpan.Zero, story.Nodes)
+                ),
+                attempt
+            );
     }
 
     [Fact]
     public void Lateness_of_an_undelivered_attempt_counts_from_its_placement()
     {
         var target = Target.AnyOneNode with { Wait = TimeSpan.FromHours(1) };
-        var story = Story.Create(EveryMinute with { Target = target, Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
+        var story = Story.Create(
+            EveryMinute with
+            {
+                Target = target,
+                Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero),
+            }
+        );
         var nodes = story.Nodes;
         story.Nodes = [];
         story.At(60).Plan();
@@ -317,7 +401,8 @@ public sealed class ResultsSpec
     private static Story CreateArmedStory(JobDefinition definition, params NodeInfo[] nodes)
     {
         var story = Story.Create(definition);
-        if (nodes.Length > 0) story.Nodes = [.. nodes];
+        if (nodes.Length > 0)
+            story.Nodes = [.. nodes];
         story.At(45).Plan();
         Assert.Single(story.Planned);
         return story;

@@ -47,7 +47,9 @@ public sealed class ReusedNameSpec
     {
         var kill = new JobCommand.Kill(oldAttempt.Execution, "killed");
 
-        Assert.IsType<JobReply.NotFound>(story.Send(kill with { Caller = new Caller(CallerKind.Person, "ada", Role.Operator, [new("team", "a")]) }));
+        Assert.IsType<JobReply.NotFound>(
+            story.Send(kill with { Caller = new Caller(CallerKind.Person, "ada", Role.Operator, [new("team", "a")]) })
+        );
         Assert.IsType<JobReply.KillAccepted>(story.Send(kill));
     }
 }

@@ -6,12 +6,20 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>The store holds the state of noon. The rollback is noticed at second 100, so the missing window ends at second 117.</summary>
+/// <summary>
+/// The store holds the state of noon. The rollback is noticed at second 100, so the missing window ends at second 117.
+/// </summary>
 public sealed class RollbacksSpec
 {
-    private static readonly StoreRollback Rollback = StoreRollback.Create(Story.Noon.AddSeconds(100), armAhead: TimeSpan.FromSeconds(15));
+    private static readonly StoreRollback Rollback = StoreRollback.Create(
+        Story.Noon.AddSeconds(100),
+        armAhead: TimeSpan.FromSeconds(15)
+    );
     private static readonly JobDefinition Plain = Story.Definition("*/10 * * * * *");
-    private static readonly JobDefinition CatchUpAllJob = Plain with { Misfire = Plain.Misfire with { Policy = CatchUp.All } };
+    private static readonly JobDefinition CatchUpAllJob = Plain with
+    {
+        Misfire = Plain.Misfire with { Policy = CatchUp.All },
+    };
 
     [Theory]
     [InlineData(CatchUp.All)]
@@ -19,16 +27,26 @@ public sealed class RollbacksSpec
     [InlineData(CatchUp.Skip)]
     public void The_missing_window_is_skipped_whatever_the_misfire_policy(CatchUp policy)
     {
-        var story = ApplyRollback(Story.Create(Plain with { Misfire = Plain.Misfire with { Policy = policy } }), at: 105).Plan();
+        var story = ApplyRollback(
+                Story.Create(Plain with { Misfire = Plain.Misfire with { Policy = policy } }),
+                at: 105
+            )
+            .Plan();
 
         Assert.Equal([120], PlannedDues(story));
         var skip = Assert.Single(story.Skips);
-        Assert.Equal((10, 117, Rollbacks.Reason), (Story.Seconds(skip.After), Story.Seconds(skip.Through), skip.Reason));
+        Assert.Equal(
+            (10, 117, Rollbacks.Reason),
+            (Story.Seconds(skip.After), Story.Seconds(skip.Through), skip.Reason)
+        );
     }
 
     [Fact]
     public void Downtime_after_the_window_follows_the_misfire_policy() =>
-        Assert.Equal([120, 130, 140, 150, 160], PlannedDues(ApplyRollback(Story.Create(CatchUpAllJob), at: 150).Plan()));
+        Assert.Equal(
+            [120, 130, 140, 150, 160],
+            PlannedDues(ApplyRollback(Story.Create(CatchUpAllJob), at: 150).Plan())
+        );
 
     [Fact]
     public void An_at_least_once_job_catches_up()
@@ -69,15 +87,20 @@ public sealed class RollbacksSpec
     public void An_armed_attempt_is_lost_instead_of_armed_again(string how)
     {
         var story = Story.Create(CatchUpAllJob);
-        if (how == "revoked by a drain") story.DrainNode("a");
+        if (how == "revoked by a drain")
+            story.DrainNode("a");
         var attempt = story.Job.Open[0].Attempts[0];
         story.Nodes = [Story.Node("a", 2)];
         var decision = new Decision(story.Job, ApplyRollback(story, at: 105).PlanningContext);
 
-        if (how == "unknown to its executor") Assert.False(Results.TryPrepareRearm(decision, attempt));
-        else if (how == "revoked by a drain") Results.HandleDisarmed(decision, attempt.Id);
-        else if (how == "on a node that is gone") Results.HandleNodeGone(decision, attempt.On, stoppedBy: null, InDoubtPolicy.Expired);
-        else Results.HandleNodeReturned(decision, attempt.On, _ => false);
+        if (how == "unknown to its executor")
+            Assert.False(Results.TryPrepareRearm(decision, attempt));
+        else if (how == "revoked by a drain")
+            Results.HandleDisarmed(decision, attempt.Id);
+        else if (how == "on a node that is gone")
+            Results.HandleNodeGone(decision, attempt.On, stoppedBy: null, InDoubtPolicy.Expired);
+        else
+            Results.HandleNodeReturned(decision, attempt.On, _ => false);
 
         Assert.Empty(decision.State!.Open);
         Assert.Equal((Outcome.Lost, Rollbacks.Reason), (decision.State.Last[0].Outcome, decision.State.Last[0].Reason));
@@ -139,5 +162,6 @@ public sealed class RollbacksSpec
         return story.At(at);
     }
 
-    private static double[] PlannedDues(Story story) => [.. story.Planned.Select(planned => Story.Seconds(planned.Execution.Due))];
+    private static double[] PlannedDues(Story story) =>
+        [.. story.Planned.Select(planned => Story.Seconds(planned.Execution.Due))];
 }

@@ -14,7 +14,10 @@ public sealed class RunsSpec
 {
     private static readonly JobDefinition EveryTenSeconds = Story.Definition("@every 10s");
     private static readonly JobId Job = JobId.Of("j");
-    private static readonly RunOverrides DebugOverrides = new(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full"]);
+    private static readonly RunOverrides DebugOverrides = new(
+        ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"),
+        ["--full"]
+    );
 
     [Theory]
     [InlineData(OverlapPolicy.Skip)]
@@ -35,12 +38,26 @@ public sealed class RunsSpec
     [Fact]
     public void Masks_overrides_with_secret_names_in_the_history()
     {
-        var overrides = new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("DB_PASSWORD", "hush").Add("LEVEL", "debug"), ["--full"]);
-        var open = new OpenExecution(ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch), Trigger.Manual, 1, []) { Overrides = overrides };
+        var overrides = new RunOverrides(
+            ImmutableSortedDictionary<string, string>.Empty.Add("DB_PASSWORD", "hush").Add("LEVEL", "debug"),
+            ["--full"]
+        );
+        var open = new OpenExecution(
+            ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch),
+            Trigger.Manual,
+            1,
+            []
+        )
+        {
+            Overrides = overrides,
+        };
 
         var request = RunRequests.FromExecution(open)!;
 
-        Assert.Equal("DB_PASSWORD=***,LEVEL=debug", string.Join(',', request.Overrides.Environment.Select(e => $"{e.Key}={e.Value}")));
+        Assert.Equal(
+            "DB_PASSWORD=***,LEVEL=debug",
+            string.Join(',', request.Overrides.Environment.Select(e => $"{e.Key}={e.Value}"))
+        );
         Assert.Equal(["--full"], request.Overrides.Arguments);
         Assert.Null(RunRequests.FromExecution(open with { Overrides = null }));
         Assert.True(RunRequests.FromExecution(open with { Overrides = null, Forced = true })!.Forced);
@@ -51,7 +68,9 @@ public sealed class RunsSpec
     {
         var story = Story.OnThreeNodes(EveryTenSeconds);
 
-        var run = Assert.IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { By = "ada" })).Execution;
+        var run = Assert
+            .IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { By = "ada" }))
+            .Execution;
 
         var open = story.Job.Find(run)!;
         Assert.Equal("ada", open.By);
@@ -66,7 +85,9 @@ public sealed class RunsSpec
         story.At(11).Plan();
 
         Assert.Contains("force", Assert.IsType<JobReply.Refused>(story.Run("m1")).Reason, StringComparison.Ordinal);
-        var forced = Assert.IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { Force = true })).Execution;
+        var forced = Assert
+            .IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { Force = true }))
+            .Execution;
         var open = story.Job.Find(forced)!;
         Assert.True(open.Forced);
         Assert.Equal(OverlapPolicy.Allow, OverlapRules.PolicyAtExecutor(story.Job.Definition, open));
@@ -77,7 +98,12 @@ public sealed class RunsSpec
     [Fact]
     public void Revokes_nothing_while_waiting_for_a_node_if_overlap_is_allowed()
     {
-        var story = Story.Create(EveryTenSeconds with { Target = Target.AnyOneNode with { Wait = TimeSpan.FromMinutes(10) } });
+        var story = Story.Create(
+            EveryTenSeconds with
+            {
+                Target = Target.AnyOneNode with { Wait = TimeSpan.FromMinutes(10) },
+            }
+        );
         story.Nodes = [];
 
         Assert.IsType<JobReply.RunAccepted>(story.At(5).Run("m1"));
@@ -88,26 +114,52 @@ public sealed class RunsSpec
     [Fact]
     public void Takes_precedence_over_a_later_armed_multi_node_execution()
     {
-        var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, Target = Target.AnyOneNode with { Nodes = 2 } });
+        var story = Story.OnThreeNodes(
+            EveryTenSeconds with
+            {
+                Overlap = OverlapPolicy.Queue,
+                Target = Target.AnyOneNode with { Nodes = 2 },
+            }
+        );
         story.At(5).Run("m1");
         Assert.All(story.Job.Open[0].Attempts, a => Assert.Equal(AttemptPhase.Revoking, a.Phase));
         story.DisarmAll();
 
-        Assert.Equal(2, story.Job.Open.Single(o => o.Trigger == Trigger.Manual).Attempts.Count(a => a.Phase == AttemptPhase.Armed));
+        Assert.Equal(
+            2,
+            story.Job.Open.Single(o => o.Trigger == Trigger.Manual).Attempts.Count(a => a.Phase == AttemptPhase.Armed)
+        );
         Assert.All(story.Job.Open[0].Attempts, a => Assert.NotEqual(AttemptPhase.Armed, a.Phase));
-        foreach (var attempt in story.Job.Open.Single(o => o.Trigger == Trigger.Manual).Attempts) story.Finish(attempt.Id, Outcome.Succeeded);
+        foreach (var attempt in story.Job.Open.Single(o => o.Trigger == Trigger.Manual).Attempts)
+            story.Finish(attempt.Id, Outcome.Succeeded);
         Assert.Equal(2, story.Job.Open.Single().Attempts.Count(a => a.Phase == AttemptPhase.Armed));
     }
 
     [Fact]
     public void Keeps_its_overrides_for_a_retry_and_a_move()
     {
-        var story = Story.OnThreeNodes(EveryTenSeconds with { Schedule = Story.Definition("@manually").Schedule, Retry = RetryPolicy.None with { Attempts = 2 } });
-        var run = Assert.IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { Overrides = DebugOverrides })).Execution;
+        var story = Story.OnThreeNodes(
+            EveryTenSeconds with
+            {
+                Schedule = Story.Definition("@manually").Schedule,
+                Retry = RetryPolicy.None with { Attempts = 2 },
+            }
+        );
+        var run = Assert
+            .IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { Overrides = DebugOverrides }))
+            .Execution;
         story.At(1).Finish(story.Job.Open[0].Attempts[0].Id, Outcome.Failed);
 
         Assert.Equal(DebugOverrides, story.Job.Find(run)!.Overrides);
-        var work = Assert.IsType<ShellWork>(DebugOverrides.Apply(new ShellWork { Command = "x", Environment = DebugOverrides.Environment.SetItem("LEVEL", "info").Add("A", "b") }));
+        var work = Assert.IsType<ShellWork>(
+            DebugOverrides.Apply(
+                new ShellWork
+                {
+                    Command = "x",
+                    Environment = DebugOverrides.Environment.SetItem("LEVEL", "info").Add("A", "b"),
+                }
+            )
+        );
         Assert.Equal(("x", "debug", "b"), (work.Command, work.Environment["LEVEL"], work.Environment["A"]));
         Assert.Equal(["--full"], work.Arguments);
     }
@@ -117,7 +169,13 @@ public sealed class RunsSpec
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Work = new HttpWork { Url = "http://localhost" } });
 
-        Assert.Contains("type is http", Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.Run(Job, "m1") { Overrides = DebugOverrides })).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "type is http",
+            Assert
+                .IsType<JobReply.Refused>(story.Send(new JobCommand.Run(Job, "m1") { Overrides = DebugOverrides }))
+                .Reason,
+            StringComparison.Ordinal
+        );
         Assert.IsType<JobReply.RunAccepted>(story.Run("m1"));
     }
 
@@ -128,13 +186,24 @@ public sealed class RunsSpec
         var first = story.Run("k1");
         for (var i = 0; i < 20; i++)
         {
-            foreach (var open in story.Job.Open) story.Finish(open.Attempts[0].Id, Outcome.Succeeded);
+            foreach (var open in story.Job.Open)
+                story.Finish(open.Attempts[0].Id, Outcome.Succeeded);
             story.At(60 * (i + 1)).Run($"m{i}");
         }
 
         Assert.Equal(first, story.Run("k1"));
-        Assert.Contains("another key", Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.Run(Job, "k1") { Overrides = DebugOverrides })).Reason, StringComparison.Ordinal);
-        Assert.Contains("another key", Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.Run(Job, "k1") { Force = true })).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "another key",
+            Assert
+                .IsType<JobReply.Refused>(story.Send(new JobCommand.Run(Job, "k1") { Overrides = DebugOverrides }))
+                .Reason,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "another key",
+            Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.Run(Job, "k1") { Force = true })).Reason,
+            StringComparison.Ordinal
+        );
         story.At(25 * 3600).Run("m99");
         Assert.NotEqual(first, story.Run("k1"));
     }
@@ -158,7 +227,13 @@ public sealed class RunsSpec
     [Fact]
     public void A_kill_immediately_cancels_an_unplaced_execution()
     {
-        var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, Target = Target.AnyOneNode with { Nodes = 2 } });
+        var story = Story.OnThreeNodes(
+            EveryTenSeconds with
+            {
+                Overlap = OverlapPolicy.Queue,
+                Target = Target.AnyOneNode with { Nodes = 2 },
+            }
+        );
         story.At(10).Plan().At(20).Plan();
         Kill(story, story.Job.Open[1].Id);
 

@@ -11,7 +11,10 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class SavedJobsSpec
 {
     private static readonly JobDefinition Plain = Story.Definition("*/10 * * * * *");
-    private static readonly JobDefinition CatchUpAllJob = Plain with { Misfire = Plain.Misfire with { Policy = CatchUp.All } };
+    private static readonly JobDefinition CatchUpAllJob = Plain with
+    {
+        Misfire = Plain.Misfire with { Policy = CatchUp.All },
+    };
 
     [Fact]
     public void Skips_due_times_since_the_backup_regardless_of_the_misfire_policy()
@@ -20,7 +23,10 @@ public sealed class SavedJobsSpec
 
         Assert.Equal([50, 60], after.OpenDueTimes);
         var skip = Assert.Single(after.Skips);
-        Assert.Equal((12, 45, SavedJobs.SkipReason), (Story.Seconds(skip.After), Story.Seconds(skip.Through), skip.Reason));
+        Assert.Equal(
+            (12, 45, SavedJobs.SkipReason),
+            (Story.Seconds(skip.After), Story.Seconds(skip.Through), skip.Reason)
+        );
     }
 
     [Fact]
@@ -42,7 +48,8 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void A_clock_that_is_behind_the_backup_repeats_nothing() => Assert.Equal([20], Restore(CreateRunningStory(), at: 6).OpenDueTimes);
+    public void A_clock_that_is_behind_the_backup_repeats_nothing() =>
+        Assert.Equal([20], Restore(CreateRunningStory(), at: 6).OpenDueTimes);
 
     [Fact]
     public void A_paused_job_stays_paused_and_never_catches_up_pre_restore_runs()
@@ -98,13 +105,20 @@ public sealed class SavedJobsSpec
     [Fact]
     public void Restored_tokens_are_added_and_revoked_tokens_stay_revoked()
     {
-        var book = TokenState.Empty.Apply(new TokenEntry([Token("new", "admin"), Token("gone", "ci") with { RevokedAt = Story.Noon }], []));
+        var book = TokenState.Empty.Apply(
+            new TokenEntry([Token("new", "admin"), Token("gone", "ci") with { RevokedAt = Story.Noon }], [])
+        );
 
-        var decided = TokenRules.Decide(book, new TokenCommand.Restore([Token("old", "admin"), Token("gone", "ci"), Token("other", "web")]), Story.Noon);
+        var decided = TokenRules.Decide(
+            book,
+            new TokenCommand.Restore([Token("old", "admin"), Token("gone", "ci"), Token("other", "web")]),
+            Story.Noon
+        );
 
         Assert.Equal(["admin-old", "web"], decided.Entry!.Kept.Select(token => token.Holder.Name));
 
-        static AccessToken Token(string id, string name) => new(id, TokenUse.Api, "", new(CallerKind.Token, name, Role.Viewer, []), "", Story.Noon, null);
+        static AccessToken Token(string id, string name) =>
+            new(id, TokenUse.Api, "", new(CallerKind.Token, name, Role.Viewer, []), "", Story.Noon, null);
     }
 
     // At 12 s, the execution due at 10 s is running and the one due at 20 s is armed.
@@ -113,7 +127,13 @@ public sealed class SavedJobsSpec
     private static Story Restore(Story before, double at, bool catchesUp = false)
     {
         var after = new Story { Now = Story.Noon.AddSeconds(at), Dependents = [JobId.Of("next")] };
-        after.Send(new JobCommand.Put(before.Job.Definition) { Saved = SavedJobs.FromJob(before.Job, before.Now), CatchesUp = catchesUp });
+        after.Send(
+            new JobCommand.Put(before.Job.Definition)
+            {
+                Saved = SavedJobs.FromJob(before.Job, before.Now),
+                CatchesUp = catchesUp,
+            }
+        );
         return after;
     }
 }

@@ -15,20 +15,39 @@ public sealed class SlotQueueSpec
     public void Serves_by_priority_then_time_then_name()
     {
         var queue = CreateQueue(new SlotLimits(10, []));
-        queue.ApplyReport(0, 0, [WaitingJob("b", 0, 5), WaitingJob("a", 0, 5), WaitingJob("c", 0, 1), WaitingJob("d", 7, 9), WaitingJob("e", -7, 0)]);
+        queue.ApplyReport(
+            0,
+            0,
+            [
+                WaitingJob("b", 0, 5),
+                WaitingJob("a", 0, 5),
+                WaitingJob("c", 0, 1),
+                WaitingJob("d", 7, 9),
+                WaitingJob("e", -7, 0),
+            ]
+        );
 
-        Assert.Equal(["d", "c", "a", "b", "e"], queue.GrantNext(Noon).Select(g => g.Place.Request.Attempt.Execution.Job.Value));
+        Assert.Equal(
+            ["d", "c", "a", "b", "e"],
+            queue.GrantNext(Noon).Select(g => g.Place.Request.Attempt.Execution.Job.Value)
+        );
     }
 
     [Fact]
     public void Grants_up_to_the_limit_and_lists_waiting_executions_with_reasons()
     {
         var queue = CreateQueue(new SlotLimits(2, []));
-        queue.ApplyReport(0, 0, [WaitingJob("a", 0, 0), WaitingJob("b", 0, 1), WaitingJob("c", 0, 2), WaitingJob("d", 5, 3)]);
+        queue.ApplyReport(
+            0,
+            0,
+            [WaitingJob("a", 0, 0), WaitingJob("b", 0, 1), WaitingJob("c", 0, 2), WaitingJob("d", 5, 3)]
+        );
 
         Assert.Equal(["d", "a"], GrantNextJobs(queue));
         Assert.Equal([(1, "b"), (2, "c")], queue.Queued(Noon).Select(q => (q.Position, q.Execution.Job.Value)));
-        Assert.All(queue.Queued(Noon), q => Assert.Equal("waiting for a slot under the concurrency limit cluster (2 of 2 in use)", q.Reason));
+        Assert.All(queue.Queued(Noon), q =>
+            Assert.Equal("waiting for a slot under the concurrency limit cluster (2 of 2 in use)", q.Reason)
+        );
         Assert.Equal([new LimitView("cluster", 2, 2, 4)], queue.Limits);
     }
 
@@ -63,10 +82,17 @@ public sealed class SlotQueueSpec
     public void Jobs_at_a_label_limit_do_not_block_other_jobs()
     {
         var queue = CreateQueue(new SlotLimits(3, [(Db, 1)]));
-        queue.ApplyReport(0, 0, [WaitingJob("a", 9, 0, db: true), WaitingJob("b", 9, 1, db: true), WaitingJob("c", 0, 2)]);
+        queue.ApplyReport(
+            0,
+            0,
+            [WaitingJob("a", 9, 0, db: true), WaitingJob("b", 9, 1, db: true), WaitingJob("c", 0, 2)]
+        );
 
         Assert.Equal(["a", "c"], GrantNextJobs(queue));
-        Assert.Equal("waiting for a slot under the concurrency limit pool=db (1 of 1 in use)", queue.Queued(Noon).Single().Reason);
+        Assert.Equal(
+            "waiting for a slot under the concurrency limit pool=db (1 of 1 in use)",
+            queue.Queued(Noon).Single().Reason
+        );
     }
 
     [Fact]
@@ -94,7 +120,8 @@ public sealed class SlotQueueSpec
                 "waiting for a slot under the concurrency limit cluster (1 of 2 in use)",
                 "waiting for a slot under the concurrency limit cluster (1 of 2 in use, the rest reserved for b, which needs more slots)",
             ],
-            queue.Queued(Noon).Select(q => q.Reason));
+            queue.Queued(Noon).Select(q => q.Reason)
+        );
 
         queue.ApplyReport(0, 0, [RunningJob("a", 0)]);
         Assert.Equal(["b"], GrantNextJobs(queue));
@@ -104,7 +131,16 @@ public sealed class SlotQueueSpec
     public void Stops_reserving_slots_after_the_reservation_times_out()
     {
         var queue = CreateQueue(new SlotLimits(2, []));
-        queue.ApplyReport(0, 0, [RunningJob("hangs", 1), WaitingJob("b", 0, 0, weight: 2), WaitingJob("b2", 0, 0, weight: 2), WaitingJob("c", 0, 1)]);
+        queue.ApplyReport(
+            0,
+            0,
+            [
+                RunningJob("hangs", 1),
+                WaitingJob("b", 0, 0, weight: 2),
+                WaitingJob("b2", 0, 0, weight: 2),
+                WaitingJob("c", 0, 1),
+            ]
+        );
         Assert.Empty(queue.GrantNext(Noon));
 
         Assert.Equal("c", queue.GrantNext(Noon.AddMinutes(11)).Single().Place.Request.Attempt.Execution.Job.Value);
@@ -129,7 +165,7 @@ public sealed class SlotQueueSpec
     {
         var queue = new SlotQueue(new SlotLimits(1, []), 2);
         var zero = JobNameInPartition(0);
-var one = JobNameInPartition(1);
+        var one = JobNameInPartition(1);
         queue.ResetPartition(0);
         queue.ApplyReport(0, 0, [WaitingJob(zero, 0, 0)]);
         Assert.Empty(queue.GrantNext(Noon));
@@ -159,12 +195,16 @@ var one = JobNameInPartition(1);
     [Fact]
     public void Never_exceeds_a_limit_and_eventually_serves_every_request()
     {
-        Gen.Select(Gen.Int[0, 4], Gen.Int[0, 19]).Array[20, 200].Seeded().Sample(steps =>
-        {
-            var world = new SimulatedPartition();
-            foreach (var (what, which) in steps) world.Step(what, which);
-            world.RunToCompletion();
-        });
+        Gen.Select(Gen.Int[0, 4], Gen.Int[0, 19])
+            .Array[20, 200]
+            .Seeded()
+            .Sample(steps =>
+            {
+                var world = new SimulatedPartition();
+                foreach (var (what, which) in steps)
+                    world.Step(what, which);
+                world.RunToCompletion();
+            });
     }
 
     private sealed class SimulatedPartition
@@ -180,10 +220,19 @@ var one = JobNameInPartition(1);
         {
             switch (action)
             {
-                case 0 or 1 when !running.Contains(job) && waiting.Add(job): requested++; Report(0, job); break;
-                case 2: DeliverGrants(); break;
-                case 3 when running.Remove(job): Report(0, job); break;
-                case 4 when job == 0: Crash(); break;
+                case 0 or 1 when !running.Contains(job) && waiting.Add(job):
+                    requested++;
+                    Report(0, job);
+                    break;
+                case 2:
+                    DeliverGrants();
+                    break;
+                case 3 when running.Remove(job):
+                    Report(0, job);
+                    break;
+                case 4 when job == 0:
+                    Crash();
+                    break;
             }
 
             undeliveredGrants.AddRange(queue.GrantNext(Noon));
@@ -196,7 +245,8 @@ var one = JobNameInPartition(1);
             for (var i = 0; i < 500 && waiting.Count > 0; i++)
             {
                 Step(2, 0);
-                foreach (var one in running.ToList()) Step(3, one);
+                foreach (var one in running.ToList())
+                    Step(3, one);
             }
 
             Assert.Empty(waiting);
@@ -205,9 +255,13 @@ var one = JobNameInPartition(1);
 
         private void DeliverGrants()
         {
-            if (undeliveredGrants.Count == 0) return;
+            if (undeliveredGrants.Count == 0)
+                return;
             var lastGrant = undeliveredGrants.Max(g => g.Number);
-            List<int> placed = [.. undeliveredGrants.Select(g => int.Parse(g.Place.Request.Attempt.Execution.Job.Value[1..]))];
+            List<int> placed =
+            [
+                .. undeliveredGrants.Select(g => int.Parse(g.Place.Request.Attempt.Execution.Job.Value[1..])),
+            ];
             undeliveredGrants.Clear();
             foreach (var one in placed.Where(waiting.Remove))
             {
@@ -227,9 +281,10 @@ var one = JobNameInPartition(1);
 
         private void Report(long lastGrant, int which) => queue.ApplyReport(0, lastGrant, [GetSlots(which)]);
 
-        private JobSlots GetSlots(int which) => waiting.Contains(which)
-            ? WaitingJob($"j{which}", which % 3, which, db: which % 2 == 0)
-            : RunningJob($"j{which}", running.Contains(which) ? 1 : 0, db: which % 2 == 0);
+        private JobSlots GetSlots(int which) =>
+            waiting.Contains(which)
+                ? WaitingJob($"j{which}", which % 3, which, db: which % 2 == 0)
+                : RunningJob($"j{which}", running.Contains(which) ? 1 : 0, db: which % 2 == 0);
     }
 
     private static SlotQueue CreateQueue(SlotLimits limits)
@@ -239,17 +294,26 @@ var one = JobNameInPartition(1);
         return queue;
     }
 
-    private static string JobNameInPartition(int partition) => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(2) == partition);
+    private static string JobNameInPartition(int partition) =>
+        Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(2) == partition);
 
-    private static IEnumerable<string> GrantNextJobs(SlotQueue queue) => queue.GrantNext(Noon).Select(g => g.Place.Request.Attempt.Execution.Job.Value);
+    private static IEnumerable<string> GrantNextJobs(SlotQueue queue) =>
+        queue.GrantNext(Noon).Select(g => g.Place.Request.Attempt.Execution.Job.Value);
 
     private static JobSlots WaitingJob(string job, int priority, int seconds, bool db = false, int weight = 1)
     {
         var at = Noon.AddSeconds(seconds);
-        return new JobSlots(JobId.Of(job), Limits(db), priority, 0, [new SlotRequest(new AttemptId(ExecutionId.Scheduled(JobId.Of(job), at), "", 1), at, weight)]);
+        return new JobSlots(
+            JobId.Of(job),
+            Limits(db),
+            priority,
+            0,
+            [new SlotRequest(new AttemptId(ExecutionId.Scheduled(JobId.Of(job), at), "", 1), at, weight)]
+        );
     }
 
-    private static JobSlots RunningJob(string job, int taken, bool db = false) => new(JobId.Of(job), Limits(db), 0, taken, []);
+    private static JobSlots RunningJob(string job, int taken, bool db = false) =>
+        new(JobId.Of(job), Limits(db), 0, taken, []);
 
     private static ImmutableArray<string> Limits(bool db) => db ? ["cluster", "pool=db"] : ["cluster"];
 }

@@ -44,12 +44,13 @@ internal sealed class Story
     public static NodeInfo Node(string name, long incarnation, params (string Key, string Value)[] tags) =>
         new(name, new Incarnation(incarnation), tags.ToImmutableSortedDictionary(t => t.Key, t => t.Value));
 
-    public static JobDefinition Definition(string schedule) => new()
-    {
-        Name = JobId.Of("j"),
-        Schedule = ScheduleParser.Parse(schedule, null, JobId.Of("j")),
-        Work = new ShellWork { Command = "true" },
-    };
+    public static JobDefinition Definition(string schedule) =>
+        new()
+        {
+            Name = JobId.Of("j"),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of("j")),
+            Work = new ShellWork { Command = "true" },
+        };
 
     public static Story Create(JobDefinition definition)
     {
@@ -67,7 +68,10 @@ internal sealed class Story
 
     /// <summary>Creates the definition of a job that depends on the given upstream jobs.</summary>
     public static JobDefinition DependentJob(AfterOn on, AfterJoin join, params string[] parents) =>
-        Definition("@manually") with { Schedule = new AfterSchedule([.. parents.Select(JobId.Of)], on, join) };
+        Definition("@manually") with
+        {
+            Schedule = new AfterSchedule([.. parents.Select(JobId.Of)], on, join),
+        };
 
     public static Story Create(string schedule) => Create(Definition(schedule));
 
@@ -101,19 +105,27 @@ internal sealed class Story
         return this;
     }
 
-    public void StartCluster(TimeSpan doubtGrace) => ApplyDecision(JobDecisions.ClusterStarted(Job, Context, doubtGrace));
+    public void StartCluster(TimeSpan doubtGrace) =>
+        ApplyDecision(JobDecisions.ClusterStarted(Job, Context, doubtGrace));
 
     /// <summary>Plans an execution directly, without the schedule or the checks of a manual run.</summary>
     public void InjectExecution(string suffix)
     {
-        var e = new JobEvent.ExecutionPlanned(Job.Name, Now, new ExecutionId(Job.Name, Now, suffix), Trigger.Manual, [new PlannedAttempt(Nodes[0].Name, Nodes[0].Incarnation, 1, Now)]);
+        var e = new JobEvent.ExecutionPlanned(
+            Job.Name,
+            Now,
+            new ExecutionId(Job.Name, Now, suffix),
+            Trigger.Manual,
+            [new PlannedAttempt(Nodes[0].Name, Nodes[0].Incarnation, 1, Now)]
+        );
         Events.Add(e);
         State = JobState.Apply(State, e);
     }
 
     public void MarkStarted(AttemptId id) => started.Add(id);
 
-    public void Finish(AttemptId id, Outcome outcome) => FinishWith(id, new AttemptResult(outcome, null, $"it was {outcome}", Now.AddMilliseconds(-10), Now));
+    public void Finish(AttemptId id, Outcome outcome) =>
+        FinishWith(id, new AttemptResult(outcome, null, $"it was {outcome}", Now.AddMilliseconds(-10), Now));
 
     public void FinishWith(AttemptId id, AttemptResult result) => ApplyRule(d => Results.Finish(d, id, result));
 
@@ -124,13 +136,34 @@ internal sealed class Story
     /// <summary>Confirms every pending revocation, as the executors would.</summary>
     public void DisarmAll()
     {
-        foreach (var id in Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).Select(a => a.Id).ToList()) ConfirmDisarmed(id);
+        foreach (
+            var id in Job
+                .Open.SelectMany(o => o.Attempts)
+                .Where(a => a.Phase == AttemptPhase.Revoking)
+                .Select(a => a.Id)
+                .ToList()
+        )
+            ConfirmDisarmed(id);
     }
 
-    public void ReceiveUpstreamResult(string parent, double dueSeconds, Outcome outcome = Outcome.Succeeded, long number = 1, string suffix = "") => ApplyRule(d => Joins.ApplyParentResults(
-        d, JobId.Of(parent), 7, [new UndeliveredEnd(number, Noon.AddSeconds(dueSeconds), suffix, outcome, Now, [JobId.Of("j")])]));
+    public void ReceiveUpstreamResult(
+        string parent,
+        double dueSeconds,
+        Outcome outcome = Outcome.Succeeded,
+        long number = 1,
+        string suffix = ""
+    ) =>
+        ApplyRule(d =>
+            Joins.ApplyParentResults(
+                d,
+                JobId.Of(parent),
+                7,
+                [new UndeliveredEnd(number, Noon.AddSeconds(dueSeconds), suffix, outcome, Now, [JobId.Of("j")])]
+            )
+        );
 
-    public void AcknowledgeDelivery(string dependent, long number) => ApplyDecision(Joins.RecordDelivery(Job, Context, JobId.Of(dependent), number));
+    public void AcknowledgeDelivery(string dependent, long number) =>
+        ApplyDecision(Joins.RecordDelivery(Job, Context, JobId.Of(dependent), number));
 
     public void RemoveNode(string node)
     {
@@ -147,7 +180,8 @@ internal sealed class Story
         ApplyRule(d => Results.HandleNodeLeaving(d, drained.Incarnation));
     }
 
-    public AttemptId FirstAttempt(double dueSeconds, string node = "a") => new(ExecutionId.Scheduled(JobId.Of("j"), Noon.AddSeconds(dueSeconds)), node, 1);
+    public AttemptId FirstAttempt(double dueSeconds, string node = "a") =>
+        new(ExecutionId.Scheduled(JobId.Of("j"), Noon.AddSeconds(dueSeconds)), node, 1);
 
     /// <summary>Due times of the open executions, in seconds after noon.</summary>
     public double[] OpenDueTimes => [.. Job.Open.Select(o => Seconds(o.Due)).Order()];
@@ -160,7 +194,8 @@ internal sealed class Story
     public Story SetCalendars(params CalendarDefinition[] calendars)
     {
         Calendars = CalendarCatalogue.Create(Calendars.Version + 1, calendars);
-        if (State is not null) ApplyDecision(JobDecisions.CalendarsChanged(State, Context));
+        if (State is not null)
+            ApplyDecision(JobDecisions.CalendarsChanged(State, Context));
         return this;
     }
 
@@ -183,17 +218,20 @@ internal sealed class Story
 
     public PlanningContext PlanningContext => Context;
 
-    private PlanningContext Context => new(Now, ArmAhead, TimeSpan.FromSeconds(10), Nodes)
-    {
-        HasStarted = started.Contains,
-        Calendars = Calendars,
-        Stopped = Stopped,
-        PauseRules = Rules,
-        Rollback = Rollback,
-        Runaway = Runaway,
-        Slots = Slots,
-        Dependents = Dependents.IsEmpty ? ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty : ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(JobId.Of("j"), Dependents),
-    };
+    private PlanningContext Context =>
+        new(Now, ArmAhead, TimeSpan.FromSeconds(10), Nodes)
+        {
+            HasStarted = started.Contains,
+            Calendars = Calendars,
+            Stopped = Stopped,
+            PauseRules = Rules,
+            Rollback = Rollback,
+            Runaway = Runaway,
+            Slots = Slots,
+            Dependents = Dependents.IsEmpty
+                ? ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty
+                : ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(JobId.Of("j"), Dependents),
+        };
 
     private void ApplyRule(Action<Decision> rule)
     {

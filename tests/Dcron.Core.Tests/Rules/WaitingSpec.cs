@@ -9,7 +9,10 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class WaitingSpec
 {
-    private static readonly Target Eu = new(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), 1) { Wait = TimeSpan.FromMinutes(10) };
+    private static readonly Target Eu = new(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), 1)
+    {
+        Wait = TimeSpan.FromMinutes(10),
+    };
 
     [Fact]
     public void Skips_with_a_reason_after_the_targets_wait_time()
@@ -45,12 +48,15 @@ public sealed class WaitingSpec
     {
         var story = new Story { Nodes = [] };
         story.Put(Story.Definition("@every 60s") with { Target = Eu });
-        for (var t = 60; t <= 300; t += 60) story.At(t).Plan();
+        for (var t = 60; t <= 300; t += 60)
+            story.At(t).Plan();
         story.Nodes.Add(Story.Node("a", 1, ("dc", "eu")));
         story.At(301).Plan();
 
         Assert.Equal([60.0, 120, 180, 240, 300], story.OpenDueTimes);
-        Assert.All(story.Job.Open, o => Assert.Equal(("a", AttemptPhase.Armed), (o.Attempts.Single().Id.Node, o.Attempts.Single().Phase)));
+        Assert.All(story.Job.Open, o =>
+            Assert.Equal(("a", AttemptPhase.Armed), (o.Attempts.Single().Id.Node, o.Attempts.Single().Phase))
+        );
         Assert.Empty(story.Skips);
     }
 
@@ -64,7 +70,9 @@ public sealed class WaitingSpec
         story.At(61).Plan();
 
         Assert.Equal(["a", "b"], story.Job.Open.Single().Attempts.Select(a => a.Id.Node).Order());
-        Assert.All(story.Job.Open.Single().Attempts, a => Assert.Equal((AttemptPhase.Armed, 1), (a.Phase, a.Id.Number)));
+        Assert.All(story.Job.Open.Single().Attempts, a =>
+            Assert.Equal((AttemptPhase.Armed, 1), (a.Phase, a.Id.Number))
+        );
     }
 
     [Fact]
@@ -110,7 +118,10 @@ public sealed class WaitingSpec
         story.At(61).Pause();
 
         Assert.Empty(story.Job.Open);
-        Assert.Equal((Outcome.Cancelled, "the job was paused before it started"), (story.EndedExecutions.Single().Outcome, story.EndedExecutions.Single().Reason));
+        Assert.Equal(
+            (Outcome.Cancelled, "the job was paused before it started"),
+            (story.EndedExecutions.Single().Outcome, story.EndedExecutions.Single().Reason)
+        );
     }
 
     [Fact]
@@ -119,20 +130,43 @@ public sealed class WaitingSpec
         var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2)] };
         story.Put(Story.Definition("@every 60s") with { Target = Eu with { Nodes = 2 } });
         story.At(60.5).Plan();
-        story.At(61).Put(Story.Definition("@every 60s") with { Target = new Target(ImmutableSortedDictionary<string, string>.Empty, 2) });
+        story
+            .At(61)
+            .Put(
+                Story.Definition("@every 60s") with
+                {
+                    Target = new Target(ImmutableSortedDictionary<string, string>.Empty, 2),
+                }
+            );
 
-        Assert.Equal(["a", "b"], story.Job.Open.Single(o => o.Due == Story.Noon.AddSeconds(60)).Attempts.Select(a => a.Id.Node).Order());
+        Assert.Equal(
+            ["a", "b"],
+            story.Job.Open.Single(o => o.Due == Story.Noon.AddSeconds(60)).Attempts.Select(a => a.Id.Node).Order()
+        );
     }
 
     [Fact]
     public void Names_the_closest_matching_nodes()
     {
         var target = new Target(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu").Add("disk", "ssd"), 1);
-        NodeInfo[] nodes = [Story.Node("a", 1, ("dc", "us")), Story.Node("b", 2, ("dc", "eu"), ("disk", "hdd")), Story.Node("c", 3, ("disk", "ssd"))];
+        NodeInfo[] nodes =
+        [
+            Story.Node("a", 1, ("dc", "us")),
+            Story.Node("b", 2, ("dc", "eu"), ("disk", "hdd")),
+            Story.Node("c", 3, ("disk", "ssd")),
+        ];
 
         Assert.Equal(
             "no eligible node: none of 3 executors has dc=eu and disk=ssd; nearest: b (lacks disk=ssd), c (lacks dc=eu)",
-            Targeting.WhyNoEligibleNode(target, nodes));
-        Assert.EndsWith("and 7 more", Targeting.WhyNoEligibleNode(target, [.. Enumerable.Range(0, 10).Select(i => Story.Node($"n{i}", i, ("dc", "eu")))]), StringComparison.Ordinal);
+            Targeting.WhyNoEligibleNode(target, nodes)
+        );
+        Assert.EndsWith(
+            "and 7 more",
+            Targeting.WhyNoEligibleNode(
+                target,
+                [.. Enumerable.Range(0, 10).Select(i => Story.Node($"n{i}", i, ("dc", "eu")))]
+            ),
+            StringComparison.Ordinal
+        );
     }
 }

@@ -27,8 +27,17 @@ public sealed class JobsHealthSpec
     [InlineData("failed", Outcome.Succeeded, "failed: exit code 1: disk full")]
     [InlineData("failed", Outcome.TimedOut, "timed out: too slow")]
     [InlineData("of-a-later-release", Outcome.Succeeded, "failed: of-a-later-release")]
-    public void A_job_is_failing_while_an_alert_fires_or_its_last_run_failed(string alerts, Outcome last, string? expected) =>
-        Assert.Equal(expected, JobFindings.Evaluate(Job("a", alerts, last), null) is { } problem ? $"{problem.StatusText}: {problem.Finding.Cause}" : null);
+    public void A_job_is_failing_while_an_alert_fires_or_its_last_run_failed(
+        string alerts,
+        Outcome last,
+        string? expected
+    ) =>
+        Assert.Equal(
+            expected,
+            JobFindings.Evaluate(Job("a", alerts, last), null) is { } problem
+                ? $"{problem.StatusText}: {problem.Finding.Cause}"
+                : null
+        );
 
     [Theory]
     [InlineData(2, 1)]
@@ -36,7 +45,10 @@ public sealed class JobsHealthSpec
     public void Failures_below_the_alert_threshold_leave_a_job_healthy(int failures, int healthy)
     {
         var job = Job("a", "", Outcome.Failed) with { ConsecutiveFailures = failures };
-        job = job with { Definition = job.Definition with { Alerts = job.Definition.Alerts with { AfterFailures = 3 } } };
+        job = job with
+        {
+            Definition = job.Definition with { Alerts = job.Definition.Alerts with { AfterFailures = 3 } },
+        };
 
         Assert.Equal(healthy, JobsHealth.Evaluate([job], JobBlockers.None).Healthy);
     }
@@ -47,7 +59,10 @@ public sealed class JobsHealthSpec
     [InlineData(Pause.ByFailureGuard, 0, 1)]
     public void Only_a_pause_by_a_user_hides_a_problem(string by, int paused, int failing)
     {
-        var health = JobsHealth.Evaluate([Job("a", "failed", Outcome.Failed) with { Pause = new Pause(Due, "why") { By = by } }], JobBlockers.None);
+        var health = JobsHealth.Evaluate(
+            [Job("a", "failed", Outcome.Failed) with { Pause = new Pause(Due, "why") { By = by } }],
+            JobBlockers.None
+        );
 
         Assert.Equal((paused, failing), (health.Paused, health.Failing.Length));
     }
@@ -60,55 +75,95 @@ public sealed class JobsHealthSpec
     [InlineData("top", "any", "top")]
     public void Lists_the_paused_upstream_jobs_that_block_a_dependent_job(string paused, string join, string expected)
     {
-        var jobs = Workflows.ParseViews(Workflows.Diamond)
-            .ConvertAll(job => paused.Split(' ').Contains(job.Definition.Name.Value) ? job with { Pause = new Pause(Due, "") } : job);
-        var document = JsonElement.Parse($$"""{"after": {"jobs": ["left", "right"], "join": "{{join}}"}, "work": {"kind": "noop"} }""");
+        var jobs = Workflows
+            .ParseViews(Workflows.Diamond)
+            .ConvertAll(job =>
+                paused.Split(' ').Contains(job.Definition.Name.Value) ? job with { Pause = new Pause(Due, "") } : job
+            );
+        var document = JsonElement.Parse(
+            $$"""{"after": {"jobs": ["left", "right"], "join": "{{join}}"}, "work": {"kind": "noop"} }"""
+        );
         Assert.True(JobDocument.TryRead(document, JobId.Of("join"), out var definition, out _));
         var last = jobs[^1] with { Definition = definition };
 
-        Assert.Equal(expected, string.Join(' ', PausedUpstream.Find(last, name => jobs.Find(job => job.Definition.Name == name))));
+        Assert.Equal(
+            expected,
+            string.Join(' ', PausedUpstream.Find(last, name => jobs.Find(job => job.Definition.Name == name)))
+        );
     }
 
     [Fact]
     public void A_report_lists_firing_and_resolved_alerts_that_no_failure_group_explains()
     {
         Assert.True(RunReportWindow.TryParse("2h", Due.AddHours(1), TimeZoneInfo.Utc, out var window, out _));
-        var later = Job("later", "", Outcome.Succeeded) with { Alerts = [new JobAlert("failed", Due.AddHours(2), "exit code 1")] };
+        var later = Job("later", "", Outcome.Succeeded) with
+        {
+            Alerts = [new JobAlert("failed", Due.AddHours(2), "exit code 1")],
+        };
         var paused = Job("paused", "overdue", Outcome.Succeeded) with { Pause = new Pause(Due, "") };
         JobView[] jobs =
         [
-            Job("a", "too-long", Outcome.Succeeded), Job("b", "too-long", Outcome.Succeeded), Job("done", "", Outcome.Succeeded),
-            Job("explained", "failed overdue", Outcome.Failed), Job("weekly", "failed", Outcome.Failed), later, paused,
+            Job("a", "too-long", Outcome.Succeeded),
+            Job("b", "too-long", Outcome.Succeeded),
+            Job("done", "", Outcome.Succeeded),
+            Job("explained", "failed overdue", Outcome.Failed),
+            Job("weekly", "failed", Outcome.Failed),
+            later,
+            paused,
         ];
         Alert[] history =
         [
-            new(AlertKind.TooLong, "a", Due, "too-long"), new(AlertKind.Overdue, "done", Due, "by `06:00`"), new(AlertKind.Failed, "done", Due, "x"),
-            new(AlertKind.Late, "done", Due.AddDays(-1), "yesterday"), new(AlertKind.Overdue, "hidden", Due, "secret"),
+            new(AlertKind.TooLong, "a", Due, "too-long"),
+            new(AlertKind.Overdue, "done", Due, "by `06:00`"),
+            new(AlertKind.Failed, "done", Due, "x"),
+            new(AlertKind.Late, "done", Due.AddDays(-1), "yesterday"),
+            new(AlertKind.Overdue, "hidden", Due, "secret"),
         ];
 
-        var reported = ReportedAlert.Collect(jobs, history, [new RunReportGroup("", [Workflows.Failed("explained", "exit code 1")], [])], window);
+        var reported = ReportedAlert.Collect(
+            jobs,
+            history,
+            [new RunReportGroup("", [Workflows.Failed("explained", "exit code 1")], [])],
+            window
+        );
 
         Assert.Equal(
             [
-                "Firing: `weekly` failed (exit code 1: disk full).", "Firing: `a` and `b` are taking too long (too-long).",
+                "Firing: `weekly` failed (exit code 1: disk full).",
+                "Firing: `a` and `b` are taking too long (too-long).",
                 "Resolved: `done` missed its deadline (by '06:00').",
             ],
-            reported.Select(alert => alert.Sentence));
+            reported.Select(alert => alert.Sentence)
+        );
     }
 
     [Fact]
     public void Only_successes_raise_the_longest_duration()
     {
-        (Outcome, int)[] runs = [(Outcome.Succeeded, 7), (Outcome.Succeeded, 3), (Outcome.TimedOut, 60), (Outcome.Cancelled, 90), (Outcome.Lost, 99)];
+        (Outcome, int)[] runs =
+        [
+            (Outcome.Succeeded, 7),
+            (Outcome.Succeeded, 3),
+            (Outcome.TimedOut, 60),
+            (Outcome.Cancelled, 90),
+            (Outcome.Lost, 99),
+        ];
 
-        var counters = runs.Aggregate(Counters.None, (sum, run) => sum.Add(new AttemptResult(run.Item1, 0, "", Due, Due.AddSeconds(run.Item2))));
+        var counters = runs.Aggregate(Counters.None, (sum, run) =>
+            sum.Add(new AttemptResult(run.Item1, 0, "", Due, Due.AddSeconds(run.Item2)))
+        );
 
         Assert.Equal(new Durations(TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(7), 2), counters.Durations);
     }
 
     private static JobView Job(string name, string alerts, Outcome last)
     {
-        var reason = last switch { Outcome.Failed => "exit code 1", Outcome.TimedOut => "too slow", _ => "" };
+        var reason = last switch
+        {
+            Outcome.Failed => "exit code 1",
+            Outcome.TimedOut => "too slow",
+            _ => "",
+        };
         return Workflows.ParseViews(name)[0] with
         {
             Last = [new LastOutcome(ExecutionId.Scheduled(JobId.Of(name), Due), last, reason, Due)],

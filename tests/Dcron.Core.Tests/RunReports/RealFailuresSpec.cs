@@ -6,10 +6,18 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.RunReports;
 
-/// <summary>Cause extraction on the output of real programs. Failures/capture.sh has the command that produced each fixture.</summary>
+/// <summary>
+/// Cause extraction on the output of real programs. Failures/capture.sh has the command that produced each fixture.
+/// </summary>
 public sealed class RealFailuresSpec
 {
-    private static readonly string FixtureDirectory = Path.Combine(Repository.Root, "tests", "Dcron.Core.Tests", "RunReports", "Failures");
+    private static readonly string FixtureDirectory = Path.Combine(
+        Repository.Root,
+        "tests",
+        "Dcron.Core.Tests",
+        "RunReports",
+        "Failures"
+    );
 
     [Theory]
     [InlineData("python-key-chf", "KeyError: 'CHF'")]
@@ -41,36 +49,59 @@ public sealed class RealFailuresSpec
     [InlineData("tar-corrupt", "gzip: stdin: not in gzip format")]
     [InlineData("tar-child", "tar (child): /srv/in/data.tgz: Cannot open: No such file or directory")]
     [InlineData("rsync-missing", "rsync: [sender] change_dir \"/srv/in\" failed: No such file or directory (2)")]
-    [InlineData("rsync-full-a", "rsync: [receiver] write failed on \"/srv/backup/orders.dump\": No space left on device (28)")]
-    [InlineData("rsync-refused", "rsync: [sender] failed to connect to 127.0.0.1 (127.0.0.1): Connection refused (111)")]
+    [InlineData(
+        "rsync-full-a",
+        "rsync: [receiver] write failed on \"/srv/backup/orders.dump\": No space left on device (28)"
+    )]
+    [InlineData(
+        "rsync-refused",
+        "rsync: [sender] failed to connect to 127.0.0.1 (127.0.0.1): Connection refused (111)"
+    )]
     [InlineData("curl-404", "curl: (22) The requested URL returned error: 404")]
-    [InlineData("curl-refused", "curl: (7) Failed to connect to 127.0.0.1 port 1 after 0 ms: Couldn't connect to server")]
+    [InlineData(
+        "curl-refused",
+        "curl: (7) Failed to connect to 127.0.0.1 port 1 after 0 ms: Couldn't connect to server"
+    )]
     [InlineData("psql-column", "column \"vat_rate\" does not exist")]
     [InlineData("psql-aborted", "psql:load.sql:2: ERROR:  column \"vat_rate\" does not exist")]
     [InlineData("psql-duplicate", "duplicate key value violates unique constraint \"orders_pkey\"")]
-    [InlineData("psql-refused", "psql: error: connection to server at \"127.0.0.1\", port 18474 failed: Connection refused")]
+    [InlineData(
+        "psql-refused",
+        "psql: error: connection to server at \"127.0.0.1\", port 18474 failed: Connection refused"
+    )]
     [InlineData("shell-command", "bash: line 1: pg_dmp: command not found")]
     public void Finds_the_cause_in_stored_raw_and_marked_output(string fixture, string cause)
     {
         var stored = Read(fixture);
         var marked = string.Join('\n', stored.Split('\n').Select(line => ShellWork.StderrMark + line));
 
-        Assert.All([stored, stored.Replace('\u241B', '\e'), marked], output => Assert.Equal(cause, OutputLines.FindCause(OutputLines.Split(output))));
+        Assert.All([stored, stored.Replace('\u241B', '\e'), marked], output =>
+            Assert.Equal(cause, OutputLines.FindCause(OutputLines.Split(output)))
+        );
     }
 
     [Fact]
     public void Groups_only_fixtures_that_share_a_cause()
     {
-        var groups = Directory.GetFiles(FixtureDirectory, "*.txt").Select(file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal)
-            .GroupBy(fixture => OutputLines.ToGroupingKey(OutputLines.FindCause(OutputLines.Split(Read(fixture)))!)).Where(group => group.Count() > 1);
+        var groups = Directory
+            .GetFiles(FixtureDirectory, "*.txt")
+            .Select(file => Path.GetFileNameWithoutExtension(file))
+            .Order(StringComparer.Ordinal)
+            .GroupBy(fixture => OutputLines.ToGroupingKey(OutputLines.FindCause(OutputLines.Split(Read(fixture)))!))
+            .Where(group => group.Count() > 1);
 
         Assert.Equal(
             [
                 "cp-full-a cp-full-b dotnet-inner java-caused-by make-full node-full-a node-full-b python-full rsync-full-a rsync-full-b "
                     + "tar-full-a tar-full-b tar-gzip",
-                "cp-missing-a cp-missing-b", "make-config make-nested", "make-own node-ledger", "python-missing-a python-missing-b", "tar-stat tar-verbose",
+                "cp-missing-a cp-missing-b",
+                "make-config make-nested",
+                "make-own node-ledger",
+                "python-missing-a python-missing-b",
+                "tar-stat tar-verbose",
             ],
-            groups.Select(group => string.Join(' ', group)));
+            groups.Select(group => string.Join(' ', group))
+        );
     }
 
     [Theory]

@@ -11,7 +11,8 @@ public sealed class RerunOrderSpec
 {
     private static readonly DateTimeOffset Now = Due.AddDays(5);
 
-    /// <param name="states">States of the diamond workflow's jobs for the previous day, as <c>job=state@secondsAgo</c>.</param>
+    /// <param name="states">States of the diamond workflow's jobs for the previous day, as
+    /// <c>job=state@secondsAgo</c>.</param>
     [Theory]
     [InlineData("", true)]
     [InlineData("left=open", false)]
@@ -29,8 +30,14 @@ public sealed class RerunOrderSpec
     [InlineData("top=later", true)]
     public void The_next_due_time_waits_for_the_whole_workflow(string states, bool isReady)
     {
-        var given = states.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(one => one.Split('=')).ToDictionary(one => one[0], one => one[1]);
-        var jobs = ParseViews(Diamond).ConvertAll(job => given.TryGetValue(job.Definition.Name.Value, out var state) ? WithState(job, state) : job);
+        var given = states
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(one => one.Split('='))
+            .ToDictionary(one => one[0], one => one[1]);
+        var jobs = ParseViews(Diamond)
+            .ConvertAll(job =>
+                given.TryGetValue(job.Definition.Name.Value, out var state) ? WithState(job, state) : job
+            );
 
         Assert.Equal(isReady, RerunOrder.IsReady(jobs, Due.AddDays(1), Now));
     }
@@ -44,7 +51,10 @@ public sealed class RerunOrderSpec
             ["later"] => job with { Open = [new ExecutionView(id with { Due = Now }, Trigger.Schedule, 1, [])] },
             ["paused"] => job with { Pause = new Pause(Now, "") },
             ["no-node"] => job with { Waiting = [new WaitingJoin(Due, "", [], [])] },
-            var end => job with { Last = [new LastOutcome(id, Enum.Parse<Outcome>(end[0]), "", Now.AddSeconds(-int.Parse(end[1])))] },
+            var end => job with
+            {
+                Last = [new LastOutcome(id, Enum.Parse<Outcome>(end[0]), "", Now.AddSeconds(-int.Parse(end[1])))],
+            },
         };
     }
 }

@@ -34,7 +34,16 @@ public sealed class RunReportWindowSpec
     {
         Assert.True(RunReportWindow.TryParse(words, Now, Berlin, out var window, out var problem), problem);
         Assert.Equal($"{from} to {to}, Europe/Berlin", window.DisplayRange);
-        Assert.True(RunReportWindow.TryParse(window.AbsoluteRangeText, Now.AddDays(3), TimeZoneInfo.Utc, out var linked, out problem), problem);
+        Assert.True(
+            RunReportWindow.TryParse(
+                window.AbsoluteRangeText,
+                Now.AddDays(3),
+                TimeZoneInfo.Utc,
+                out var linked,
+                out problem
+            ),
+            problem
+        );
         Assert.Equal((window.From, window.To), (linked.From, linked.To));
     }
 

@@ -7,7 +7,8 @@ namespace Dcron.Core.Tests.RunReports;
 
 public sealed class WorkflowGraphSpec
 {
-    /// <param name="drawn">The expected layers, separated by bars. A name in parentheses is an edge that crosses the layer.</param>
+    /// <param name="drawn">The expected layers, separated by bars. A name in parentheses is an edge that crosses the
+    /// layer.</param>
     [Theory]
     [InlineData("a", "a", "")]
     [InlineData("a b:a c:b other", "b", "a | b | c")]
@@ -28,9 +29,14 @@ public sealed class WorkflowGraphSpec
     [Fact]
     public void A_diamond_forks_and_joins()
     {
-        var edges = WorkflowLayout.BuildLayers(ParseChains(Diamond).GetWorkflowAround(JobId.Of("left"), _ => false).Steps).SelectMany(layer => layer.Edges);
+        var edges = WorkflowLayout
+            .BuildLayers(ParseChains(Diamond).GetWorkflowAround(JobId.Of("left"), _ => false).Steps)
+            .SelectMany(layer => layer.Edges);
 
-        Assert.Equal(["top 50 25", "top 50 75", "left 25 50", "right 75 50"], edges.Select(edge => $"{edge.Parent} {edge.From} {edge.To}"));
+        Assert.Equal(
+            ["top 50 25", "top 50 75", "left 25 50", "right 75 50"],
+            edges.Select(edge => $"{edge.Parent} {edge.From} {edge.To}")
+        );
     }
 
     [Fact]
@@ -39,8 +45,14 @@ public sealed class WorkflowGraphSpec
         for (var seed = 0; seed < 50; seed++)
         {
             var random = new Random(seed);
-            var jobs = Enumerable.Range(1, 39).Select(i => $"j{i}:" + string.Join(',', Enumerable.Range(0, 3).Select(_ => $"j{random.Next(i)}").Distinct()));
-            var steps = ParseChains("j0 " + string.Join(' ', jobs)).GetWorkflowAround(JobId.Of($"j{random.Next(40)}"), _ => false).Steps;
+            var jobs = Enumerable
+                .Range(1, 39)
+                .Select(i =>
+                    $"j{i}:" + string.Join(',', Enumerable.Range(0, 3).Select(_ => $"j{random.Next(i)}").Distinct())
+                );
+            var steps = ParseChains("j0 " + string.Join(' ', jobs))
+                .GetWorkflowAround(JobId.Of($"j{random.Next(40)}"), _ => false)
+                .Steps;
             var layers = WorkflowLayout.BuildLayers(steps);
 
             var dependencies = steps.Sum(step => step.Parents.Count(parent => steps.Any(other => other.Job == parent)));
@@ -57,7 +69,10 @@ public sealed class WorkflowGraphSpec
         var run = chains.GetWorkflowAround(JobId.Of("j400"), job => job.Value == "j3");
 
         Assert.Equal((WorkflowRun.MaxSteps, 470), (run.Steps.Length, run.Omitted));
-        Assert.Superset(new HashSet<string> { "j3", "j399", "j400", "j401" }, run.Steps.Select(step => step.Job.Value).ToHashSet());
+        Assert.Superset(
+            new HashSet<string> { "j3", "j399", "j400", "j401" },
+            run.Steps.Select(step => step.Job.Value).ToHashSet()
+        );
     }
 
     [Fact]
@@ -67,8 +82,15 @@ public sealed class WorkflowGraphSpec
 
         var steps = chains.GetWorkflowAround(JobId.Of("join"), _ => false).Steps;
 
-        Assert.Equal(["top<>0", "left<top>0", "join<left>1"], steps.Select(step => $"{step.Job}<{string.Join(',', step.Parents)}>{step.HiddenParents}"));
-        Assert.DoesNotContain("right", chains.Redact(Blocked("join", by: "right").Entry.Reason), StringComparison.Ordinal);
+        Assert.Equal(
+            ["top<>0", "left<top>0", "join<left>1"],
+            steps.Select(step => $"{step.Job}<{string.Join(',', step.Parents)}>{step.HiddenParents}")
+        );
+        Assert.DoesNotContain(
+            "right",
+            chains.Redact(Blocked("join", by: "right").Entry.Reason),
+            StringComparison.Ordinal
+        );
         Assert.Contains("'left'", chains.Redact(Blocked("join", by: "left").Entry.Reason), StringComparison.Ordinal);
     }
 
@@ -77,15 +99,24 @@ public sealed class WorkflowGraphSpec
     {
         DueFate[] fates =
         [
-            Failed("left", "no rates"), Failed("right", "no disk"), Blocked("join", by: "left"),
-            Failed("right", "no disk", day: 1), Blocked("join", by: "right", day: 1), Failed("aside", "unrelated"),
+            Failed("left", "no rates"),
+            Failed("right", "no disk"),
+            Blocked("join", by: "left"),
+            Failed("right", "no disk", day: 1),
+            Blocked("join", by: "right", day: 1),
+            Failed("aside", "unrelated"),
         ];
 
         var groups = RootCauses.GroupByCause(fates, ParseChains(Diamond + " aside:top"), _ => null);
 
         Assert.Equal(
             ["aside: aside 2", "left: left 2, right 2", "right: right 3, right 2, left 2"],
-            groups.Select(group => $"{group.Root.Job}: {string.Join(", ", group.Repairs.Select(id => $"{id.Job} {id.Due.Day}"))}").Order());
+            groups
+                .Select(group =>
+                    $"{group.Root.Job}: {string.Join(", ", group.Repairs.Select(id => $"{id.Job} {id.Due.Day}"))}"
+                )
+                .Order()
+        );
     }
 
     [Fact]
@@ -93,13 +124,26 @@ public sealed class WorkflowGraphSpec
     {
         DueFate[] fates =
         [
-            Failed("x", "disk full"), Failed("y", "disk full"), Failed("z", "disk full"), Failed("w", "disk full"), Blocked("after-x", by: "x"),
-            Failed("alone", "typo"), Failed("left", "no rates"), Failed("right", "no key"), Blocked("join", by: "left"), Blocked("end", by: "left"),
+            Failed("x", "disk full"),
+            Failed("y", "disk full"),
+            Failed("z", "disk full"),
+            Failed("w", "disk full"),
+            Blocked("after-x", by: "x"),
+            Failed("alone", "typo"),
+            Failed("left", "no rates"),
+            Failed("right", "no key"),
+            Blocked("join", by: "left"),
+            Blocked("end", by: "left"),
         ];
 
-        var groups = RootCauses.GroupByCause(fates, ParseChains(Diamond + " end:join x y z w after-x:x alone"), _ => null);
+        var groups = RootCauses.GroupByCause(fates, ParseChains(Diamond + " end:join x y z w after-x:x alone"), _ =>
+            null
+        );
 
-        Assert.Equal(["no rates 2", "no key 2", "disk full 1", "typo 0"], groups.Select(group => $"{group.Cause} {group.BlockedJobs.Count()}"));
+        Assert.Equal(
+            ["no rates 2", "no key 2", "disk full 1", "typo 0"],
+            groups.Select(group => $"{group.Cause} {group.BlockedJobs.Count()}")
+        );
     }
 
     [Fact]
@@ -107,11 +151,16 @@ public sealed class WorkflowGraphSpec
     {
         var jobs = ParseViews(Diamond);
         var id = ExecutionId.Scheduled(JobId.Of("top"), Due);
-        LastOutcome manual = new(id with { Due = Due.AddHours(1), Suffix = "m1" }, Outcome.Succeeded, "", Due), scheduled = manual with { Execution = id };
+        LastOutcome manual = new(id with { Due = Due.AddHours(1), Suffix = "m1" }, Outcome.Succeeded, "", Due),
+            scheduled = manual with { Execution = id };
         var chains = new JobChains(name => jobs.Find(job => job.Definition.Name == name));
         Assert.Null(chains.LatestDue(JobId.Of("join"), Due.AddHours(2)));
 
-        jobs[0] = jobs[0] with { Last = [manual, scheduled], Open = [new(id with { Due = Due.AddDays(1) }, Trigger.Schedule, 1, [])] };
+        jobs[0] = jobs[0] with
+        {
+            Last = [manual, scheduled],
+            Open = [new(id with { Due = Due.AddDays(1) }, Trigger.Schedule, 1, [])],
+        };
 
         Assert.Equal(Due, chains.LatestDue(JobId.Of("join"), Due.AddHours(2)));
     }
@@ -121,7 +170,10 @@ public sealed class WorkflowGraphSpec
     {
         var names = "join k left right top zed".Split(' ').Select(name => JobId.Of(name)).ToList();
 
-        Assert.Equal("top left right join zed k", string.Join(' ', ParseChains(Diamond + " zed k:zed").ByWorkflow(names)));
+        Assert.Equal(
+            "top left right join zed k",
+            string.Join(' ', ParseChains(Diamond + " zed k:zed").ByWorkflow(names))
+        );
     }
 
     [Theory]
@@ -134,6 +186,9 @@ public sealed class WorkflowGraphSpec
         var grid = RunGrid.Create([JobId.Of("b"), JobId.Of("a")], fates);
 
         Assert.Equal((RunGrid.MaxColumns, Due, hasOlder), (grid.Columns.Length, grid.Columns[0], grid.HasOlder));
-        Assert.Equal([".x.", "x.x"], grid.Rows.Select(row => string.Concat(row.Cells.Take(3).Select(cell => cell is null ? '.' : 'x'))));
+        Assert.Equal(
+            [".x.", "x.x"],
+            grid.Rows.Select(row => string.Concat(row.Cells.Take(3).Select(cell => cell is null ? '.' : 'x')))
+        );
     }
 }

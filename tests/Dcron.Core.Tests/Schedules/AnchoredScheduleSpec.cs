@@ -24,7 +24,13 @@ public sealed class AnchoredScheduleSpec
         var schedule = Parse($"@every {text}", zone);
         var at = DateTimeOffset.MinValue;
 
-        Assert.Equal(expected, string.Join(", ", Enumerable.Range(0, 3).Select(_ => (at = schedule.Next(at)!.Value).ToString("MM-dd HH:mm"))));
+        Assert.Equal(
+            expected,
+            string.Join(
+                ", ",
+                Enumerable.Range(0, 3).Select(_ => (at = schedule.Next(at)!.Value).ToString("MM-dd HH:mm"))
+            )
+        );
     }
 
     [Theory]
@@ -37,28 +43,42 @@ public sealed class AnchoredScheduleSpec
     public void Follows_clock_changes_as_a_fixed_cron_time_does(string zone, int hour, int minute)
     {
         var start = new DateTimeOffset(2011, 1, 10, 0, 0, 0, TimeSpan.Zero);
-        var daily = (Parse($"@every 1d from 2011-01-02T{hour:00}:{minute:00}", zone), Parse($"{minute} {hour} * * *", zone));
-        var weekly = (Parse($"@every 1w from 2011-01-02T{hour:00}:{minute:00}", zone), Parse($"{minute} {hour} * * SUN", zone));
+        var daily = (
+            Parse($"@every 1d from 2011-01-02T{hour:00}:{minute:00}", zone),
+            Parse($"{minute} {hour} * * *", zone)
+        );
+        var weekly = (
+            Parse($"@every 1w from 2011-01-02T{hour:00}:{minute:00}", zone),
+            Parse($"{minute} {hour} * * SUN", zone)
+        );
 
         foreach (var (anchored, cron) in new[] { daily, weekly })
-            for (var at = start; at < start.AddYears(2); at = at.AddMinutes(50)) Assert.Equal(cron.Next(at), anchored.Next(at));
+            for (var at = start; at < start.AddYears(2); at = at.AddMinutes(50))
+                Assert.Equal(cron.Next(at), anchored.Next(at));
     }
 
     [Fact]
-    public void Counts_from_a_start_long_ago() => Assert.Equal(
-        DateTimeOffset.Parse("2027-01-01T00:00:07Z"), Parse("@every 10s from 1970-01-01T00:00:07Z", null).Next(DateTimeOffset.Parse("2026-12-31T23:59:57.5Z")));
+    public void Counts_from_a_start_long_ago() =>
+        Assert.Equal(
+            DateTimeOffset.Parse("2027-01-01T00:00:07Z"),
+            Parse("@every 10s from 1970-01-01T00:00:07Z", null).Next(DateTimeOffset.Parse("2026-12-31T23:59:57.5Z"))
+        );
 
     [Theory]
     [InlineData("1s")]
     [InlineData("1d")]
     [InlineData("10000000d")]
-    public void Has_no_due_time_after_the_maximum_date(string period) => Assert.Null(Parse($"@every {period} from 2027-01-08", Berlin).Next(DateTimeOffset.MaxValue));
+    public void Has_no_due_time_after_the_maximum_date(string period) =>
+        Assert.Null(Parse($"@every {period} from 2027-01-08", Berlin).Next(DateTimeOffset.MaxValue));
 
     [Theory]
     [InlineData("@every 2w from 2027-01-08", "every 14 days from 8 January 2027 at 00:00")]
     [InlineData("@every 90m from 2027-01-08T05:00:30Z", "every 90 minutes from 8 January 2027 at 06:00:30")]
     public void Is_described_in_its_own_time_zone(string text, string words) =>
-        Assert.Equal((words, Berlin), (ScheduleWords.Describe(Parse(text, Berlin)), ScheduleWords.ZoneOf(Parse(text, Berlin))));
+        Assert.Equal(
+            (words, Berlin),
+            (ScheduleWords.Describe(Parse(text, Berlin)), ScheduleWords.ZoneOf(Parse(text, Berlin)))
+        );
 
     private static Schedule Parse(string text, string? zone) => ScheduleParser.Parse(text, zone, JobId.Of("a"));
 }

@@ -18,47 +18,68 @@ public sealed class CronPropertiesSpec
     public void Next_agrees_with_brute_force_across_every_clock_change()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
-        Gen.Select(CronSample.Any, Change, Start).Seeded().Sample(
-            (sample, change, start) =>
-            {
-                var after = change.At.AddMinutes(start);
-                var until = after.AddDays(3);
-                var expected = DueTimesByBruteForce.Find(sample.Matches, sample.Repeats, change.Zone, after, until, TimeSpan.FromMinutes(1));
-                if (!TryParse(sample.Text, change.ZoneId, out var schedule)) Assert.Empty(expected);
-                else Assert.Equal(expected, GetDueTimes(schedule!, after, until));
-            },
-            iter: 500);
+        Gen.Select(CronSample.Any, Change, Start)
+            .Seeded()
+            .Sample(
+                (sample, change, start) =>
+                {
+                    var after = change.At.AddMinutes(start);
+                    var until = after.AddDays(3);
+                    var expected = DueTimesByBruteForce.Find(
+                        sample.Matches,
+                        sample.Repeats,
+                        change.Zone,
+                        after,
+                        until,
+                        TimeSpan.FromMinutes(1)
+                    );
+                    if (!TryParse(sample.Text, change.ZoneId, out var schedule))
+                        Assert.Empty(expected);
+                    else
+                        Assert.Equal(expected, GetDueTimes(schedule!, after, until));
+                },
+                iter: 500
+            );
     }
 
     [Fact]
     public void Next_strictly_increases_in_whole_seconds_of_utc() =>
-        Gen.Select(CronSample.Any, Change, Gen.Long[-5 * TimeSpan.TicksPerDay, 5 * TimeSpan.TicksPerDay]).Seeded().Sample(
-            (sample, change, ticks) =>
-            {
-                if (!TryParse(sample.Text, change.ZoneId, out var schedule)) return;
-                var previous = new DateTimeOffset(change.At.AddTicks(ticks));
-                for (var i = 0; i < 50 && schedule!.Next(previous) is { } next; i++)
+        Gen.Select(CronSample.Any, Change, Gen.Long[-5 * TimeSpan.TicksPerDay, 5 * TimeSpan.TicksPerDay])
+            .Seeded()
+            .Sample(
+                (sample, change, ticks) =>
                 {
-                    Assert.True(next > previous);
-                    Assert.Equal(0, next.Ticks % TimeSpan.TicksPerSecond);
-                    Assert.Equal(TimeSpan.Zero, next.Offset);
-                    previous = next;
-                }
-            },
-            iter: 1000);
+                    if (!TryParse(sample.Text, change.ZoneId, out var schedule))
+                        return;
+                    var previous = new DateTimeOffset(change.At.AddTicks(ticks));
+                    for (var i = 0; i < 50 && schedule!.Next(previous) is { } next; i++)
+                    {
+                        Assert.True(next > previous);
+                        Assert.Equal(0, next.Ticks % TimeSpan.TicksPerSecond);
+                        Assert.Equal(TimeSpan.Zero, next.Offset);
+                        previous = next;
+                    }
+                },
+                iter: 1000
+            );
 
     [Fact]
     public void Next_does_not_depend_on_where_the_search_begins() =>
-        Gen.Select(CronSample.Any, Change, Gen.Int[-3000, 3000], Gen.Int[0, 3000]).Seeded().Sample(
-            (sample, change, start, later) =>
-            {
-                if (!TryParse(sample.Text, change.ZoneId, out var schedule)) return;
-                var after = new DateTimeOffset(change.At.AddMinutes(start));
-                var next = schedule!.Next(after);
-                var between = after.AddMinutes(later);
-                if (between < next) Assert.Equal(next, schedule.Next(between));
-            },
-            iter: 1000);
+        Gen.Select(CronSample.Any, Change, Gen.Int[-3000, 3000], Gen.Int[0, 3000])
+            .Seeded()
+            .Sample(
+                (sample, change, start, later) =>
+                {
+                    if (!TryParse(sample.Text, change.ZoneId, out var schedule))
+                        return;
+                    var after = new DateTimeOffset(change.At.AddMinutes(start));
+                    var next = schedule!.Next(after);
+                    var between = after.AddMinutes(later);
+                    if (between < next)
+                        Assert.Equal(next, schedule.Next(between));
+                },
+                iter: 1000
+            );
 
     [Theory]
     [InlineData("America/New_York")]
@@ -69,29 +90,40 @@ public sealed class CronPropertiesSpec
     public void Matches_Cronos_in_zones_that_Cronos_handles_correctly(string zoneId)
     {
         var zone = TimeZones.Find(zoneId)!;
-        Gen.Select(CronSample.Any, Gen.DateTime[new DateTime(2020, 1, 1), new DateTime(2030, 1, 1)]).Seeded().Sample(
-            (sample, from) =>
-            {
-                if (!TryParse(sample.Text, zoneId, out var schedule)) return;
-                var cronos = CronExpression.Parse(sample.Text);
-                var next = new DateTimeOffset(DateTime.SpecifyKind(from, DateTimeKind.Utc));
-                for (var i = 0; i < 20; i++)
+        Gen.Select(CronSample.Any, Gen.DateTime[new DateTime(2020, 1, 1), new DateTime(2030, 1, 1)])
+            .Seeded()
+            .Sample(
+                (sample, from) =>
                 {
-                    var expected = cronos.GetNextOccurrence(next, zone);
-                    Assert.Equal(expected, schedule!.Next(next));
-                    if (expected is null) return;
-                    next = expected.Value;
-                }
-            },
-            iter: 200);
+                    if (!TryParse(sample.Text, zoneId, out var schedule))
+                        return;
+                    var cronos = CronExpression.Parse(sample.Text);
+                    var next = new DateTimeOffset(DateTime.SpecifyKind(from, DateTimeKind.Utc));
+                    for (var i = 0; i < 20; i++)
+                    {
+                        var expected = cronos.GetNextOccurrence(next, zone);
+                        Assert.Equal(expected, schedule!.Next(next));
+                        if (expected is null)
+                            return;
+                        next = expected.Value;
+                    }
+                },
+                iter: 200
+            );
     }
 
-    private static bool TryParse(string text, string zone, out Schedule? schedule) => ScheduleParser.TryParse(text, zone, Backup, out schedule, out _);
+    private static bool TryParse(string text, string zone, out Schedule? schedule) =>
+        ScheduleParser.TryParse(text, zone, Backup, out schedule, out _);
 
     private static List<DateTime> GetDueTimes(Schedule schedule, DateTime after, DateTime until)
     {
         var due = new List<DateTime>();
-        for (var next = schedule.Next(new DateTimeOffset(after)); next?.UtcDateTime <= until; next = schedule.Next(next.Value)) due.Add(next.Value.UtcDateTime);
+        for (
+            var next = schedule.Next(new DateTimeOffset(after));
+            next?.UtcDateTime <= until;
+            next = schedule.Next(next.Value)
+        )
+            due.Add(next.Value.UtcDateTime);
         return due;
     }
 }

@@ -65,7 +65,8 @@ public sealed class CronScheduleSpec
         Assert.Equal(At("2026-01-05T03:15:00Z"), schedule.Next(At("2026-01-01T00:00:00Z")));
     }
 
-    private static Schedule Parse(string text, string? zone = null) => ScheduleParser.Parse(text, zone, JobId.Of("backup"));
+    private static Schedule Parse(string text, string? zone = null) =>
+        ScheduleParser.Parse(text, zone, JobId.Of("backup"));
 
     private static DateTimeOffset At(string text) => DateTimeOffset.Parse(text);
 }

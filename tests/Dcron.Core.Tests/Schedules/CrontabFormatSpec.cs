@@ -6,10 +6,16 @@ namespace Dcron.Core.Tests.Schedules;
 public sealed class CrontabFormatSpec
 {
     [Theory]
-    [InlineData("17 *\t* * *\troot\tcd / && run-parts --report /etc/cron.hourly\n25 6\t* * *\tbackup\t/usr/bin/backup\n*/5 * * * * www-data php /srv/cron.php", CrontabFormat.System)]
+    [InlineData(
+        "17 *\t* * *\troot\tcd / && run-parts --report /etc/cron.hourly\n25 6\t* * *\tbackup\t/usr/bin/backup\n*/5 * * * * www-data php /srv/cron.php",
+        CrontabFormat.System
+    )]
     [InlineData("25 6 * * *\tbackup\t/usr/bin/backup\n@daily root date", CrontabFormat.System)]
     [InlineData("# m h dom mon dow user\tcommand\n25 6 * * * backup /usr/bin/backup", CrontabFormat.System)]
-    [InlineData("# *  *  *  *  * user-name  command to be executed\n25 6 * * * backup /usr/bin/backup", CrontabFormat.System)]
+    [InlineData(
+        "# *  *  *  *  * user-name  command to be executed\n25 6 * * * backup /usr/bin/backup",
+        CrontabFormat.System
+    )]
     [InlineData("# m h  dom mon dow   command\n25 6 * * * backup /usr/bin/backup", CrontabFormat.User)]
     [InlineData("*/5 * * * * bash -c /srv/x.sh\n0 4 * * * $HOME/bin/x arg", CrontabFormat.User)]
     [InlineData("0 4 * * * date", CrontabFormat.User)]
@@ -21,31 +27,53 @@ public sealed class CrontabFormatSpec
     [InlineData("0 0 3 * * * root /usr/bin/backup", CrontabFormat.System)]
     [InlineData("0 0 3 * * * /usr/bin/backup", CrontabFormat.User)]
     [InlineData("", CrontabFormat.User)]
-    public void Detects_whether_a_crontab_has_a_user_column(string text, CrontabFormat format) => Assert.Equal(format, CrontabReader.Read(text, new CrontabOptions()).Format);
+    public void Detects_whether_a_crontab_has_a_user_column(string text, CrontabFormat format) =>
+        Assert.Equal(format, CrontabReader.Read(text, new CrontabOptions()).Format);
 
     [Fact]
     public void A_detected_system_crontab_runs_each_line_as_its_user()
     {
-        var import = CrontabReader.Read("17 *\t* * *\troot\tcd / && run-parts /etc/cron.hourly\n25 6 * * *\tbackup\t/usr/bin/backup", new CrontabOptions());
+        var import = CrontabReader.Read(
+            "17 *\t* * *\troot\tcd / && run-parts /etc/cron.hourly\n25 6 * * *\tbackup\t/usr/bin/backup",
+            new CrontabOptions()
+        );
 
         Assert.Empty(import.Notes);
-        Assert.Equal([("root", "cd / && run-parts /etc/cron.hourly"), ("backup", "/usr/bin/backup")], import.Jobs.Select(job => (ShellWork)job.Definition.Work).Select(work => (work.User!, work.Command!)));
+        Assert.Equal(
+            [("root", "cd / && run-parts /etc/cron.hourly"), ("backup", "/usr/bin/backup")],
+            import.Jobs.Select(job => (ShellWork)job.Definition.Work).Select(work => (work.User!, work.Command!))
+        );
     }
 
     [Theory]
     [InlineData("0 4 * * * myapp /srv/run.sh", null, "'myapp' could be a user name")]
-    [InlineData("0 4 * * * root date\n0 5 * * * root uptime\n0 4 * * * /usr/bin/backup /srv", null, "'/usr/bin/backup' is not a valid user name")]
-    [InlineData("0 4 * * * /bin/a -x\n0 5 * * * /bin/b -x\n0 4 * * * root date", null, "starts with the user name 'root'")]
+    [InlineData(
+        "0 4 * * * root date\n0 5 * * * root uptime\n0 4 * * * /usr/bin/backup /srv",
+        null,
+        "'/usr/bin/backup' is not a valid user name"
+    )]
+    [InlineData(
+        "0 4 * * * /bin/a -x\n0 5 * * * /bin/b -x\n0 4 * * * root date",
+        null,
+        "starts with the user name 'root'"
+    )]
     [InlineData("*/5 * * * * bash -c /srv/x.sh", true, "'bash' is not a valid user name")]
-    [InlineData("0 0 3 * * * root /usr/bin/backup", true,
-        "a crontab line has five time fields, but this one seems to have six")]
+    [InlineData(
+        "0 0 3 * * * root /usr/bin/backup",
+        true,
+        "a crontab line has five time fields, but this one seems to have six"
+    )]
     [InlineData("0 0 3 * * * root /usr/bin/backup", null, "write '0 3 * * *'")]
     [InlineData("0 4 * * * $HOME/bin/x arg", true, "'$HOME/bin/x' is not a valid user name")]
     public void Rejects_an_ambiguous_line(string text, bool? system, string message)
     {
         var import = CrontabReader.Read(text, new CrontabOptions(system));
 
-        Assert.Contains(message, Assert.Single(import.Notes, note => note.Severity == CrontabSeverity.Error).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            message,
+            Assert.Single(import.Notes, note => note.Severity == CrontabSeverity.Error).Message,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain(import.Jobs, job => job.Line == import.Notes[0].Line);
     }
 
@@ -56,8 +84,10 @@ public sealed class CrontabFormatSpec
     [InlineData("0 0 9 ? * 2-6 * /opt/x", "a Quartz cron expression, write '0 9 * * MON-FRI'")]
     [InlineData("30 0 9 ? * 2-6 /opt/x", "cannot hold its seconds or years")]
     [InlineData("0 0 9 ? * 0 /opt/x", "without its seconds, it is '0 9 ? * 0'")]
-    public void Suggests_a_five_field_translation_of_Quartz_and_AWS_expressions(string line, string advice) => Assert.Contains(
-        CrontabReader.Read(line, new CrontabOptions(System: false)).Notes, note => note.Message.Contains(advice, StringComparison.Ordinal));
+    public void Suggests_a_five_field_translation_of_Quartz_and_AWS_expressions(string line, string advice) =>
+        Assert.Contains(CrontabReader.Read(line, new CrontabOptions(System: false)).Notes, note =>
+            note.Message.Contains(advice, StringComparison.Ordinal)
+        );
 
     [Fact]
     public void An_explicit_format_resolves_an_ambiguous_line()
@@ -67,6 +97,7 @@ public sealed class CrontabFormatSpec
         Assert.Equal("myapp /srv/run.sh", Command(new CrontabOptions(System: false)));
         Assert.Equal("myapp /srv/run.sh", Command(new CrontabOptions(User: "joe")));
 
-        static string? Command(CrontabOptions options) => ((ShellWork)Assert.Single(CrontabReader.Read(line, options).Jobs).Definition.Work).Command;
+        static string? Command(CrontabOptions options) =>
+            ((ShellWork)Assert.Single(CrontabReader.Read(line, options).Jobs).Definition.Work).Command;
     }
 }

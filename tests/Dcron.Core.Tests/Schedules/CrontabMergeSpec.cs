@@ -30,11 +30,20 @@ public sealed class CrontabMergeSpec
     [Fact]
     public void Values_from_the_file_override_manual_edits()
     {
-        var merged = CrontabMerge.Apply(Line("0 4 * * * -s cat%in", Variables.Replace("Asia/Tokyo", "Europe/Oslo")), EditedAfterImport());
+        var merged = CrontabMerge.Apply(
+            Line("0 4 * * * -s cat%in", Variables.Replace("Asia/Tokyo", "Europe/Oslo")),
+            EditedAfterImport()
+        );
 
         var work = (ShellWork)merged.Work;
-        Assert.Equal(("0 4 * * *", "Europe/Oslo", OverlapPolicy.Skip), (merged.Schedule.Text, merged.Schedule.TimeZone, merged.Overlap));
-        Assert.Equal(("cat", "in\n", "/bin/bash", "/srv", "joe"), (work.Command, work.Stdin, work.Shell, work.WorkingDirectory, work.User));
+        Assert.Equal(
+            ("0 4 * * *", "Europe/Oslo", OverlapPolicy.Skip),
+            (merged.Schedule.Text, merged.Schedule.TimeZone, merged.Overlap)
+        );
+        Assert.Equal(
+            ("cat", "in\n", "/bin/bash", "/srv", "joe"),
+            (work.Command, work.Stdin, work.Shell, work.WorkingDirectory, work.User)
+        );
         Assert.Equal(new Owner("Ops", "ops@example.org"), merged.Owner);
         Assert.Equal(["A", "CRON_TZ", "HOME", "MAILTO", "SHELL", "TOKEN"], work.Environment.Keys);
     }
@@ -44,7 +53,10 @@ public sealed class CrontabMergeSpec
     {
         var before = CrontabMerge.Apply(Line("0 3 * * * -s cat%in", Variables), null);
 
-        Assert.Equal(CrontabMerge.Apply(Line("0 3 * * * cat"), null), CrontabMerge.Apply(Line("0 3 * * * cat"), before));
+        Assert.Equal(
+            CrontabMerge.Apply(Line("0 3 * * * cat"), null),
+            CrontabMerge.Apply(Line("0 3 * * * cat"), before)
+        );
     }
 
     [Fact]
@@ -54,7 +66,12 @@ public sealed class CrontabMergeSpec
 
         Assert.Same(released, CrontabMerge.Apply(Line("0 3 * * * cat%in", Variables), released));
         Assert.Equal(
-            CrontabMerge.Apply(Line("0 3 * * * cat"), null) with { Timeout = released.Timeout }, CrontabMerge.Apply(Line("0 3 * * * cat"), released));
+            CrontabMerge.Apply(Line("0 3 * * * cat"), null) with
+            {
+                Timeout = released.Timeout,
+            },
+            CrontabMerge.Apply(Line("0 3 * * * cat"), released)
+        );
     }
 
     [Fact]
@@ -64,7 +81,8 @@ public sealed class CrontabMergeSpec
         Assert.Equal("Europe/Oslo", ZoneAfter(new CrontabOptions(TimeZone: "Europe/Oslo")));
         Assert.Null(ZoneAfter(new CrontabOptions(TimeZone: "UTC")));
 
-        static string? ZoneAfter(CrontabOptions options) => CrontabMerge.Apply(Line("0 4 * * * date", "", options), EditedAfterImport()).Schedule.TimeZone;
+        static string? ZoneAfter(CrontabOptions options) =>
+            CrontabMerge.Apply(Line("0 4 * * * date", "", options), EditedAfterImport()).Schedule.TimeZone;
     }
 
     [Fact]
@@ -109,7 +127,10 @@ public sealed class CrontabMergeSpec
 
     private static JobDefinition EditedAfterImport()
     {
-        Assert.True(JobDocument.TryRead(JsonElement.Parse(Edited), null, out var edited, out var problems), string.Join("; ", problems));
+        Assert.True(
+            JobDocument.TryRead(JsonElement.Parse(Edited), null, out var edited, out var problems),
+            string.Join("; ", problems)
+        );
         return edited with { Foreign = CrontabMerge.Apply(Line("0 3 * * * date"), null).Foreign };
     }
 }

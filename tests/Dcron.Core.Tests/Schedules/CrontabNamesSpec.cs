@@ -17,21 +17,40 @@ public sealed class CrontabNamesSpec
     [InlineData("@daily (date; uptime) > /tmp/x", "date-d4b980b9")]
     [InlineData("@daily [ -d / ]", "job-01efd6ce")]
     [InlineData("@daily ünïcode", "n-code-785c7c72")]
-    public void A_job_name_depends_only_on_its_line(string line, string name) => Assert.Equal(name, Names(line).Single());
+    public void A_job_name_depends_only_on_its_line(string line, string name) =>
+        Assert.Equal(name, Names(line).Single());
 
     [Theory]
-    [InlineData("/bin/bash -l -c 'cd /app && RAILS_ENV=production bundle exec rake db:clean --silent'", "rake-db-clean", "bash")]
-    [InlineData("/bin/bash -l -c 'cd /app && bundle exec bin/rails runner -e production Report.send'", "rails-runner", "bash")]
+    [InlineData(
+        "/bin/bash -l -c 'cd /app && RAILS_ENV=production bundle exec rake db:clean --silent'",
+        "rake-db-clean",
+        "bash"
+    )]
+    [InlineData(
+        "/bin/bash -l -c 'cd /app && bundle exec bin/rails runner -e production Report.send'",
+        "rails-runner",
+        "bash"
+    )]
     [InlineData("sh /opt/backup.sh", "backup-sh", "sh")]
-    public void A_shell_wrapper_is_named_after_its_command_unless_already_imported(string command, string slug, string formerSlug)
+    public void A_shell_wrapper_is_named_after_its_command_unless_already_imported(
+        string command,
+        string slug,
+        string formerSlug
+    )
     {
         // The hash is that of release 0.2.0.
         var twice = $"@daily {command}\n@daily {command}\n";
-var hash = $"{StableHash.Compute($"@daily\n\n{command}") >> 32:x8}";
+        var hash = $"{StableHash.Compute($"@daily\n\n{command}") >> 32:x8}";
 
         Assert.Equal([$"{slug}-{hash}", $"{slug}-{hash}-2"], Names(twice));
-        Assert.Equal([$"{formerSlug}-{hash}", $"{formerSlug}-{hash}-2"], Names(twice, new CrontabOptions { JobExists = _ => true }));
-        Assert.Equal([$"{formerSlug}-{hash}", $"{slug}-{hash}-2"], Names(twice, new CrontabOptions { JobExists = job => job.Value == $"{formerSlug}-{hash}" }));
+        Assert.Equal(
+            [$"{formerSlug}-{hash}", $"{formerSlug}-{hash}-2"],
+            Names(twice, new CrontabOptions { JobExists = _ => true })
+        );
+        Assert.Equal(
+            [$"{formerSlug}-{hash}", $"{slug}-{hash}-2"],
+            Names(twice, new CrontabOptions { JobExists = job => job.Value == $"{formerSlug}-{hash}" })
+        );
     }
 
     [Fact]
@@ -40,16 +59,23 @@ var hash = $"{StableHash.Compute($"@daily\n\n{command}") >> 32:x8}";
     [Fact]
     public void Other_lines_and_variables_change_no_name()
     {
-        var edited = "PATH=/opt\nCRON_TZ=Europe/Berlin\n# more\n@hourly uptime\n  0 4 \t * * *   /opt/backup.sh  \n@daily date\n*/5 * * * * curl -s http://x | tee /tmp/y\n";
+        var edited =
+            "PATH=/opt\nCRON_TZ=Europe/Berlin\n# more\n@hourly uptime\n  0 4 \t * * *   /opt/backup.sh  \n@daily date\n*/5 * * * * curl -s http://x | tee /tmp/y\n";
         Assert.Equal(Names(Lines), Names(edited).Skip(1));
     }
 
     [Fact]
     public void Schedule_user_and_command_each_affect_the_name()
     {
-        var names = Names("0 4 * * * root date\n1 4 * * * root date\n0 4 * * * joe date\n0 4 * * * root date -u\n", new CrontabOptions(System: true));
+        var names = Names(
+            "0 4 * * * root date\n1 4 * * * root date\n0 4 * * * joe date\n0 4 * * * root date -u\n",
+            new CrontabOptions(System: true)
+        );
         Assert.Equal(4, names.Distinct().Count());
-        Assert.NotEqual(Names("@daily date", new CrontabOptions(User: "ann")), Names("@daily date", new CrontabOptions(User: "bob")));
+        Assert.NotEqual(
+            Names("@daily date", new CrontabOptions(User: "ann")),
+            Names("@daily date", new CrontabOptions(User: "bob"))
+        );
     }
 
     [Fact]
@@ -60,12 +86,20 @@ var hash = $"{StableHash.Compute($"@daily\n\n{command}") >> 32:x8}";
     }
 
     [Fact]
-    public void Prepends_the_prefix_to_the_name() => Assert.StartsWith("web-date-", Names("@daily date", new CrontabOptions(Prefix: "web-")).Single(), StringComparison.Ordinal);
+    public void Prepends_the_prefix_to_the_name() =>
+        Assert.StartsWith(
+            "web-date-",
+            Names("@daily date", new CrontabOptions(Prefix: "web-")).Single(),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void A_pinned_name_applies_verbatim_to_the_next_line_only()
     {
-        var names = Names("# dcron: name=nightly\n\n# why\n@daily date\n@daily uptime\n", new CrontabOptions(Prefix: "web-"));
+        var names = Names(
+            "# dcron: name=nightly\n\n# why\n@daily date\n@daily uptime\n",
+            new CrontabOptions(Prefix: "web-")
+        );
         Assert.Equal("nightly", names[0]);
         Assert.StartsWith("web-uptime-", names[1], StringComparison.Ordinal);
     }
@@ -73,9 +107,15 @@ var hash = $"{StableHash.Compute($"@daily\n\n{command}") >> 32:x8}";
     [Fact]
     public void A_pinned_name_cannot_be_used_twice()
     {
-        var import = CrontabReader.Read("# dcron: name=a\n@daily date\n# dcron: name=a\n@daily uptime\n", new CrontabOptions());
+        var import = CrontabReader.Read(
+            "# dcron: name=a\n@daily date\n# dcron: name=a\n@daily uptime\n",
+            new CrontabOptions()
+        );
         Assert.Single(import.Jobs);
-        Assert.Equal("line 4: error: the name a is already used by an earlier line", Assert.Single(import.Notes).ToString());
+        Assert.Equal(
+            "line 4: error: the name a is already used by an earlier line",
+            Assert.Single(import.Notes).ToString()
+        );
     }
 
     [Fact]

@@ -21,7 +21,8 @@ public sealed class CrontabReaderSpec
             17 *	* * *	root	cd / && run-parts --report /etc/cron.hourly
               25 6 * * mon-fri backup  /usr/local/bin/backup.sh --full
             """,
-            system: true);
+            system: true
+        );
 
         Assert.Equal("MAILTO=ops@example.org", Assert.Single(import.Notes).Text);
         Assert.Equal([6, 7], import.Jobs.Select(job => job.Line));
@@ -35,9 +36,13 @@ public sealed class CrontabReaderSpec
                 Command = "/usr/local/bin/backup.sh --full",
                 User = "backup",
                 Shell = "/bin/bash",
-                Environment = new ShellWork().Environment.Add("PATH", "/usr/sbin:/usr/bin").Add("SHELL", "/bin/bash").Add("MAILTO", "ops@example.org"),
+                Environment = new ShellWork()
+                    .Environment.Add("PATH", "/usr/sbin:/usr/bin")
+                    .Add("SHELL", "/bin/bash")
+                    .Add("MAILTO", "ops@example.org"),
             },
-            Job(import, 1).Work);
+            Job(import, 1).Work
+        );
     }
 
     [Fact]
@@ -73,7 +78,9 @@ public sealed class CrontabReaderSpec
     [Fact]
     public void Variables_apply_to_the_following_lines()
     {
-        var import = Read("@daily one\nA=1\nHOME=/srv\nMAILTO=a@b.c, d@e.f\n@daily two\nA=2\nMAILTO=\"\"\n@daily three");
+        var import = Read(
+            "@daily one\nA=1\nHOME=/srv\nMAILTO=a@b.c, d@e.f\n@daily two\nA=2\nMAILTO=\"\"\n@daily three"
+        );
 
         var work = import.Jobs.Select(Work).ToArray();
         Assert.Empty(work[0].Environment);
@@ -125,7 +132,8 @@ public sealed class CrontabReaderSpec
     {
         var schedule = Read("0 4 13 * 5 date").Jobs[0].Definition.Schedule;
         var due = new List<string>();
-        for (var next = schedule.Next(NewYear); next < NewYear.AddMonths(2); next = schedule.Next(next.Value)) due.Add(next.Value.ToString("MMdd"));
+        for (var next = schedule.Next(NewYear); next < NewYear.AddMonths(2); next = schedule.Next(next.Value))
+            due.Add(next.Value.ToString("MMdd"));
         Assert.Equal(["0102", "0109", "0113", "0116", "0123", "0130", "0206", "0213", "0220", "0227"], due);
     }
 
@@ -162,7 +170,11 @@ public sealed class CrontabReaderSpec
     {
         var import = Read(line);
         Assert.Single(import.Jobs);
-        Assert.Contains(message, Assert.Single(import.Notes, note => note.Severity == CrontabSeverity.Warning).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            message,
+            Assert.Single(import.Notes, note => note.Severity == CrontabSeverity.Warning).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -186,7 +198,10 @@ public sealed class CrontabReaderSpec
     {
         var import = Read(line);
         Assert.Empty(import.Notes);
-        Assert.Equal((schedule, "date"), (Assert.Single(import.Jobs).Definition.Schedule.Text, Work(import.Jobs[0]).Command));
+        Assert.Equal(
+            (schedule, "date"),
+            (Assert.Single(import.Jobs).Definition.Schedule.Text, Work(import.Jobs[0]).Command)
+        );
     }
 
     [Fact]
@@ -256,11 +271,20 @@ public sealed class CrontabReaderSpec
     [Fact]
     public void Time_zones_apply_to_the_following_lines()
     {
-        var import = Read("@daily a\nTZ=Asia/Tokyo\n@daily b\nCRON_TZ=America/New_York\n@daily c\nCRON_TZ=\n@daily d", new CrontabOptions(TimeZone: "Europe/Berlin"));
+        var import = Read(
+            "@daily a\nTZ=Asia/Tokyo\n@daily b\nCRON_TZ=America/New_York\n@daily c\nCRON_TZ=\n@daily d",
+            new CrontabOptions(TimeZone: "Europe/Berlin")
+        );
 
-        Assert.Equal(["Europe/Berlin", "Asia/Tokyo", "America/New_York", "Asia/Tokyo"], import.Jobs.Select(job => job.Definition.Schedule.TimeZone));
+        Assert.Equal(
+            ["Europe/Berlin", "Asia/Tokyo", "America/New_York", "Asia/Tokyo"],
+            import.Jobs.Select(job => job.Definition.Schedule.TimeZone)
+        );
         Assert.Equal("Asia/Tokyo", Work(import.Jobs[2]).Environment["TZ"]);
-        Assert.Equal([null, "Asia/Tokyo", "America/New_York", "Asia/Tokyo"], import.Jobs.Select(job => Work(job).Environment.GetValueOrDefault("CRON_TZ")));
+        Assert.Equal(
+            [null, "Asia/Tokyo", "America/New_York", "Asia/Tokyo"],
+            import.Jobs.Select(job => Work(job).Environment.GetValueOrDefault("CRON_TZ"))
+        );
     }
 
     [Fact]
@@ -283,14 +307,23 @@ public sealed class CrontabReaderSpec
 
     [Fact]
     public void A_system_line_needs_a_user_and_a_command() =>
-        Assert.Contains("needs a user and a command", Assert.Single(Read("@daily date", system: true).Notes).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "needs a user and a command",
+            Assert.Single(Read("@daily date", system: true).Notes).Message,
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("17 * * * * root ", true, CrontabSeverity.Error, "missing command")]
     [InlineData("0 0 1 13 1 date", false, CrontabSeverity.Error, "month")]
     [InlineData("0 0 1 0 1 date", false, CrontabSeverity.Error, "month")]
     [InlineData("@daily da\u0001te", false, CrontabSeverity.Warning, "control character U+0001")]
-    [InlineData("@daily date\nA=\u0001\n@daily date\n@daily date", false, CrontabSeverity.Warning, "work.environment.A")]
+    [InlineData(
+        "@daily date\nA=\u0001\n@daily date\n@daily date",
+        false,
+        CrontabSeverity.Warning,
+        "work.environment.A"
+    )]
     public void An_unusable_line_gets_a_diagnostic(string text, bool system, CrontabSeverity severity, string message)
     {
         var note = Assert.Single(Read(text, system).Notes);

@@ -15,30 +15,69 @@ public sealed class CrontabWriterSpec
     private static readonly Gen<string> Line = Gen.Select(
         Gen.Frequency(
             (6, Gen.Select(CronSample.Any, sample => sample.Text)),
-            (1, CronSample.OneOf("@daily", "@hourly", "@reboot", "@yearly", "@annually", "@monthly", "@weekly", "@midnight"))),
+            (
+                1,
+                CronSample.OneOf(
+                    "@daily",
+                    "@hourly",
+                    "@reboot",
+                    "@yearly",
+                    "@annually",
+                    "@monthly",
+                    "@weekly",
+                    "@midnight"
+                )
+            )
+        ),
         CronSample.OneOf("root", "www-data", "joe"),
-        CronSample.OneOf("date", "/opt/a b \"c\"", @"date +\%Y", "cat%one%two%", @"cat%100\%", "cat%%", @"echo a\\%b\c", "x  y  # z"),
-        (schedule, user, command) => $"{schedule} {user} {command}");
+        CronSample.OneOf(
+            "date",
+            "/opt/a b \"c\"",
+            @"date +\%Y",
+            "cat%one%two%",
+            @"cat%100\%",
+            "cat%%",
+            @"echo a\\%b\c",
+            "x  y  # z"
+        ),
+        (schedule, user, command) => $"{schedule} {user} {command}"
+    );
 
     private static readonly Gen<string> Variable = CronSample.OneOf(
-        "PATH=/usr/bin", "PATH=\" a \"", "A=1", "A='\"'", "B=", "SHELL=/bin/bash", "HOME=/srv", "MAILTO=ops@example.org", "MAILTO=",
-        "CRON_TZ=Europe/Berlin", "CRON_TZ=Asia/Kathmandu", "TZ=America/New_York", "# words", "");
+        "PATH=/usr/bin",
+        "PATH=\" a \"",
+        "A=1",
+        "A='\"'",
+        "B=",
+        "SHELL=/bin/bash",
+        "HOME=/srv",
+        "MAILTO=ops@example.org",
+        "MAILTO=",
+        "CRON_TZ=Europe/Berlin",
+        "CRON_TZ=Asia/Kathmandu",
+        "TZ=America/New_York",
+        "# words",
+        ""
+    );
 
     private static readonly HashSet<JobId> NoJobs = [];
 
-    private static readonly Gen<string> Text = Gen.Frequency((3, Line), (1, Variable)).Array[0, 12].Select(lines => string.Join('\n', lines));
+    private static readonly Gen<string> Text = Gen.Frequency((3, Line), (1, Variable))
+        .Array[0, 12]
+        .Select(lines => string.Join('\n', lines));
 
     [Fact]
     public void Imported_crontabs_round_trip_through_export() =>
-        Text.Seeded().Sample(text =>
-        {
-            var first = Read(text);
-            var written = CrontabWriter.Write(first.Select(job => job.Definition), system: true);
-            var again = Read(written.Text);
+        Text.Seeded()
+            .Sample(text =>
+            {
+                var first = Read(text);
+                var written = CrontabWriter.Write(first.Select(job => job.Definition), system: true);
+                var again = Read(written.Text);
 
-            Assert.Empty(written.Notes);
-            Assert.Equal(Sorted(first), Sorted(again));
-        });
+                Assert.Empty(written.Notes);
+                Assert.Equal(Sorted(first), Sorted(again));
+            });
 
     [Fact]
     public void A_job_not_imported_from_a_crontab_round_trips()
@@ -53,22 +92,43 @@ public sealed class CrontabWriterSpec
         var written = CrontabWriter.Write([job, Job("b", "@daily")], system: false);
 
         Assert.Empty(written.Notes);
-        Assert.Equal([Job("b", "@daily"), job], CrontabReader.Read(written.Text, new CrontabOptions(TimeZone: "UTC")).Jobs.Select(read => read.Definition));
+        Assert.Equal(
+            [Job("b", "@daily"), job],
+            CrontabReader.Read(written.Text, new CrontabOptions(TimeZone: "UTC")).Jobs.Select(read => read.Definition)
+        );
         // The exported times are in UTC, regardless of the time zone of the importing machine.
-        Assert.Equal([Job("b", "@daily"), job], CrontabReader.Read(written.Text, new CrontabOptions(MachineZone: "Asia/Tokyo")).Jobs.Select(read => read.Definition));
+        Assert.Equal(
+            [Job("b", "@daily"), job],
+            CrontabReader
+                .Read(written.Text, new CrontabOptions(MachineZone: "Asia/Tokyo"))
+                .Jobs.Select(read => read.Definition)
+        );
     }
 
     [Fact]
     public void Exports_only_standard_cron_syntax()
     {
-        var jobs = new[] { Job("a", "30 4 * * *"), Job("b", "@every 5s"), Job("c", "H H * * *"), Job("d", "15 30 4 * * *"), Job("e", "@manually"), Job("f", "0 0 L * *"), Job("g", "0 0 13 * 5") };
+        var jobs = new[]
+        {
+            Job("a", "30 4 * * *"),
+            Job("b", "@every 5s"),
+            Job("c", "H H * * *"),
+            Job("d", "15 30 4 * * *"),
+            Job("e", "@manually"),
+            Job("f", "0 0 L * *"),
+            Job("g", "0 0 13 * 5"),
+        };
 
         var written = CrontabWriter.Write(jobs, system: false);
 
         Assert.Equal(["30 4 * * * date"], written.Text.Split('\n').Where(line => line.Length > 0 && line[0] != '#'));
         Assert.Equal(["b", "c", "d", "e", "f", "g"], written.Notes.Select(note => note.Text));
         Assert.All(written.Notes, note => Assert.Equal(CrontabSeverity.Error, note.Severity));
-        Assert.Contains("# b was not exported: a crontab cannot express the schedule '@every 5s'", written.Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "# b was not exported: a crontab cannot express the schedule '@every 5s'",
+            written.Text,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -86,7 +146,10 @@ public sealed class CrontabWriterSpec
     [InlineData("0  4 * * *")]
     [InlineData("0/5 * * * *")]
     public void An_unsupported_schedule_is_exported_as_a_comment(string schedule) =>
-        Assert.Equal(CrontabSeverity.Error, Assert.Single(CrontabWriter.Write([Job("a", schedule)], system: false).Notes).Severity);
+        Assert.Equal(
+            CrontabSeverity.Error,
+            Assert.Single(CrontabWriter.Write([Job("a", schedule)], system: false).Notes).Severity
+        );
 
     [Fact]
     public void Work_that_does_not_fit_a_crontab_line_becomes_a_comment()
@@ -94,14 +157,46 @@ public sealed class CrontabWriterSpec
         var job = Job("a", "@daily");
         var jobs = new[]
         {
-            job with { Work = new HttpWork { Url = "http://example.org" } },
-            job with { Work = new ShellWork { Arguments = ["date", "-u"] } },
-            job with { Work = new ShellWork { Command = "one\ntwo" } },
-            job with { Work = new ShellWork { Command = "cat", Stdin = "no line break at the end" } },
-            job with { Work = new ShellWork { Command = "date", User = "joe" } },
-            job with { Work = new ShellWork { Command = "date", Environment = new ShellWork().Environment.Add("A", "1\n* * * * * evil") } },
-            job with { Work = new ShellWork { Command = "date", Environment = new ShellWork().Environment.Add("A\n* * * * * evil", "1") } },
-            job with { Work = new ShellWork { Command = "date", User = "a\n* * * * * evil" } },
+            job with
+            {
+                Work = new HttpWork { Url = "http://example.org" },
+            },
+            job with
+            {
+                Work = new ShellWork { Arguments = ["date", "-u"] },
+            },
+            job with
+            {
+                Work = new ShellWork { Command = "one\ntwo" },
+            },
+            job with
+            {
+                Work = new ShellWork { Command = "cat", Stdin = "no line break at the end" },
+            },
+            job with
+            {
+                Work = new ShellWork { Command = "date", User = "joe" },
+            },
+            job with
+            {
+                Work = new ShellWork
+                {
+                    Command = "date",
+                    Environment = new ShellWork().Environment.Add("A", "1\n* * * * * evil"),
+                },
+            },
+            job with
+            {
+                Work = new ShellWork
+                {
+                    Command = "date",
+                    Environment = new ShellWork().Environment.Add("A\n* * * * * evil", "1"),
+                },
+            },
+            job with
+            {
+                Work = new ShellWork { Command = "date", User = "a\n* * * * * evil" },
+            },
         };
         foreach (var each in jobs)
         {
@@ -124,8 +219,12 @@ public sealed class CrontabWriterSpec
         var written = CrontabWriter.Write([job], system: true);
 
         Assert.Equal(
-            ["a: a crontab cannot express target, retry, timeout", "a: it runs as the node's own user, but the exported line uses root"],
-            written.Notes.Select(note => note.Message));
+            [
+                "a: a crontab cannot express target, retry, timeout",
+                "a: it runs as the node's own user, but the exported line uses root",
+            ],
+            written.Notes.Select(note => note.Message)
+        );
         Assert.Contains("\n@daily root date\n", written.Text, StringComparison.Ordinal);
     }
 
@@ -135,7 +234,12 @@ public sealed class CrontabWriterSpec
         var job = Job("a", "@daily") with
         {
             Owner = new Owner("Ops", "ops@example.org"),
-            Work = new ShellWork { Command = "date", MemoryLimit = 1 << 20, OutputEncoding = "gbk" },
+            Work = new ShellWork
+            {
+                Command = "date",
+                MemoryLimit = 1 << 20,
+                OutputEncoding = "gbk",
+            },
             Calendars = [CalendarId.Of("holidays")],
             OnExcluded = OnExcluded.Next,
             IgnoreBlackouts = true,
@@ -146,18 +250,29 @@ public sealed class CrontabWriterSpec
 
         Assert.Equal(
             "a: a crontab cannot express calendars, onExcluded, ignoreBlackouts, jitter, priority, foreign, owner.name, work.memoryLimit, work.outputEncoding",
-            Assert.Single(CrontabWriter.Write([job], system: false).Notes).Message);
+            Assert.Single(CrontabWriter.Write([job], system: false).Notes).Message
+        );
     }
 
     [Fact]
     public void The_line_of_a_paused_job_is_commented_out_since_cron_would_run_it()
     {
-        var written = CrontabWriter.Write([Job("a", "@daily"), Job("b", "@hourly")], system: false, new HashSet<JobId> { JobId.Of("a") });
+        var written = CrontabWriter.Write(
+            [Job("a", "@daily"), Job("b", "@hourly")],
+            system: false,
+            new HashSet<JobId> { JobId.Of("a") }
+        );
 
         Assert.Contains("\n## dcron: name=a\n#@daily date\n", written.Text, StringComparison.Ordinal);
         Assert.Contains("\n# dcron: name=b\n@hourly date\n", written.Text, StringComparison.Ordinal);
-        Assert.Equal("a: it is paused, so its line is commented out to keep cron from running it", Assert.Single(written.Notes).Message);
-        Assert.Equal("b", Assert.Single(CrontabReader.Read(written.Text, new CrontabOptions()).Jobs).Definition.Name.Value);
+        Assert.Equal(
+            "a: it is paused, so its line is commented out to keep cron from running it",
+            Assert.Single(written.Notes).Message
+        );
+        Assert.Equal(
+            "b",
+            Assert.Single(CrontabReader.Read(written.Text, new CrontabOptions()).Jobs).Definition.Name.Value
+        );
     }
 
     [Theory]
@@ -165,7 +280,11 @@ public sealed class CrontabWriterSpec
     [InlineData("***", false, "a: its values are masked")]
     public void Variables_of_a_commented_out_job_do_not_affect_other_lines(string value, bool paused, string note)
     {
-        var written = CrontabWriter.Write([WithVariable("a", "BASH_ENV", value), WithVariable("b", "B", "2")], false, paused ? [JobId.Of("a")] : NoJobs);
+        var written = CrontabWriter.Write(
+            [WithVariable("a", "BASH_ENV", value), WithVariable("b", "B", "2")],
+            false,
+            paused ? [JobId.Of("a")] : NoJobs
+        );
 
         Assert.Contains($"\n#BASH_ENV={value}\n", written.Text, StringComparison.Ordinal);
         Assert.Contains(written.Notes, one => one.Message.StartsWith(note, StringComparison.Ordinal));
@@ -174,33 +293,50 @@ public sealed class CrontabWriterSpec
     }
 
     [Fact]
-    public void Warns_about_a_secret_reference() => Assert.Equal(
-        "a: cron passes ${secret:NAME} as text: only Dcron resolves secrets",
-        Assert.Single(CrontabWriter.Write([WithVariable("a", "PW", "${secret:db}")], system: false).Notes).Message);
+    public void Warns_about_a_secret_reference() =>
+        Assert.Equal(
+            "a: cron passes ${secret:NAME} as text: only Dcron resolves secrets",
+            Assert.Single(CrontabWriter.Write([WithVariable("a", "PW", "${secret:db}")], system: false).Notes).Message
+        );
 
     [Fact]
     public void Warns_about_variables_that_cannot_be_unset()
     {
         var jobs = new[]
         {
-            Job("a", "@daily") with { Work = new ShellWork { Command = "date", Environment = new ShellWork().Environment.Add("A", "1") } },
-            Job("b", "@daily") with { Work = new ShellWork { Command = "date", Environment = new ShellWork().Environment.Add("B", "2") } },
+            Job("a", "@daily") with
+            {
+                Work = new ShellWork { Command = "date", Environment = new ShellWork().Environment.Add("A", "1") },
+            },
+            Job("b", "@daily") with
+            {
+                Work = new ShellWork { Command = "date", Environment = new ShellWork().Environment.Add("B", "2") },
+            },
         };
 
-        Assert.Equal("b: a crontab cannot unset A, which an earlier line sets", Assert.Single(CrontabWriter.Write(jobs, system: false).Notes).Message);
+        Assert.Equal(
+            "b: a crontab cannot unset A, which an earlier line sets",
+            Assert.Single(CrontabWriter.Write(jobs, system: false).Notes).Message
+        );
     }
 
     private static JobDefinition WithVariable(string job, string name, string value) =>
-        Job(job, "@daily") with { Work = new ShellWork { Command = "date", Environment = new ShellWork().Environment.Add(name, value) } };
+        Job(job, "@daily") with
+        {
+            Work = new ShellWork { Command = "date", Environment = new ShellWork().Environment.Add(name, value) },
+        };
 
-    private static JobDefinition Job(string name, string schedule) => new()
-    {
-        Name = JobId.Of(name),
-        Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
-        Work = new ShellWork { Command = "date" },
-    };
+    private static JobDefinition Job(string name, string schedule) =>
+        new()
+        {
+            Name = JobId.Of(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Work = new ShellWork { Command = "date" },
+        };
 
-    private static ImmutableArray<CrontabJob> Read(string text) => CrontabReader.Read(text, new CrontabOptions(System: true)).Jobs;
+    private static ImmutableArray<CrontabJob> Read(string text) =>
+        CrontabReader.Read(text, new CrontabOptions(System: true)).Jobs;
 
-    private static JobDefinition[] Sorted(ImmutableArray<CrontabJob> jobs) => [.. jobs.Select(job => job.Definition).OrderBy(job => job.Name)];
+    private static JobDefinition[] Sorted(ImmutableArray<CrontabJob> jobs) =>
+        [.. jobs.Select(job => job.Definition).OrderBy(job => job.Name)];
 }

@@ -10,7 +10,9 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>Other schedulers' expressions get a warning or an error, and following its advice gives their original meaning.</summary>
+/// <summary>
+/// Other schedulers' expressions get a warning or an error, and following its advice gives their original meaning.
+/// </summary>
 public sealed partial class DialectsSpec
 {
     private static readonly JobId Job = JobId.Of("a");
@@ -21,12 +23,32 @@ public sealed partial class DialectsSpec
     [InlineData("0/15 * * * ? *", "AWS", "every 15 seconds", "*/15 * * * *")]
     [InlineData("0 8 1 * ? *", "AWS", "every day at 01:08", "0 8 1 * *")]
     [InlineData("0 9 ? * 2 *", "AWS", "every hour at :09 every day in February", "0 9 * * MON")]
-    [InlineData("0 0 9 ? * 2-6", "Quartz", "on Tuesdays, Wednesdays, Thursdays, Fridays and Saturdays at 09:00", "0 9 * * MON-FRI")]
+    [InlineData(
+        "0 0 9 ? * 2-6",
+        "Quartz",
+        "on Tuesdays, Wednesdays, Thursdays, Fridays and Saturdays at 09:00",
+        "0 9 * * MON-FRI"
+    )]
     [InlineData("0 15 10 ? * 6L", "Quartz", "on the last Saturday of the month at 10:15", "15 10 * * FRIL")]
     [InlineData("30 15 10 ? * 6#3", "Quartz", "on the third Saturday of the month at 10:15:30", "30 15 10 * * FRI#3")]
-    [InlineData("0 6 1 * 2", "both day fields", "on the 1st of the month, if it is a Tuesday, at 06:00", "0 6 1 * * | 0 6 * * 2")]
-    [InlineData("5 0 6 L 3 MON", "both day fields", "on the last day of March, if it is a Monday, at 06:00:05", "5 0 6 L 3 * | 5 0 6 * 3 MON")]
-    public void An_accepted_expression_keeps_its_meaning_and_gets_a_warning(string text, string dialect, string meaning, string translation)
+    [InlineData(
+        "0 6 1 * 2",
+        "both day fields",
+        "on the 1st of the month, if it is a Tuesday, at 06:00",
+        "0 6 1 * * | 0 6 * * 2"
+    )]
+    [InlineData(
+        "5 0 6 L 3 MON",
+        "both day fields",
+        "on the last day of March, if it is a Monday, at 06:00:05",
+        "5 0 6 L 3 * | 5 0 6 * 3 MON"
+    )]
+    public void An_accepted_expression_keeps_its_meaning_and_gets_a_warning(
+        string text,
+        string dialect,
+        string meaning,
+        string translation
+    )
     {
         var warning = Assert.Single(JobWarnings.Collect(Target.AnyOneNode, Parse(text), [], _ => true));
 
@@ -63,12 +85,15 @@ public sealed partial class DialectsSpec
     [InlineData("H H(0-7) * * H")]
     [InlineData("@weekly")]
     [InlineData("@every 2w from 2027-01-08 06:00")]
-    public void An_unambiguous_schedule_gets_no_warning(string text) => Assert.Empty(ScheduleWarnings.Collect(Parse(text)));
+    public void An_unambiguous_schedule_gets_no_warning(string text) =>
+        Assert.Empty(ScheduleWarnings.Collect(Parse(text)));
 
     [Fact]
     public void An_imported_crontab_gets_no_warning()
     {
-        var jobs = CrontabReader.Read("0 4 13 * 5 a\n0 4 */2 * 5 b\n0 4 1 * */2 c\n0 0 30 2 1 d\n0 4 ~ * ~ e\n", new CrontabOptions()).Jobs.ToList();
+        var jobs = CrontabReader
+            .Read("0 4 13 * 5 a\n0 4 */2 * 5 b\n0 4 1 * */2 c\n0 0 30 2 1 d\n0 4 ~ * ~ e\n", new CrontabOptions())
+            .Jobs.ToList();
 
         Assert.Equal(5, jobs.Count);
         Assert.All(jobs, job => Assert.Empty(ScheduleWarnings.Collect(job.Definition.Schedule)));
@@ -108,12 +133,20 @@ public sealed partial class DialectsSpec
     [InlineData("Mon *-05~07/1", "systemd", "2027-05-31 00:00:00", "2028-05-29 00:00:00")]
     [InlineData("27-06-01 06:00", "systemd", "2027-06-01 06:00:00", null)]
     [InlineData("2028..2029-01,07-1/10", "systemd", "2028-01-01 00:00:00", "2028-01-11 00:00:00")]
-    public void An_error_names_the_dialect_and_suggests_an_equivalent_schedule(string text, string dialect, string first, string? second)
+    public void An_error_names_the_dialect_and_suggests_an_equivalent_schedule(
+        string text,
+        string dialect,
+        string first,
+        string? second
+    )
     {
         var message = GetParseError(text);
 
         Assert.Contains(dialect, message[(text.Length + 2)..], StringComparison.Ordinal);
-        Assert.Equal(second is null ? [first] : [first, second], DueTimes(JobFromAdvice(message).NextDue, 2).Select(due => due.ToString("yyyy-MM-dd HH:mm:ss")));
+        Assert.Equal(
+            second is null ? [first] : [first, second],
+            DueTimes(JobFromAdvice(message).NextDue, 2).Select(due => due.ToString("yyyy-MM-dd HH:mm:ss"))
+        );
     }
 
     [Theory]
@@ -123,7 +156,8 @@ public sealed partial class DialectsSpec
         Assert.Contains(advice, GetParseError(text, "Europe/Berlin"), StringComparison.Ordinal);
 
     [Fact]
-    public void A_rate_translation_warns_that_the_start_differs() => Assert.Contains("The start differs", GetParseError("rate(7 days)"), StringComparison.Ordinal);
+    public void A_rate_translation_warns_that_the_start_differs() =>
+        Assert.Contains("The start differs", GetParseError("rate(7 days)"), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("0 0 0 1 1 ? 2027,2029", "not to '2027,2029'")]
@@ -155,11 +189,16 @@ public sealed partial class DialectsSpec
         foreach (var (weekday, matches) in QuartzWeekdays())
         {
             var text = string.Format(form, weekday);
-            var message = ScheduleParser.TryParse(text, null, Job, out var schedule, out _) ? ScheduleWarnings.Collect(schedule).SingleOrDefault() : GetParseError(text);
+            var message = ScheduleParser.TryParse(text, null, Job, out var schedule, out _)
+                ? ScheduleWarnings.Collect(schedule).SingleOrDefault()
+                : GetParseError(text);
             var meant = message is null ? schedule! : JobFromAdvice(message).Schedule;
 
             var expected = days.Where(matches).ToList();
-            Assert.True(expected.SequenceEqual(DueTimes(meant.Next, days.Count).TakeWhile(due => due <= days[^1])), $"{text} became {meant}");
+            Assert.True(
+                expected.SequenceEqual(DueTimes(meant.Next, days.Count).TakeWhile(due => due <= days[^1])),
+                $"{text} became {meant}"
+            );
             Assert.Empty(ScheduleWarnings.Collect(meant));
         }
     }
@@ -167,7 +206,8 @@ public sealed partial class DialectsSpec
     private static IEnumerable<(string Text, Func<DateTimeOffset, bool> Matches)> QuartzWeekdays()
     {
         static int Number(DateTimeOffset day) => (int)day.DayOfWeek + 1;
-        static bool InRange(DateTimeOffset day, int start, int length, int step) => (Number(day) - start + 7) % 7 is var at && at <= length && at % step == 0;
+        static bool InRange(DateTimeOffset day, int start, int length, int step) =>
+            (Number(day) - start + 7) % 7 is var at && at <= length && at % step == 0;
 
         foreach (var a in Enumerable.Range(1, 7))
         {
@@ -188,7 +228,11 @@ public sealed partial class DialectsSpec
     /// <summary>Builds the job that a user would write by following the advice in the message.</summary>
     private static JobDefinition JobFromAdvice(string message)
     {
-        var fields = Advice().Matches(message).Select(field => $"\"{field.Groups["name"].Value.Replace("write", "schedule")}\":\"{field.Groups["value"]}\"");
+        var fields = Advice()
+            .Matches(message)
+            .Select(field =>
+                $"\"{field.Groups["name"].Value.Replace("write", "schedule")}\":\"{field.Groups["value"]}\""
+            );
         var document = JsonElement.Parse("{\"work\":{\"kind\":\"noop\"}," + string.Join(',', fields) + "}");
         Assert.True(JobDocument.TryRead(document, Job, out var job, out _), message);
         return job;
@@ -203,12 +247,17 @@ public sealed partial class DialectsSpec
     private static List<DateTimeOffset> DueTimes(Func<DateTimeOffset, DateTimeOffset?> next, int count)
     {
         var found = new List<DateTimeOffset>();
-        for (var at = next(NewYear); at is { } due && found.Count < count; at = next(due)) found.Add(due);
+        for (var at = next(NewYear); at is { } due && found.Count < count; at = next(due))
+            found.Add(due);
         return found;
     }
 
     private static Schedule Parse(string text) => ScheduleParser.Parse(text, null, Job);
 
-    [GeneratedRegex("(?<name>write) '(?<value>[^']+)'|(?<name>timezone|startsAt|expiresAt): (?<value>[^ ,.]+)", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(
+        "(?<name>write) '(?<value>[^']+)'|(?<name>timezone|startsAt|expiresAt): (?<value>[^ ,.]+)",
+        RegexOptions.ExplicitCapture,
+        1000
+    )]
     private static partial Regex Advice();
 }

@@ -1,12 +1,22 @@
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>Reference implementation of the clock change rules, independent of Cronos and the production code. It steps through UTC, reads the wall clock, and tracks the latest wall time so far.</summary>
+/// <summary>
+/// Reference implementation of the clock change rules, independent of Cronos and the production code. It steps through
+/// UTC, reads the wall clock, and tracks the latest wall time so far.
+/// </summary>
 internal static class DueTimesByBruteForce
 {
     /// <param name="matches">Whether a wall time satisfies the fields.</param>
     /// <param name="repeats">Whether the expression repeats within the day.</param>
     /// <returns>Due times in (after, until], UTC.</returns>
-    public static List<DateTime> Find(Func<DateTime, bool> matches, bool repeats, TimeZoneInfo zone, DateTime after, DateTime until, TimeSpan step)
+    public static List<DateTime> Find(
+        Func<DateTime, bool> matches,
+        bool repeats,
+        TimeZoneInfo zone,
+        DateTime after,
+        DateTime until,
+        TimeSpan step
+    )
     {
         var due = new List<DateTime>();
         var start = new DateTime(after.Ticks - (after.Ticks % step.Ticks), DateTimeKind.Utc).AddDays(-2);
@@ -15,9 +25,12 @@ internal static class DueTimesByBruteForce
         {
             var wall = Wall(now);
             var isDue = matches(wall) && (repeats || wall > latestShown);
-            for (var skipped = latestShown + step; skipped < wall; skipped += step) isDue |= matches(skipped);
-            if (isDue && now > after) due.Add(now);
-            if (wall > latestShown) latestShown = wall;
+            for (var skipped = latestShown + step; skipped < wall; skipped += step)
+                isDue |= matches(skipped);
+            if (isDue && now > after)
+                due.Add(now);
+            if (wall > latestShown)
+                latestShown = wall;
         }
 
         return due;

@@ -7,7 +7,8 @@ public sealed class LoadSpreadingSpec
 {
     private static readonly DateTimeOffset NewYear = DateTimeOffset.Parse("2026-01-01T00:00:00Z");
 
-    // Golden values: if a slot changed between releases or processes, hashed jobs would run twice or not at all that day.
+    // Golden values: if a slot changed between releases or processes, hashed jobs would run twice or not at all that
+    // day.
     [Theory]
     [InlineData("backup", "H H * * *", "01-01 06:34:00")]
     [InlineData("backup", "H H H * * *", "01-01 16:15:34")]
@@ -39,8 +40,17 @@ public sealed class LoadSpreadingSpec
     [InlineData("5,H(20-21),H(40-41) * * * *", "5 20 40|5 21 41")]
     public void Hashed_slots_cover_exactly_the_given_range(string text, string slots)
     {
-        var found = Enumerable.Range(0, 200).Select(i => Parse(text, $"job-{i}"))
-            .Select(schedule => string.Join(' ', Enumerable.Range(0, 60).Where(m => schedule.Next(NewYear.AddMinutes(m - 1)) == NewYear.AddMinutes(m))));
+        var found = Enumerable
+            .Range(0, 200)
+            .Select(i => Parse(text, $"job-{i}"))
+            .Select(schedule =>
+                string.Join(
+                    ' ',
+                    Enumerable
+                        .Range(0, 60)
+                        .Where(m => schedule.Next(NewYear.AddMinutes(m - 1)) == NewYear.AddMinutes(m))
+                )
+            );
 
         Assert.Equal(slots, string.Join('|', found.Distinct().Order(StringComparer.Ordinal)));
     }
@@ -55,7 +65,8 @@ public sealed class LoadSpreadingSpec
     }
 
     [Fact]
-    public void Macros_are_not_spread_by_job_name() => Assert.Equal(NewYear.AddDays(1), Parse("@daily", "backup").Next(NewYear));
+    public void Macros_are_not_spread_by_job_name() =>
+        Assert.Equal(NewYear.AddDays(1), Parse("@daily", "backup").Next(NewYear));
 
     [Fact]
     public void Names_spread_evenly_over_the_day()
@@ -70,7 +81,9 @@ public sealed class LoadSpreadingSpec
             perHour[due.Hour]++;
         }
 
-        Assert.All(perMinute, count => Assert.True(count <= 3 * names / perMinute.Length, $"{count} jobs in one minute"));
+        Assert.All(perMinute, count =>
+            Assert.True(count <= 3 * names / perMinute.Length, $"{count} jobs in one minute")
+        );
         Assert.All(perHour, count => Assert.InRange(count, names / 24 * 0.8, names / 24 * 1.2));
     }
 

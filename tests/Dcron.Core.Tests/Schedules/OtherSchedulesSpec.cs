@@ -16,7 +16,8 @@ public sealed class OtherSchedulesSpec
         Assert.Equal(At(next), Parse(text, "Asia/Kathmandu").Next(At(after)));
 
     [Fact]
-    public void An_interval_has_no_due_time_after_the_maximum_date() => Assert.Null(Parse("@every 1000000d").Next(DateTimeOffset.MaxValue));
+    public void An_interval_has_no_due_time_after_the_maximum_date() =>
+        Assert.Null(Parse("@every 1000000d").Next(DateTimeOffset.MaxValue));
 
     [Fact]
     public void A_one_off_schedule_is_due_once()
@@ -43,15 +44,20 @@ public sealed class OtherSchedulesSpec
         var due = GetDueTimes(schedule, At("2026-02-01T00:00:00Z"), 6);
 
         // Friday 13 February 2026 matches both parts but appears once.
-        Assert.Equal(["02-06", "02-13", "02-20", "02-27", "03-06", "03-13"], due.Select(time => time.ToString("MM-dd")));
+        Assert.Equal(
+            ["02-06", "02-13", "02-20", "02-27", "03-06", "03-13"],
+            due.Select(time => time.ToString("MM-dd"))
+        );
     }
 
     private static IEnumerable<DateTimeOffset> GetDueTimes(Schedule schedule, DateTimeOffset after, int count)
     {
-        for (var next = schedule.Next(after); next is not null && count-- > 0; next = schedule.Next(next.Value)) yield return next.Value;
+        for (var next = schedule.Next(after); next is not null && count-- > 0; next = schedule.Next(next.Value))
+            yield return next.Value;
     }
 
-    private static Schedule Parse(string text, string? zone = null) => ScheduleParser.Parse(text, zone, JobId.Of("backup"));
+    private static Schedule Parse(string text, string? zone = null) =>
+        ScheduleParser.Parse(text, zone, JobId.Of("backup"));
 
     private static DateTimeOffset At(string text) => DateTimeOffset.Parse(text);
 }

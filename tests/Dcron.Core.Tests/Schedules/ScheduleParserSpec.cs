@@ -59,7 +59,10 @@ public sealed class ScheduleParserSpec
     [InlineData("-1 * * * *", "'-1' is not a valid minute")]
     [InlineData("1,,2 * * * *", "'1,,2' is not a valid minute")]
     [InlineData("0~30 * * * *", "random ranges are not supported")]
-    [InlineData("H(0-60) * * * *", "'H(0-60)' is not a valid minute: expected H(a-b) or H(a-b)/n, with an ascending range within 0-59")]
+    [InlineData(
+        "H(0-60) * * * *",
+        "'H(0-60)' is not a valid minute: expected H(a-b) or H(a-b)/n, with an ascending range within 0-59"
+    )]
     [InlineData("0 H(22-2) * * *", "ascending range within 0-23")]
     [InlineData("0 0 H(0-5) * *", "ascending range within 1-31")]
     [InlineData("H(0-9)/11 * * * *", "a step that fits")]

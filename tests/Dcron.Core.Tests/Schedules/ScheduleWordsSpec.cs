@@ -60,7 +60,8 @@ public sealed class ScheduleWordsSpec
     [InlineData("@reboot", "when the cluster starts")]
     [InlineData("@at 2026-12-24T18:00:00+01:00", "once, on 24 December 2026 at 17:00:00 UTC")]
     [InlineData("0 4 13 * * | 0 4 * * 5", "on the 13th of the month at 04:00; and on Fridays at 04:00")]
-    public void Describes_a_schedule_in_plain_English(string text, string words) => Assert.Equal(words, ScheduleWords.Describe(ScheduleParser.Parse(text, null, Job)));
+    public void Describes_a_schedule_in_plain_English(string text, string words) =>
+        Assert.Equal(words, ScheduleWords.Describe(ScheduleParser.Parse(text, null, Job)));
 
     [Theory]
     [InlineData(AfterOn.Success, AfterJoin.All, "after load and clean")]
@@ -74,21 +75,38 @@ public sealed class ScheduleWordsSpec
     public void The_description_names_exactly_the_due_weekdays()
     {
         var day = Gen.Int[0, 7];
-var step = Gen.Int[1, 7];
+        var step = Gen.Int[1, 7];
         var field = Gen.OneOf(
-            day.Select(n => $"{n}"), Gen.Select(day, day, (a, b) => $"{a}-{b}"), step.Select(n => $"*/{n}"), Gen.Select(day, step, (a, n) => $"{a}/{n}"),
-            Gen.Select(day, day, step, (a, b, n) => $"{a}-{b}/{n}"), Gen.Select(day, day, (a, b) => $"{a},{b}"));
-        field.Seeded().Sample(weekday =>
-        {
-            // A stepped range that wraps around from Sunday (7) may never be due, and is described verbatim.
-            if (!ScheduleParser.TryParse($"0 0 * * {weekday}", null, Job, out var schedule, out _)) return;
-            var words = ScheduleWords.Describe(schedule);
-            if (words.StartsWith("on days ", StringComparison.Ordinal)) return;
-            var sunday = new DateTimeOffset(2026, 3, 1, 0, 0, 0, TimeSpan.Zero);
-            var due = new List<int>();
-            for (var next = schedule.Next(sunday.AddSeconds(-1)); next < sunday.AddDays(7); next = schedule.Next(next.Value)) due.Add((int)next.Value.DayOfWeek);
-            Assert.Equal(ScheduleWords.Describe(ScheduleParser.Parse($"0 0 * * {string.Join(',', due)}", null, Job)), words);
-        });
+            day.Select(n => $"{n}"),
+            Gen.Select(day, day, (a, b) => $"{a}-{b}"),
+            step.Select(n => $"*/{n}"),
+            Gen.Select(day, step, (a, n) => $"{a}/{n}"),
+            Gen.Select(day, day, step, (a, b, n) => $"{a}-{b}/{n}"),
+            Gen.Select(day, day, (a, b) => $"{a},{b}")
+        );
+        field
+            .Seeded()
+            .Sample(weekday =>
+            {
+                // A stepped range that wraps around from Sunday (7) may never be due, and is described verbatim.
+                if (!ScheduleParser.TryParse($"0 0 * * {weekday}", null, Job, out var schedule, out _))
+                    return;
+                var words = ScheduleWords.Describe(schedule);
+                if (words.StartsWith("on days ", StringComparison.Ordinal))
+                    return;
+                var sunday = new DateTimeOffset(2026, 3, 1, 0, 0, 0, TimeSpan.Zero);
+                var due = new List<int>();
+                for (
+                    var next = schedule.Next(sunday.AddSeconds(-1));
+                    next < sunday.AddDays(7);
+                    next = schedule.Next(next.Value)
+                )
+                    due.Add((int)next.Value.DayOfWeek);
+                Assert.Equal(
+                    ScheduleWords.Describe(ScheduleParser.Parse($"0 0 * * {string.Join(',', due)}", null, Job)),
+                    words
+                );
+            });
     }
 
     [Fact]
@@ -96,18 +114,33 @@ var step = Gen.Int[1, 7];
     {
         var number = Gen.Int[0, 23];
         var field = Gen.OneOf(
-            number.Select(n => $"{n}"), Gen.Select(number, number, (a, b) => $"{a}-{b}"), Gen.Int[1, 23].Select(n => $"*/{n}"),
-            Gen.Select(number, Gen.Int[1, 12], (a, n) => $"{a}/{n}"), Gen.Select(number, number, Gen.Int[1, 5], (a, b, n) => $"{a}-{b}/{n}"), Gen.Select(number, number, (a, b) => $"{a},{b}"));
-        field.Seeded().Sample(hour =>
-        {
-            var schedule = ScheduleParser.Parse($"0 {hour} * * *", null, Job);
-            var words = ScheduleWords.Describe(schedule);
-            if (!words.StartsWith("every day at ", StringComparison.Ordinal)) return;
-            var named = words["every day at ".Length..].Replace(" and ", ", ", StringComparison.Ordinal).Split(", ");
-            var midnight = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-            var due = new List<string>();
-            for (var next = schedule.Next(midnight.AddSeconds(-1)); next < midnight.AddDays(1); next = schedule.Next(next.Value)) due.Add($"{next:HH:mm}");
-            Assert.Equal(due, named);
-        });
+            number.Select(n => $"{n}"),
+            Gen.Select(number, number, (a, b) => $"{a}-{b}"),
+            Gen.Int[1, 23].Select(n => $"*/{n}"),
+            Gen.Select(number, Gen.Int[1, 12], (a, n) => $"{a}/{n}"),
+            Gen.Select(number, number, Gen.Int[1, 5], (a, b, n) => $"{a}-{b}/{n}"),
+            Gen.Select(number, number, (a, b) => $"{a},{b}")
+        );
+        field
+            .Seeded()
+            .Sample(hour =>
+            {
+                var schedule = ScheduleParser.Parse($"0 {hour} * * *", null, Job);
+                var words = ScheduleWords.Describe(schedule);
+                if (!words.StartsWith("every day at ", StringComparison.Ordinal))
+                    return;
+                var named = words["every day at ".Length..]
+                    .Replace(" and ", ", ", StringComparison.Ordinal)
+                    .Split(", ");
+                var midnight = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+                var due = new List<string>();
+                for (
+                    var next = schedule.Next(midnight.AddSeconds(-1));
+                    next < midnight.AddDays(1);
+                    next = schedule.Next(next.Value)
+                )
+                    due.Add($"{next:HH:mm}");
+                Assert.Equal(due, named);
+            });
     }
 }

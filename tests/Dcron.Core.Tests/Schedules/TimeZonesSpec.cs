@@ -26,7 +26,7 @@ public sealed class TimeZonesSpec
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
         var carried = TimeZones.BundledOffsetsOf(id)!;
-var system = TimeZones.SystemOffsetsOf(id)!;
+        var system = TimeZones.SystemOffsetsOf(id)!;
         for (var hour = 0; hour < 10 * 366 * 24; hour++)
         {
             var at = StartTicks + (hour * TimeSpan.TicksPerHour);
@@ -38,7 +38,8 @@ var system = TimeZones.SystemOffsetsOf(id)!;
     [InlineData("W. Europe Standard Time", "Europe/Berlin")]
     [InlineData("GMT Standard Time", "Europe/London")]
     [InlineData("Customized Time", null)]
-    public void Maps_Windows_time_zone_names_to_IANA_names(string windows, string? iana) => Assert.Equal(iana, TimeZones.WindowsToIana(windows));
+    public void Maps_Windows_time_zone_names_to_IANA_names(string windows, string? iana) =>
+        Assert.Equal(iana, TimeZones.WindowsToIana(windows));
 
     [Theory]
     [InlineData("europe/berlin")]

@@ -7,12 +7,13 @@ public sealed class TokenSpec
     private static readonly Token JoinToken = Token.New(Token.Join, Fingerprints.Compute("an authority"u8));
 
     [Fact]
-    public void Round_trips_as_one_word_with_or_without_a_CA_fingerprint() => Assert.All([JoinToken, Token.New("api", fingerprint: null)], token =>
-    {
-        Assert.Matches("^dcron_[a-z]+_[0-9A-Za-z]{72}$", token.Text);
-        Assert.True(Token.TryParse($" {token.Text}\r\n", out var read, out _));
-        Assert.Equal(token, read);
-    });
+    public void Round_trips_as_one_word_with_or_without_a_CA_fingerprint() =>
+        Assert.All([JoinToken, Token.New("api", fingerprint: null)], token =>
+        {
+            Assert.Matches("^dcron_[a-z]+_[0-9A-Za-z]{72}$", token.Text);
+            Assert.True(Token.TryParse($" {token.Text}\r\n", out var read, out _));
+            Assert.Equal(token, read);
+        });
 
     [Fact]
     public void Detects_truncation_or_corruption_at_any_position()

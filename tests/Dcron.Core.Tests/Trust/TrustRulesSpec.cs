@@ -14,7 +14,11 @@ public sealed class TrustRulesSpec
     private static readonly CertificateAuthority NextCa = CertificateAuthority.Create("Next", Now);
     private static readonly string NextCaName = Chains.NameOf(NextCa.Certificate);
 
-    private TrustState state = new(new ClusterTrust("c1", 1, "old", [A, B, C]), [new Invitation("id", "hash", ["executor"], Now.AddHours(1))], []);
+    private TrustState state = new(
+        new ClusterTrust("c1", 1, "old", [A, B, C]),
+        [new Invitation("id", "hash", ["executor"], Now.AddHours(1))],
+        []
+    );
     private TrustContext context = new(Now, ["a"], SharesStore: true);
 
     [Fact]
@@ -38,7 +42,10 @@ public sealed class TrustRulesSpec
         Assert.Matches("its scheduler role", Admit(NewNode with { Name = "b" }, replace: true));
         Assert.Matches("--replace", Admit(NewNode with { Name = "c" }));
         Assert.Null(Admit(NewNode with { Name = "c" }, replace: true));
-        Assert.Equal((NewNode.Key, Now), (state.Cluster.FindByName("c")!.Key, state.Cluster.FindByKey(C.Key)!.RevokedAt!.Value));
+        Assert.Equal(
+            (NewNode.Key, Now),
+            (state.Cluster.FindByName("c")!.Key, state.Cluster.FindByKey(C.Key)!.RevokedAt!.Value)
+        );
     }
 
     [Fact]
@@ -65,12 +72,17 @@ public sealed class TrustRulesSpec
     {
         Execute(new TrustCommand.Rotate());
         Propose(state.Cluster.Version);
-        foreach (var node in new[] { A, B }) Report(node, "old", NextCaName);
+        foreach (var node in new[] { A, B })
+            Report(node, "old", NextCaName);
         Assert.Equal(("old", "c"), (state.Cluster.GetSigningCertificate(), state.GetNodesBlockingRotation().Single()));
 
         Report(C, "old", NextCaName);
-        foreach (var node in new[] { A, C }) Report(node, NextCaName, NextCaName);
-        Assert.Equal(("old", true, "b"), (state.Cluster.Authority, state.Cluster.Next!.Signs, state.GetNodesBlockingRotation().Single()));
+        foreach (var node in new[] { A, C })
+            Report(node, NextCaName, NextCaName);
+        Assert.Equal(
+            ("old", true, "b"),
+            (state.Cluster.Authority, state.Cluster.Next!.Signs, state.GetNodesBlockingRotation().Single())
+        );
 
         // The revoked node knows both CA keys, so another rotation must follow.
         Execute(new TrustCommand.Revoke("b"));
@@ -110,17 +122,29 @@ public sealed class TrustRulesSpec
         Assert.Equal((true, "all"), (state.Cluster.WantsAuthority, state.Invitations.Single().Id));
     }
 
-    private string? Admit(TrustedNode node, bool replace = false) => Execute(new TrustCommand.Admit("id", "hash", node, replace));
+    private string? Admit(TrustedNode node, bool replace = false) =>
+        Execute(new TrustCommand.Admit("id", "hash", node, replace));
 
     private void Propose(long version) =>
-        Execute(new TrustCommand.Propose(new NextAuthority(Pem.Export([NextCa.Certificate]), ImmutableSortedDictionary<string, string>.Empty, Signs: false), version));
+        Execute(
+            new TrustCommand.Propose(
+                new NextAuthority(
+                    Pem.Export([NextCa.Certificate]),
+                    ImmutableSortedDictionary<string, string>.Empty,
+                    Signs: false
+                ),
+                version
+            )
+        );
 
-    private void Report(TrustedNode node, string issuer, string trusts) => state = TrustRules.RecordNodeReport(state, node, new(node.Key, "01", issuer, Now, trusts), Now);
+    private void Report(TrustedNode node, string issuer, string trusts) =>
+        state = TrustRules.RecordNodeReport(state, node, new(node.Key, "01", issuer, Now, trusts), Now);
 
     private string? Execute(TrustCommand command)
     {
         var (next, refusal) = TrustRules.Decide(state, command, context);
-        if (refusal is not null) Assert.Same(state, next);
+        if (refusal is not null)
+            Assert.Same(state, next);
         state = next;
         return refusal;
     }

@@ -42,5 +42,9 @@ public sealed class BodyPatternsSpec
 
     [Fact]
     public void An_ordinary_pattern_is_matched_in_linear_time() =>
-        Assert.True(HttpWork.CompileBodyPattern(@"^\{""status"":\s*""(ok|成功)"",\s*""rows"":\s*[1-9]\d*").Options.HasFlag(RegexOptions.NonBacktracking));
+        Assert.True(
+            HttpWork
+                .CompileBodyPattern(@"^\{""status"":\s*""(ok|成功)"",\s*""rows"":\s*[1-9]\d*")
+                .Options.HasFlag(RegexOptions.NonBacktracking)
+        );
 }

@@ -13,5 +13,6 @@ public sealed class CronFlavorSpec
     [InlineData("ID='opensuse-leap'\nID_LIKE='suse opensuse'", "suse")]
     [InlineData("VERSION_ID=ubuntu\nID=arch", "cronie")]
     [InlineData("", "debian")]
-    public void Is_detected_from_os_release(string text, string flavor) => Assert.Equal(flavor, CronFlavor.Detect(text).Name);
+    public void Is_detected_from_os_release(string text, string flavor) =>
+        Assert.Equal(flavor, CronFlavor.Detect(text).Name);
 }

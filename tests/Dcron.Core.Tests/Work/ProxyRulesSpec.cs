@@ -22,6 +22,9 @@ public sealed class ProxyRulesSpec
     {
         var rules = new ProxyRules(new WebProxy("http://ada:secret@proxy:3128"), noProxy);
 
-        Assert.Equal(isDirect ? null : "proxy:3128", ProxyRules.GetProxyAddress(rules, new Uri($"http://{host}:8080/")));
+        Assert.Equal(
+            isDirect ? null : "proxy:3128",
+            ProxyRules.GetProxyAddress(rules, new Uri($"http://{host}:8080/"))
+        );
     }
 }

@@ -6,10 +6,16 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Fixtures;
 
-/// <summary>Sends through the first channel of a configuration, with a fake clock. No receipt may contain "hush", which is in every test secret.</summary>
+/// <summary>
+/// Sends through the first channel of a configuration, with a fake clock. No receipt may contain "hush", which is in
+/// every test secret.
+/// </summary>
 internal sealed class TestChannel : IDisposable
 {
-    public static readonly Alert Failed = new(AlertKind.Failed, "load", FakeClient.Now, "exit code 3") { Output = "disk full" };
+    public static readonly Alert Failed = new(AlertKind.Failed, "load", FakeClient.Now, "exit code 3")
+    {
+        Output = "disk full",
+    };
 
     private readonly AlertSettings settings;
     private readonly HttpSender http;
@@ -18,15 +24,17 @@ internal sealed class TestChannel : IDisposable
     public TestChannel(params string[] files)
     {
         using var loading = new TestConfigLoader().WithConfig("single.conf");
-        foreach (var (i, text) in files.Index()) loading.WithFile($"{i}.conf", text);
+        foreach (var (i, text) in files.Index())
+            loading.WithFile($"{i}.conf", text);
         settings = loading.Load().Alerts;
-http = new HttpSender(Clock);
-tokens = new OAuthTokens(Clock);
+        http = new HttpSender(Clock);
+        tokens = new OAuthTokens(Clock);
     }
 
     public FakeTimeProvider Clock { get; } = new(FakeClient.Now);
 
-    public static IEnumerable<Alert> Failures(int count) => Enumerable.Range(0, count).Select(i => Failed with { Subject = $"job{i}", Cause = $"code {i}" });
+    public static IEnumerable<Alert> Failures(int count) =>
+        Enumerable.Range(0, count).Select(i => Failed with { Subject = $"job{i}", Cause = $"code {i}" });
 
     public async Task<Receipt> SendAsync(params Alert[] alerts)
     {
@@ -36,8 +44,13 @@ tokens = new OAuthTokens(Clock);
             PublicUrl = new Uri("https://example.org/cron"),
             WriteDigest = (_, _) => throw new NotSupportedException(),
         };
-        var delivery = new Delivery("d1", settings.Policy.Channels[0].Name, "", FakeClient.Now) { Title = AlertWords.Title(alerts, 0) };
-        var receipt = await sender.SendAsync(new AlertMessage(delivery, [.. alerts]), default).WaitAsync(Until.Patience, TimeProvider.System);
+        var delivery = new Delivery("d1", settings.Policy.Channels[0].Name, "", FakeClient.Now)
+        {
+            Title = AlertWords.Title(alerts, 0),
+        };
+        var receipt = await sender
+            .SendAsync(new AlertMessage(delivery, [.. alerts]), default)
+            .WaitAsync(Until.Patience, TimeProvider.System);
         Assert.DoesNotContain("hush", receipt.Detail);
         return receipt;
     }

@@ -41,7 +41,8 @@ internal sealed class WebhookReceiver : IDisposable
                 var text = $"{context.Request.Headers["X-From"]} {await reader.ReadToEndAsync()}";
                 Headers = context.Request.Headers;
                 context.Response.StatusCode = StatusCodes.TryDequeue(out var status) ? status : 200;
-                if (context.Response.StatusCode == 200) Received.Enqueue(text);
+                if (context.Response.StatusCode == 200)
+                    Received.Enqueue(text);
                 context.Response.Close();
             }
             catch (Exception e) when (e is HttpListenerException or ObjectDisposedException or IOException)

@@ -15,7 +15,7 @@ internal sealed class ApiHost : IAsyncDisposable
     private ApiHost(ApiServer server, FakeClient client)
     {
         this.server = server;
-Client = client;
+        Client = client;
         Http = new HttpClient { BaseAddress = server.Address, Timeout = TimeSpan.FromSeconds(90) };
     }
 
@@ -34,16 +34,23 @@ Client = client;
         return new ApiHost(await ApiServer.RentAsync(client, settings, origins), client);
     }
 
-    public static async Task<ApiHost> StartWithClientAsync(FakeClient client) => new(await ApiServer.RentAsync(client, settings: null, []), client);
+    public static async Task<ApiHost> StartWithClientAsync(FakeClient client) =>
+        new(await ApiServer.RentAsync(client, settings: null, []), client);
 
     public Task<BufferedResponse> GetAsync(string path) => SendAsync(HttpMethod.Get, path);
 
-    public Task<BufferedResponse> PutJobAsync(string name, string json) => SendAsync(HttpMethod.Put, "/api/jobs/" + name, json);
+    public Task<BufferedResponse> PutJobAsync(string name, string json) =>
+        SendAsync(HttpMethod.Put, "/api/jobs/" + name, json);
 
     public Task<BufferedResponse> SendAsync(HttpMethod method, string path, string? json = null) =>
         SendAsync(method, path, json is null ? null : Json(Encoding.UTF8.GetBytes(json)));
 
-    public async Task<BufferedResponse> SendAsync(HttpMethod method, string path, HttpContent? content, Action<HttpRequestMessage>? change = null)
+    public async Task<BufferedResponse> SendAsync(
+        HttpMethod method,
+        string path,
+        HttpContent? content,
+        Action<HttpRequestMessage>? change = null
+    )
     {
         using var request = new HttpRequestMessage(method, path) { Content = content };
         change?.Invoke(request);
@@ -68,17 +75,28 @@ Client = client;
 }
 
 /// <summary>A fully buffered HTTP response.</summary>
-internal sealed record BufferedResponse(int Status, string? ContentType, string Text, HttpResponseHeaders Headers, HttpContentHeaders ContentHeaders)
+internal sealed record BufferedResponse(
+    int Status,
+    string? ContentType,
+    string Text,
+    HttpResponseHeaders Headers,
+    HttpContentHeaders ContentHeaders
+)
 {
     public JsonElement Json => JsonDocument.Parse(Text).RootElement;
 
-    public static async Task<BufferedResponse> ReadAsync(HttpResponseMessage response) => new(
-        (int)response.StatusCode,
-        response.Content.Headers.ContentType?.ToString(),
-        // The event stream never ends, so it is not read.
-        response.RequestMessage!.RequestUri!.AbsolutePath == "/api/events" && response.IsSuccessStatusCode ? "" : await response.Content.ReadAsStringAsync().WaitAsync(TimeSpan.FromSeconds(90), TimeProvider.System),
-        response.Headers,
-        response.Content.Headers);
+    public static async Task<BufferedResponse> ReadAsync(HttpResponseMessage response) =>
+        new(
+            (int)response.StatusCode,
+            response.Content.Headers.ContentType?.ToString(),
+            // The event stream never ends, so it is not read.
+            response.RequestMessage!.RequestUri!.AbsolutePath == "/api/events"
+            && response.IsSuccessStatusCode
+                ? ""
+                : await response.Content.ReadAsStringAsync().WaitAsync(TimeSpan.FromSeconds(90), TimeProvider.System),
+            response.Headers,
+            response.Content.Headers
+        );
 
     /// <summary>Asserts that this is a complete problem response of the given kind, and returns its detail.</summary>
     public string AssertProblem(int status, string kind)
@@ -91,11 +109,16 @@ internal sealed record BufferedResponse(int Status, string? ContentType, string 
         return Json.GetProperty("detail").GetString()!;
     }
 
-    /// <summary>Asserts that this is a 400 problem response that names the field, and returns the field's first error.</summary>
+    /// <summary>
+    /// Asserts that this is a 400 problem response that names the field, and returns the field's first error.
+    /// </summary>
     public string AssertField(string field, string kind = "invalid-document")
     {
         AssertProblem(400, kind);
-        Assert.True(Json.GetProperty("errors").TryGetProperty(field, out var messages), $"No field '{field}' in {Text}");
+        Assert.True(
+            Json.GetProperty("errors").TryGetProperty(field, out var messages),
+            $"No field '{field}' in {Text}"
+        );
         return messages[0].GetString()!;
     }
 }

@@ -23,7 +23,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A pooled Kestrel server with all API endpoints, because building them takes longer than most tests. Each test gets new services.</summary>
+/// <summary>
+/// A pooled Kestrel server with all API endpoints, because building them takes longer than most tests. Each test gets
+/// new services.
+/// </summary>
 internal sealed class ApiServer : IAsyncDisposable
 {
     private static readonly ConcurrentBag<ApiServer> Idle = [];
@@ -36,7 +39,7 @@ internal sealed class ApiServer : IAsyncDisposable
     private ApiServer(ApiSettings? settings, string[] origins)
     {
         this.settings = settings;
-this.origins = origins;
+        this.origins = origins;
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
@@ -44,12 +47,14 @@ this.origins = origins;
         AddApi(builder.Services, new FakeClient());
         this.app = builder.Build();
         Services = this.app.Services;
-        this.app.Use(async (http, next) =>
-        {
-            await using var scope = Services.CreateAsyncScope();
-            http.RequestServices = scope.ServiceProvider;
-            await next(http);
-        });
+        this.app.Use(
+            async (http, next) =>
+            {
+                await using var scope = Services.CreateAsyncScope();
+                http.RequestServices = scope.ServiceProvider;
+                await next(http);
+            }
+        );
         this.app.UseDkronApi().MapDcronApi();
     }
 
@@ -61,7 +66,8 @@ this.origins = origins;
     /// <summary>Returns a server for the exclusive use of one test.</summary>
     public static async Task<ApiServer> RentAsync(FakeClient client, ApiSettings? settings, string[] origins)
     {
-        var server = IsReusable(settings, origins) && Idle.TryTake(out var idle) ? idle : await StartAsync(settings, origins);
+        var server =
+            IsReusable(settings, origins) && Idle.TryTake(out var idle) ? idle : await StartAsync(settings, origins);
         server.Services = server.ServicesFor(client);
         return server;
     }
@@ -70,8 +76,10 @@ this.origins = origins;
     public async ValueTask DisposeAsync()
     {
         await ((ServiceProvider)Services).DisposeAsync();
-        if (IsReusable(this.settings, this.origins)) Idle.Add(this);
-        else await this.app.DisposeAsync();
+        if (IsReusable(this.settings, this.origins))
+            Idle.Add(this);
+        else
+            await this.app.DisposeAsync();
     }
 
     // A server with custom settings serves only one test.
@@ -87,7 +95,8 @@ this.origins = origins;
     private ServiceProvider ServicesFor(FakeClient client)
     {
         IServiceCollection services = new ServiceCollection();
-        foreach (var service in this.frameworkServices) services.Add(service);
+        foreach (var service in this.frameworkServices)
+            services.Add(service);
         AddApi(services, client);
         return services
             .AddSingleton(this.app.Services.GetRequiredService<EndpointDataSource>())
@@ -95,25 +104,26 @@ this.origins = origins;
             .BuildServiceProvider();
     }
 
-    private void AddApi(IServiceCollection services, FakeClient client) => services
-        .AddSingleton<TimeProvider>(client.Tokens.Clock)
-        .AddSingleton(client.Access)
-        .AddSingleton(client.Tokens.Copy)
-        .AddSingleton<ITokenClient>(client.Tokens)
-        .AddSingleton<IChangeStore>(client.Changes)
-        .AddSingleton(new TokenFactory(() => null))
-        .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client)
-        .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
-        .AddSingleton(new StoreHealth(() => EtcdStatus.FromHealth(client.Store)))
-        .AddTransient(_ => client.Formats!)
-        .AddSingleton<IAudit, FakeAudit>()
-        .AddSingleton<IAlertClient, FakeAlerts>()
-        .AddSingleton<FakeChannels>()
-        .AddSingleton<IChannelClient>(s => s.GetRequiredService<FakeChannels>())
-        .AddSingleton(s => s.GetRequiredService<FakeChannels>().Copy)
-        .AddSingleton(s => s.GetRequiredService<FakeChannels>().Directory)
-        .AddSingleton<IBackups, FakeBackups>()
-        .AddSingleton<ITrustClient, FakeTrust>()
-        .AddDcronApi(this.settings)
-        .AddDkronApi(new DkronSettings("a", [.. this.origins]));
+    private void AddApi(IServiceCollection services, FakeClient client) =>
+        services
+            .AddSingleton<TimeProvider>(client.Tokens.Clock)
+            .AddSingleton(client.Access)
+            .AddSingleton(client.Tokens.Copy)
+            .AddSingleton<ITokenClient>(client.Tokens)
+            .AddSingleton<IChangeStore>(client.Changes)
+            .AddSingleton(new TokenFactory(() => null))
+            .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client)
+            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
+            .AddSingleton(new StoreHealth(() => EtcdStatus.FromHealth(client.Store)))
+            .AddTransient(_ => client.Formats!)
+            .AddSingleton<IAudit, FakeAudit>()
+            .AddSingleton<IAlertClient, FakeAlerts>()
+            .AddSingleton<FakeChannels>()
+            .AddSingleton<IChannelClient>(s => s.GetRequiredService<FakeChannels>())
+            .AddSingleton(s => s.GetRequiredService<FakeChannels>().Copy)
+            .AddSingleton(s => s.GetRequiredService<FakeChannels>().Directory)
+            .AddSingleton<IBackups, FakeBackups>()
+            .AddSingleton<ITrustClient, FakeTrust>()
+            .AddDcronApi(this.settings)
+            .AddDkronApi(new DkronSettings("a", [.. this.origins]));
 }

@@ -5,7 +5,8 @@ namespace Dcron.Fixtures;
 /// <summary>Base class for API specs. Each test gets its own host.</summary>
 public abstract class ApiSpec : IAsyncLifetime
 {
-    private protected const string Backup = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
+    private protected const string Backup =
+        """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
 
     private protected ApiHost Host { get; private set; } = null!;
 

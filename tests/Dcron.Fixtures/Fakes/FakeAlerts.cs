@@ -4,11 +4,19 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Fixtures;
 
-/// <summary>Starts with one failed job each for the teams web and db. Test alerts are delivered immediately, except on the channel <c>broken</c>.</summary>
+/// <summary>
+/// Starts with one failed job each for the teams web and db. Test alerts are delivered immediately, except on the
+/// channel <c>broken</c>.
+/// </summary>
 internal sealed class FakeAlerts : IAlertClient
 {
-    private static readonly AlertPolicy Policy =
-        new([new("webhook", "webhook", 60), new("broken", "slack", 60) { Jobs = ["db-*"] }], default, default, default, 1);
+    private static readonly AlertPolicy Policy = new(
+        [new("webhook", "webhook", 60), new("broken", "slack", 60) { Jobs = ["db-*"] }],
+        default,
+        default,
+        default,
+        1
+    );
 
     private readonly AlertState state = new("fake");
 
@@ -19,19 +27,34 @@ internal sealed class FakeAlerts : IAlertClient
         {
             Watches = [.. failed.Select(alert => new Watch(alert.Subject, alert.At, [alert]))],
             Alerts = [failed[0] with { Downstream = ["db-job"] }, failed[1]],
-            Silences = [new Silence("3f9a1c7e52d0", FakeClient.Now, FakeClient.Now.AddHours(2), "ada", "migration") { Jobs = ["legacy-*"] }],
+            Silences =
+            [
+                new Silence("3f9a1c7e52d0", FakeClient.Now, FakeClient.Now.AddHours(2), "ada", "migration")
+                {
+                    Jobs = ["legacy-*"],
+                },
+            ],
         };
         state.Apply(Routing.Route(state, found, Policy, FakeClient.Now));
     }
 
-    public Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel) => Task.FromResult(question switch
-    {
-        TestAlert test => AlertsShown.FromPolicy(Policy) with { Deliveries = [.. Routing.CreateTest(state, test, Policy, FakeClient.Now).Deliveries.Select(SimulateDelivery)] },
-        AcknowledgeAlerts asked => Store(AlertControls.Decide(state, asked)),
-        AddSilence asked => Store(AlertControls.Decide(state, asked, FakeClient.Now)),
-        RemoveSilence asked => Store(AlertControls.Decide(state, asked, FakeClient.Now)),
-        _ => AlertsShown.FromState(state, Policy, (ShowAlerts)question, FakeClient.Now),
-    });
+    public Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel) =>
+        Task.FromResult(
+            question switch
+            {
+                TestAlert test => AlertsShown.FromPolicy(Policy) with
+                {
+                    Deliveries =
+                    [
+                        .. Routing.CreateTest(state, test, Policy, FakeClient.Now).Deliveries.Select(SimulateDelivery),
+                    ],
+                },
+                AcknowledgeAlerts asked => Store(AlertControls.Decide(state, asked)),
+                AddSilence asked => Store(AlertControls.Decide(state, asked, FakeClient.Now)),
+                RemoveSilence asked => Store(AlertControls.Decide(state, asked, FakeClient.Now)),
+                _ => AlertsShown.FromState(state, Policy, (ShowAlerts)question, FakeClient.Now),
+            }
+        );
 
     private AlertsShown Store((AlertEntry Entry, AlertsShown Answer) decision)
     {
@@ -39,10 +62,22 @@ internal sealed class FakeAlerts : IAlertClient
         return decision.Answer;
     }
 
-    private Delivery SimulateDelivery(Delivery test) => Dispatch.RecordResult(
-        state, test, test.Channel == "broken" ? new(DeliveryState.Sending, "HTTP 503") : new(DeliveryState.Delivered, "HTTP 200"), Policy, FakeClient.Now)
-        .Deliveries[0];
+    private Delivery SimulateDelivery(Delivery test) =>
+        Dispatch
+            .RecordResult(
+                state,
+                test,
+                test.Channel == "broken"
+                    ? new(DeliveryState.Sending, "HTTP 503")
+                    : new(DeliveryState.Delivered, "HTTP 200"),
+                Policy,
+                FakeClient.Now
+            )
+            .Deliveries[0];
 
     private static Alert Failed(string team) =>
-        new(AlertKind.Failed, $"{team}-job", FakeClient.Now, "exit code 1") { Labels = ImmutableSortedDictionary<string, string>.Empty.Add("team", team) };
+        new(AlertKind.Failed, $"{team}-job", FakeClient.Now, "exit code 1")
+        {
+            Labels = ImmutableSortedDictionary<string, string>.Empty.Add("team", team),
+        };
 }

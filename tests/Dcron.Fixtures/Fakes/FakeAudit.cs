@@ -8,9 +8,16 @@ namespace Dcron.Fixtures;
 /// <summary>An audit log with one fully populated entry.</summary>
 internal sealed class FakeAudit : IAudit
 {
-    private static readonly AuditEntry Entry = new(new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"), "job.put", "job/backup")
+    private static readonly AuditEntry Entry = new(
+        new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"),
+        "job.put",
+        "job/backup"
+    )
     {
-        Before = """{"schedule":"@daily"}""", After = """{"schedule":"@hourly"}""", RevisionBefore = 1, RevisionAfter = 2,
+        Before = """{"schedule":"@daily"}""",
+        After = """{"schedule":"@hourly"}""",
+        RevisionBefore = 1,
+        RevisionAfter = 2,
     };
 
     public bool IsEnabled => true;
@@ -19,8 +26,12 @@ internal sealed class FakeAudit : IAudit
 
     public AuditEntry? LastEntry { get; private set; }
 
-    public Task<T> RecordAsync<T>(AuditEntry asked, Func<Task<T>> change, Func<AuditEntry, T, AuditEntry> ended, CancellationToken cancel) =>
-        IsDown ? throw new SchedulerUnavailableException("The audit is out of reach.") : change();
+    public Task<T> RecordAsync<T>(
+        AuditEntry asked,
+        Func<Task<T>> change,
+        Func<AuditEntry, T, AuditEntry> ended,
+        CancellationToken cancel
+    ) => IsDown ? throw new SchedulerUnavailableException("The audit is out of reach.") : change();
 
     public void RecordEvent(AuditEntry entry) => LastEntry = entry;
 

@@ -28,15 +28,24 @@ internal sealed class FakeChanges(TimeProvider clock) : IChangeStore
     public async Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel)
     {
         Assert.True(IsSupported, "An earlier release was sent a message that it cannot read.");
-        if (question is RecordChanges) Interlocked.Increment(ref writes);
+        if (question is RecordChanges)
+            Interlocked.Increment(ref writes);
         await Blocker.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        if (Fails) throw new SchedulerUnavailableException("The change log did not respond.");
+        if (Fails)
+            throw new SchedulerUnavailableException("The change log did not respond.");
         lock (gate)
         {
             var now = clock.GetUtcNow();
-            if (question is RecordChanges record) history.Apply(new ChangeEntry(1, now, record.Updates, record.HasGap));
-            if (question is RecordChanges) Interlocked.Increment(ref stored);
-            return question switch { ListChanges list => history.List(list, now), FindChange find => history.Find(find, now), _ => new ChangeAnswer([]) };
+            if (question is RecordChanges record)
+                history.Apply(new ChangeEntry(1, now, record.Updates, record.HasGap));
+            if (question is RecordChanges)
+                Interlocked.Increment(ref stored);
+            return question switch
+            {
+                ListChanges list => history.List(list, now),
+                FindChange find => history.Find(find, now),
+                _ => new ChangeAnswer([]),
+            };
         }
     }
 }

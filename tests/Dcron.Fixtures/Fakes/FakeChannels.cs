@@ -8,7 +8,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A node's real copy of the managed channels, with a scheduler that only applies the rules. It starts with the channel <c>ops</c>.</summary>
+/// <summary>
+/// A node's real copy of the managed channels, with a scheduler that only applies the rules. It starts with the channel
+/// <c>ops</c>.
+/// </summary>
 internal sealed class FakeChannels : IChannelClient, IDisposable
 {
     private static readonly Lazy<AlertSettings> Defaults = new(() => SettingsOf(""));
@@ -20,10 +23,18 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
 
     public FakeChannels()
     {
-        Copy = new ChannelCopy(new ChannelFiles(folder, () => Path.Combine(folder, "keys"), NullLogger.Instance), TimeProvider.System);
+        Copy = new ChannelCopy(
+            new ChannelFiles(folder, () => Path.Combine(folder, "keys"), NullLogger.Instance),
+            TimeProvider.System
+        );
         Directory = new ChannelDirectory(files, Copy, NullLogger<ChannelDirectory>.Instance);
         var ops = new ManagedChannel("ops", ChannelField.NoValues.Add("type", "slack")) { UpdatedAt = FakeClient.Now };
-        Apply(new ChannelCommand.Put(Copy.GetOrCreateKey().Seal(ops, ChannelField.NoValues.Add("url", "https://hooks.example.org/hush")), []));
+        Apply(
+            new ChannelCommand.Put(
+                Copy.GetOrCreateKey().Seal(ops, ChannelField.NoValues.Add("url", "https://hooks.example.org/hush")),
+                []
+            )
+        );
     }
 
     public ChannelCopy Copy { get; }
@@ -34,7 +45,8 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
 
     public Task LoadAsync(CancellationToken cancel) => Task.CompletedTask;
 
-    public Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel) => Task.FromResult(Apply(command));
+    public Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel) =>
+        Task.FromResult(Apply(command));
 
     public ChannelAnswer Apply(ChannelCommand command)
     {
@@ -50,7 +62,8 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
     // The container disposes it once for each service that it provides.
     public void Dispose()
     {
-        if (System.IO.Directory.Exists(folder)) System.IO.Directory.Delete(folder, recursive: true);
+        if (System.IO.Directory.Exists(folder))
+            System.IO.Directory.Delete(folder, recursive: true);
     }
 
     private static AlertSettings SettingsOf(string hocon)

@@ -55,8 +55,32 @@ internal sealed partial class FakeClient : IDcronClient
 
     public ImmutableArray<NodeView> Nodes { get; set; } =
     [
-        new("a", "127.0.0.1:4053", ["api", "executor", "scheduler"], ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), "up", 1, 2, 0, TimeSpan.FromMilliseconds(-12)) { MaxRunning = 200, Version = "0.1.0" },
-        new("b", "127.0.0.1:4054", ["scheduler"], ImmutableSortedDictionary<string, string>.Empty, "unreachable", null, null, null, null),
+        new(
+            "a",
+            "127.0.0.1:4053",
+            ["api", "executor", "scheduler"],
+            ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"),
+            "up",
+            1,
+            2,
+            0,
+            TimeSpan.FromMilliseconds(-12)
+        )
+        {
+            MaxRunning = 200,
+            Version = "0.1.0",
+        },
+        new(
+            "b",
+            "127.0.0.1:4054",
+            ["scheduler"],
+            ImmutableSortedDictionary<string, string>.Empty,
+            "unreachable",
+            null,
+            null,
+            null,
+            null
+        ),
     ];
 
     public ConcurrentDictionary<CalendarId, CalendarDefinition> Calendars { get; } = new();
@@ -97,96 +121,173 @@ internal sealed partial class FakeClient : IDcronClient
         {
             BeforeCommand(command);
             JobReply reply;
-            lock (Deleted) reply = Reply ?? Execute(command);
-            if (!LosesNextReply) return reply;
+            lock (Deleted)
+                reply = Reply ?? Execute(command);
+            if (!LosesNextReply)
+                return reply;
             LosesNextReply = false;
             throw new SchedulerUnavailableException("the answer was lost");
         });
     }
 
-    public Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) => RespondAsync(() => jobs.TryGetValue(job, out var view) ? WithDependents(view) : null);
+    public Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) =>
+        RespondAsync(() => jobs.TryGetValue(job, out var view) ? WithDependents(view) : null);
 
     public ConcurrentDictionary<JobId, ImmutableArray<EarlierDefinition>> EarlierDefinitions { get; } = new();
 
     public Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel) =>
-        RespondAsync<ImmutableArray<EarlierDefinition>?>(() => jobs.ContainsKey(job) ? EarlierDefinitions.GetValueOrDefault(job, []) : null);
+        RespondAsync<ImmutableArray<EarlierDefinition>?>(() =>
+            jobs.ContainsKey(job) ? EarlierDefinitions.GetValueOrDefault(job, []) : null
+        );
 
-    public Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel) => RespondAsync(() =>
-    {
-        var rest = jobs.Values.Select(WithDependents).OrderBy(j => j.Definition.Name).Where(j => after is null || j.Definition.Name > after.Value).ToList();
-        return new Page<JobView>([.. rest.Take(limit)], rest.Count > limit ? "more" : null);
-    });
+    public Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            var rest = jobs
+                .Values.Select(WithDependents)
+                .OrderBy(j => j.Definition.Name)
+                .Where(j => after is null || j.Definition.Name > after.Value)
+                .ToList();
+            return new Page<JobView>([.. rest.Take(limit)], rest.Count > limit ? "more" : null);
+        });
 
-    public Task<Page<ExecutionView>> ListExecutionsAsync(JobId job, string? cursor, int limit, CancellationToken cancel) => RespondAsync(() =>
-    {
-        var from = cursor is null ? 0 : int.Parse(cursor);
-        var rest = Executions.Values.Where(e => e.Id.Job == job).OrderByDescending(e => e.Id.Due).Skip(from).ToList();
-        return new Page<ExecutionView>([.. rest.Take(limit)], rest.Count > limit ? (from + limit).ToString() : null);
-    });
+    public Task<Page<ExecutionView>> ListExecutionsAsync(
+        JobId job,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    ) =>
+        RespondAsync(() =>
+        {
+            var from = cursor is null ? 0 : int.Parse(cursor);
+            var rest = Executions
+                .Values.Where(e => e.Id.Job == job)
+                .OrderByDescending(e => e.Id.Due)
+                .Skip(from)
+                .ToList();
+            return new Page<ExecutionView>(
+                [.. rest.Take(limit)],
+                rest.Count > limit ? (from + limit).ToString() : null
+            );
+        });
 
     /// <summary>The last query passed to <see cref="FindExecutionsAsync"/>.</summary>
     public ExecutionQuery? LastQuery { get; private set; }
 
-    public Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel) => RespondAsync(() =>
-    {
-        LastQuery = query;
-        var from = cursor is null ? 0 : int.Parse(cursor);
-        var rest = Executions.Values.Where(e => e.Outcome is { } outcome && (query.Outcomes.IsEmpty || query.Outcomes.Contains(outcome)) && (query.Job is not { } job || e.Id.Job == job))
-            .OrderByDescending(e => e.Id.Due).Skip(from).ToList();
-        return new Page<ExecutionView>([.. rest.Take(limit)], rest.Count > limit ? (from + limit).ToString() : null);
-    });
+    public Task<Page<ExecutionView>> FindExecutionsAsync(
+        ExecutionQuery query,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    ) =>
+        RespondAsync(() =>
+        {
+            LastQuery = query;
+            var from = cursor is null ? 0 : int.Parse(cursor);
+            var rest = Executions
+                .Values.Where(e =>
+                    e.Outcome is { } outcome
+                    && (query.Outcomes.IsEmpty || query.Outcomes.Contains(outcome))
+                    && (query.Job is not { } job || e.Id.Job == job)
+                )
+                .OrderByDescending(e => e.Id.Due)
+                .Skip(from)
+                .ToList();
+            return new Page<ExecutionView>(
+                [.. rest.Take(limit)],
+                rest.Count > limit ? (from + limit).ToString() : null
+            );
+        });
 
-    public Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
-        RespondAsync<ImmutableArray<JobSummary>?>(() => null);
+    public Task<ImmutableArray<JobSummary>?> SummarizeAsync(
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    ) => RespondAsync<ImmutableArray<JobSummary>?>(() => null);
 
     /// <summary>Fills the chart that <see cref="ChartAsync"/> returns. By default, all steps are empty.</summary>
     public Action<ChartBuilder> FillChart { get; set; } = _ => { };
 
-    public Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel) => RespondAsync(() =>
-    {
-        var chart = new ChartBuilder(from, to, step);
-        FillChart(chart);
-        return chart.Build();
-    });
+    public Task<HistoryChart> ChartAsync(
+        DateTimeOffset from,
+        DateTimeOffset to,
+        TimeSpan step,
+        JobId? job,
+        CancellationToken cancel
+    ) =>
+        RespondAsync(() =>
+        {
+            var chart = new ChartBuilder(from, to, step);
+            FillChart(chart);
+            return chart.Build();
+        });
 
-    public Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel) => RespondAsync(() =>
-    {
-        if (!jobs.TryGetValue(job, out var view)) return false;
-        SetJob(view with { Counters = Counters.None });
-        foreach (var id in Executions.Keys.Where(id => id.Job == job)) Executions.TryRemove(id, out _);
-        return true;
-    });
+    public Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            if (!jobs.TryGetValue(job, out var view))
+                return false;
+            SetJob(view with { Counters = Counters.None });
+            foreach (var id in Executions.Keys.Where(id => id.Job == job))
+                Executions.TryRemove(id, out _);
+            return true;
+        });
 
-    public Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel) => RespondAsync(() =>
-    {
-        var found = Executions.Values.Where(run => run.Id.Job == job && run.Id == (execution ?? run.Id)).ToList();
-        foreach (var run in found) Executions[run.Id] = run with { Attempts = [.. run.Attempts.Select(one => one with { Output = OutputNotes.Deleted })] };
-        return found.Count > 0 || (execution is null && jobs.ContainsKey(job)) ? new DeletedOutput(found.Count, []) : null;
-    });
+    public Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            var found = Executions.Values.Where(run => run.Id.Job == job && run.Id == (execution ?? run.Id)).ToList();
+            foreach (var run in found)
+                Executions[run.Id] = run with
+                {
+                    Attempts = [.. run.Attempts.Select(one => one with { Output = OutputNotes.Deleted })],
+                };
+            return found.Count > 0 || (execution is null && jobs.ContainsKey(job))
+                ? new DeletedOutput(found.Count, [])
+                : null;
+        });
 
     /// <summary>The output of each attempt. An attempt without an entry has no output.</summary>
     public ConcurrentDictionary<AttemptId, Channel<OutputPart>> Outputs { get; } = new();
 
-    public async IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<OutputPart> FollowOutputAsync(
+        AttemptId attempt,
+        long offset,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
-        if (!Outputs.TryGetValue(attempt, out var output)) yield break;
+        if (!Outputs.TryGetValue(attempt, out var output))
+            yield break;
         await foreach (var part in output.Reader.ReadAllAsync(cancel))
-            if (part.Next > offset) yield return part;
+            if (part.Next > offset)
+                yield return part;
     }
 
-    public async IAsyncEnumerable<OutputPart> ReadOutputAsync(AttemptId attempt, long offset, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<OutputPart> ReadOutputAsync(
+        AttemptId attempt,
+        long offset,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
         await Task.Yield();
         while (Outputs.TryGetValue(attempt, out var output) && output.Reader.TryRead(out var part))
-            if (part.Next > offset) yield return part;
+            if (part.Next > offset)
+                yield return part;
     }
 
-    public Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel) => RespondAsync(() =>
-    {
-        if (to - from > MaxAccountingRange) throw new TooManyDueTimesException(job, from, to);
-        LastAccountingRange = (from, to);
-        return jobs.ContainsKey(job) ? Entries : (ImmutableArray<AccountingEntry>?)null;
-    });
+    public Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(
+        JobId job,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        CancellationToken cancel
+    ) =>
+        RespondAsync(() =>
+        {
+            if (to - from > MaxAccountingRange)
+                throw new TooManyDueTimesException(job, from, to);
+            LastAccountingRange = (from, to);
+            return jobs.ContainsKey(job) ? Entries : (ImmutableArray<AccountingEntry>?)null;
+        });
 
     /// <summary>The last question passed to <see cref="ExplainRunsAsync"/>.</summary>
     public WhyQuestion? LastWhyQuestion { get; private set; }
@@ -194,12 +295,14 @@ internal sealed partial class FakeClient : IDcronClient
     /// <summary>Creates the result of <see cref="ExplainRunsAsync"/> for a job.</summary>
     public Func<JobView, WhyAnswer> CreateWhyAnswer { get; set; } = job => new WhyAnswer(job, null, [], []);
 
-    public Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel) => RespondAsync(() =>
-    {
-        if (question.To - question.From > MaxAccountingRange) throw new TooManyDueTimesException(job, question.From!.Value, question.To!.Value);
-        LastWhyQuestion = question;
-        return jobs.TryGetValue(job, out var view) ? CreateWhyAnswer(view) : null;
-    });
+    public Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            if (question.To - question.From > MaxAccountingRange)
+                throw new TooManyDueTimesException(job, question.From!.Value, question.To!.Value);
+            LastWhyQuestion = question;
+            return jobs.TryGetValue(job, out var view) ? CreateWhyAnswer(view) : null;
+        });
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
     {
@@ -207,15 +310,22 @@ internal sealed partial class FakeClient : IDcronClient
         return RespondAsync(() => CalendarReply ?? Execute(command));
     }
 
-    public Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) => RespondAsync(() => Calendars.GetValueOrDefault(calendar));
+    public Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) =>
+        RespondAsync(() => Calendars.GetValueOrDefault(calendar));
 
     public Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel) =>
-        RespondAsync(() => Calendars.Values.OrderBy(c => c.Name).Select(CalendarSummary.FromDefinition).ToImmutableArray());
+        RespondAsync(() =>
+            Calendars.Values.OrderBy(c => c.Name).Select(CalendarSummary.FromDefinition).ToImmutableArray()
+        );
 
     public BackfillPlan? Plan { get; set; }
 
-    public Task<BackfillPlan?> PlanBackfillAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel) =>
-        RespondAsync(() => jobs.ContainsKey(job) ? Plan : null);
+    public Task<BackfillPlan?> PlanBackfillAsync(
+        JobId job,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        CancellationToken cancel
+    ) => RespondAsync(() => jobs.ContainsKey(job) ? Plan : null);
 
     /// <summary>Null if the node does not use etcd.</summary>
     public EtcdHealth? Store { get; set; }
@@ -225,22 +335,27 @@ internal sealed partial class FakeClient : IDcronClient
 
     public ImmutableArray<HistoryHealth> Histories { get; set; } = [new(null, null, 0, 0)];
 
-    public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) => Task.FromResult(Histories);
+    public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) =>
+        Task.FromResult(Histories);
 
     /// <summary>If set, replaces the default cluster view.</summary>
     public Func<CancellationToken, Task<ClusterView>>? ShowCluster { get; set; }
 
-    public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) => ShowCluster?.Invoke(cancel) ?? GetDefaultClusterViewAsync();
+    public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) =>
+        ShowCluster?.Invoke(cancel) ?? GetDefaultClusterViewAsync();
 
-    private Task<ClusterView> GetDefaultClusterViewAsync() => RespondAsync(() => new ClusterView("a", "127.0.0.1:4053", 7, Now, 8, Nodes)
-    {
-        PartitionsDown = PartitionsDown,
-        Pauses = [.. Pauses],
-        Stalls = Stalls,
-        Terms = [new(6, "b", Now.AddDays(-1)), new(7, "a", Now)],
-        Journals = [new("scheduler", 9, 8, TimeSpan.FromMilliseconds(3)), new("partition-0", 12, 0, null)],
-        List = MembershipTable,
-    });
+    private Task<ClusterView> GetDefaultClusterViewAsync() =>
+        RespondAsync(() =>
+            new ClusterView("a", "127.0.0.1:4053", 7, Now, 8, Nodes)
+            {
+                PartitionsDown = PartitionsDown,
+                Pauses = [.. Pauses],
+                Stalls = Stalls,
+                Terms = [new(6, "b", Now.AddDays(-1)), new(7, "a", Now)],
+                Journals = [new("scheduler", 9, 8, TimeSpan.FromMilliseconds(3)), new("partition-0", 12, 0, null)],
+                List = MembershipTable,
+            }
+        );
 
     public ImmutableArray<Stall>? Stalls { get; set; }
 
@@ -261,27 +376,45 @@ internal sealed partial class FakeClient : IDcronClient
     public HashSet<string> UnresponsiveNodes { get; } = [];
 
     public Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel) =>
-        Task.FromResult<ImmutableArray<MembersSeen>>([new("a", ImmutableSortedDictionary<string, string>.Empty.Add("a", "up").Add("b", "unreachable")), new("b", null)]);
+        Task.FromResult<ImmutableArray<MembersSeen>>([
+            new("a", ImmutableSortedDictionary<string, string>.Empty.Add("a", "up").Add("b", "unreachable")),
+            new("b", null),
+        ]);
 
-    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) => RespondAsync(() =>
-    {
-        if (UnresponsiveNodes.Contains(node)) return false;
-        Departures.Enqueue($"{node} {(rejoin ? "rejoins" : "leaves")}: {why}");
-        return true;
-    });
+    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            if (UnresponsiveNodes.Contains(node))
+                return false;
+            Departures.Enqueue($"{node} {(rejoin ? "rejoins" : "leaves")}: {why}");
+            return true;
+        });
 
-    public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) => RespondAsync(() =>
-    {
-        Departures.Enqueue($"{string.Join(", ", nodes)} downed: {why}");
-        return true;
-    });
+    public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            Departures.Enqueue($"{string.Join(", ", nodes)} downed: {why}");
+            return true;
+        });
 
     public Dictionary<string, NodeAttempts> Attempts { get; } = [];
 
-    public Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) => Task.FromResult(Attempts.GetValueOrDefault(node));
+    public Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) =>
+        Task.FromResult(Attempts.GetValueOrDefault(node));
 
     private JobView WithDependents(JobView view) =>
-        view with { Dependents = [.. jobs.Values.Where(j => j.Definition.Schedule is AfterSchedule after && after.Jobs.Contains(view.Definition.Name)).Select(j => j.Definition.Name).Order()] };
+        view with
+        {
+            Dependents =
+            [
+                .. jobs
+                    .Values.Where(j =>
+                        j.Definition.Schedule is AfterSchedule after && after.Jobs.Contains(view.Definition.Name)
+                    )
+                    .Select(j => j.Definition.Name)
+                    .Order(),
+            ],
+        };
 
     private async Task<T> RespondAsync<T>(Func<T> answer)
     {
@@ -292,37 +425,72 @@ internal sealed partial class FakeClient : IDcronClient
     private CalendarReply Execute(CalendarCommand command)
     {
         var decision = CalendarRules.Decide(CalendarCatalogue.Create(1, Calendars.Values), command);
-        if (decision.Put is { } put) Calendars[put.Name] = put;
-        if (decision.Change == JobChange.Deleted) Calendars.TryRemove(command.Calendar, out _);
+        if (decision.Put is { } put)
+            Calendars[put.Name] = put;
+        if (decision.Change == JobChange.Deleted)
+            Calendars.TryRemove(command.Calendar, out _);
         return decision.Reply ?? new CalendarReply.Accepted(decision.Change, [.. Unreached]);
     }
 
     private JobReply Execute(JobCommand command)
     {
         var known = jobs.GetValueOrDefault(command.Job);
-        if (command is JobCommand.Kill kill) return Kill(kill);
+        if (command is JobCommand.Kill kill)
+            return Kill(kill);
         var present = known is null ? JobVersion.Absent : JobVersion.FromView(known);
-        if (command is JobCommand.Put { Expected: { } expected } && expected != present) return new JobReply.Changed(command.Job, present);
-        if (command is JobCommand.Delete { Expected: { } seen } && known is not null && seen != present) return new JobReply.Changed(command.Job, present);
-        if (command is JobCommand.Put put) return Put(put, known);
-        if (known is null) return new JobReply.NotFound(command.Job);
+        if (command is JobCommand.Put { Expected: { } expected } && expected != present)
+            return new JobReply.Changed(command.Job, present);
+        if (command is JobCommand.Delete { Expected: { } seen } && known is not null && seen != present)
+            return new JobReply.Changed(command.Job, present);
+        if (command is JobCommand.Put put)
+            return Put(put, known);
+        if (known is null)
+            return new JobReply.NotFound(command.Job);
         switch (command)
         {
             case JobCommand.Delete:
-                Deleted[command.Job] = new DeletedJob(command.Job, Now, known.Pause, [EarlierDefinition.Create(known.Revision, Now, known.Definition)]);
+                Deleted[command.Job] = new DeletedJob(
+                    command.Job,
+                    Now,
+                    known.Pause,
+                    [EarlierDefinition.Create(known.Revision, Now, known.Definition)]
+                );
                 RemoveJob(command.Job);
                 return new JobReply.Accepted(JobChange.Deleted, known.Revision, Unreached);
             case JobCommand.Pause pause:
-                SetJob(known with { Pause = new Pause(Now, pause.Reason) { By = pause.By, Until = pause.Until } });
+                SetJob(
+                    known with
+                    {
+                        Pause = new Pause(Now, pause.Reason) { By = pause.By, Until = pause.Until },
+                    }
+                );
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, Unreached);
             case JobCommand.Resume:
                 SetJob(known with { Pause = null });
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, Unreached);
             case JobCommand.Backfill fill:
-                SetJob(known with { Backfill = new Backfill(fill.Id, fill.From, fill.To, fill.MaxParallel, Now, fill.Due.Length, fill.Due) });
+                SetJob(
+                    known with
+                    {
+                        Backfill = new Backfill(
+                            fill.Id,
+                            fill.From,
+                            fill.To,
+                            fill.MaxParallel,
+                            Now,
+                            fill.Due.Length,
+                            fill.Due
+                        ),
+                    }
+                );
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
             case JobCommand.CancelBackfill when known.Backfill is { } running:
-                SetJob(known with { Backfill = running with { Left = [], Cancelled = running.Left.Length, EndedAt = Now } });
+                SetJob(
+                    known with
+                    {
+                        Backfill = running with { Left = [], Cancelled = running.Left.Length, EndedAt = Now },
+                    }
+                );
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
             case JobCommand.CancelBackfill:
                 return new JobReply.Refused("no backfill is under way");
@@ -330,27 +498,51 @@ internal sealed partial class FakeClient : IDcronClient
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
             case JobCommand.Run run:
                 var id = new ExecutionId(run.Job, Now, run.Suffix);
-                Executions.TryAdd(id, new ExecutionView(id, Trigger.Manual, known.Revision, []) { Outcome = Outcome.Succeeded });
+                Executions.TryAdd(
+                    id,
+                    new ExecutionView(id, Trigger.Manual, known.Revision, []) { Outcome = Outcome.Succeeded }
+                );
                 return new JobReply.RunAccepted(id);
             default:
                 throw new ArgumentOutOfRangeException(nameof(command), command, "The fake does not know this command.");
         }
     }
 
-    private JobReply Kill(JobCommand.Kill kill) => Executions.TryGetValue(kill.Execution, out var open) && open.Outcome is null
-        ? new JobReply.KillAccepted(kill.Execution, [.. open.Attempts.Select(a => a.Id.Node)])
-        : new JobReply.NotFound(kill.Job);
+    private JobReply Kill(JobCommand.Kill kill) =>
+        Executions.TryGetValue(kill.Execution, out var open) && open.Outcome is null
+            ? new JobReply.KillAccepted(kill.Execution, [.. open.Attempts.Select(a => a.Id.Node)])
+            : new JobReply.NotFound(kill.Job);
 
     private JobReply.Accepted Put(JobCommand.Put put, JobView? known)
     {
         var definition = put.Definition;
-        if (put.Restores is not null) Deleted.Remove(put.Job);
+        if (put.Restores is not null)
+            Deleted.Remove(put.Job);
         var pause = known?.Pause ?? (put.Paused is { } asked ? asked with { At = Now } : null);
-        if (known is not null && known.Definition == definition && known.Pause == pause) return new JobReply.Accepted(JobChange.None, known.Revision, []);
+        if (known is not null && known.Definition == definition && known.Pause == pause)
+            return new JobReply.Accepted(JobChange.None, known.Revision, []);
         var revision = (known?.Revision ?? 0) + 1;
         var next = definition.NextDue(Now) is { } due ? ImmutableArray.Create(due) : [];
-        if (known is not null) EarlierDefinitions[definition.Name] = EarlierDefinitions.GetValueOrDefault(definition.Name, []).Insert(0, EarlierDefinition.Create(known.Revision, Now, known.Definition));
-        SetJob(new JobView(definition, revision, known?.CreatedAt ?? Now, Now, pause, Now, next, known?.Open ?? [], known?.Last ?? []) { Counters = known?.Counters ?? Counters.None });
+        if (known is not null)
+            EarlierDefinitions[definition.Name] = EarlierDefinitions
+                .GetValueOrDefault(definition.Name, [])
+                .Insert(0, EarlierDefinition.Create(known.Revision, Now, known.Definition));
+        SetJob(
+            new JobView(
+                definition,
+                revision,
+                known?.CreatedAt ?? Now,
+                Now,
+                pause,
+                Now,
+                next,
+                known?.Open ?? [],
+                known?.Last ?? []
+            )
+            {
+                Counters = known?.Counters ?? Counters.None,
+            }
+        );
         return new JobReply.Accepted(known is null ? JobChange.Created : JobChange.Updated, revision, Unreached);
     }
 }

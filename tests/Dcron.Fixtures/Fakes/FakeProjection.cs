@@ -19,7 +19,14 @@ internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProj
     /// <summary>Whether the read model is empty until a caller requests a fresh one.</summary>
     public bool IsLagging { get; set; }
 
-    public JobReadModel Current => JobReadModel.Create(IsLagging ? [] : jobs(), Interlocked.Increment(ref version), complete: true, StaleSince, OrphanedExecutions);
+    public JobReadModel Current =>
+        JobReadModel.Create(
+            IsLagging ? [] : jobs(),
+            Interlocked.Increment(ref version),
+            complete: true,
+            StaleSince,
+            OrphanedExecutions
+        );
 
     public Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) => Task.FromResult(Current);
 

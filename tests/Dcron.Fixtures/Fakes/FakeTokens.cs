@@ -26,16 +26,26 @@ internal sealed class FakeTokens : ITokenClient
     public void KeepOnly(string name)
     {
         Publish(TokenState.Empty);
-        Decide(new TokenCommand.Create(Caller.Anonymous, "4fQ9xT2mB7cK", "hash", new TokenRequest(name, Role.Viewer, [], null)));
+        Decide(
+            new TokenCommand.Create(
+                Caller.Anonymous,
+                "4fQ9xT2mB7cK",
+                "hash",
+                new TokenRequest(name, Role.Viewer, [], null)
+            )
+        );
     }
 
-    public Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel) => Task.FromResult(Decide(command));
+    public Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel) =>
+        Task.FromResult(Decide(command));
 
     public Task RefreshAsync(CancellationToken cancel)
     {
-        if (IsUnavailable) throw new SchedulerUnavailableException("No scheduler answered.");
+        if (IsUnavailable)
+            throw new SchedulerUnavailableException("No scheduler answered.");
         Refreshes++;
-        lock (gate) Publish(Copy.Tokens);
+        lock (gate)
+            Publish(Copy.Tokens);
         return Task.CompletedTask;
     }
 
@@ -44,10 +54,12 @@ internal sealed class FakeTokens : ITokenClient
         lock (gate)
         {
             var (answer, entry) = TokenRules.Decide(Copy.Tokens, command, Clock.GetUtcNow());
-            if (entry is not null) Publish(Copy.Tokens.Apply(entry));
+            if (entry is not null)
+                Publish(Copy.Tokens.Apply(entry));
             return answer;
         }
     }
 
-    private void Publish(TokenState state) => Copy.TryApply(new TokensUpdate(++version, state.Snapshot, [.. new byte[32]]));
+    private void Publish(TokenState state) =>
+        Copy.TryApply(new TokensUpdate(++version, state.Snapshot, [.. new byte[32]]));
 }

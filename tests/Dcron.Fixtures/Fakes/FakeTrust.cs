@@ -9,18 +9,31 @@ namespace Dcron.Fixtures;
 internal sealed class FakeTrust : ITrustClient
 {
     // Lazy, because key creation fails under Wine, and an exception in this type initializer would end the process.
-    private static readonly Lazy<TrustState> InitialState = new(() => new(
-        new ClusterTrust("c1", 1, Pem.Export([CertificateAuthority.Create("Test", FakeClient.Now).Certificate]), [CreateNode("a"), CreateNode("b")]),
-        [],
-        [new SeenCertificate("a", "4A", "Test", FakeClient.Now.AddDays(90), "Test")]));
+    private static readonly Lazy<TrustState> InitialState = new(() =>
+        new(
+            new ClusterTrust(
+                "c1",
+                1,
+                Pem.Export([CertificateAuthority.Create("Test", FakeClient.Now).Certificate]),
+                [CreateNode("a"), CreateNode("b")]
+            ),
+            [],
+            [new SeenCertificate("a", "4A", "Test", FakeClient.Now.AddDays(90), "Test")]
+        )
+    );
 
     public string Node => "b";
 
     public Task<TrustAnswer> AskAsync(TrustCommand command, CancellationToken cancel)
     {
-        var (book, refusal) = TrustRules.Decide(InitialState.Value, command, new TrustContext(FakeClient.Now, ["a", "b"], SharesStore: true));
+        var (book, refusal) = TrustRules.Decide(
+            InitialState.Value,
+            command,
+            new TrustContext(FakeClient.Now, ["a", "b"], SharesStore: true)
+        );
         return Task.FromResult(new TrustAnswer(book, refusal, []));
     }
 
-    private static TrustedNode CreateNode(string name) => new(name, name, NodeRoles.All, $"{name}:4053", $"{name}:8080");
+    private static TrustedNode CreateNode(string name) =>
+        new(name, name, NodeRoles.All, $"{name}:4053", $"{name}:8080");
 }

@@ -7,7 +7,9 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.Fixtures;
 
-/// <summary>Contract tests for every <see cref="IExecutionStore"/>. Each store's spec derives from this class.</summary>
+/// <summary>
+/// Contract tests for every <see cref="IExecutionStore"/>. Each store's spec derives from this class.
+/// </summary>
 public abstract partial class ExecutionStoreSpec : IAsyncLifetime
 {
     private static readonly CancellationToken Cancel = CancellationToken.None;
@@ -31,7 +33,10 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     [Fact]
     public async Task Returns_an_attempt_as_it_was_written()
     {
-        var written = Attempt(Noon, outcome: Outcome.Failed, reason: "exit code 3", output: "größer ✓ 🚀\n") with { OutputCut = 77 };
+        var written = Attempt(Noon, outcome: Outcome.Failed, reason: "exit code 3", output: "größer ✓ 🚀\n") with
+        {
+            OutputCut = 77,
+        };
         await WriteAsync(written);
 
         var found = await store.FindAsync(written.Id.Execution, Cancel);
@@ -43,7 +48,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     public async Task Deleted_output_stays_deleted_when_its_record_arrives_again()
     {
         var other = Attempt(Noon, JobId.Of("other"));
-var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output: "hunter2")).ToArray();
+        var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output: "hunter2")).ToArray();
         await WriteAsync([other, .. all]);
 
         var one = await OutputDeletion.StepAsync(store, new(Backup, all[0].Id.Execution, null), Cancel);
@@ -59,12 +64,21 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task Find_and_list_return_the_planning_time_and_manual_run_request()
     {
-        var overrides = new RunOverrides(System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "größer\0"), ["--full", ""]);
-        var written = Attempt(Noon, suffix: "m1") with { PlannedAt = Noon.AddSeconds(-15), Request = new RunRequest(true, overrides) };
+        var overrides = new RunOverrides(
+            System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "größer\0"),
+            ["--full", ""]
+        );
+        var written = Attempt(Noon, suffix: "m1") with
+        {
+            PlannedAt = Noon.AddSeconds(-15),
+            Request = new RunRequest(true, overrides),
+        };
         await WriteAsync(written, Attempt(Noon));
 
         var found = (await store.FindAsync(written.Id.Execution, Cancel))!.Attempts[0];
-        var listed = (await store.ListAsync(Backup, null, 10, Cancel)).Items.Single(e => e.Id == written.Id.Execution).Attempts[0];
+        var listed = (await store.ListAsync(Backup, null, 10, Cancel))
+            .Items.Single(e => e.Id == written.Id.Execution)
+            .Attempts[0];
 
         Assert.Equal((written.PlannedAt, written.Request), (found.PlannedAt, found.Request));
         Assert.Equal((written.PlannedAt, written.Request), (listed.PlannedAt, listed.Request));
@@ -110,26 +124,44 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     {
         await WriteAsync(ParseAttempt(first));
         await WriteAsync(ParseAttempt(second));
-        Assert.Equal(ParseAttempt(kept), Assert.Single((await store.FindAsync(ParseAttempt(kept).Id.Execution, Cancel))!.Attempts));
+        Assert.Equal(
+            ParseAttempt(kept),
+            Assert.Single((await store.FindAsync(ParseAttempt(kept).Id.Execution, Cancel))!.Attempts)
+        );
     }
 
     [Fact]
     public async Task Merges_several_records_of_one_attempt_in_one_batch()
     {
-        await WriteAsync(ParseAttempt("Lost"), ParseAttempt("Succeeded started output"), ParseAttempt("Succeeded started"));
-        Assert.Equal(ParseAttempt("Succeeded started output"), Assert.Single((await store.FindAsync(ParseAttempt("Lost").Id.Execution, Cancel))!.Attempts));
+        await WriteAsync(
+            ParseAttempt("Lost"),
+            ParseAttempt("Succeeded started output"),
+            ParseAttempt("Succeeded started")
+        );
+        Assert.Equal(
+            ParseAttempt("Succeeded started output"),
+            Assert.Single((await store.FindAsync(ParseAttempt("Lost").Id.Execution, Cancel))!.Attempts)
+        );
     }
 
     [Fact]
     public async Task Lists_executions_newest_first_with_sorted_attempts_and_no_output()
     {
         await WriteAsync(
-            Attempt(Noon, node: "n2"), Attempt(Noon, node: "n1", number: 2), Attempt(Noon, node: "n1", outcome: Outcome.Failed),
-            Attempt(Noon.AddMinutes(1)), Attempt(Noon.AddMinutes(1), suffix: "m1"), Attempt(Noon.AddMinutes(2), JobId.Of("other")));
+            Attempt(Noon, node: "n2"),
+            Attempt(Noon, node: "n1", number: 2),
+            Attempt(Noon, node: "n1", outcome: Outcome.Failed),
+            Attempt(Noon.AddMinutes(1)),
+            Attempt(Noon.AddMinutes(1), suffix: "m1"),
+            Attempt(Noon.AddMinutes(2), JobId.Of("other"))
+        );
 
         var page = await store.ListAsync(Backup, null, 10, Cancel);
 
-        Assert.Equal(["backup.20261124T120100Z.m1", "backup.20261124T120100Z", "backup.20261124T120000Z"], page.Items.Select(e => e.Id.ToString()));
+        Assert.Equal(
+            ["backup.20261124T120100Z.m1", "backup.20261124T120100Z", "backup.20261124T120000Z"],
+            page.Items.Select(e => e.Id.ToString())
+        );
         Assert.Equal(["n1/1", "n1/2", "n2/1"], page.Items[2].Attempts.Select(a => $"{a.Id.Node}/{a.Id.Number}"));
         Assert.All(page.Items.SelectMany(e => e.Attempts), a => Assert.Equal("", a.Output));
         Assert.Null(page.Next);
@@ -138,7 +170,15 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task List_pages_return_each_execution_once_during_writes_and_trimming()
     {
-        await store.WriteAsync([.. Enumerable.Range(0, 25).Select(i => Attempt(Noon.AddSeconds(i / 3), suffix: i % 3 == 0 ? "" : "m" + (i % 3)))], [], Cancel);
+        await store.WriteAsync(
+            [
+                .. Enumerable
+                    .Range(0, 25)
+                    .Select(i => Attempt(Noon.AddSeconds(i / 3), suffix: i % 3 == 0 ? "" : "m" + (i % 3))),
+            ],
+            [],
+            Cancel
+        );
         var seen = new List<string>();
         string? cursor = null;
         do
@@ -148,8 +188,7 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
             cursor = page.Next;
             await WriteAsync(Attempt(Noon.AddHours(1).AddSeconds(seen.Count)));
             await TrimAsync(new HistoryPolicy(1_000, null), Noon, 1_000);
-        }
-        while (cursor is not null);
+        } while (cursor is not null);
 
         Assert.Equal(25, seen.Count);
         Assert.Equal(seen.OrderDescending(StringComparer.Ordinal), seen);
@@ -174,8 +213,18 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task Reads_a_range_with_exclusive_start_and_inclusive_end_oldest_first()
     {
-        for (var i = 0; i < 4; i++) await WriteAsync(Attempt(Noon.AddMinutes(i)));
-        await store.WriteAsync([], [Skip(Noon.AddMinutes(-9), Noon), Skip(Noon, Noon.AddMinutes(1)), Skip(Noon.AddMinutes(2), Noon.AddMinutes(9)), Skip(Noon.AddMinutes(3), Noon.AddMinutes(9))], Cancel);
+        for (var i = 0; i < 4; i++)
+            await WriteAsync(Attempt(Noon.AddMinutes(i)));
+        await store.WriteAsync(
+            [],
+            [
+                Skip(Noon.AddMinutes(-9), Noon),
+                Skip(Noon, Noon.AddMinutes(1)),
+                Skip(Noon.AddMinutes(2), Noon.AddMinutes(9)),
+                Skip(Noon.AddMinutes(3), Noon.AddMinutes(9)),
+            ],
+            Cancel
+        );
 
         var range = await store.ReadRangeAsync(Backup, Noon, Noon.AddMinutes(2.5), Cancel);
 
@@ -188,7 +237,11 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task An_oversized_range_returns_one_execution_more_than_the_limit()
     {
-        await store.WriteAsync([.. Enumerable.Range(0, Accounting.MaxEntries + 5).Select(i => Attempt(Noon.AddSeconds(i), output: ""))], [], Cancel);
+        await store.WriteAsync(
+            [.. Enumerable.Range(0, Accounting.MaxEntries + 5).Select(i => Attempt(Noon.AddSeconds(i), output: ""))],
+            [],
+            Cancel
+        );
         var range = await store.ReadRangeAsync(Backup, Noon.AddSeconds(-1), Noon.AddDays(1), Cancel);
         Assert.Equal(Accounting.MaxEntries + 1, range.Executions.Length);
         Assert.Equal(Noon, range.Executions[0].Id.Due);
@@ -197,11 +250,27 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task Distinguishes_skips_in_the_same_second_by_their_suffix()
     {
-        SkipRecord[] skips = [Skip(Noon, Noon.AddSeconds(1)), Skip(Noon, Noon.AddSeconds(1), "misfire") with { Suffix = "m1" }, Skip(Noon, Noon.AddSeconds(1), "overlap") with { Suffix = "m2" }];
+        SkipRecord[] skips =
+        [
+            Skip(Noon, Noon.AddSeconds(1)),
+            Skip(Noon, Noon.AddSeconds(1), "misfire") with
+            {
+                Suffix = "m1",
+            },
+            Skip(Noon, Noon.AddSeconds(1), "overlap") with
+            {
+                Suffix = "m2",
+            },
+        ];
         await store.WriteAsync([], skips, Cancel);
         Assert.Equal(skips, (await store.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), Cancel)).Skips);
 
-        await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Backup] = new(1, null) }, Noon.AddDays(1), 100, Cancel);
+        await store.TrimAsync(
+            new Dictionary<JobId, HistoryPolicy> { [Backup] = new(1, null) },
+            Noon.AddDays(1),
+            100,
+            Cancel
+        );
         Assert.Empty((await store.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), Cancel)).Skips.Skip(1));
     }
 
@@ -217,7 +286,12 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task Trims_the_oldest_executions_in_batches_down_to_the_retention_count()
     {
-        for (var i = 0; i < 10; i++) await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), node: "n2"), Attempt(Noon.AddMinutes(i), JobId.Of("other")));
+        for (var i = 0; i < 10; i++)
+            await WriteAsync(
+                Attempt(Noon.AddMinutes(i)),
+                Attempt(Noon.AddMinutes(i), node: "n2"),
+                Attempt(Noon.AddMinutes(i), JobId.Of("other"))
+            );
         var keep = new HistoryPolicy(3, null);
 
         Assert.True(await TrimAsync(keep, Noon, 8));
@@ -234,12 +308,11 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task Deletes_all_history_of_a_job_with_a_retention_count_of_zero()
     {
-        for (var i = 0; i < 5; i++) await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), JobId.Of("backup-2")));
+        for (var i = 0; i < 5; i++)
+            await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), JobId.Of("backup-2")));
         await store.WriteAsync([], [Skip(Noon, Noon.AddMinutes(1))], Cancel);
 
-        for (var nothing = new HistoryPolicy(0, null); await TrimAsync(nothing, Noon, 2);)
-        {
-        }
+        for (var nothing = new HistoryPolicy(0, null); await TrimAsync(nothing, Noon, 2); ) { }
 
         Assert.Empty(await ListDueMinutesAsync());
         Assert.Empty((await store.ReadRangeAsync(Backup, Noon.AddSeconds(-1), Noon.AddDays(1), Cancel)).Skips);
@@ -249,7 +322,8 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task Trims_records_older_than_the_maximum_age()
     {
-        for (var i = 0; i < 10; i++) await WriteAsync(Attempt(Noon.AddHours(i)));
+        for (var i = 0; i < 10; i++)
+            await WriteAsync(Attempt(Noon.AddHours(i)));
         await store.WriteAsync([], [Skip(Noon, Noon.AddHours(1)), Skip(Noon.AddHours(7), Noon.AddHours(8))], Cancel);
 
         Assert.False(await TrimAsync(new HistoryPolicy(1_000, TimeSpan.FromHours(5)), Noon.AddHours(10), 100));
@@ -261,7 +335,11 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task Trims_skips_to_the_retention_count()
     {
-        await store.WriteAsync([], [.. Enumerable.Range(0, 10).Select(i => Skip(Noon.AddMinutes(i), Noon.AddMinutes(i + 1)))], Cancel);
+        await store.WriteAsync(
+            [],
+            [.. Enumerable.Range(0, 10).Select(i => Skip(Noon.AddMinutes(i), Noon.AddMinutes(i + 1)))],
+            Cancel
+        );
         Assert.False(await TrimAsync(new HistoryPolicy(4, null), Noon, 100));
         var range = await store.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), Cancel);
         Assert.Equal(Noon.AddMinutes(7), range.Skips[0].Through);
@@ -271,7 +349,8 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task Trims_each_of_several_jobs_by_its_own_policy()
     {
-        for (var i = 0; i < 5; i++) await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), JobId.Of("other")));
+        for (var i = 0; i < 5; i++)
+            await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), JobId.Of("other")));
         var jobs = new Dictionary<JobId, HistoryPolicy> { [Backup] = new(2, null), [JobId.Of("other")] = new(4, null) };
 
         Assert.Equal([Backup], await store.TrimAsync(jobs, Noon, 2, Cancel));
@@ -283,7 +362,8 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     [Fact]
     public async Task Trims_by_age_across_all_jobs()
     {
-        for (var i = 0; i < 6; i++) await WriteAsync(Attempt(Noon.AddHours(i), JobId.Of("job-" + i)));
+        for (var i = 0; i < 6; i++)
+            await WriteAsync(Attempt(Noon.AddHours(i), JobId.Of("job-" + i)));
         await store.WriteAsync([], [Skip(Noon, Noon.AddHours(1))], Cancel);
 
         Assert.Equal(2, await store.TrimOlderAsync(Noon.AddHours(3), 2, Cancel));
@@ -292,7 +372,10 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
 
         Assert.Null(await store.FindAsync(ExecutionId.Scheduled(JobId.Of("job-2"), Noon.AddHours(2)), Cancel));
         Assert.NotNull(await store.FindAsync(ExecutionId.Scheduled(JobId.Of("job-3"), Noon.AddHours(3)), Cancel));
-        Assert.Equal(Noon.AddHours(2), (await store.ReadRangeAsync(JobId.Of("job-2"), Noon, Noon, Cancel)).TrimmedThrough);
+        Assert.Equal(
+            Noon.AddHours(2),
+            (await store.ReadRangeAsync(JobId.Of("job-2"), Noon, Noon, Cancel)).TrimmedThrough
+        );
     }
 
     [Fact]
@@ -300,7 +383,11 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
     {
         var batch = Enumerable.Range(0, 500).Select(i => Attempt(Noon, JobId.Of("job-" + i))).ToList();
         var reversed = batch.AsEnumerable().Reverse().ToList();
-        await Task.WhenAll(Enumerable.Range(0, 6).Select(i => Task.Run(() => store.WriteAsync(i % 2 == 0 ? batch : reversed, [], Cancel), Cancel)));
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, 6)
+                .Select(i => Task.Run(() => store.WriteAsync(i % 2 == 0 ? batch : reversed, [], Cancel), Cancel))
+        );
         Assert.Single((await store.ListAsync(JobId.Of("job-499"), null, 5, Cancel)).Items);
     }
 
@@ -308,8 +395,13 @@ var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output
 
     /// <summary>Trims one batch. Returns true if there is more to trim.</summary>
     private async Task<bool> TrimAsync(HistoryPolicy keep, DateTimeOffset now, int most) =>
-        (await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Backup] = keep }, now, most, Cancel)).Contains(Backup);
+        (await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Backup] = keep }, now, most, Cancel)).Contains(
+            Backup
+        );
 
     private async Task<IEnumerable<int>> ListDueMinutesAsync() =>
-        (await store.ListAsync(Backup, null, 100, Cancel)).Items.Select(e => (int)(e.Id.Due - Noon).TotalMinutes).Reverse().ToList();
+        (await store.ListAsync(Backup, null, 100, Cancel))
+            .Items.Select(e => (int)(e.Id.Due - Noon).TotalMinutes)
+            .Reverse()
+            .ToList();
 }

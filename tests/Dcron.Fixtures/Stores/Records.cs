@@ -20,23 +20,39 @@ internal static class Records
         bool started = true,
         string output = "done\n",
         string reason = "",
-        DateTimeOffset? finished = null) => new(
+        DateTimeOffset? finished = null
+    ) =>
+        new(
             new AttemptId(new ExecutionId(job ?? Backup, due, suffix), node, number),
             suffix.Length > 0 ? Trigger.Manual : Trigger.Schedule,
             Revision: 3,
-            new AttemptResult(outcome, outcome == Outcome.Succeeded ? 0 : null, reason, started ? due.AddMilliseconds(2) : null, finished ?? due.AddMilliseconds(1_500)),
+            new AttemptResult(
+                outcome,
+                outcome == Outcome.Succeeded ? 0 : null,
+                reason,
+                started ? due.AddMilliseconds(2) : null,
+                finished ?? due.AddMilliseconds(1_500)
+            ),
             output,
             OutputCut: 0,
-            HistoryPolicy.Default);
+            HistoryPolicy.Default
+        );
 
-    public static SkipRecord Skip(DateTimeOffset after, DateTimeOffset through, string reason = "paused", JobId? job = null, DateTimeOffset? at = null) =>
-        new(job ?? Backup, after, through, reason, "* * * * *", "Europe/Berlin", at ?? through);
+    public static SkipRecord Skip(
+        DateTimeOffset after,
+        DateTimeOffset through,
+        string reason = "paused",
+        JobId? job = null,
+        DateTimeOffset? at = null
+    ) => new(job ?? Backup, after, through, reason, "* * * * *", "Europe/Berlin", at ?? through);
 
     /// <summary>Builds an attempt from text such as "Failed started output": an outcome, then optional flags.</summary>
-    public static AttemptRecord ParseAttempt(string words) => Attempt(
-        Noon,
-        outcome: Enum.Parse<Outcome>(words.Split(' ')[0]),
-        started: words.Contains("started", StringComparison.Ordinal),
-        output: words.Contains("output", StringComparison.Ordinal) ? "some" : "",
-        reason: words);
+    public static AttemptRecord ParseAttempt(string words) =>
+        Attempt(
+            Noon,
+            outcome: Enum.Parse<Outcome>(words.Split(' ')[0]),
+            started: words.Contains("started", StringComparison.Ordinal),
+            output: words.Contains("output", StringComparison.Ordinal) ? "some" : "",
+            reason: words
+        );
 }

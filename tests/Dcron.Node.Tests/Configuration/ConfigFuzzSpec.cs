@@ -11,29 +11,31 @@ public sealed class ConfigFuzzSpec : IDisposable
     private static readonly string[] Files =
     [
         """
-        dcron.node { name = a, tags { dc = eu }, drain-timeout = 90s }
-        dcron.executor.inherit-environment = ${dcron.executor.inherit-environment} [HOME, "LC_*"] // remark
-        dcron.executor { output-limit = 1MiB, allow.kinds += shell, allow-by-label { "team=web" { users = [web] } }, limits.cpu-time = 1h }
-        dcron.limits { cluster = 5, labels { "pool=db" = ${dcron.limits.cluster} } }
-        """,
+            dcron.node { name = a, tags { dc = eu }, drain-timeout = 90s }
+            dcron.executor.inherit-environment = ${dcron.executor.inherit-environment} [HOME, "LC_*"] // remark
+            dcron.executor { output-limit = 1MiB, allow.kinds += shell, allow-by-label { "team=web" { users = [web] } }, limits.cpu-time = 1h }
+            dcron.limits { cluster = 5, labels { "pool=db" = ${dcron.limits.cluster} } }
+            """,
         """"
-        dcron.alerts {
-          smtp { host = mail, port = 25, from = "d@example.org", user = d, password = "p\u00e4\"" } # remark
-          channels.ops { type = http, url = "http://127.0.0.1:1/a", headers = ["A: b"], body = """{"t": "{{ js .Title }}"}""", repeat = 4h }
-          channels.pager = ${dcron.alerts.channels.ops} { jobs = ["a-*"], quiet-hours = "22:00-07:00", timezone = "Europe/Berlin", max-size = 2kB }
-          letters.morning { at = "07:30", to = ["o@example.org"] }
-        }
-        """",
+            dcron.alerts {
+              smtp { host = mail, port = 25, from = "d@example.org", user = d, password = "p\u00e4\"" } # remark
+              channels.ops { type = http, url = "http://127.0.0.1:1/a", headers = ["A: b"], body = """{"t": "{{ js .Title }}"}""", repeat = 4h }
+              channels.pager = ${dcron.alerts.channels.ops} { jobs = ["a-*"], quiet-hours = "22:00-07:00", timezone = "Europe/Berlin", max-size = 2kB }
+              letters.morning { at = "07:30", to = ["o@example.org"] }
+            }
+            """",
         """
-        include "single.conf"
-        dcron.http { port : 8081, public-url = "https://cron.example.org/x", proxies = ["10.0.0.0/8"] }
-        dcron.history { max-age = 30d, sql.max-size = 1GiB }
-        dcron.scheduler { arm-ahead = 1.5m, partitions = 4 }
-        akka.cluster.roles = [scheduler, executor]
-        """,
+            include "single.conf"
+            dcron.http { port : 8081, public-url = "https://cron.example.org/x", proxies = ["10.0.0.0/8"] }
+            dcron.history { max-age = 30d, sql.max-size = 1GiB }
+            dcron.scheduler { arm-ahead = 1.5m, partitions = 4 }
+            akka.cluster.roles = [scheduler, executor]
+            """,
     ];
 
-    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf").WithFile("node.conf", "");
+    private readonly TestConfigLoader loading = new TestConfigLoader()
+        .WithConfig("single.conf")
+        .WithFile("node.conf", "");
 
     public static TheoryData<string> Parsers => ["syntax", "settings"];
 
@@ -53,7 +55,10 @@ public sealed class ConfigFuzzSpec : IDisposable
     [InlineData("99999999999999999999999999999999s")]
     public void No_duration_overflows(string huge)
     {
-        var durations = ConfigLayers.LoadReferences().Where(setting => Quantity.Duration(setting.Text ?? "") > TimeSpan.Zero).ToList();
+        var durations = ConfigLayers
+            .LoadReferences()
+            .Where(setting => Quantity.Duration(setting.Text ?? "") > TimeSpan.Zero)
+            .ToList();
 
         Assert.NotEmpty(durations);
         Assert.All(durations, setting => Load($"{setting.Path} = {huge}"));
@@ -62,18 +67,22 @@ public sealed class ConfigFuzzSpec : IDisposable
     private Fuzzer CreateFuzzer(string parser) => Fuzzer.ForText(Files, parser == "syntax" ? Parse : Load);
 
     // Akka parses the printed settings, so every accepted input must survive a round trip.
-    private static bool Parse(string text) => IsAccepted(() =>
-    {
-        var printed = new Settings(HoconFile.Read("dcron.executor.inherit-environment = []\n" + text, "node.conf")).ToHocon();
-        Assert.Equal(printed, new Settings(HoconFile.Read(printed, "printed")).ToHocon());
-    });
+    private static bool Parse(string text) =>
+        IsAccepted(() =>
+        {
+            var printed = new Settings(
+                HoconFile.Read("dcron.executor.inherit-environment = []\n" + text, "node.conf")
+            ).ToHocon();
+            Assert.Equal(printed, new Settings(HoconFile.Read(printed, "printed")).ToHocon());
+        });
 
-    private bool Load(string text) => IsAccepted(() =>
-    {
-        var config = loading.Write("node.conf", text).Load();
-        DcronSettings.From(config.Hocon);
-        RunnerSettings.Read(config.Hocon);
-    });
+    private bool Load(string text) =>
+        IsAccepted(() =>
+        {
+            var config = loading.Write("node.conf", text).Load();
+            DcronSettings.From(config.Hocon);
+            RunnerSettings.Read(config.Hocon);
+        });
 
     private static bool IsAccepted(Action read)
     {

@@ -17,7 +17,10 @@ public sealed class CrontabKeysSpec : IDisposable
     public void Defaults_to_the_Debian_cron_flavor()
     {
         Assert.Equal("debian", loading.Load().Crontabs.Flavor.Name);
-        Assert.True(loading.Set("dcron.crontabs.flavor=cronie").Load().Crontabs is { Flavor.Name: "cronie", SuggestedFlavor: null });
+        Assert.True(
+            loading.Set("dcron.crontabs.flavor=cronie").Load().Crontabs
+                is { Flavor.Name: "cronie", SuggestedFlavor: null }
+        );
     }
 
     [Theory]
@@ -28,7 +31,8 @@ public sealed class CrontabKeysSpec : IDisposable
     public void Detects_the_cron_flavor_and_spool_directory(string id, bool hasCronie, string expected)
     {
         loading.Write("usr/lib/os-release", $"ID={id}\n");
-        if (hasCronie) loading.Write("usr/bin/cronnext", "");
+        if (hasCronie)
+            loading.Write("usr/bin/cronnext", "");
 
         var cron = SystemCron.Detect(loading.Folder);
 
@@ -39,11 +43,21 @@ public sealed class CrontabKeysSpec : IDisposable
     public void Makes_paths_absolute_and_warns_about_missing_ones()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Linux");
-        var config = loading.Set($"dcron.crontabs.system=[{loading.Folder}/, missing]", "dcron.crontabs.group=staging", "dcron.crontabs.sendmail=").Load();
+        var config = loading
+            .Set(
+                $"dcron.crontabs.system=[{loading.Folder}/, missing]",
+                "dcron.crontabs.group=staging",
+                "dcron.crontabs.sendmail="
+            )
+            .Load();
 
         Assert.Equal([loading.Folder, Path.GetFullPath("missing")], config.Crontabs.SystemPaths.AsEnumerable());
         Assert.True(config.Crontabs is { Group: "staging", Sendmail: null, SpoolDirectory: null });
-        Assert.Contains("missing (dcron.crontabs) does not exist", Assert.Single(config.Warnings), StringComparison.Ordinal);
+        Assert.Contains(
+            "missing (dcron.crontabs) does not exist",
+            Assert.Single(config.Warnings),
+            StringComparison.Ordinal
+        );
         Assert.False(ConfigReload.IsReloadable("dcron.crontabs.system"));
     }
 
@@ -53,5 +67,7 @@ public sealed class CrontabKeysSpec : IDisposable
     [InlineData("dcron.crontabs.file=.", "is a directory")]
     [InlineData("dcron.crontabs.spool=jobs", "only users' crontabs")]
     public void Rejects_settings_that_cannot_work(string setting, string problem) =>
-        Assert.Contains(loading.Set("dcron.crontabs.system=jobs", setting).Problems(), each => each.Contains(problem, StringComparison.Ordinal));
+        Assert.Contains(loading.Set("dcron.crontabs.system=jobs", setting).Problems(), each =>
+            each.Contains(problem, StringComparison.Ordinal)
+        );
 }

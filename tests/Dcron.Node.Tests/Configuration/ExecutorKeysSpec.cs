@@ -11,13 +11,26 @@ public sealed class ExecutorKeysSpec : IDisposable
     {
         string[] wrong =
         [
-            "allow.commands=*,df", "allow.folders=/srv/*", "allow.kinds=shel", "allow.labels=web", "allow.programs=backup.sh", "allow.urls=example.org",
-            "allow.users=!root", "limits.cgroup=on", "limits.memory=5B", "limits.processes=-1", "secrets.db=hunter2", "connectors=nowhere",
+            "allow.commands=*,df",
+            "allow.folders=/srv/*",
+            "allow.kinds=shel",
+            "allow.labels=web",
+            "allow.programs=backup.sh",
+            "allow.urls=example.org",
+            "allow.users=!root",
+            "limits.cgroup=on",
+            "limits.memory=5B",
+            "limits.processes=-1",
+            "secrets.db=hunter2",
+            "connectors=nowhere",
         ];
 
         var problems = loading.Set([.. wrong.Select(setting => "dcron.executor." + setting)]).Problems();
 
-        Assert.Equal(wrong.Select(setting => "dcron.executor." + setting.Split('=')[0]), problems.Select(problem => problem.Split(':')[0]));
+        Assert.Equal(
+            wrong.Select(setting => "dcron.executor." + setting.Split('=')[0]),
+            problems.Select(problem => problem.Split(':')[0])
+        );
         Assert.DoesNotContain("hunter2", string.Concat(problems), StringComparison.Ordinal);
     }
 
@@ -27,7 +40,10 @@ public sealed class ExecutorKeysSpec : IDisposable
     [InlineData("return-grace=0s", "at least 5s")]
     [InlineData("return-grace=soon", "duration")]
     public void Refuses_invalid_adoption_settings(string setting, string expected) =>
-        Assert.Matches($"^dcron.executor.{setting.Split('=')[0]}: .*expected .*{expected}", Assert.Single(loading.Set("dcron.executor." + setting).Problems()));
+        Assert.Matches(
+            $"^dcron.executor.{setting.Split('=')[0]}: .*expected .*{expected}",
+            Assert.Single(loading.Set("dcron.executor." + setting).Problems())
+        );
 
     [Theory]
     [InlineData("orphans=kill", false, 60)]
@@ -38,14 +54,25 @@ public sealed class ExecutorKeysSpec : IDisposable
     public void One_setting_turns_adoption_on(string settings, bool adopts, int graceSeconds)
     {
         Assert.SkipWhen(adopts && OperatingSystem.IsWindows(), "Windows refuses adopt");
-        var config = loading.Set([.. settings.Split(' ').Select(setting => "dcron.executor." + setting)]).Load() with { ShimProgram = ["dcrond", "shim"] };
+        var config = loading.Set([.. settings.Split(' ').Select(setting => "dcron.executor." + setting)]).Load() with
+        {
+            ShimProgram = ["dcrond", "shim"],
+        };
 
-        Assert.Equal((adopts, TimeSpan.FromSeconds(graceSeconds)), (config.ActorSettings.IsAdoptionEnabled, config.ActorSettings.ReturnGrace));
+        Assert.Equal(
+            (adopts, TimeSpan.FromSeconds(graceSeconds)),
+            (config.ActorSettings.IsAdoptionEnabled, config.ActorSettings.ReturnGrace)
+        );
     }
 
     [Fact]
     public void Accepts_broker_rules_and_adds_no_tag_without_the_connectors() =>
-        Assert.Empty(loading.Set("dcron.executor.allow.kinds=nats,kafka", "dcron.executor.allow.urls=nats://bus,kafkas://*:9093").Load().Tags);
+        Assert.Empty(
+            loading
+                .Set("dcron.executor.allow.kinds=nats,kafka", "dcron.executor.allow.urls=nats://bus,kafkas://*:9093")
+                .Load()
+                .Tags
+        );
 
     [Theory]
     [InlineData("web { users = [web] }", "expected a label as name=value")]
@@ -54,19 +81,32 @@ public sealed class ExecutorKeysSpec : IDisposable
     [InlineData("\"team=web\" = [web]", "lists named kinds")]
     [InlineData("\"team=web\" { folders = [srv] }", "an absolute path")]
     [InlineData("\"team=web\" { commands = [\"*\", df] }", "complete commands")]
-    public void Rejects_per_label_allow_lists_that_would_restrict_nothing(string section, string problem) => Assert.Contains(
-        problem, Assert.Single(loading.WithFile("teams.conf", $"dcron.executor.allow-by-label {{ {section} }}").Problems()), StringComparison.Ordinal);
+    public void Rejects_per_label_allow_lists_that_would_restrict_nothing(string section, string problem) =>
+        Assert.Contains(
+            problem,
+            Assert.Single(loading.WithFile("teams.conf", $"dcron.executor.allow-by-label {{ {section} }}").Problems()),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Passes_the_allow_lists_of_a_dotted_label_to_the_executor()
     {
-        var config = loading.WithFile("teams.conf", "dcron.executor.allow-by-label { \"example.org/team=web\" { users = [web] } }").Load();
+        var config = loading
+            .WithFile("teams.conf", "dcron.executor.allow-by-label { \"example.org/team=web\" { users = [web] } }")
+            .Load();
 
         var (label, lists) = Assert.Single(config.Hocon.GetConfig("dcron.executor.allow-by-label").AsEnumerable());
-        Assert.Equal(("example.org/team=web", "web"), (label.Trim('"'), Assert.Single(lists.GetChildObject("users").GetStringList())));
+        Assert.Equal(
+            ("example.org/team=web", "web"),
+            (label.Trim('"'), Assert.Single(lists.GetChildObject("users").GetStringList()))
+        );
     }
 
     [Fact]
     public void Prints_the_labels_that_may_use_a_secret() =>
-        Assert.Contains("[\"team=db\"]", loading.Set("dcron.executor.secrets.db-password=[team=db]").Load().MaskedHocon, StringComparison.Ordinal);
+        Assert.Contains(
+            "[\"team=db\"]",
+            loading.Set("dcron.executor.secrets.db-password=[team=db]").Load().MaskedHocon,
+            StringComparison.Ordinal
+        );
 }

@@ -18,14 +18,23 @@ public sealed class ExposureSpec : IDisposable
     [InlineData("700", true, "dcron.crontabs.spool=/srv/spool", "dcrond init")]
     [InlineData("700", true, "dcron.crontabs.system=/srv/cron.d dcron.auth.mode=required", "dcrond init")]
     [InlineData("700", false, "dcron.crontabs.spool=/srv/spool", null)]
-    public void Names_the_remedy_for_a_node_that_is_open_to_local_users(string mode, bool isRoot, string settings, string? remedy)
+    public void Names_the_remedy_for_a_node_that_is_open_to_local_users(
+        string mode,
+        bool isRoot,
+        string settings,
+        string? remedy
+    )
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix permissions");
         File.SetUnixFileMode(loading.Folder, (UnixFileMode)Convert.ToInt32(mode, 8));
 
-        var found = Exposure.FindProblems(loading.Set([$"dcron.data-dir={loading.Folder}", .. settings.Split(' ')]).Load(), isRoot).ToList();
+        var found = Exposure
+            .FindProblems(loading.Set([$"dcron.data-dir={loading.Folder}", .. settings.Split(' ')]).Load(), isRoot)
+            .ToList();
 
-        if (remedy is null) Assert.Empty(found);
-        else Assert.Contains(remedy, Assert.Single(found), StringComparison.Ordinal);
+        if (remedy is null)
+            Assert.Empty(found);
+        else
+            Assert.Contains(remedy, Assert.Single(found), StringComparison.Ordinal);
     }
 }

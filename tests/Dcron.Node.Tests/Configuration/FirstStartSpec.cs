@@ -67,7 +67,10 @@ public sealed class FirstStartSpec : IDisposable
     public async Task Loads_nothing_from_a_crontab_with_an_invalid_encoding()
     {
         var start = CreateFirstStart(TwoJobCrontab);
-        File.WriteAllBytes(Path.Combine(loading.Folder, "crontab"), System.Text.Encoding.Latin1.GetBytes("0 3 * * * sichern /srv/Größe\n"));
+        File.WriteAllBytes(
+            Path.Combine(loading.Folder, "crontab"),
+            System.Text.Encoding.Latin1.GetBytes("0 3 * * * sichern /srv/Größe\n")
+        );
 
         await start.LoadAsync(TestContext.Current.CancellationToken);
 
@@ -80,13 +83,28 @@ public sealed class FirstStartSpec : IDisposable
     public async Task Loads_only_if_the_node_certificate_may_create_jobs(string role, int loaded)
     {
         var clock = TimeProvider.System;
-var folder = Directory.CreateDirectory(Path.Combine(loading.Folder, "issued")).FullName;
+        var folder = Directory.CreateDirectory(Path.Combine(loading.Folder, "issued")).FullName;
         var authority = CertificateAuthority.Create("test", clock.GetUtcNow());
         using var key = CertificateAuthority.NewKey();
-        using var own = authority.Issue(new PublicKey(key), new NodeIdentity("c1", "web", [role]), [], clock.GetUtcNow(), CertificateAuthority.Lifetime);
-        TrustFolder.Write(folder, new IssuedCertificate(Pem.Export([own]), new ClusterTrust("c1", 1, Pem.Export([authority.Certificate]), []), []), key);
+        using var own = authority.Issue(
+            new PublicKey(key),
+            new NodeIdentity("c1", "web", [role]),
+            [],
+            clock.GetUtcNow(),
+            CertificateAuthority.Lifetime
+        );
+        TrustFolder.Write(
+            folder,
+            new IssuedCertificate(
+                Pem.Export([own]),
+                new ClusterTrust("c1", 1, Pem.Export([authority.Certificate]), []),
+                []
+            ),
+            key
+        );
 
-        await CreateFirstStart(TwoJobCrontab, new TrustFolder(folder, [], CertificateAuthority.Lifetime, clock)).LoadAsync(TestContext.Current.CancellationToken);
+        await CreateFirstStart(TwoJobCrontab, new TrustFolder(folder, [], CertificateAuthority.Lifetime, clock))
+            .LoadAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(loaded, await CountJobsAsync());
     }
@@ -96,8 +114,17 @@ var folder = Directory.CreateDirectory(Path.Combine(loading.Folder, "issued")).F
         var file = Path.Combine(loading.Write("crontab", crontab).Folder, "crontab");
         var config = loading.Set($"dcron.data-dir={loading.Folder}", $"dcron.first-start.crontab={file}").Load();
         firstStartLoaded = config.ActorSettings.FirstStartLoaded;
-        return new FirstStart(config with { TrustFiles = trust }, client, new FakeTimeProvider(), NullLogger<FirstStart>.Instance);
+        return new FirstStart(
+            config with
+            {
+                TrustFiles = trust,
+            },
+            client,
+            new FakeTimeProvider(),
+            NullLogger<FirstStart>.Instance
+        );
     }
 
-    private async Task<int> CountJobsAsync() => (await client.ListJobsAsync(null, 10, TestContext.Current.CancellationToken)).Items.Length;
+    private async Task<int> CountJobsAsync() =>
+        (await client.ListJobsAsync(null, 10, TestContext.Current.CancellationToken)).Items.Length;
 }

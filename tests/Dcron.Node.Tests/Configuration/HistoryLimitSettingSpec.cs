@@ -7,7 +7,8 @@ public sealed class HistoryLimitSettingSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Fact]
-    public void A_history_in_SQL_has_no_size_limit_by_default() => Assert.Equal(0, loading.Load().History!.HistoryMaxBytes);
+    public void A_history_in_SQL_has_no_size_limit_by_default() =>
+        Assert.Equal(0, loading.Load().History!.HistoryMaxBytes);
 
     [Theory]
     [InlineData("0B", 0)]
@@ -15,7 +16,8 @@ public sealed class HistoryLimitSettingSpec : IDisposable
     [InlineData("10 GiB", 10L << 30)]
     [InlineData("500GB", 500_000_000_000)]
     [InlineData("10737418240B", 10L << 30)]
-    public void Reads_a_size(string text, long bytes) => Assert.Equal(bytes, loading.Set($"dcron.history.sql.max-size={text}").Load().History!.HistoryMaxBytes);
+    public void Reads_a_size(string text, long bytes) =>
+        Assert.Equal(bytes, loading.Set($"dcron.history.sql.max-size={text}").Load().History!.HistoryMaxBytes);
 
     [Theory]
     [InlineData("10KiB")]
@@ -25,7 +27,11 @@ public sealed class HistoryLimitSettingSpec : IDisposable
     [InlineData("17179869184GiB")]
     [InlineData("99999999999999999999B")]
     public void Rejects_an_out_of_range_or_malformed_size(string text) =>
-        Assert.Contains("dcron.history.sql.max-size", Assert.Single(loading.Set($"dcron.history.sql.max-size={text}").Problems()), StringComparison.Ordinal);
+        Assert.Contains(
+            "dcron.history.sql.max-size",
+            Assert.Single(loading.Set($"dcron.history.sql.max-size={text}").Problems()),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("sql", "10GiB")]
@@ -34,5 +40,6 @@ public sealed class HistoryLimitSettingSpec : IDisposable
         Assert.EndsWith(
             $"expected a size in bytes with a unit (B, KiB, MiB, GiB), as a whole number (for example: {example})",
             Assert.Single(loading.Set($"dcron.history.{store}.max-size=10").Problems()),
-            StringComparison.Ordinal);
+            StringComparison.Ordinal
+        );
 }

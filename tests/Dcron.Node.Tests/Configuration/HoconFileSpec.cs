@@ -11,7 +11,9 @@ public sealed class HoconFileSpec : IDisposable
     [Fact]
     public void Includes_relative_to_the_including_file_and_lets_later_keys_win()
     {
-        loading.Write("parts/port.conf", "include \"deeper.conf\"\ndcron.http.port = 7").Write("parts/deeper.conf", "dcron { http.port = 6, cluster.alone = on }")
+        loading
+            .Write("parts/port.conf", "include \"deeper.conf\"\ndcron.http.port = 7")
+            .Write("parts/deeper.conf", "dcron { http.port = 6, cluster.alone = on }")
             .WithFile("main.conf", "include \"parts/port.conf\"\ndcron.log.level = error");
 
         var config = loading.Load();
@@ -29,7 +31,11 @@ public sealed class HoconFileSpec : IDisposable
     {
         var problem = Assert.Single(loading.WithFile("main.conf", "include \"gone.conf\"").Problems());
 
-        Assert.Contains("main.conf, line 1, column 1: the included file was not found", problem, StringComparison.Ordinal);
+        Assert.Contains(
+            "main.conf, line 1, column 1: the included file was not found",
+            problem,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -45,14 +51,24 @@ public sealed class HoconFileSpec : IDisposable
 
     [Fact]
     public void Expands_a_tilde_to_the_home_directory() =>
-        Assert.Equal(Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), "dcron"), loading.Set("dcron.cluster.alone=on").WithFile("main.conf", "dcron.data-dir = \"~/dcron\"").Load().DataDir);
+        Assert.Equal(
+            Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), "dcron"),
+            loading.Set("dcron.cluster.alone=on").WithFile("main.conf", "dcron.data-dir = \"~/dcron\"").Load().DataDir
+        );
 
     [Fact]
     public void Rejects_an_include_cycle() =>
-        Assert.Contains("includes itself", Assert.Single(loading.WithFile("main.conf", "include \"main.conf\"").Problems()), StringComparison.Ordinal);
+        Assert.Contains(
+            "includes itself",
+            Assert.Single(loading.WithFile("main.conf", "include \"main.conf\"").Problems()),
+            StringComparison.Ordinal
+        );
 
     [Theory]
-    [InlineData("\n\ndcron.node.name = ${?HOSTNAME}", "line 3, column 19: dcron.node.name: '${?...}' can only name the key itself")]
+    [InlineData(
+        "\n\ndcron.node.name = ${?HOSTNAME}",
+        "line 3, column 19: dcron.node.name: '${?...}' can only name the key itself"
+    )]
     [InlineData("dcron { http {\n port = 1 }", "line 1, column 7: dcron: '{' is never closed")]
     [InlineData("dcron { } }\nakka.x = 1", "line 1, column 11: unmatched '}'")]
     [InlineData("a = [1, 2 }", "line 1, column 11: a: '}' does not match the '[' on line 1")]
@@ -70,7 +86,11 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("a = ${b}\nb = ${a}", "line 1, column 1: a: its substitutions form a cycle")]
     [InlineData("a = [{ b = 1 }]", "line 1, column 6: a: is a list of sections")]
     public void Reports_a_syntax_error_with_its_position_and_key(string text, string problem) =>
-        Assert.Contains($"x.conf, {problem}", Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"x.conf, {problem}",
+            Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message,
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("a = [1], a = ${a} [2]", "[1, 2]")]
@@ -87,30 +107,41 @@ public sealed class HoconFileSpec : IDisposable
     public void A_list_is_extended_across_the_defaults_includes_and_files()
     {
         const string key = "dcron.executor.inherit-environment";
-        loading.Write("part.conf", $"{key} += A").WithConfig("single.conf").WithFile("one.conf", "include \"part.conf\"")
+        loading
+            .Write("part.conf", $"{key} += A")
+            .WithConfig("single.conf")
+            .WithFile("one.conf", "include \"part.conf\"")
             .WithFile("two.conf", $"{key} = ${{{key}}} [HOME]");
 
         Assert.Equal(["*", "A", "HOME"], loading.Load().Hocon.GetStringList(key));
     }
 
-    public static TheoryData<string, string, int, string> OversizedInputs => new()
-    {
-        { "", "a {", 100_000, "a key may have at most" },
-        { "", "a.", 100_000, "a key may have at most" },
-        { "a = ", "[", 100_000, "a list of lists" },
-        { "a = xx\n", "a = ${a}${a}\n", 100, "too many or too large" },
-        { "a = [x]\n", "a = ${a} ${a}\n", 100, "too many or too large" },
-        { "a.x = 1\n", "a { b = ${a}, c = ${a} }\n", 100, "too many or too large" },
-        { "", "a += 1\n", 19_000, "too many or too large" },
-        { "", "a = 1\n", 20_001, "at most 20000 settings" },
-        { "", "include \"empty.conf\"\n", 2000, "at most 4 MiB" },
-        { "", "# remark\n", 500_000, "at most 4 MiB" },
-    };
+    public static TheoryData<string, string, int, string> OversizedInputs =>
+        new()
+        {
+            { "", "a {", 100_000, "a key may have at most" },
+            { "", "a.", 100_000, "a key may have at most" },
+            { "a = ", "[", 100_000, "a list of lists" },
+            { "a = xx\n", "a = ${a}${a}\n", 100, "too many or too large" },
+            { "a = [x]\n", "a = ${a} ${a}\n", 100, "too many or too large" },
+            { "a.x = 1\n", "a { b = ${a}, c = ${a} }\n", 100, "too many or too large" },
+            { "", "a += 1\n", 19_000, "too many or too large" },
+            { "", "a = 1\n", 20_001, "at most 20000 settings" },
+            { "", "include \"empty.conf\"\n", 2000, "at most 4 MiB" },
+            { "", "# remark\n", 500_000, "at most 4 MiB" },
+        };
 
     [Theory, MemberData(nameof(OversizedInputs))]
-    public void Refuses_a_file_that_would_exhaust_time_memory_or_stack(string start, string repeated, int times, string problem)
+    public void Refuses_a_file_that_would_exhaust_time_memory_or_stack(
+        string start,
+        string repeated,
+        int times,
+        string problem
+    )
     {
-        loading.Write("empty.conf", "").WithFile("main.conf", start + string.Concat(Enumerable.Repeat(repeated, times)));
+        loading
+            .Write("empty.conf", "")
+            .WithFile("main.conf", start + string.Concat(Enumerable.Repeat(repeated, times)));
 
         Assert.Contains(problem, Assert.Single(loading.Problems()), StringComparison.Ordinal);
     }
@@ -127,14 +158,21 @@ public sealed class HoconFileSpec : IDisposable
     public void Parses_the_same_values_as_the_Akka_parser(string text)
     {
         var expected = Akka.Configuration.ConfigurationFactory.ParseString(text);
-        var actual = Akka.Configuration.ConfigurationFactory.ParseString(new Settings(HoconFile.Read(text, "x.conf")).ToHocon());
+        var actual = Akka.Configuration.ConfigurationFactory.ParseString(
+            new Settings(HoconFile.Read(text, "x.conf")).ToHocon()
+        );
 
         Assert.Equal(Flatten(expected.Root, ""), Flatten(actual.Root, ""));
 
         static IEnumerable<string> Flatten(Akka.Configuration.Hocon.HoconValue value, string path)
         {
-            if (value.IsObject()) return value.GetObject().Items.OrderBy(item => item.Key).SelectMany(item => Flatten(item.Value, $"{path}/{item.Key}"));
-            if (value.IsArray()) return [$"{path}=[{string.Join('|', value.GetStringList())}]"];
+            if (value.IsObject())
+                return value
+                    .GetObject()
+                    .Items.OrderBy(item => item.Key)
+                    .SelectMany(item => Flatten(item.Value, $"{path}/{item.Key}"));
+            if (value.IsArray())
+                return [$"{path}=[{string.Join('|', value.GetStringList())}]"];
             return [$"{path}={value.GetString()}"];
         }
     }
@@ -146,7 +184,8 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("a = \"\"\"{ \" [ +=\"\"\"")]
     [InlineData("include-all = 1")]
     [InlineData("b = 1\na = ${b}")]
-    public void Accepts_syntax_lookalikes_in_comments_strings_and_keys(string text) => Assert.NotEmpty(HoconFile.Read(text, "x.conf"));
+    public void Accepts_syntax_lookalikes_in_comments_strings_and_keys(string text) =>
+        Assert.NotEmpty(HoconFile.Read(text, "x.conf"));
 
     [Theory]
     [InlineData("a { b { c = 1 }, d = 2 }", "a.b.c=1 a.d=2")]
@@ -160,7 +199,9 @@ public sealed class HoconFileSpec : IDisposable
     [Fact]
     public void Reads_lists_empty_lists_nulls_and_quoted_keys()
     {
-        var settings = HoconFile.Read("a = [1, \"x y\"], b = [], c = null, \"d.e\".f = 1, g { }", "x.conf").ToDictionary(s => s.Path);
+        var settings = HoconFile
+            .Read("a = [1, \"x y\"], b = [], c = null, \"d.e\".f = 1, g { }", "x.conf")
+            .ToDictionary(s => s.Path);
 
         Assert.Equal(["1", "x y"], settings["a"].List!.Value);
         Assert.Empty(settings["b"].List!.Value);

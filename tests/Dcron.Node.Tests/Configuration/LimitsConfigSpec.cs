@@ -26,22 +26,30 @@ public sealed class LimitsConfigSpec : IDisposable
 
         var limits = DcronSettings.From(loading.WithConfig("single.conf").WithFile("a.conf", file).Load().Hocon).Limits;
 
-        Assert.Equal([(SlotLimits.AllJobs, 40), ("pool=db", 4), ("team=a.b", 7)], limits.All.OrderBy(l => l.Name, StringComparer.Ordinal));
+        Assert.Equal(
+            [(SlotLimits.AllJobs, 40), ("pool=db", 4), ("team=a.b", 7)],
+            limits.All.OrderBy(l => l.Name, StringComparer.Ordinal)
+        );
         Assert.Contains(limits.Labels, l => l.Label == new JobLabel("team", "a.b"));
     }
 
     [Fact]
     public void Reads_a_label_limit_from_a_command_line_option()
     {
-        var limits = DcronSettings.From(loading.WithConfig("single.conf").Set("dcron.limits.labels.\"pool=db\"=4").Load().Hocon).Limits;
+        var limits = DcronSettings
+            .From(loading.WithConfig("single.conf").Set("dcron.limits.labels.\"pool=db\"=4").Load().Hocon)
+            .Limits;
 
         Assert.Equal([("pool=db", 4)], limits.All);
     }
 
     [Fact]
-    public void Rejects_a_set_option_that_assigns_a_whole_section() => Assert.StartsWith(
-        "dcron.limits.labels: a section cannot be set as a whole (--set); set its keys individually",
-        Assert.Single(loading.WithConfig("single.conf").Set("dcron.limits.labels={\"pool=db\"=4}").Problems()), StringComparison.Ordinal);
+    public void Rejects_a_set_option_that_assigns_a_whole_section() =>
+        Assert.StartsWith(
+            "dcron.limits.labels: a section cannot be set as a whole (--set); set its keys individually",
+            Assert.Single(loading.WithConfig("single.conf").Set("dcron.limits.labels={\"pool=db\"=4}").Problems()),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("dcron.limits.labels.pool = 4", "expected a label as name=value, in quotes")]
@@ -50,5 +58,7 @@ public sealed class LimitsConfigSpec : IDisposable
     [InlineData("dcron.limits.cluster = -1", "expected a whole number from 0 to 1000000")]
     [InlineData("dcron.scheduler.runaway.factor = 0", "expected a whole number from 1 to 1000")]
     public void Reports_the_expected_value_for_an_invalid_limit(string text, string expected) =>
-        Assert.Contains(loading.WithFile("a.conf", text).Problems(), p => p.Contains(expected, StringComparison.Ordinal));
+        Assert.Contains(loading.WithFile("a.conf", text).Problems(), p =>
+            p.Contains(expected, StringComparison.Ordinal)
+        );
 }

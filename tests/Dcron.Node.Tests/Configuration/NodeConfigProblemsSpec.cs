@@ -8,13 +8,30 @@ public sealed class NodeConfigProblemsSpec : IDisposable
 
     [Theory]
     [InlineData("dcron.htpp.port=1", "dcron.htpp.port: unknown setting (--set); did you mean dcron.http.port?")]
-    [InlineData("dcron.scheduler.arm-ahed=1s", "dcron.scheduler.arm-ahed: unknown setting (--set); did you mean dcron.scheduler.arm-ahead?")]
-    [InlineData("dcron.max-running=1", "dcron.max-running: unknown setting (--set); did you mean dcron.executor.max-running?")]
-    [InlineData("dcron.history.max-size=1GiB",
-        "dcron.history.max-size: unknown setting (--set); did you mean dcron.history.etcd.max-size or dcron.history.sql.max-size?")]
-    [InlineData("dcron.quite.something.else.altogether=1", "dcron.quite.something.else.altogether: unknown setting (--set)")]
-    [InlineData("http.port=1", "http.port: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.http.port)")]
-    [InlineData("max-running=1", "max-running: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.executor.max-running)")]
+    [InlineData(
+        "dcron.scheduler.arm-ahed=1s",
+        "dcron.scheduler.arm-ahed: unknown setting (--set); did you mean dcron.scheduler.arm-ahead?"
+    )]
+    [InlineData(
+        "dcron.max-running=1",
+        "dcron.max-running: unknown setting (--set); did you mean dcron.executor.max-running?"
+    )]
+    [InlineData(
+        "dcron.history.max-size=1GiB",
+        "dcron.history.max-size: unknown setting (--set); did you mean dcron.history.etcd.max-size or dcron.history.sql.max-size?"
+    )]
+    [InlineData(
+        "dcron.quite.something.else.altogether=1",
+        "dcron.quite.something.else.altogether: unknown setting (--set)"
+    )]
+    [InlineData(
+        "http.port=1",
+        "http.port: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.http.port)"
+    )]
+    [InlineData(
+        "max-running=1",
+        "max-running: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.executor.max-running)"
+    )]
     [InlineData("dcron.http=1", "dcron.http: is a section, not a value (--set)")]
     public void Rejects_an_unknown_key_and_suggests_the_closest_match(string option, string problem) =>
         Assert.Contains(problem, loading.Set(option).Problems());
@@ -51,14 +68,20 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [Fact]
     public void Reports_all_problems_at_once_with_their_sources()
     {
-        var problems = loading.WithFile("own.conf", "dcron.cluster.alone = on\ndcron.http.prt = 1\ndcron.node.name = \"a b\"")
+        var problems = loading
+            .WithFile("own.conf", "dcron.cluster.alone = on\ndcron.http.prt = 1\ndcron.node.name = \"a b\"")
             .WithVariable("DCRON__LOG__FORMAT", "xml")
             .Set("dcron.http.host=0.0.0.0")
             .Problems();
 
         Assert.Equal(4, problems.Length);
-        Assert.Contains(problems, p => p.Contains("own.conf", StringComparison.Ordinal) && p.Contains("dcron.http.prt", StringComparison.Ordinal));
-        Assert.Contains(problems, p => p.Contains("own.conf, line 3, column 1", StringComparison.Ordinal) && p.Contains("node.name", StringComparison.Ordinal));
+        Assert.Contains(problems, p =>
+            p.Contains("own.conf", StringComparison.Ordinal) && p.Contains("dcron.http.prt", StringComparison.Ordinal)
+        );
+        Assert.Contains(problems, p =>
+            p.Contains("own.conf, line 3, column 1", StringComparison.Ordinal)
+            && p.Contains("node.name", StringComparison.Ordinal)
+        );
         Assert.Contains(problems, p => p.Contains("environment variable DCRON__LOG__FORMAT", StringComparison.Ordinal));
         Assert.Contains(problems, p => p.StartsWith("dcron.http.host: is not allowed", StringComparison.Ordinal));
     }
@@ -69,9 +92,19 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("webhook-url=http://127.0.0.1:9", "webhook-payload={{ .Nothing }}", "Nothing")]
     public void Rejects_a_webhook_with_an_invalid_URL_or_payload(string address, string payload, string expected)
     {
-        var problems = loading.Set("dcron.dkron." + address, "dcron.dkron." + payload, "dcron.dkron.pre-" + address, "dcron.dkron.pre-" + payload).Problems();
+        var problems = loading
+            .Set(
+                "dcron.dkron." + address,
+                "dcron.dkron." + payload,
+                "dcron.dkron.pre-" + address,
+                "dcron.dkron.pre-" + payload
+            )
+            .Problems();
 
-        Assert.Equal(["dcron.dkron.pre-webhook", "dcron.dkron.webhook"], problems.Select(p => p[..(p.IndexOf("webhook", StringComparison.Ordinal) + 7)]));
+        Assert.Equal(
+            ["dcron.dkron.pre-webhook", "dcron.dkron.webhook"],
+            problems.Select(p => p[..(p.IndexOf("webhook", StringComparison.Ordinal) + 7)])
+        );
         Assert.All(problems, p => Assert.Contains(expected, p, StringComparison.Ordinal));
     }
 
@@ -98,9 +131,11 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     public void Accepts_any_loopback_name_or_address(string option) => loading.Set(option).Load();
 
     [Fact]
-    public void Suggests_single_conf_for_a_file_that_only_adds_a_setting() => Assert.Contains(
-        loading.WithFile("alerts.conf", "dcron.alerts.webhook.url = \"http://127.0.0.1:1/\"").Problems(),
-        problem => problem.Contains("pass --config single.conf before your own file", StringComparison.Ordinal));
+    public void Suggests_single_conf_for_a_file_that_only_adds_a_setting() =>
+        Assert.Contains(
+            loading.WithFile("alerts.conf", "dcron.alerts.webhook.url = \"http://127.0.0.1:1/\"").Problems(),
+            problem => problem.Contains("pass --config single.conf before your own file", StringComparison.Ordinal)
+        );
 
     [Fact]
     public void Requires_seed_nodes_or_the_alone_setting()
@@ -113,7 +148,11 @@ public sealed class NodeConfigProblemsSpec : IDisposable
 
     [Fact]
     public void Reports_a_missing_PostgreSQL_connection_string_once() =>
-        Assert.StartsWith("dcron.postgresql.connection-string: is not set", Assert.Single(loading.WithConfig("postgresql.conf").Set("dcron.cluster.alone=on").Problems()), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "dcron.postgresql.connection-string: is not set",
+            Assert.Single(loading.WithConfig("postgresql.conf").Set("dcron.cluster.alone=on").Problems()),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Reports_a_missing_file_with_the_searched_paths()
@@ -128,5 +167,9 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("dcron.http.port")]
     [InlineData("=1")]
     public void Requires_a_path_and_a_value_in_a_set_option(string option) =>
-        Assert.StartsWith("--set number 1: expected path=value", Assert.Single(loading.Set(option).Problems()), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "--set number 1: expected path=value",
+            Assert.Single(loading.Set(option).Problems()),
+            StringComparison.Ordinal
+        );
 }

@@ -17,7 +17,10 @@ public sealed class NodeConfigSpec : IDisposable
         Assert.Equal(["scheduler", "executor", "api"], config.Roles);
         Assert.Equal(new IPEndPoint(IPAddress.Loopback, 8080), config.Http);
         Assert.Equal(("127.0.0.1", 4053), (config.RemotingHost, config.RemotingPort));
-        Assert.Equal($"Data Source={Path.Combine(Environment.CurrentDirectory, "data", "journal.db")}", config.Journal!.ConnectionString);
+        Assert.Equal(
+            $"Data Source={Path.Combine(Environment.CurrentDirectory, "data", "journal.db")}",
+            config.Journal!.ConnectionString
+        );
         Assert.Equal("SQLite.MS", config.Journal!.Provider);
         Assert.Empty(config.Warnings);
     }
@@ -25,12 +28,19 @@ public sealed class NodeConfigSpec : IDisposable
     [Fact]
     public void Warns_if_arm_ahead_is_shorter_than_a_failover() =>
         Assert.Contains(
-            "arm-ahead = 5s is shorter than a failover", Assert.Single(loading.Set("dcron.scheduler.arm-ahead=5s").Load().Warnings), StringComparison.Ordinal);
+            "arm-ahead = 5s is shorter than a failover",
+            Assert.Single(loading.Set("dcron.scheduler.arm-ahead=5s").Load().Warnings),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Layers_files_then_environment_then_options()
     {
-        loading.WithFile("a.conf", "include \"single.conf\"\ndcron.http.port = 1\ndcron.data-dir = /a\ndcron.log.level = debug")
+        loading
+            .WithFile(
+                "a.conf",
+                "include \"single.conf\"\ndcron.http.port = 1\ndcron.data-dir = /a\ndcron.log.level = debug"
+            )
             .WithFile("b.conf", "dcron { http.port = 2, data-dir = /b }")
             .WithVariable("DCRON__HTTP__PORT", "3")
             .WithVariable("dcron__data_dir", "/env")
@@ -46,12 +56,24 @@ public sealed class NodeConfigSpec : IDisposable
     [Fact]
     public void Gives_akka_the_effective_configuration_with_the_derived_keys()
     {
-        var akka = loading.Set("dcron.node.name=a", "dcron.node.tags.dc=eu", "dcron.data-dir=/d", "dcron.log.level=warning").Load().Hocon;
+        var akka = loading
+            .Set("dcron.node.name=a", "dcron.node.tags.dc=eu", "dcron.data-dir=/d", "dcron.log.level=warning")
+            .Load()
+            .Hocon;
 
-        Assert.Equal(["scheduler", "executor", "api", "name:a", "tag:dc=eu"], akka.GetStringList("akka.cluster.roles").Where(r => !r.StartsWith("setting:", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["scheduler", "executor", "api", "name:a", "tag:dc=eu"],
+            akka.GetStringList("akka.cluster.roles").Where(r => !r.StartsWith("setting:", StringComparison.Ordinal))
+        );
         Assert.Equal("warning", akka.GetString("akka.loglevel"));
-        Assert.Equal($"Data Source={Path.GetFullPath("/d/journal.db")}", akka.GetString("akka.persistence.journal.sql.connection-string"));
-        Assert.Equal($"Data Source={Path.GetFullPath("/d/journal.db")}", akka.GetString("akka.persistence.snapshot-store.sql.connection-string"));
+        Assert.Equal(
+            $"Data Source={Path.GetFullPath("/d/journal.db")}",
+            akka.GetString("akka.persistence.journal.sql.connection-string")
+        );
+        Assert.Equal(
+            $"Data Source={Path.GetFullPath("/d/journal.db")}",
+            akka.GetString("akka.persistence.snapshot-store.sql.connection-string")
+        );
         Assert.Equal("SQLite.MS", akka.GetString("akka.persistence.snapshot-store.sql.provider-name"));
         Assert.Equal(TimeSpan.FromSeconds(30), akka.GetTimeSpan("dcron.node.drain-timeout"));
     }
@@ -59,7 +81,10 @@ public sealed class NodeConfigSpec : IDisposable
     [Fact]
     public void Advertises_cluster_wide_settings_in_canonical_form()
     {
-        var roles = loading.Set("dcron.limits.cluster=010", "dcron.scheduler.arm-ahead=20000ms").Load().Hocon.GetStringList("akka.cluster.roles");
+        var roles = loading
+            .Set("dcron.limits.cluster=010", "dcron.scheduler.arm-ahead=20000ms")
+            .Load()
+            .Hocon.GetStringList("akka.cluster.roles");
 
         Assert.Contains("setting:dcron.limits.cluster=10", roles);
         Assert.Contains("setting:dcron.scheduler.arm-ahead=20s", roles);
@@ -71,10 +96,15 @@ public sealed class NodeConfigSpec : IDisposable
     [Theory]
     [InlineData("off", 2)]
     [InlineData("on", 0)]
-    public void Advertises_newer_formats_unless_rollback_is_allowed(string keep, int formats) => Assert.Equal(
-        formats,
-        loading.Set($"dcron.cluster.keep-way-back={keep}").Load().Hocon.GetStringList("akka.cluster.roles")
-            .Count(role => role is "setting:formats-2=on" or "setting:formats-3=on"));
+    public void Advertises_newer_formats_unless_rollback_is_allowed(string keep, int formats) =>
+        Assert.Equal(
+            formats,
+            loading
+                .Set($"dcron.cluster.keep-way-back={keep}")
+                .Load()
+                .Hocon.GetStringList("akka.cluster.roles")
+                .Count(role => role is "setting:formats-2=on" or "setting:formats-3=on")
+        );
 
     [Theory]
     [InlineData("dcron.executor.lease = 9s", "dcron.executor.warrant", "9s")]
@@ -84,15 +114,25 @@ public sealed class NodeConfigSpec : IDisposable
     [InlineData("dcron.cluster.fast-crash-detection = off", "dcron.cluster.death-certificate", "off")]
     [InlineData(
         "dcron.alerts { smtp { host = localhost, from = \"a@example.org\" }, digests.morning { at = \"07:30\", to = [\"b@example.org\"] } }",
-        "dcron.alerts.letters.morning.at", "07:30")]
+        "dcron.alerts.letters.morning.at",
+        "07:30"
+    )]
     public void An_alias_sets_the_released_name(string text, string released, string value) =>
-        Assert.Equal(value, loading.WithFile("own.conf", "dcron.cluster.alone = on\n" + text).Load().Given.Find(released)?.Text);
+        Assert.Equal(
+            value,
+            loading.WithFile("own.conf", "dcron.cluster.alone = on\n" + text).Load().Given.Find(released)?.Text
+        );
 
     [Fact]
     public void An_executor_advertises_only_the_settings_that_a_scheduler_needs() =>
         Assert.Equal(
             ["setting:dcron.executor.warrant=3s", "setting:formats-3=on", "setting:profiles=on"],
-            loading.Set("akka.cluster.roles=executor", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4053").Load().Hocon.GetStringList("akka.cluster.roles").Where(r => r.StartsWith("setting:", StringComparison.Ordinal)));
+            loading
+                .Set("akka.cluster.roles=executor", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4053")
+                .Load()
+                .Hocon.GetStringList("akka.cluster.roles")
+                .Where(r => r.StartsWith("setting:", StringComparison.Ordinal))
+        );
 
     [Fact]
     public void Keeps_the_cluster_settings_for_a_file_that_includes_nothing()
@@ -101,7 +141,10 @@ public sealed class NodeConfigSpec : IDisposable
 
         Assert.Equal("keep-majority", akka.GetString("akka.cluster.split-brain-resolver.active-strategy"));
         Assert.Equal("scheduler", akka.GetString("akka.cluster.split-brain-resolver.keep-majority.role"));
-        Assert.Equal("repair-by-discard-old", akka.GetString("akka.persistence.journal-plugin-fallback.replay-filter.mode"));
+        Assert.Equal(
+            "repair-by-discard-old",
+            akka.GetString("akka.persistence.journal-plugin-fallback.replay-filter.mode")
+        );
         Assert.Equal("127.0.0.1", akka.GetString("akka.remote.dot-netty.tcp.hostname"));
     }
 
@@ -114,7 +157,10 @@ public sealed class NodeConfigSpec : IDisposable
         var config = loading.Set($"akka.cluster.seed-nodes={seeds}").Load();
 
         Assert.False(config.IsStandalone);
-        Assert.Equal(["akka.tcp://dcron@127.0.0.1:1", "akka.tcp://dcron@127.0.0.1:2"], config.Hocon.GetStringList("akka.cluster.seed-nodes"));
+        Assert.Equal(
+            ["akka.tcp://dcron@127.0.0.1:1", "akka.tcp://dcron@127.0.0.1:2"],
+            config.Hocon.GetStringList("akka.cluster.seed-nodes")
+        );
     }
 
     [Theory]
@@ -124,7 +170,11 @@ public sealed class NodeConfigSpec : IDisposable
     public void Only_the_first_seed_node_uses_the_full_seed_node_timeout(string port, string timeout, int seconds)
     {
         var config = loading
-            .Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4051,akka.tcp://dcron@127.0.0.1:4052", $"akka.remote.dot-netty.tcp.port={port}", $"akka.cluster.seed-node-timeout={timeout}")
+            .Set(
+                "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4051,akka.tcp://dcron@127.0.0.1:4052",
+                $"akka.remote.dot-netty.tcp.port={port}",
+                $"akka.cluster.seed-node-timeout={timeout}"
+            )
             .Load();
 
         Assert.Equal(TimeSpan.FromSeconds(seconds), config.Hocon.GetTimeSpan("akka.cluster.seed-node-timeout"));
@@ -133,7 +183,10 @@ public sealed class NodeConfigSpec : IDisposable
     [Fact]
     public void Reads_Akka_settings_from_environment_variables()
     {
-        var config = loading.WithVariable("AKKA__REMOTE__DOT_NETTY__TCP__PORT", "5000").WithVariable("AKKA__CLUSTER__ROLES", "executor").Load();
+        var config = loading
+            .WithVariable("AKKA__REMOTE__DOT_NETTY__TCP__PORT", "5000")
+            .WithVariable("AKKA__CLUSTER__ROLES", "executor")
+            .Load();
 
         Assert.Equal(5000, config.RemotingPort);
         Assert.Equal(["executor"], config.Roles);
@@ -141,7 +194,10 @@ public sealed class NodeConfigSpec : IDisposable
 
     [Fact]
     public void Ignores_unrelated_environment_variables() =>
-        Assert.Equal(8080, loading.WithVariable("DCRON_ENDPOINT", "http://x").WithVariable("PATH", "/bin").Load().Http.Port);
+        Assert.Equal(
+            8080,
+            loading.WithVariable("DCRON_ENDPOINT", "http://x").WithVariable("PATH", "/bin").Load().Http.Port
+        );
 
     [Theory]
     [InlineData("4053", "")]
@@ -157,17 +213,26 @@ public sealed class NodeConfigSpec : IDisposable
     [Fact]
     public void Strips_the_quotes_from_a_quoted_value()
     {
-        var config = loading.WithConfig("postgresql.conf").Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=\"Host=h;Password=p;Database=d\"").Load();
+        var config = loading
+            .WithConfig("postgresql.conf")
+            .Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=\"Host=h;Password=p;Database=d\"")
+            .Load();
 
         Assert.Equal("Host=h;Password=p;Database=d", config.Journal!.ConnectionString);
         Assert.Equal("Host=h;Password=p;Database=d", config.History!.ConnectionString);
         Assert.StartsWith("PostgreSQL", config.Journal!.Provider, StringComparison.Ordinal);
-        Assert.Equal("Host=h;Password=p;Database=d", config.Hocon.GetString("akka.persistence.snapshot-store.sql.connection-string"));
+        Assert.Equal(
+            "Host=h;Password=p;Database=d",
+            config.Hocon.GetString("akka.persistence.snapshot-store.sql.connection-string")
+        );
     }
 
     [Fact]
     public void Needs_no_store_without_the_scheduler_role() =>
-        Assert.Equal(["executor"], loading.WithConfig("executor.conf").WithConfig("postgresql.conf").Set("dcron.cluster.alone=on").Load().Roles);
+        Assert.Equal(
+            ["executor"],
+            loading.WithConfig("executor.conf").WithConfig("postgresql.conf").Set("dcron.cluster.alone=on").Load().Roles
+        );
 
     [Fact]
     public void Warns_about_an_unknown_Akka_key()

@@ -23,7 +23,10 @@ public sealed class ReloadSpec : IDisposable
         dcron.executor.allow-by-label { "team=web" { users = [web] } }
         """;
 
-    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf").WithFile("node.conf", InitialSettings).Set("dcron.executor.connectors=off");
+    private readonly TestConfigLoader loading = new TestConfigLoader()
+        .WithConfig("single.conf")
+        .WithFile("node.conf", InitialSettings)
+        .Set("dcron.executor.connectors=off");
     private readonly List<string> lines = [];
     private readonly NodeConfig started;
     private readonly LogLevels levels;
@@ -34,7 +37,10 @@ public sealed class ReloadSpec : IDisposable
     {
         started = loading.Load();
         levels = new LogLevels(started);
-        log = new LoggerConfiguration().MinimumLevel.ControlledBy(levels.Application).WriteTo.Sink(new Sink(lines)).CreateLogger();
+        log = new LoggerConfiguration()
+            .MinimumLevel.ControlledBy(levels.Application)
+            .WriteTo.Sink(new Sink(lines))
+            .CreateLogger();
         reloader = new Reloader(started, loading.Load, levels, log);
     }
 
@@ -61,13 +67,22 @@ public sealed class ReloadSpec : IDisposable
     public void A_rebuilt_host_has_the_reloaded_roles_and_keeps_adjusted_store_settings()
     {
         const string key = "akka.persistence.journal.sql.auto-initialize";
-        var adjusted = started with { Hocon = ConfigurationFactory.ParseString($"{key} = adjusted").WithFallback(started.Hocon) };
+        var adjusted = started with
+        {
+            Hocon = ConfigurationFactory.ParseString($"{key} = adjusted").WithFallback(started.Hocon),
+        };
         Reload("dcron.node.tags.dc = us\ndcron.limits.cluster = 7\ndcron.alerts.webhook.url = \"http://127.0.0.1:1/\"");
 
         var next = BuildHost(adjusted).Value;
 
-        Assert.Equal(loading.Load().Hocon.GetStringList(TrustSettings.RolesKey), next.Hocon.GetStringList(TrustSettings.RolesKey));
-        Assert.Equal((7, "webhook"), (DcronSettings.From(next.Hocon).Limits.Cluster, Assert.Single(next.Alerts.Policy.Channels).Name));
+        Assert.Equal(
+            loading.Load().Hocon.GetStringList(TrustSettings.RolesKey),
+            next.Hocon.GetStringList(TrustSettings.RolesKey)
+        );
+        Assert.Equal(
+            (7, "webhook"),
+            (DcronSettings.From(next.Hocon).Limits.Cluster, Assert.Single(next.Alerts.Policy.Channels).Name)
+        );
         Assert.Equal(("adjusted", started.Name), (next.Hocon.GetString(key), DcronSettings.From(next.Hocon).NodeName));
     }
 
@@ -75,14 +90,28 @@ public sealed class ReloadSpec : IDisposable
     public void Logs_applied_and_restart_pending_settings_without_their_values()
     {
         var host = BuildHost();
-        const string edited = InitialSettings + "\ndcron.alerts.slack.url = \"http://127.0.0.1:1/SECRET\"\ndcron.http.port = 9\ndcron.scheduler.arm-ahead = 20s";
+        const string edited =
+            InitialSettings
+            + "\ndcron.alerts.slack.url = \"http://127.0.0.1:1/SECRET\"\ndcron.http.port = 9\ndcron.scheduler.arm-ahead = 20s";
 
         Reload(edited);
         Reload(edited);
 
-        const string done = "Reloaded the configuration", pending = "Restart the node to apply dcron.http.port, dcron.scheduler.arm-ahead";
-        Assert.Equal([$"{done} and applied dcron.alerts.slack.url", pending, $"{done}: no reloadable setting has changed", pending], lines);
-        Assert.Equal((started.Http, TimeSpan.FromSeconds(15)), (host.Value.Http, DcronSettings.From(host.Value.Hocon).ArmAhead));
+        const string done = "Reloaded the configuration",
+            pending = "Restart the node to apply dcron.http.port, dcron.scheduler.arm-ahead";
+        Assert.Equal(
+            [
+                $"{done} and applied dcron.alerts.slack.url",
+                pending,
+                $"{done}: no reloadable setting has changed",
+                pending,
+            ],
+            lines
+        );
+        Assert.Equal(
+            (started.Http, TimeSpan.FromSeconds(15)),
+            (host.Value.Http, DcronSettings.From(host.Value.Hocon).ArmAhead)
+        );
         Assert.Equal("15s", ConfigReload.GetAgreedSettings(host.Value)["dcron.scheduler.arm-ahead"]);
         Assert.Equal($"{pending}.", host.Value.ReloadProblem);
 
@@ -91,7 +120,11 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Theory]
-    [InlineData("dcron.limits.cluster = many\ndcron.http.prot = 1", "dcron.limits.cluster: is invalid", "did you mean dcron.http.port?")]
+    [InlineData(
+        "dcron.limits.cluster = many\ndcron.http.prot = 1",
+        "dcron.limits.cluster: is invalid",
+        "did you mean dcron.http.port?"
+    )]
     [InlineData("dcron.limits {", "node.conf", "{")]
     [InlineData("dcron.alerts.smtp.password = \"a", "node.conf, line 3", "password: unterminated quoted string")]
     [InlineData("dcron.executor.inherit-environment = [LC_*]", "node.conf, line 3, column 42", "needs double quotes")]
@@ -101,7 +134,9 @@ public sealed class ReloadSpec : IDisposable
 
         Reload("dcron.node.tags.dc = us\ndcron.log.level = debug\n" + text);
 
-        Assert.All(["Reload failed", cause, other], part => Assert.Contains(part, Assert.Single(lines), StringComparison.Ordinal));
+        Assert.All(["Reload failed", cause, other], part =>
+            Assert.Contains(part, Assert.Single(lines), StringComparison.Ordinal)
+        );
         Assert.Equal(started, host.Value with { ReloadProblem = null });
         Assert.Equal(started, BuildHost().Value with { ReloadProblem = null });
         Assert.Equal(LogEventLevel.Information, levels.Application.MinimumLevel);
@@ -126,7 +161,7 @@ public sealed class ReloadSpec : IDisposable
         BuildHost();
         Reload(InitialSettings + "\ndcron.limits.cluster = \"password=SECRET\"");
         var actors = new ReloadedSettings();
-var host = BuildHost();
+        var host = BuildHost();
         var built = host.Value;
 
         ReloadHosting.Apply(built, built, actors);
@@ -137,14 +172,19 @@ var host = BuildHost();
 
         Reload(InitialSettings);
         ReloadHosting.Apply(built, host.Value, actors);
-        Assert.Equal((rejected.Revision + 1, null), (actors.Profile.Value!.Revision, actors.Profile.Value.ReloadProblem));
+        Assert.Equal(
+            (rejected.Revision + 1, null),
+            (actors.Profile.Value!.Revision, actors.Profile.Value.ReloadProblem)
+        );
         Assert.Null(BuildHost().Value.ReloadProblem);
     }
 
     [Fact]
     public void Rejects_tags_that_are_too_large_for_a_link()
     {
-        Reload(string.Join('\n', Enumerable.Range(0, 130).Select(i => $"dcron.node.tags.t{i} = {new string('x', 128)}")));
+        Reload(
+            string.Join('\n', Enumerable.Range(0, 130).Select(i => $"dcron.node.tags.t{i} = {new string('x', 128)}"))
+        );
 
         Assert.Contains("tags exceed 16000 bytes", Assert.Single(lines), StringComparison.Ordinal);
     }
@@ -155,7 +195,10 @@ var host = BuildHost();
         var joined = loading.Load();
         joined.Given.Set(TrustSettings.ClusterKey, "c1", "node.conf");
 
-        Assert.Equal(TrustSettings.ClusterKey, Assert.Single(Assert.Throws<ConfigException>(() => ConfigReload.Check(joined, started)).Problems).Field);
+        Assert.Equal(
+            TrustSettings.ClusterKey,
+            Assert.Single(Assert.Throws<ConfigException>(() => ConfigReload.Check(joined, started)).Problems).Field
+        );
     }
 
     [Fact]
@@ -171,10 +214,16 @@ var host = BuildHost();
     public void Logs_a_level_change_in_either_direction()
     {
         Reload(InitialSettings + "\ndcron.log.level = error");
-        Assert.Equal((LogEventLevel.Error, LogEventLevel.Error), (levels.Application.MinimumLevel, levels.Akka.MinimumLevel));
+        Assert.Equal(
+            (LogEventLevel.Error, LogEventLevel.Error),
+            (levels.Application.MinimumLevel, levels.Akka.MinimumLevel)
+        );
         Reload(InitialSettings + "\ndcron.log.level = debug");
 
-        Assert.Equal((LogEventLevel.Debug, LogEventLevel.Debug), (levels.Application.MinimumLevel, levels.Akka.MinimumLevel));
+        Assert.Equal(
+            (LogEventLevel.Debug, LogEventLevel.Debug),
+            (levels.Application.MinimumLevel, levels.Akka.MinimumLevel)
+        );
         Assert.Equal(Enumerable.Repeat("Reloaded the configuration and applied dcron.log.level", 2), lines);
     }
 
@@ -182,7 +231,7 @@ var host = BuildHost();
     public void Passes_only_changed_settings_to_the_actors()
     {
         var actors = new ReloadedSettings();
-var host = BuildHost();
+        var host = BuildHost();
 
         Reload(InitialSettings + "\ndcron.log.level = debug");
         ReloadHosting.Apply(started, host.Value, actors);

@@ -12,15 +12,24 @@ public sealed class SecretsSpec : IDisposable
     [Fact]
     public void Masks_passwords_when_printing_but_keeps_their_effective_values()
     {
-        var config = loading.WithConfig("postgresql.conf")
-            .Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=Host=h;Username=u;Password=hunter2", "akka.remote.dot-netty.tcp.ssl.certificate.password=hunter2")
+        var config = loading
+            .WithConfig("postgresql.conf")
+            .Set(
+                "dcron.cluster.alone=on",
+                "dcron.postgresql.connection-string=Host=h;Username=u;Password=hunter2",
+                "akka.remote.dot-netty.tcp.ssl.certificate.password=hunter2"
+            )
             .Set("akka.persistence.etcd.pasword=hunter2")
             .Load();
 
         Assert.DoesNotContain("hunter2", config.MaskedHocon, StringComparison.Ordinal);
         Assert.Contains("Host=h;Username=u;Password=***", config.MaskedHocon, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("hunter2", config.Journal!.ConnectionString, StringComparison.Ordinal);
-        Assert.Contains("hunter2", config.Hocon.GetString("akka.persistence.journal.sql.connection-string"), StringComparison.Ordinal);
+        Assert.Contains(
+            "hunter2",
+            config.Hocon.GetString("akka.persistence.journal.sql.connection-string"),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -6,7 +6,9 @@ namespace Dcron.Node.Tests.Configuration;
 /// <summary>Checks the guarantees that the systemd unit gives a node and its jobs.</summary>
 public sealed class ServiceUnitSpec
 {
-    private static readonly ILookup<string, string> Settings = File.ReadLines(Path.Combine(Repository.Root, "packaging", "dcrond.service"))
+    private static readonly ILookup<string, string> Settings = File.ReadLines(
+            Path.Combine(Repository.Root, "packaging", "dcrond.service")
+        )
         .Where(line => !line.StartsWith('#') && line.Contains('='))
         .ToLookup(line => line.Split('=')[0], line => line.Split('=', 2)[1]);
 
@@ -23,12 +25,15 @@ public sealed class ServiceUnitSpec
     [Theory]
     [InlineData("remote-fs.target")]
     [InlineData("nss-user-lookup.target")]
-    public void Starts_after_the_boot_targets_that_jobs_need(string target) => Assert.Contains(target, Settings["After"].SelectMany(line => line.Split(' ')));
+    public void Starts_after_the_boot_targets_that_jobs_need(string target) =>
+        Assert.Contains(target, Settings["After"].SelectMany(line => line.Split(' ')));
 
     [Fact]
     public void Does_not_restart_after_a_usage_or_configuration_error()
     {
-        var final = new[] { NodeExitCode.Usage, NodeExitCode.Configuration }.Select(code => ((int)code).ToString(CultureInfo.InvariantCulture));
+        var final = new[] { NodeExitCode.Usage, NodeExitCode.Configuration }.Select(code =>
+            ((int)code).ToString(CultureInfo.InvariantCulture)
+        );
 
         Assert.Equal([string.Join(' ', final)], Settings["RestartPreventExitStatus"]);
     }

@@ -6,8 +6,12 @@ namespace Dcron.Node.Tests.Configuration;
 public sealed class SettingsSpec
 {
     // Akka treats "null" as no value, even in quotes, and trims every string.
-    private static readonly Gen<string> Text = Gen.OneOf(Gen.String[Gen.Char[' ', '~'], 0, 12], Gen.OneOf("", "a\nb\t\"c\"\\", "akka.tcp://dcron@h:1", "ü€", "${x}", "[1]", "#"))
-        .Select(t => t.Trim()).Where(t => t != "null");
+    private static readonly Gen<string> Text = Gen.OneOf(
+            Gen.String[Gen.Char[' ', '~'], 0, 12],
+            Gen.OneOf("", "a\nb\t\"c\"\\", "akka.tcp://dcron@h:1", "ü€", "${x}", "[1]", "#")
+        )
+        .Select(t => t.Trim())
+        .Where(t => t != "null");
 
     private static readonly Gen<Setting> AnySetting =
         from path in Gen.OneOf("a", "b", "c-d", "e.f", "x y").Array[1, 3]
@@ -18,16 +22,19 @@ public sealed class SettingsSpec
 
     [Fact]
     public void Settings_round_trip_through_HOCON() =>
-        AnySetting.Array[0, 10].Seeded().Sample(written =>
-        {
-            var settings = new Settings();
-            settings.Set(written);
+        AnySetting
+            .Array[0, 10]
+            .Seeded()
+            .Sample(written =>
+            {
+                var settings = new Settings();
+                settings.Set(written);
 
-            var read = new Settings();
-            read.Set(HoconFile.Read(settings.ToHocon(), "x"));
+                var read = new Settings();
+                read.Set(HoconFile.Read(settings.ToHocon(), "x"));
 
-            Assert.Equal(settings.All.Select(s => (s.Path, s.Show())), read.All.Select(s => (s.Path, s.Show())));
-        });
+                Assert.Equal(settings.All.Select(s => (s.Path, s.Show())), read.All.Select(s => (s.Path, s.Show())));
+            });
 
     [Fact]
     public void Replaces_a_section_by_a_value_and_a_value_by_a_section()

@@ -7,15 +7,30 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class ShippedFilesSpec
 {
-    // Akka passes this section to a dispatcher as a whole. Its reference configuration lists the keys under another dispatcher.
+    // Akka passes this section to a dispatcher as a whole. Its reference configuration lists the keys under another
+    // dispatcher.
     private const string Dispatcher = "akka.remote.default-remote-dispatcher";
     private const string DispatcherReference = "akka.actor.default-fork-join-dispatcher";
 
-    public static TheoryData<string> Files => [.. Directory.GetFiles(HoconFile.ShippedFolder, "*.conf").Select(f => Path.GetFileName(f)).Order()];
+    public static TheoryData<string> Files =>
+        [.. Directory.GetFiles(HoconFile.ShippedFolder, "*.conf").Select(f => Path.GetFileName(f)).Order()];
 
     [Fact]
     public void The_expected_configuration_files_are_shipped() =>
-        Assert.Equal(["api.conf", "dcron.conf", "etcd-lease.conf", "etcd.conf", "executor.conf", "postgresql.conf", "scheduler.conf", "seed.conf", "single.conf"], Files.Select(f => f.Data));
+        Assert.Equal(
+            [
+                "api.conf",
+                "dcron.conf",
+                "etcd-lease.conf",
+                "etcd.conf",
+                "executor.conf",
+                "postgresql.conf",
+                "scheduler.conf",
+                "seed.conf",
+                "single.conf",
+            ],
+            Files.Select(f => f.Data)
+        );
 
     [Theory]
     [MemberData(nameof(Files))]
@@ -23,9 +38,13 @@ public sealed class ShippedFilesSpec
     {
         var akka = KnownKeys.ForAkka();
 
-        var unknown = HoconFile.Load(file).Select(s => s.Path)
+        var unknown = HoconFile
+            .Load(file)
+            .Select(s => s.Path)
             .Where(p => p.StartsWith("akka.", StringComparison.Ordinal))
-            .Where(p => !akka.IsKnown(HoconPath.IsUnder(p, Dispatcher) ? DispatcherReference + p[Dispatcher.Length..] : p))
+            .Where(p =>
+                !akka.IsKnown(HoconPath.IsUnder(p, Dispatcher) ? DispatcherReference + p[Dispatcher.Length..] : p)
+            )
             .ToList();
 
         Assert.Empty(unknown);
@@ -35,7 +54,11 @@ public sealed class ShippedFilesSpec
     [MemberData(nameof(Files))]
     public void Shipped_files_load_without_warnings(string file)
     {
-        string[] options = ["akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4053", "dcron.postgresql.connection-string=Host=h"];
+        string[] options =
+        [
+            "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4053",
+            "dcron.postgresql.connection-string=Host=h",
+        ];
 
         Assert.Empty(NodeConfig.Load([file], options, new Hashtable()).Warnings);
     }
@@ -45,8 +68,8 @@ public sealed class ShippedFilesSpec
     {
         var hocon = NodeConfig.Load([], [], new Hashtable()).Hocon;
 
-        Assert.All(
-            [hocon.GetString("akka.cluster.use-dispatcher"), Dispatcher],
-            dispatcher => Assert.Equal(typeof(DedicatedThreads), Type.GetType(hocon.GetString($"{dispatcher}.executor"))));
+        Assert.All([hocon.GetString("akka.cluster.use-dispatcher"), Dispatcher], dispatcher =>
+            Assert.Equal(typeof(DedicatedThreads), Type.GetType(hocon.GetString($"{dispatcher}.executor")))
+        );
     }
 }

@@ -36,13 +36,17 @@ public sealed class CertifySpec : IDisposable
     [Fact]
     public async Task Node_keys_are_world_readable_only_inside_a_private_directory()
     {
-        if (OperatingSystem.IsWindows()) return;
+        if (OperatingSystem.IsWindows())
+            return;
         await deployment.CertifyAsync("a");
         File.SetUnixFileMode(Folder, File.GetUnixFileMode(Folder) | UnixFileMode.OtherExecute);
         await deployment.CertifyAsync("b");
 
         foreach (var name in (string[])["a", "b", "authority"])
-            Assert.Equal(name == "a", File.GetUnixFileMode(Path.Combine(Folder, $"{name}.pem")).HasFlag(UnixFileMode.OtherRead));
+            Assert.Equal(
+                name == "a",
+                File.GetUnixFileMode(Path.Combine(Folder, $"{name}.pem")).HasFlag(UnixFileMode.OtherRead)
+            );
     }
 
     [Theory]
@@ -62,11 +66,16 @@ public sealed class CertifySpec : IDisposable
     [InlineData("dcron.node.name=scheduler-1", "which was issued to executor-*")]
     [InlineData("dcron.node.connection=auto", "only linked executors")]
     [InlineData("dcron.trust.nodes.\"executor-*\"=executor,api", "only linked executors")]
-    public async Task A_shared_certificate_is_valid_only_for_linked_executors_with_a_matching_name(string setting, string problem)
+    public async Task A_shared_certificate_is_valid_only_for_linked_executors_with_a_matching_name(
+        string setting,
+        string problem
+    )
     {
         await deployment.CertifyAsync("executor-*");
 
-        var refused = await Assert.ThrowsAsync<ConfigException>(() => deployment.CreateComposeContainer("executor").LoadAsync(setting));
+        var refused = await Assert.ThrowsAsync<ConfigException>(() =>
+            deployment.CreateComposeContainer("executor").LoadAsync(setting)
+        );
 
         Assert.Contains(problem, string.Concat(refused.Problems));
     }
@@ -75,9 +84,20 @@ public sealed class CertifySpec : IDisposable
     public async Task A_wildcard_covers_no_node_with_other_roles_and_never_applies_to_joined_nodes()
     {
         await deployment.CertifyAsync("executor-*");
-        var shared = (await deployment.CreateComposeContainer("executor").LoadAsync("dcron.trust.nodes.executor-boss=api")).Trust!.Identity;
+        var shared = (
+            await deployment.CreateComposeContainer("executor").LoadAsync("dcron.trust.nodes.executor-boss=api")
+        )
+            .Trust!
+            .Identity;
 
-        Assert.Equal((true, false, false), (shared.AllowsNodeName("executor-7"), shared.AllowsNodeName("executor-boss"), shared.AllowsNodeName("executors")));
+        Assert.Equal(
+            (true, false, false),
+            (
+                shared.AllowsNodeName("executor-7"),
+                shared.AllowsNodeName("executor-boss"),
+                shared.AllowsNodeName("executors")
+            )
+        );
         Assert.False(new NodeIdentity("c1", "executor-*", ["executor"]).AllowsNodeName("executor-7"));
     }
 
@@ -87,20 +107,31 @@ public sealed class CertifySpec : IDisposable
         await deployment.CertifyAsync("executor-*", "--address=cron.example.org");
         var shared = (await deployment.CreateComposeContainer("executor").LoadAsync()).Trust!.Certificate;
 
-        Assert.DoesNotContain(["cron.example.org", "localhost", "127.0.0.1"], host => NodeCredentials.MatchesHost(shared, host));
+        Assert.DoesNotContain(["cron.example.org", "localhost", "127.0.0.1"], host =>
+            NodeCredentials.MatchesHost(shared, host)
+        );
     }
 
     [Fact]
     public void Lists_the_newest_shared_certificate_regardless_of_report_order()
     {
         var now = DateTimeOffset.UnixEpoch;
-        var renewed = RecordCertificate(RecordCertificate(new TrustState(new ClusterTrust("own", 0, "", []), [], []), "old", 1), "new", 2);
+        var renewed = RecordCertificate(
+            RecordCertificate(new TrustState(new ClusterTrust("own", 0, "", []), [], []), "old", 1),
+            "new",
+            2
+        );
 
         Assert.Equal("new", Assert.Single(renewed.Cluster.Nodes).Key);
         Assert.Same(renewed, RecordCertificate(renewed, "old", 1));
 
         TrustState RecordCertificate(TrustState state, string key, int days) =>
-            TrustRules.RecordNodeReport(state, new TrustedNode("executor-*", key, ["executor"], "", ""), new SeenCertificate(key, key, "ca", now.AddDays(days), "ca"), now);
+            TrustRules.RecordNodeReport(
+                state,
+                new TrustedNode("executor-*", key, ["executor"], "", ""),
+                new SeenCertificate(key, key, "ca", now.AddDays(days), "ca"),
+                now
+            );
     }
 
     public void Dispose() => deployment.Dispose();

@@ -8,7 +8,10 @@ using static Dcron.Fixtures.Deployment;
 
 namespace Dcron.Node.Tests.Containers;
 
-/// <summary>Parses the Kubernetes manifests and the Compose file strictly, and loads their exact arguments, variables and files with dcrond's configuration reader.</summary>
+/// <summary>
+/// Parses the Kubernetes manifests and the Compose file strictly, and loads their exact arguments, variables and files
+/// with dcrond's configuration reader.
+/// </summary>
 public sealed class ManifestsSpec
 {
     [Fact]
@@ -23,7 +26,10 @@ public sealed class ManifestsSpec
         var memory = Executor.Spec.Containers[0].Resources.Limits["memory"].ToInt64();
         Assert.InRange(executor.Hocon.GetByteSize("dcron.executor.limits.memory")!.Value, 1, memory * 3 / 4);
         Assert.Equal(3, set.Spec.Replicas);
-        Assert.True(All<V1Service>().Single(service => service.Name() == set.Spec.ServiceName).Spec is { ClusterIP: "None", PublishNotReadyAddresses: true });
+        Assert.True(
+            All<V1Service>().Single(service => service.Name() == set.Spec.ServiceName).Spec
+                is { ClusterIP: "None", PublishNotReadyAddresses: true }
+        );
         for (var i = 0; i < set.Spec.Replicas; i++)
         {
             var scheduler = await CheckAsync(Scheduler, $"{set.Name()}-{i}");
@@ -37,11 +43,21 @@ public sealed class ManifestsSpec
         async Task<NodeConfig> CheckAsync(V1PodTemplateSpec pod, string name)
         {
             var config = await deployment.CreatePodContainer(pod, name).LoadAsync();
-var container = pod.Spec.Containers[0];
+            var container = pod.Spec.Containers[0];
             CheckNode(config, pod.Spec.TerminationGracePeriodSeconds!.Value);
-            (string, int)[] opened = [("https", config.Http.Port), ("remoting", config.RemotingPort), ("probes", config.Hocon.GetInt("dcron.probes.port"))];
-            Assert.Equal(config.HasRole("api") ? opened : opened[1..], container.Ports.Select(port => (port.Name, port.ContainerPort)));
-            Assert.Single(All<V1PodDisruptionBudget>(), budget => budget.Spec.Selector.MatchLabels.All(pod.Metadata.Labels.Contains));
+            (string, int)[] opened =
+            [
+                ("https", config.Http.Port),
+                ("remoting", config.RemotingPort),
+                ("probes", config.Hocon.GetInt("dcron.probes.port")),
+            ];
+            Assert.Equal(
+                config.HasRole("api") ? opened : opened[1..],
+                container.Ports.Select(port => (port.Name, port.ContainerPort))
+            );
+            Assert.Single(All<V1PodDisruptionBudget>(), budget =>
+                budget.Spec.Selector.MatchLabels.All(pod.Metadata.Labels.Contains)
+            );
             return config;
         }
     }
@@ -50,10 +66,13 @@ var container = pod.Spec.Containers[0];
     public void Services_select_scheduler_pods_and_executors_may_only_list_pods()
     {
         var binding = All<V1RoleBinding>().Single();
-var role = All<V1Role>().Single();
+        var role = All<V1Role>().Single();
 
         Assert.All(All<V1Service>(), service => Assert.Equal(Scheduler.Metadata.Labels, service.Spec.Selector));
-        Assert.Equal((role.Name(), Executor.Spec.ServiceAccountName), (binding.RoleRef.Name, binding.Subjects.Single().Name));
+        Assert.Equal(
+            (role.Name(), Executor.Spec.ServiceAccountName),
+            (binding.RoleRef.Name, binding.Subjects.Single().Name)
+        );
         Assert.Equal(All<V1ServiceAccount>().Single().Name(), Executor.Spec.ServiceAccountName);
         Assert.True(role.Rules is [{ ApiGroups: [""], Resources: ["pods"], Verbs: ["list"] }]);
     }
@@ -62,7 +81,9 @@ var role = All<V1Role>().Single();
     public async Task Compose_services_are_secured_nodes_with_correct_seed_addresses()
     {
         using var deployment = new Deployment("compose");
-        await deployment.CertifyAsync(Items(Compose["services"]["certify"]["command"]).Skip(2).Select(word => $"{word}"));
+        await deployment.CertifyAsync(
+            Items(Compose["services"]["certify"]["command"]).Skip(2).Select(word => $"{word}")
+        );
         var executor = await CheckAsync("executor");
 
         Assert.Equal($"executor-{Environment.MachineName.ToLowerInvariant()}", executor.Name);
@@ -76,9 +97,12 @@ var role = All<V1Role>().Single();
         async Task<NodeConfig> CheckAsync(string name)
         {
             var config = await deployment.CreateComposeContainer(name).LoadAsync();
-var service = Compose["services"][name];
+            var service = Compose["services"][name];
             CheckNode(config, long.Parse($"{service["stop_grace_period"]}".TrimEnd('s')));
-            Assert.Contains($":{config.Hocon.GetInt("dcron.probes.port")}/health/ready", $"{service["healthcheck"]["test"]}");
+            Assert.Contains(
+                $":{config.Hocon.GetInt("dcron.probes.port")}/health/ready",
+                $"{service["healthcheck"]["test"]}"
+            );
             return config;
         }
     }
@@ -93,8 +117,14 @@ var service = Compose["services"][name];
     [Fact]
     public void Kubernetes_discovery_never_bootstraps_a_cluster()
     {
-        using var api = new TestConfigLoader().Set("dcron.cluster.kubernetes.selector=app=dcron", "akka.cluster.roles=api", "dcron.cluster.alone=on");
-        using var onSqlite = new TestConfigLoader().WithConfig("scheduler.conf").Set("dcron.cluster.kubernetes.selector=app=dcron");
+        using var api = new TestConfigLoader().Set(
+            "dcron.cluster.kubernetes.selector=app=dcron",
+            "akka.cluster.roles=api",
+            "dcron.cluster.alone=on"
+        );
+        using var onSqlite = new TestConfigLoader()
+            .WithConfig("scheduler.conf")
+            .Set("dcron.cluster.kubernetes.selector=app=dcron");
 
         Assert.False(api.Load().IsStandalone);
         Assert.Contains("akka.cluster.seed-nodes", Assert.Single(onSqlite.Problems()));
@@ -102,7 +132,9 @@ var service = Compose["services"][name];
 
     private static void CheckNode(NodeConfig config, long graceSeconds)
     {
-        Assert.True(config is { Trust: not null, Access: { Required: true, OpenMetrics: false }, AllowInsecure: false });
+        Assert.True(
+            config is { Trust: not null, Access: { Required: true, OpenMetrics: false }, AllowInsecure: false }
+        );
         Assert.Empty(config.Warnings);
         Assert.InRange((config.DrainTimeout + NodeHost.ShutdownMargin).TotalSeconds, 0, graceSeconds);
     }

@@ -14,15 +14,21 @@ public sealed class SeedFinderSpec
         using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Next());
         listener.Start();
         var old = $"{listener.LocalEndpoint}";
-var starting = $"127.0.0.1:{FreePorts.Next()}";
+        var starting = $"127.0.0.1:{FreePorts.Next()}";
         using var loading = new TestConfigLoader();
         var config = loading.Load();
         var finder = new SeedFinder(
-            config.Seeds, config.Trust, () => Task.FromResult<IReadOnlyList<string>>([old, starting]), Logger.None, TimeProvider.System);
+            config.Seeds,
+            config.Trust,
+            () => Task.FromResult<IReadOnlyList<string>>([old, starting]),
+            Logger.None,
+            TimeProvider.System
+        );
 
         await Until.TrueAsync("a pod can be joined", () =>
         {
-            while (listener.Pending()) listener.AcceptSocket().Dispose();
+            while (listener.Pending())
+                listener.AcceptSocket().Dispose();
             return !finder.Joinable().IsEmpty;
         });
 

@@ -12,11 +12,20 @@ public sealed class JournalLinesSpec
     [InlineData(LogEventLevel.Warning, "a", null, "<4>a\n")]
     [InlineData(LogEventLevel.Error, "a", "b\nc", "<3>a\n<3>System.IO.IOException: b\n<3>c\n")]
     [InlineData(LogEventLevel.Fatal, "a", null, "<2>a\n")]
-    public void Every_line_has_the_priority_of_its_event(LogEventLevel level, string text, string? fault, string expected)
+    public void Every_line_has_the_priority_of_its_event(
+        LogEventLevel level,
+        string text,
+        string? fault,
+        string expected
+    )
     {
         var logged = new LogEvent(
-            DateTimeOffset.UnixEpoch, level, fault is null ? null : new IOException(fault),
-            new MessageTemplateParser().Parse("{Text}"), [new LogEventProperty("Text", new ScalarValue(text))]);
+            DateTimeOffset.UnixEpoch,
+            level,
+            fault is null ? null : new IOException(fault),
+            new MessageTemplateParser().Parse("{Text}"),
+            [new LogEventProperty("Text", new ScalarValue(text))]
+        );
         using var output = new StringWriter();
 
         new JournalLines().Format(logged, output);

@@ -28,7 +28,8 @@ public sealed class SqliteHealthSpec
     {
         using var loading = new TestConfigLoader().WithConfig("single.conf").Write("history.db", "runs");
         var storage = loading.Set($"dcron.data-dir={loading.Folder}").Load().Storage;
-        if (journal is not null) loading.Write("journal.db", journal);
+        if (journal is not null)
+            loading.Write("journal.db", journal);
 
         SqliteFolder.MarkIfJournalLost(storage);
         loading.Write("journal.db", "tables");

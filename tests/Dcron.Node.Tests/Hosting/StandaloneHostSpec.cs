@@ -22,21 +22,46 @@ public sealed class StandaloneHostSpec
         TestMachine.AssertSucceeded(await machine.InitAsync());
         Directory.CreateDirectory(Path.Combine(machine.Data, "payroll.crontabs"));
         await File.WriteAllTextAsync(machine.TrustFile("cluster.json"), "");
-        var config = NodeConfig.LoadOrFallBack([NodeFile.GetPath(machine.Data)], ["dcron.crontabs.system=/nonexistent"], new Hashtable());
+        var config = NodeConfig.LoadOrFallBack(
+            [NodeFile.GetPath(machine.Data)],
+            ["dcron.crontabs.system=/nonexistent"],
+            new Hashtable()
+        );
         var reloader = new Reloader(config, () => config, new LogLevels(config), Logger.None);
-        await using var host = new StandaloneHost(reloader, new(() => new OutageState(config.Application, NullLogger<OutageState>.Instance)), Logger.None);
+        await using var host = new StandaloneHost(
+            reloader,
+            new(() => new OutageState(config.Application, NullLogger<OutageState>.Instance)),
+            Logger.None
+        );
         await host.ReportAsync(config, NodeExitCode.Configuration, "cluster.json cannot be used");
 
-        var (id, hash) = await AdminTokenFile.ReadAsync(machine.Data, AdminTokenFile.ListPending(machine.Data)[0], CancellationToken.None);
+        var (id, hash) = await AdminTokenFile.ReadAsync(
+            machine.Data,
+            AdminTokenFile.ListPending(machine.Data)[0],
+            CancellationToken.None
+        );
         var now = TimeProvider.System.GetUtcNow();
         var token = new AccessToken(id, TokenUse.Api, hash, Caller.Anonymous, "test", now, null);
-        foreach (var (known, isValid) in new[] { (token with { Hash = new string('0', 64) }, false), (token, true), (token with { RevokedAt = now }, false) })
+        foreach (
+            var (known, isValid) in new[]
+            {
+                (token with { Hash = new string('0', 64) }, false),
+                (token, true),
+                (token with { RevokedAt = now }, false),
+            }
+        )
         {
-            new OfflineTokens(machine.Data, TimeProvider.System).Save(TokenState.Empty.Apply(new TokenEntry([known], [])));
+            new OfflineTokens(machine.Data, TimeProvider.System).Save(
+                TokenState.Empty.Apply(new TokenEntry([known], []))
+            );
             foreach (var command in (string[])["doctor", "job list"])
             {
                 var output = $"{await machine.DcronAsync(command)}";
-                Assert.Contains(isValid ? "cluster.json cannot be used" : "has an invalid configuration", output, StringComparison.Ordinal);
+                Assert.Contains(
+                    isValid ? "cluster.json cannot be used" : "has an invalid configuration",
+                    output,
+                    StringComparison.Ordinal
+                );
                 Assert.Equal(isValid, output.Contains("payroll", StringComparison.Ordinal));
             }
         }

@@ -11,7 +11,9 @@ public sealed class ConnectionRulesSpec
     [InlineData("akka.remote.dot-netty.tcp.enable-ssl=on", "Akka's own transport or TLS")]
     public void A_node_that_must_be_a_member_loads_but_rejects_link_mode(string setting, string why)
     {
-        using var loading = new TestConfigLoader().WithConfig("executor.conf").Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4054", setting);
+        using var loading = new TestConfigLoader()
+            .WithConfig("executor.conf")
+            .Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4054", setting);
         Assert.Contains(why, ConnectionRules.WhyMustBeMember(loading.Load().Given));
         Assert.Contains(why, Assert.Single(loading.Set("dcron.node.connection=link").Problems()));
     }

@@ -8,8 +8,23 @@ public sealed class ManyNodesSpec : ApiSpec
     private static readonly ImmutableArray<NodeView> ManyNodes =
     [
         .. from i in Enumerable.Range(0, 5000)
-           let tags = ImmutableSortedDictionary<string, string>.Empty.Add("dc", i % 2 == 0 ? "eu" : "us").Add("rack", $"{i / 2}")
-           select new NodeView($"web-{i:0000}", "10.0.0.1:4053", ["executor"], tags, i == 7 ? "unreachable" : "up", 1, 0, 0, null) { IsLinked = true },
+        let tags = ImmutableSortedDictionary<string, string>
+            .Empty.Add("dc", i % 2 == 0 ? "eu" : "us")
+            .Add("rack", $"{i / 2}")
+        select new NodeView(
+            $"web-{i:0000}",
+            "10.0.0.1:4053",
+            ["executor"],
+            tags,
+            i == 7 ? "unreachable" : "up",
+            1,
+            0,
+            0,
+            null
+        )
+        {
+            IsLinked = true,
+        },
     ];
 
     [Theory]
@@ -24,7 +39,10 @@ public sealed class ManyNodesSpec : ApiSpec
     public async Task Finds_nodes_among_thousands(string query, string names)
     {
         Client.Nodes = Client.Nodes.AddRange(ManyNodes);
-        var found = (await Host.GetAsync($"/api/nodes?{query}")).Json.GetProperty("items").EnumerateArray().Select(node => node.GetProperty("name"));
+        var found = (await Host.GetAsync($"/api/nodes?{query}"))
+            .Json.GetProperty("items")
+            .EnumerateArray()
+            .Select(node => node.GetProperty("name"));
         Assert.Equal(names, string.Join(' ', found));
     }
 
@@ -35,6 +53,7 @@ public sealed class ManyNodesSpec : ApiSpec
         var groups = (await Host.GetAsync("/api/node-groups?by=dc")).Json.GetProperty("items").EnumerateArray();
         Assert.Equal(
             ["eu 2501 2501 0 2501 2 0", "us 2500 2499 0 2500 0 0", " 1 0 0 0 0 0"],
-            groups.Select(group => string.Join(' ', group.EnumerateObject().Select(member => member.Value))));
+            groups.Select(group => string.Join(' ', group.EnumerateObject().Select(member => member.Value)))
+        );
     }
 }

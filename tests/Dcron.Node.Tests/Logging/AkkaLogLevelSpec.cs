@@ -21,7 +21,7 @@ public sealed class AkkaLogLevelSpec
     {
         using var loading = new TestConfigLoader().WithConfig("single.conf");
         var config = new Reloadable<NodeConfig>(loading.Load());
-var sink = new Sink();
+        var sink = new Sink();
         await using var log = new LoggerConfiguration().MinimumLevel.Debug().WriteTo.Sink(sink).CreateLogger();
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(config).AddAkka("levels", (akka, services) => akka.WithNodeLog(log, services));
@@ -40,7 +40,10 @@ var sink = new Sink();
 
         await Until.TrueAsync("the last line is logged", () => sink.Lines.Contains("probe end"));
         await host.StopAsync(TestContext.Current.CancellationToken);
-        Assert.Equal(["probe at debug", "probe end"], sink.Lines.Where(line => line.StartsWith("probe", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["probe at debug", "probe end"],
+            sink.Lines.Where(line => line.StartsWith("probe", StringComparison.Ordinal))
+        );
     }
 
     private sealed class Sink : ILogEventSink

@@ -15,27 +15,39 @@ namespace Dcron.Node.Tests.Logging;
 
 public sealed class StoreOutageLogSpec
 {
-    private static readonly NpgsqlException Refused = new("Failed to connect to db:5432", new SocketException((int)SocketError.ConnectionRefused));
+    private static readonly NpgsqlException Refused = new(
+        "Failed to connect to db:5432",
+        new SocketException((int)SocketError.ConnectionRefused)
+    );
 
     [Fact]
     public async Task An_outage_is_one_line_and_other_faults_keep_their_stack_trace()
     {
         var sink = new Sink();
         await using var log = new LoggerConfiguration().WriteTo.Sink(sink).CreateLogger();
-        var config = BootstrapSetup.Create().WithConfig($"akka.loggers = [\"{typeof(AkkaLog).AssemblyQualifiedName}\"]");
+        var config = BootstrapSetup
+            .Create()
+            .WithConfig($"akka.loggers = [\"{typeof(AkkaLog).AssemblyQualifiedName}\"]");
         using var system = ActorSystem.Create("outage", ActorSystemSetup.Create(config, new AkkaLog.Target(log)));
         Exception[] outage =
         [
-            Refused, new OpenCircuitException(), new InvalidOperationException("wrapped", Refused),
-            new AggregateException(new ObjectDisposedException("transaction"), Refused), new EtcdException(EtcdFault.Unavailable, "no leader"),
+            Refused,
+            new OpenCircuitException(),
+            new InvalidOperationException("wrapped", Refused),
+            new AggregateException(new ObjectDisposedException("transaction"), Refused),
+            new EtcdException(EtcdFault.Unavailable, "no leader"),
         ];
         var damaged = new EtcdException(EtcdFault.Damaged, "bad entry");
 
-        foreach (var fault in outage.Append(damaged)) system.Log.Error(fault, "Persistence failure");
+        foreach (var fault in outage.Append(damaged))
+            system.Log.Error(fault, "Persistence failure");
 
         await Until.TrueAsync("the last error is logged", () => sink.Lines.Any(line => line.Exception == damaged));
         Assert.Equal(2, sink.Lines.Count);
-        Assert.Equal("The store is unavailable; requests are retried: Failed to connect to db:5432.", sink.Lines.First().RenderMessage());
+        Assert.Equal(
+            "The store is unavailable; requests are retried: Failed to connect to db:5432.",
+            sink.Lines.First().RenderMessage()
+        );
         Assert.Null(sink.Lines.First().Exception);
     }
 
@@ -43,9 +55,13 @@ public sealed class StoreOutageLogSpec
     public void A_long_outage_is_reported_every_minute_with_a_count()
     {
         var outages = new StoreOutageLog();
-var start = new DateTime(2026, 3, 2, 12, 0, 0, DateTimeKind.Utc);
+        var start = new DateTime(2026, 3, 2, 12, 0, 0, DateTimeKind.Utc);
 
-        var lines = Enumerable.Range(0, 90).Select(second => outages.Summarize(Refused, start.AddSeconds(second))).OfType<string>().ToList();
+        var lines = Enumerable
+            .Range(0, 90)
+            .Select(second => outages.Summarize(Refused, start.AddSeconds(second)))
+            .OfType<string>()
+            .ToList();
 
         Assert.Equal(2, lines.Count);
         Assert.Contains("59 similar errors", lines[1], StringComparison.Ordinal);
@@ -57,7 +73,8 @@ var start = new DateTime(2026, 3, 2, 12, 0, 0, DateTimeKind.Utc);
 
         public void Emit(LogEvent logEvent)
         {
-            if (logEvent.Level >= Serilog.Events.LogEventLevel.Error) Lines.Enqueue(logEvent);
+            if (logEvent.Level >= Serilog.Events.LogEventLevel.Error)
+                Lines.Enqueue(logEvent);
         }
     }
 }

@@ -15,16 +15,25 @@ public sealed partial class HttpApiPageSpec : ApiSpec
 
     [Fact]
     public void The_list_of_problem_kinds_is_complete() =>
-        Assert.Equal(typeof(ProblemKind).GetFields().Count(field => field.FieldType == typeof(ProblemKind)), ProblemKind.All.Count);
+        Assert.Equal(
+            typeof(ProblemKind).GetFields().Count(field => field.FieldType == typeof(ProblemKind)),
+            ProblemKind.All.Count
+        );
 
     [Fact]
-    public void Documents_every_event_type() => Assert.All(UpdateJson.Types, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
+    public void Documents_every_event_type() =>
+        Assert.All(UpdateJson.Types, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
 
-    /// <summary>The OpenAPI document includes only endpoints with a description. See "Add an endpoint" in docs/internals/contributing.md.</summary>
+    /// <summary>
+    /// The OpenAPI document includes only endpoints with a description. See "Add an endpoint" in
+    /// docs/internals/contributing.md.
+    /// </summary>
     [Fact]
     public void Every_API_endpoint_has_a_description()
     {
-        var undescribed = Host.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
+        var undescribed = Host
+            .Services.GetRequiredService<EndpointDataSource>()
+            .Endpoints.OfType<RouteEndpoint>()
             .Where(endpoint => EndpointsPage.PathOf(endpoint).StartsWith("/api/", StringComparison.Ordinal))
             .Where(endpoint => endpoint.Metadata.GetMetadata<EndpointDescription>() is null)
             .Select(endpoint => endpoint.DisplayName);
@@ -38,7 +47,8 @@ public sealed partial class HttpApiPageSpec : ApiSpec
         var bodies = PutExample().Matches(Text);
 
         Assert.Equal(2, bodies.Count);
-        foreach (Match body in bodies) Assert.Equal(201, (await Host.PutJobAsync(body.Groups["name"].Value, body.Groups["body"].Value)).Status);
+        foreach (Match body in bodies)
+            Assert.Equal(201, (await Host.PutJobAsync(body.Groups["name"].Value, body.Groups["body"].Value)).Status);
     }
 
     private const string PutPattern =

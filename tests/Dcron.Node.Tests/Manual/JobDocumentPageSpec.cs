@@ -5,7 +5,9 @@ using Dcron.Cli.Commands;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>Checks docs/reference/job.md against the OpenAPI schemas, which other tests check against the job parser.</summary>
+/// <summary>
+/// Checks docs/reference/job.md against the OpenAPI schemas, which other tests check against the job parser.
+/// </summary>
 public sealed partial class JobDocumentPageSpec : ApiSpec
 {
     private static readonly Page JobPage = Page.Load("docs/reference/job.md");
@@ -19,25 +21,44 @@ public sealed partial class JobDocumentPageSpec : ApiSpec
     {
         var section = JobPage.Text.Split($"\n## {heading}\n")[1].Split("\n## ")[0];
         var documented = Row().Matches(section).ToList();
-        var schemaFields = FieldsOf(schema.Split('.').Aggregate((JsonNode)ApiSchemas.All, (node, name) => node[name]!), "").ToDictionary();
+        var schemaFields = FieldsOf(
+                schema.Split('.').Aggregate((JsonNode)ApiSchemas.All, (node, name) => node[name]!),
+                ""
+            )
+            .ToDictionary();
 
-        Assert.Equal(schemaFields.Keys.Order(StringComparer.Ordinal), documented.SelectMany(NamesIn).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            schemaFields.Keys.Order(StringComparer.Ordinal),
+            documented.SelectMany(NamesIn).Order(StringComparer.Ordinal)
+        );
         foreach (var row in documented)
-            foreach (var name in NamesIn(row))
-                if (schemaFields[name]?.ToString() is { Length: > 0 } value) Assert.Equal((name, value), (name, row.Groups["default"].Value.Trim('`')));
+        foreach (var name in NamesIn(row))
+            if (schemaFields[name]?.ToString() is { Length: > 0 } value)
+                Assert.Equal((name, value), (name, row.Groups["default"].Value.Trim('`')));
     }
 
     [Fact]
     public async Task The_API_accepts_the_example_job_documents()
     {
-        var documents = JobPage.Blocks.Where(block => block.Language == "yaml").SelectMany(block => JobFile.Parse(block.Text, "page.yaml")).ToList();
+        var documents = JobPage
+            .Blocks.Where(block => block.Language == "yaml")
+            .SelectMany(block => JobFile.Parse(block.Text, "page.yaml"))
+            .ToList();
 
         Assert.NotEmpty(documents);
         foreach (var document in documents)
-            Assert.Equal(201, (await Host.PutJobAsync(document.Json.GetProperty("name").GetString()!, document.Json.GetRawText())).Status);
+            Assert.Equal(
+                201,
+                (
+                    await Host.PutJobAsync(document.Json.GetProperty("name").GetString()!, document.Json.GetRawText())
+                ).Status
+            );
     }
 
-    /// <summary>Returns the fields with their defaults, nested ones as <c>retry.delay</c>. Fields specific to a kind of work are documented separately.</summary>
+    /// <summary>
+    /// Returns the fields with their defaults, nested ones as <c>retry.delay</c>. Fields specific to a kind of work are
+    /// documented separately.
+    /// </summary>
     private static IEnumerable<KeyValuePair<string, JsonNode?>> FieldsOf(JsonNode schema, string prefix) =>
         from property in schema["properties"]!.AsObject()
         where property.Key != "kind"
@@ -46,10 +67,15 @@ public sealed partial class JobDocumentPageSpec : ApiSpec
             : FieldsOf(property.Value, $"{prefix}{property.Key}.")
         select field;
 
-    private static IEnumerable<string> NamesIn(Match row) => row.Groups["names"].Value.Split(", ").Select(name => name.Trim('`'));
+    private static IEnumerable<string> NamesIn(Match row) =>
+        row.Groups["names"].Value.Split(", ").Select(name => name.Trim('`'));
 
     private const string RowPattern = @"^\| (?<names>`[^|]+) \| (?<meaning>([^|\\]|\\.)+) \| ?(?<default>[^|]*?) ?\|$";
 
-    [GeneratedRegex(RowPattern, RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        RowPattern,
+        RegexOptions.Multiline | RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex Row();
 }

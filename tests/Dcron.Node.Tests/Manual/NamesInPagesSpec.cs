@@ -4,40 +4,57 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>Checks that the pages, headings, files, directories, specs and settings named in the documentation exist.</summary>
+/// <summary>
+/// Checks that the pages, headings, files, directories, specs and settings named in the documentation exist.
+/// </summary>
 public sealed partial class NamesInPagesSpec
 {
     private static readonly string[] Folders = ["src", "tests", "bench", "docs", "hocon", "packaging"];
-    private static readonly HashSet<string> FileNames = [.. Folders.SelectMany(folder => Page.Files(folder, "*")).Select(file => Path.GetFileName(file)!)];
+    private static readonly HashSet<string> FileNames =
+    [
+        .. Folders.SelectMany(folder => Page.Files(folder, "*")).Select(file => Path.GetFileName(file)!),
+    ];
 
     [Fact]
-    public void Every_relative_link_resolves() => Page.AssertNone(
-        from page in Page.All
-        from target in page.LinkTargets
-        where !target.Contains("://", StringComparison.Ordinal)
-        let parts = target.Split('#')
-        let path = parts[0].Length == 0 ? page.Path : Path.Combine(Path.GetDirectoryName(page.Path)!, parts[0])
-        where !Exists(path) || (parts.Length > 1 && !Page.Load(path).Anchors.Contains(parts[1]))
-        select $"{page}: {target}");
+    public void Every_relative_link_resolves() =>
+        Page.AssertNone(
+            from page in Page.All
+            from target in page.LinkTargets
+            where !target.Contains("://", StringComparison.Ordinal)
+            let parts = target.Split('#')
+            let path = parts[0].Length == 0 ? page.Path : Path.Combine(Path.GetDirectoryName(page.Path)!, parts[0])
+            where !Exists(path) || (parts.Length > 1 && !Page.Load(path).Anchors.Contains(parts[1]))
+            select $"{page}: {target}"
+        );
 
     [Fact]
-    public void Every_mentioned_file_and_directory_exists() => Page.AssertNone(
-        from page in Page.All
-        from code in page.CodeSpans
-        where (RepositoryPath().IsMatch(code) && !Exists(code)) || (SourceFile().IsMatch(code) && !FileNames.Contains(code))
-        select $"{page}: {code}");
+    public void Every_mentioned_file_and_directory_exists() =>
+        Page.AssertNone(
+            from page in Page.All
+            from code in page.CodeSpans
+            where
+                (RepositoryPath().IsMatch(code) && !Exists(code))
+                || (SourceFile().IsMatch(code) && !FileNames.Contains(code))
+            select $"{page}: {code}"
+        );
 
     [Fact]
-    public void Every_mentioned_spec_exists() => Page.AssertNone(
-        from page in Page.All
-        from code in page.CodeSpans
-        where Spec().IsMatch(code) && !FileNames.Contains(code + ".cs")
-        select $"{page}: {code}");
+    public void Every_mentioned_spec_exists() =>
+        Page.AssertNone(
+            from page in Page.All
+            from code in page.CodeSpans
+            where Spec().IsMatch(code) && !FileNames.Contains(code + ".cs")
+            select $"{page}: {code}"
+        );
 
     [Fact]
     public void Every_mentioned_setting_exists()
     {
-        var settings = ConfigLayers.LoadReferences().Select(setting => setting.Path).Concat(Hocon.Settings.Aliases.Keys).ToList();
+        var settings = ConfigLayers
+            .LoadReferences()
+            .Select(setting => setting.Path)
+            .Concat(Hocon.Settings.Aliases.Keys)
+            .ToList();
 
         Page.AssertNone(
             from page in Page.All
@@ -46,10 +63,12 @@ public sealed partial class NamesInPagesSpec
             from Match key in Setting().Matches(code)
             let path = key.Value.TrimEnd('.')
             where !settings.Any(known => known == path || HoconPath.IsUnder(known, path))
-            select $"{page}: {path}");
+            select $"{page}: {path}"
+        );
     }
 
-    private static bool Exists(string path) => File.Exists(Repository.PathOf(path)) || Directory.Exists(Repository.PathOf(path));
+    private static bool Exists(string path) =>
+        File.Exists(Repository.PathOf(path)) || Directory.Exists(Repository.PathOf(path));
 
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
 

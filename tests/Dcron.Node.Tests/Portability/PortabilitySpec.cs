@@ -4,15 +4,19 @@ namespace Dcron.Node.Tests.Portability;
 
 public sealed class PortabilitySpec
 {
-    // Neither Debian nor conda-forge has macOS's bash 3.2, so this pattern matches bash 4 and 5 features and GNU-only options instead.
-    private const string NotOnMacOs = @"\b(mapfile|readarray|coproc|EPOCH\w+|BASHPID|nproc|realpath|flock)\b|(declare|local) -[a-zA-Z]*[Angl]|\|&|&>>|;;?&"
+    // Neither Debian nor conda-forge has macOS's bash 3.2, so this pattern matches bash 4 and 5 features and GNU-only
+    // options instead.
+    private const string NotOnMacOs =
+        @"\b(mapfile|readarray|coproc|EPOCH\w+|BASHPID|nproc|realpath|flock)\b|(declare|local) -[a-zA-Z]*[Angl]|\|&|&>>|;;?&"
         + @"|\$\{\w+(\[[^]]*\])?([,^]|@[A-Za-z])|\[-[0-9]+\]|\[\[ -v |wait -n|globstar|\{\w+\}[<>]|sed -i|readlink -f|grep -\w*P|stat -c";
 
     [Theory]
     [InlineData("build.sh")]
     [InlineData("packaging/test-deps.sh")]
-    public void The_scripts_of_the_README_use_nothing_that_macOS_lacks(string script) => Assert.All(
-        File.ReadLines(Repository.PathOf(script)).Where(line => !line.TrimStart().StartsWith('#')), line => Assert.DoesNotMatch(NotOnMacOs, line));
+    public void The_scripts_of_the_README_use_nothing_that_macOS_lacks(string script) =>
+        Assert.All(File.ReadLines(Repository.PathOf(script)).Where(line => !line.TrimStart().StartsWith('#')), line =>
+            Assert.DoesNotMatch(NotOnMacOs, line)
+        );
 
     [Theory]
     [InlineData("2.34", false)]
@@ -24,6 +28,9 @@ public sealed class PortabilitySpec
 
         var refusal = Record.Exception(() => GlibcVersions.Check(loading.Folder));
 
-        Assert.Equal(isRefused, refusal?.Message.Contains($"libnative.so needs glibc {version}", StringComparison.Ordinal) == true);
+        Assert.Equal(
+            isRefused,
+            refusal?.Message.Contains($"libnative.so needs glibc {version}", StringComparison.Ordinal) == true
+        );
     }
 }

@@ -37,7 +37,7 @@ public sealed class SpoolServerSpec : IDisposable
     public void Like_cronie_admits_only_root_until_a_rule_file_exists()
     {
         var spool = new SpoolFolder(clock, folder, rules: folder) { AllowsAllByDefault = false };
-var user = currentUser with { Name = "ada" };
+        var user = currentUser with { Name = "ada" };
         Assert.Equal(SpoolCode.NotAllowed, spool.Perform(user, new(SpoolCode.Check)).Code);
 
         File.WriteAllText(Path.Combine(folder, "cron.deny"), "");
@@ -53,7 +53,10 @@ var user = currentUser with { Name = "ada" };
 
         Assert.Equal(SpoolCode.Ok, (await SendAsync(new(SpoolCode.Replace, content))).Code);
 
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(folder, currentUser.Name)));
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            File.GetUnixFileMode(Path.Combine(folder, currentUser.Name))
+        );
         Assert.Equal(content, CrontabContent.WithoutHeader((await SendAsync(new(SpoolCode.Read))).Content));
         Assert.Equal(SpoolCode.Ok, (await SendAsync(new(SpoolCode.Remove))).Code);
         Assert.Equal(SpoolCode.NoCrontab, (await SendAsync(new(SpoolCode.Read))).Code);
@@ -85,7 +88,8 @@ var user = currentUser with { Name = "ada" };
         await using var client = await ConnectAsync(SpoolCode.Ok);
 
         await client.WriteAsync(new byte[] { (byte)SpoolCode.Replace, 0, length, 0, 0 }, Cancel);
-        if (isTruncated) client.Socket.Shutdown(SocketShutdown.Send);
+        if (isTruncated)
+            client.Socket.Shutdown(SocketShutdown.Send);
 
         Assert.Equal(0, await client.ReadAsync(new byte[1], Cancel));
         Assert.Equal(SpoolCode.NoCrontab, (await SendAsync(new(SpoolCode.Read))).Code);
@@ -134,10 +138,15 @@ var user = currentUser with { Name = "ada" };
     [InlineData("root", "", "root\n", true)]
     public void Applies_cron_allow_before_cron_deny(string user, string? allow, string? deny, bool isAllowed)
     {
-        if (allow is not null) File.WriteAllText(Path.Combine(folder, "cron.allow"), allow);
-        if (deny is not null) File.WriteAllText(Path.Combine(folder, "cron.deny"), deny);
+        if (allow is not null)
+            File.WriteAllText(Path.Combine(folder, "cron.allow"), allow);
+        if (deny is not null)
+            File.WriteAllText(Path.Combine(folder, "cron.deny"), deny);
 
-        Assert.Equal(isAllowed ? SpoolCode.Ok : SpoolCode.NotAllowed, Folder.Perform(currentUser with { Name = user }, new(SpoolCode.Replace, Line)).Code);
+        Assert.Equal(
+            isAllowed ? SpoolCode.Ok : SpoolCode.NotAllowed,
+            Folder.Perform(currentUser with { Name = user }, new(SpoolCode.Replace, Line)).Code
+        );
         Assert.Equal(isAllowed, File.Exists(Path.Combine(folder, user)));
     }
 
@@ -151,7 +160,8 @@ var user = currentUser with { Name = "ada" };
 
     private SpoolServer? Start() => SpoolServer.Start(SocketPath, Folder, Logger.None, clock);
 
-    private Task<SpoolMessage> SendAsync(SpoolMessage request) => new SpoolClient(SocketPath, TimeProvider.System).SendAsync(request);
+    private Task<SpoolMessage> SendAsync(SpoolMessage request) =>
+        new SpoolClient(SocketPath, TimeProvider.System).SendAsync(request);
 
     private async Task<NetworkStream> ConnectAsync(SpoolCode greeting)
     {

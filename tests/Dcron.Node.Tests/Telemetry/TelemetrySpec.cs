@@ -10,20 +10,36 @@ namespace Dcron.Node.Tests.Telemetry;
 /// <summary>Covers telemetry settings and log export. PodsSpec covers the traces and metrics of real nodes.</summary>
 public sealed class TelemetrySpec
 {
-    private const string Otlp = "OTEL_EXPORTER_OTLP_", EndpointVariable = $"{Otlp}ENDPOINT=http://v", EndpointSetting = "endpoint=http://s/otlp/";
+    private const string Otlp = "OTEL_EXPORTER_OTLP_",
+        EndpointVariable = $"{Otlp}ENDPOINT=http://v",
+        EndpointSetting = "endpoint=http://s/otlp/";
 
     [Theory]
     [InlineData("  ")]
     [InlineData("  ", EndpointVariable, "OTEL_SDK_DISABLED=TRUE")]
     [InlineData("http://v/v1/traces http://v/v1/metrics http://v/v1/logs", EndpointVariable)]
-    [InlineData("http://s/otlp/v1/traces  ", EndpointVariable, EndpointSetting, "metrics=off", "OTEL_LOGS_EXPORTER=none")]
+    [InlineData(
+        "http://s/otlp/v1/traces  ",
+        EndpointVariable,
+        EndpointSetting,
+        "metrics=off",
+        "OTEL_LOGS_EXPORTER=none"
+    )]
     [InlineData(" http://m/in ", $"{Otlp}METRICS_ENDPOINT=http://m/in")]
-    [InlineData("http://v/ http://v/ http://v/v1/logs", EndpointVariable, $"{Otlp}PROTOCOL=grpc", $"{Otlp}LOGS_PROTOCOL=http/protobuf")]
+    [InlineData(
+        "http://v/ http://v/ http://v/v1/logs",
+        EndpointVariable,
+        $"{Otlp}PROTOCOL=grpc",
+        $"{Otlp}LOGS_PROTOCOL=http/protobuf"
+    )]
     public void Endpoints_come_from_settings_and_otherwise_from_OTEL_variables(string expected, params string[] given)
     {
         var telemetry = Load(given).Telemetry;
 
-        Assert.Equal(expected, $"{telemetry?.Traces?.Endpoint} {telemetry?.Metrics?.Endpoint} {telemetry?.Logs?.Endpoint}");
+        Assert.Equal(
+            expected,
+            $"{telemetry?.Traces?.Endpoint} {telemetry?.Metrics?.Endpoint} {telemetry?.Logs?.Endpoint}"
+        );
     }
 
     [Theory]
@@ -31,7 +47,8 @@ public sealed class TelemetrySpec
     [InlineData(0.0, "OTEL_TRACES_SAMPLER=always_off")]
     [InlineData(0.25, "OTEL_TRACES_SAMPLER=parentbased_traceidratio", "OTEL_TRACES_SAMPLER_ARG=0.25")]
     [InlineData(0.5, "OTEL_TRACES_SAMPLER=always_off", "sample-ratio=0.5")]
-    public void Reads_the_sample_ratio_from_settings_or_OTEL_variables(double ratio, params string[] given) => Assert.Equal(ratio, Load([EndpointVariable, .. given]).Telemetry!.SampleRatio);
+    public void Reads_the_sample_ratio_from_settings_or_OTEL_variables(double ratio, params string[] given) =>
+        Assert.Equal(ratio, Load([EndpointVariable, .. given]).Telemetry!.SampleRatio);
 
     [Theory]
     [InlineData($"{Otlp}TRACES_PROTOCOL=http/json")]
@@ -43,9 +60,16 @@ public sealed class TelemetrySpec
     [Fact]
     public void Reports_all_invalid_settings_at_once()
     {
-        var problems = Assert.Throws<ConfigException>(() => Load("endpoint=c:4318", "protocol=udp", "sample-ratio=NaN", "headers=Bearer hush")).Problems;
+        var problems = Assert
+            .Throws<ConfigException>(() =>
+                Load("endpoint=c:4318", "protocol=udp", "sample-ratio=NaN", "headers=Bearer hush")
+            )
+            .Problems;
 
-        Assert.Equal(["endpoint", "headers", "protocol", "sample-ratio"], problems.Select(problem => problem.Field.Split('.')[^1]));
+        Assert.Equal(
+            ["endpoint", "headers", "protocol", "sample-ratio"],
+            problems.Select(problem => problem.Field.Split('.')[^1])
+        );
         Assert.DoesNotContain("hush", string.Concat(problems));
     }
 
@@ -53,8 +77,15 @@ public sealed class TelemetrySpec
     public void Credentials_are_never_printed_or_sent_to_another_collector()
     {
         Assert.DoesNotContain("hush", Load(EndpointSetting, "headers=key=hush").MaskedHocon);
-        Assert.Equal("key=hush", Load(EndpointSetting, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]);
-        Assert.Null(Load(EndpointSetting, EndpointVariable, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]);
+        Assert.Equal(
+            "key=hush",
+            Load(EndpointSetting, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]
+        );
+        Assert.Null(
+            Load(EndpointSetting, EndpointVariable, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[
+                $"{Otlp}HEADERS"
+            ]
+        );
     }
 
     [Fact]
@@ -68,7 +99,9 @@ public sealed class TelemetrySpec
 
         log.Warning(new IOException("https://me:hush@db"), "No store at {Where}", "Host=db;Password=hush");
 
-        await Until.TrueAsync("it arrives", () => collector.Logs.Contains(("named", "Warning", "No store at Host=db;Password=***")));
+        await Until.TrueAsync("it arrives", () =>
+            collector.Logs.Contains(("named", "Warning", "No store at Host=db;Password=***"))
+        );
         Assert.Contains("https://me:***@db", string.Concat(collector.Bodies));
         Assert.DoesNotContain("hush", string.Concat(collector.Bodies));
     }
@@ -103,7 +136,8 @@ public sealed class TelemetrySpec
 
         var done = Task.Run(async () =>
         {
-            for (var line = 0; line < 5000; line++) log.Information("more than its queue holds");
+            for (var line = 0; line < 5000; line++)
+                log.Information("more than its queue holds");
             await export.DisposeAsync();
         });
 
@@ -117,15 +151,22 @@ public sealed class TelemetrySpec
 
         Assert.Equal(
             ["ends_total,kind=", "ends_total,outcome=\"lost\"", "gone", "gone,kind=", "gone,outcome="],
-            ShippedQueries.FindMissingSeries("""ends_total{outcome="Lost"} 1""", query, "{{outcome}}"));
+            ShippedQueries.FindMissingSeries("""ends_total{outcome="Lost"} 1""", query, "{{outcome}}")
+        );
         Assert.InRange(ShippedQueries.All().Count, 30, int.MaxValue);
     }
 
     private static OtlpExport CreateLogExport(string endpoint)
     {
         var config = Load(
-            $"endpoint={endpoint}", "traces=off", "metrics=off", $"headers={Collector.Header}", $"{Otlp}TIMEOUT=600000", "OTEL_BLRP_SCHEDULE_DELAY=50",
-            "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=named");
+            $"endpoint={endpoint}",
+            "traces=off",
+            "metrics=off",
+            $"headers={Collector.Header}",
+            $"{Otlp}TIMEOUT=600000",
+            "OTEL_BLRP_SCHEDULE_DELAY=50",
+            "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=named"
+        );
         return new OtlpExport(config, config.Telemetry!);
     }
 
@@ -135,8 +176,10 @@ public sealed class TelemetrySpec
         using var loading = new TestConfigLoader();
         foreach (var one in given)
         {
-            if (char.IsLower(one[0])) loading.Set($"dcron.telemetry.{one}");
-            else loading.WithVariable(one.Split('=')[0], one.Split('=', 2)[1]);
+            if (char.IsLower(one[0]))
+                loading.Set($"dcron.telemetry.{one}");
+            else
+                loading.WithVariable(one.Split('=')[0], one.Split('=', 2)[1]);
         }
 
         return loading.Load();

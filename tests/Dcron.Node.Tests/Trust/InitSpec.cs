@@ -18,11 +18,22 @@ public sealed class InitSpec : IAsyncDisposable
         Assert.True(Token.TryParse(ExtractToken(await machine.InitAsync()), out var token, out _));
         var written = ReadAllDataFiles();
 
-        Assert.Matches("(?s)already belongs to node .*; nothing was changed.*dcrond admin-token", AssertSucceeded(await machine.InitAsync("--store", "etcd")));
+        Assert.Matches(
+            "(?s)already belongs to node .*; nothing was changed.*dcrond admin-token",
+            AssertSucceeded(await machine.InitAsync("--store", "etcd"))
+        );
         Assert.Equal(written, ReadAllDataFiles());
         Assert.DoesNotContain(token.Secret, written, StringComparison.Ordinal);
-        if (OperatingSystem.IsWindows()) return;
-        foreach (var file in new[] { machine.TrustFile("node.pem"), machine.TrustFile("authority.pem"), Path.Combine(machine.Data, "node.conf") })
+        if (OperatingSystem.IsWindows())
+            return;
+        foreach (
+            var file in new[]
+            {
+                machine.TrustFile("node.pem"),
+                machine.TrustFile("authority.pem"),
+                Path.Combine(machine.Data, "node.conf"),
+            }
+        )
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
     }
 
@@ -40,7 +51,10 @@ public sealed class InitSpec : IAsyncDisposable
     {
         var run = await machine.InitAsync(options.Split(' '));
 
-        Assert.True(Regex.IsMatch(run.Error, errorPattern, RegexOptions.None, TimeSpan.FromSeconds(10)), $"No match for '{errorPattern}' in: {run.Error}");
+        Assert.True(
+            Regex.IsMatch(run.Error, errorPattern, RegexOptions.None, TimeSpan.FromSeconds(10)),
+            $"No match for '{errorPattern}' in: {run.Error}"
+        );
         Assert.Equal(code, run.ExitCode);
         Assert.Empty(Directory.GetFileSystemEntries(machine.Home));
     }
@@ -49,14 +63,22 @@ public sealed class InitSpec : IAsyncDisposable
     public async Task The_node_loads_with_the_systemd_unit_arguments_and_may_bind_any_address()
     {
         var unit = await File.ReadAllLinesAsync(Path.Combine(Repository.Root, "packaging", "dcrond.service"));
-        var args = unit.Single(line => line.StartsWith("ExecStart=", StringComparison.Ordinal)).Split(' ').Skip(1)
-            .Select(word => word.Replace("/var/lib/dcron", machine.Data, StringComparison.Ordinal).Replace("/etc", machine.Home, StringComparison.Ordinal));
+        var args = unit.Single(line => line.StartsWith("ExecStart=", StringComparison.Ordinal))
+            .Split(' ')
+            .Skip(1)
+            .Select(word =>
+                word.Replace("/var/lib/dcron", machine.Data, StringComparison.Ordinal)
+                    .Replace("/etc", machine.Home, StringComparison.Ordinal)
+            );
         Assert.Equal((int)NodeExitCode.Configuration, (await machine.DcrondAsync([.. args])).ExitCode);
         AssertSucceeded(await machine.InitAsync());
 
         var config = await machine.LoadAsync([.. args, "--set", "dcron.http.host=0.0.0.0"]);
 
-        Assert.Equal(("a", IPAddress.Any, true, true), (config.Name, config.Http.Address, config.ServesHttps, config.Access.Required));
+        Assert.Equal(
+            ("a", IPAddress.Any, true, true),
+            (config.Name, config.Http.Address, config.ServesHttps, config.Access.Required)
+        );
     }
 
     [Fact]
@@ -66,8 +88,14 @@ public sealed class InitSpec : IAsyncDisposable
         AssertSucceeded(await machine.InitAsync());
         AssertSucceeded(await other.InitAsync());
 
-        Assert.Matches("which was issued to a", await GetLoadErrorAsync("--data-dir", machine.Data, "--set", "dcron.node.name=b"));
-        Assert.Matches("belongs to another cluster", await GetLoadErrorAsync("--config", Path.Combine(machine.Data, "node.conf"), "--data-dir", other.Data));
+        Assert.Matches(
+            "which was issued to a",
+            await GetLoadErrorAsync("--data-dir", machine.Data, "--set", "dcron.node.name=b")
+        );
+        Assert.Matches(
+            "belongs to another cluster",
+            await GetLoadErrorAsync("--config", Path.Combine(machine.Data, "node.conf"), "--data-dir", other.Data)
+        );
         File.Copy(other.TrustFile("node.pem"), machine.TrustFile("node.pem"), overwrite: true);
         Assert.Matches("node.pem.*an untrusted CA", await GetLoadErrorAsync());
         await File.WriteAllTextAsync(machine.TrustFile("cluster.json"), "{}");
@@ -80,15 +108,23 @@ public sealed class InitSpec : IAsyncDisposable
     [InlineData("new", false, true)]
     [InlineData("chosen", false, false)]
     [InlineData("existing", true, true)]
-    public async Task Defaults_to_a_minimal_job_environment_only_on_a_new_node(string node, bool inheritsAll, bool inheritsPath)
+    public async Task Defaults_to_a_minimal_job_environment_only_on_a_new_node(
+        string node,
+        bool inheritsAll,
+        bool inheritsPath
+    )
     {
         const string key = "dcron.executor.inherit-environment";
-        if (node == "existing") File.Create(Path.Combine(Directory.CreateDirectory(machine.Data).FullName, "a.starts")).Dispose();
+        if (node == "existing")
+            File.Create(Path.Combine(Directory.CreateDirectory(machine.Data).FullName, "a.starts")).Dispose();
         AssertSucceeded(await machine.InitAsync(node == "chosen" ? ["--set", $"{key}=LANG"] : []));
 
         var listed = (await machine.LoadAsync()).Hocon.GetStringList(key);
 
-        Assert.Equal((inheritsAll, inheritsPath), (listed.Contains("*"), listed.Contains("*") || listed.Contains("PATH")));
+        Assert.Equal(
+            (inheritsAll, inheritsPath),
+            (listed.Contains("*"), listed.Contains("*") || listed.Contains("PATH"))
+        );
     }
 
     [Theory]
@@ -96,10 +132,20 @@ public sealed class InitSpec : IAsyncDisposable
     [InlineData("", "dcron.executor.orphans=wait", "wait")]
     [InlineData("", "akka.cluster.roles=scheduler,api", "kill")]
     [InlineData("dcron.executor.orphans = kill", "", "kill")]
-    public async Task Enables_adoption_for_an_executor_unless_configured_otherwise(string inFile, string option, string orphans)
+    public async Task Enables_adoption_for_an_executor_unless_configured_otherwise(
+        string inFile,
+        string option,
+        string orphans
+    )
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows cannot adopt commands.");
-        AssertSucceeded(await machine.InitAsync(["--config", await WriteConfigAsync(inFile), .. option == "" ? [] : new[] { "--set", option }]));
+        AssertSucceeded(
+            await machine.InitAsync([
+                "--config",
+                await WriteConfigAsync(inFile),
+                .. option == "" ? [] : new[] { "--set", option },
+            ])
+        );
 
         Assert.Equal(orphans, (await machine.LoadAsync()).Hocon.GetString("dcron.executor.orphans"));
     }
@@ -107,7 +153,9 @@ public sealed class InitSpec : IAsyncDisposable
     [Fact]
     public async Task Keeps_full_environment_inheritance_if_a_file_sets_it()
     {
-        AssertSucceeded(await machine.InitAsync("--config", await WriteConfigAsync("dcron.executor.inherit-environment = [\"*\"]")));
+        AssertSucceeded(
+            await machine.InitAsync("--config", await WriteConfigAsync("dcron.executor.inherit-environment = [\"*\"]"))
+        );
 
         Assert.Equal(["*"], (await machine.LoadAsync()).Hocon.GetStringList("dcron.executor.inherit-environment"));
     }
@@ -137,17 +185,30 @@ public sealed class InitSpec : IAsyncDisposable
     {
         using var loading = new TestConfigLoader();
         var own = loading.Set($"{NodeAddress.PublicKey}={host}", setting).Load();
-var key = setting.Split('=')[0];
+        var key = setting.Split('=')[0];
 
-        var shared = SharedSettings.For(new TrustedNode("b", "key", ["scheduler"], "", ""), own, new ClusterTrust("c1", 1, "", []));
+        var shared = SharedSettings.For(
+            new TrustedNode("b", "key", ["scheduler"], "", ""),
+            own,
+            new ClusterTrust("c1", 1, "", [])
+        );
 
-        Assert.Equal((isShared, !isShared), (shared.Find(key) is not null, SharedSettings.FindLocalStoreKeys(own).Contains(key)));
+        Assert.Equal(
+            (isShared, !isShared),
+            (shared.Find(key) is not null, SharedSettings.FindLocalStoreKeys(own).Contains(key))
+        );
     }
 
     public ValueTask DisposeAsync() => machine.DisposeAsync();
 
-    private async Task<string> GetLoadErrorAsync(params string[] args) => (await Assert.ThrowsAsync<ConfigException>(() => machine.LoadAsync(args))).Message;
+    private async Task<string> GetLoadErrorAsync(params string[] args) =>
+        (await Assert.ThrowsAsync<ConfigException>(() => machine.LoadAsync(args))).Message;
 
     private string ReadAllDataFiles() =>
-        string.Concat(Directory.GetFiles(machine.Data, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(File.ReadAllText));
+        string.Concat(
+            Directory
+                .GetFiles(machine.Data, "*", SearchOption.AllDirectories)
+                .Order(StringComparer.Ordinal)
+                .Select(File.ReadAllText)
+        );
 }

@@ -52,7 +52,10 @@ public sealed class CronHandoverSpec : IDisposable
         machine.Start();
         Assert.Empty(Directory.GetFiles(machine.PathOf("run")));
 
-        machine.Settings = new() { SystemPaths = [File.CreateSymbolicLink(machine.PathOf("alias"), machine.PathOf("etc/crontab")).FullName] };
+        machine.Settings = new()
+        {
+            SystemPaths = [File.CreateSymbolicLink(machine.PathOf("alias"), machine.PathOf("etc/crontab")).FullName],
+        };
         using var cron = StartCron();
         Assert.Empty(machine.Start().Lines);
     }
@@ -78,7 +81,13 @@ public sealed class CronHandoverSpec : IDisposable
     // FileShare.None is an exclusive flock.
     private FileStream StartCron()
     {
-        var pidFile = new FileStream(machine.PathOf("run/crond.pid"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0);
+        var pidFile = new FileStream(
+            machine.PathOf("run/crond.pid"),
+            FileMode.OpenOrCreate,
+            FileAccess.Write,
+            FileShare.None,
+            bufferSize: 0
+        );
         pidFile.Write("123\n"u8);
         machine.Write("run/crond.reboot", "");
         return pidFile;

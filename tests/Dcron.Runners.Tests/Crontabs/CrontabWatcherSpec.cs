@@ -42,7 +42,8 @@ public sealed class CrontabWatcherSpec : IDisposable
     public void Logs_misnamed_files_and_hints_without_reporting_problems()
     {
         machine.Write(SystemCrontab, "@daily root date +%F\n");
-        foreach (var name in new[] { ".cron", ".dpkg-old", "~" }) machine.Write(SystemCrontab + name, "@daily root b\n");
+        foreach (var name in new[] { ".cron", ".dpkg-old", "~" })
+            machine.Write(SystemCrontab + name, "@daily root b\n");
 
         Assert.Equal("date +", machine.Settle());
         Assert.Empty(machine.LastResult.Problems);
@@ -56,7 +57,11 @@ public sealed class CrontabWatcherSpec : IDisposable
         machine.Settings = machine.Settings with { SuggestedFlavor = CronFlavor.Cronie };
         machine.Write(SystemCrontab + ".cron", "@daily root a\n");
 
-        Assert.EndsWith("cronie would run it. Set dcron.crontabs.flavor = cronie", Assert.Single(machine.Start().Problems), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "cronie would run it. Set dcron.crontabs.flavor = cronie",
+            Assert.Single(machine.Start().Problems),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -65,7 +70,10 @@ public sealed class CrontabWatcherSpec : IDisposable
         machine.Settings = machine.Settings with { Flavor = CronFlavor.Suse };
         machine.Start();
 
-        Assert.Equal((true, false), (File.Exists(machine.PathOf("run/cron.pid")), File.Exists(machine.PathOf("run/crond.pid"))));
+        Assert.Equal(
+            (true, false),
+            (File.Exists(machine.PathOf("run/cron.pid")), File.Exists(machine.PathOf("run/crond.pid")))
+        );
     }
 
     [Fact]
@@ -73,7 +81,8 @@ public sealed class CrontabWatcherSpec : IDisposable
     {
         machine.Settings = machine.Settings with { Flavor = CronFlavor.Cronie };
         machine.Write(SystemCrontab + ".cron", "broken\n@daily root a\n");
-        foreach (var name in new[] { ".rpmsave", ".rpmnew", "~" }) machine.Write(SystemCrontab + name, "@daily root b\n");
+        foreach (var name in new[] { ".rpmsave", ".rpmnew", "~" })
+            machine.Write(SystemCrontab + name, "@daily root b\n");
 
         Assert.Equal("a", machine.Settle());
         Assert.Empty(machine.LastResult.MisnamedFiles);
@@ -100,7 +109,11 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         await ShellAsync("mv app away");
         Assert.Equal("", machine.Settle());
-        Assert.Contains("app does not exist", Assert.Single(machine.LastResult.Inactive).Cause, StringComparison.Ordinal);
+        Assert.Contains(
+            "app does not exist",
+            Assert.Single(machine.LastResult.Inactive).Cause,
+            StringComparison.Ordinal
+        );
         Assert.Single(machine.Start().Inactive);
 
         await ShellAsync(remedy);
@@ -145,7 +158,10 @@ public sealed class CrontabWatcherSpec : IDisposable
         for (var i = 0; i < 4; i++)
         {
             machine.Clock.Advance(TimeSpan.FromMinutes(1));
-            File.SetLastWriteTimeUtc(machine.Write(SystemCrontab, $"@daily root b{i}\n"), machine.Clock.GetUtcNow().AddSeconds(1).UtcDateTime);
+            File.SetLastWriteTimeUtc(
+                machine.Write(SystemCrontab, $"@daily root b{i}\n"),
+                machine.Clock.GetUtcNow().AddSeconds(1).UtcDateTime
+            );
             Assert.Equal(i < 3, machine.Scan() is null);
         }
 
@@ -257,7 +273,10 @@ public sealed class CrontabWatcherSpec : IDisposable
     [InlineData(UserCrontab, "mv $f other; ln -s $PWD/other $f", "symbolic link")]
     public async Task Deactivates_but_keeps_the_jobs_of_a_rejected_file(string file, string change, string problem)
     {
-        Assert.SkipWhen(change.Contains("chown", StringComparison.Ordinal) && !Account.NodeIsRoot, "needs root on Linux");
+        Assert.SkipWhen(
+            change.Contains("chown", StringComparison.Ordinal) && !Account.NodeIsRoot,
+            "needs root on Linux"
+        );
         machine.Write(file, "@daily root a\n");
         var name = machine.Start().Lines[0].Job.Name;
 
@@ -271,8 +290,16 @@ public sealed class CrontabWatcherSpec : IDisposable
     [Fact]
     public void Ignores_the_names_that_cron_ignores()
     {
-        string[] ignored = [SystemCrontab + ".dpkg-old", SystemCrontab + "~", "etc/cron.d/.hidden", "etc/cron.d/sub/jobs", "var/spool/cron/crontabs/tmp.x1"];
-        foreach (var file in ignored) machine.Write(file, "@daily root a\n");
+        string[] ignored =
+        [
+            SystemCrontab + ".dpkg-old",
+            SystemCrontab + "~",
+            "etc/cron.d/.hidden",
+            "etc/cron.d/sub/jobs",
+            "var/spool/cron/crontabs/tmp.x1",
+        ];
+        foreach (var file in ignored)
+            machine.Write(file, "@daily root a\n");
         Assert.True(machine.Start() is { Lines: [], Problems: [] });
     }
 
@@ -287,7 +314,9 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         Assert.NotEqual(lines[0].Job.Name, lines[1].Job.Name);
         Assert.True(lines[0] is { Job.Labels.Count: 1, Launch.MayUseSecrets: true });
-        Assert.True(lines[1] is { Job: { Labels.Count: 0, Work: ShellWork { User: "alice" } }, Launch.MayUseSecrets: false });
+        Assert.True(
+            lines[1] is { Job: { Labels.Count: 0, Work: ShellWork { User: "alice" } }, Launch.MayUseSecrets: false }
+        );
     }
 
     [Fact]
@@ -340,8 +369,15 @@ public sealed class CrontabWatcherSpec : IDisposable
         Assert.Empty(machine.Start().Problems);
     }
 
-    private List<JobId> RebootLinesOfNextScans() => [.. Enumerable.Range(0, 6).SelectMany(_ => machine.Scan()?.RebootLines ?? [])];
+    private List<JobId> RebootLinesOfNextScans() =>
+        [.. Enumerable.Range(0, 6).SelectMany(_ => machine.Scan()?.RebootLines ?? [])];
 
-    private async Task ShellAsync(string command) => Assert.Equal(
-        RunEnd.Succeeded(0), await Runs.RunToEndAsync(new ShellRunner(), Runs.Create(new ShellWork { Command = command, WorkingDirectory = machine.PathOf("") })));
+    private async Task ShellAsync(string command) =>
+        Assert.Equal(
+            RunEnd.Succeeded(0),
+            await Runs.RunToEndAsync(
+                new ShellRunner(),
+                Runs.Create(new ShellWork { Command = command, WorkingDirectory = machine.PathOf("") })
+            )
+        );
 }

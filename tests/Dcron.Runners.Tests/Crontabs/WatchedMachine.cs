@@ -19,9 +19,19 @@ internal sealed class WatchedMachine : IDisposable
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
         root = Directory.CreateTempSubdirectory("dcron-crontabs-").FullName;
         Directory.CreateDirectory(PathOf("run"));
-        Settings = new() { SystemPaths = [PathOf("etc/crontab"), PathOf("etc/cron.d"), PathOf("app")], SpoolDirectory = PathOf("var/spool/cron/crontabs") };
+        Settings = new()
+        {
+            SystemPaths = [PathOf("etc/crontab"), PathOf("etc/cron.d"), PathOf("app")],
+            SpoolDirectory = PathOf("var/spool/cron/crontabs"),
+        };
         Accounts = new() { ["root"] = 0, ["alice"] = LibC.geteuid() + 1 };
-        Facts = new() { Root = root, ZoneVariable = null, FindUid = Accounts.GetValueOrDefault, GetBootId = _ => "first" };
+        Facts = new()
+        {
+            Root = root,
+            ZoneVariable = null,
+            FindUid = Accounts.GetValueOrDefault,
+            GetBootId = _ => "first",
+        };
         Facts = Facts with { FallbackFor = folder => new(folder) { Parent = PathOf("run") } };
     }
 
@@ -35,7 +45,11 @@ internal sealed class WatchedMachine : IDisposable
 
     public WatchedCrontabs LastResult { get; private set; } = WatchedCrontabs.None;
 
-    public string Commands => string.Join(", ", LastResult.Lines.Select(line => ((ShellWork)line.Job.Work).Command).Order(StringComparer.Ordinal));
+    public string Commands =>
+        string.Join(
+            ", ",
+            LastResult.Lines.Select(line => ((ShellWork)line.Job.Work).Command).Order(StringComparer.Ordinal)
+        );
 
     public string PathOf(string path) => Path.Join(root, path);
 
@@ -60,7 +74,8 @@ internal sealed class WatchedMachine : IDisposable
     /// <summary>Scans four times, one second apart, and returns the resulting commands.</summary>
     public string Settle()
     {
-        for (var i = 0; i < 4; i++) Scan();
+        for (var i = 0; i < 4; i++)
+            Scan();
         return Commands;
     }
 
@@ -77,7 +92,8 @@ internal sealed class WatchedMachine : IDisposable
         watcher = null;
     }
 
-    public void AssertProblem(string part) => Assert.Contains(part, Assert.Single(LastResult.Problems), StringComparison.Ordinal);
+    public void AssertProblem(string part) =>
+        Assert.Contains(part, Assert.Single(LastResult.Problems), StringComparison.Ordinal);
 
     public void Dispose()
     {

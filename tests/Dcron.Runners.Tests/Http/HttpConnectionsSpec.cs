@@ -19,10 +19,12 @@ public sealed class HttpConnectionsSpec
         await using var server = new OneAnswerServer(AnswerAsync) { KeepsAlive = true };
         var work = new HttpWork { Url = server.Url };
 
-        for (var i = 0; i < Requests; i++) Assert.Equal(RunEnd.Succeeded(200), await SendAsync(work));
+        for (var i = 0; i < Requests; i++)
+            Assert.Equal(RunEnd.Succeeded(200), await SendAsync(work));
         var whileBusy = server.Connections;
         clock.Advance(TimeSpan.FromSeconds(2));
-        for (var i = 0; i < 3; i++) await SendAsync(work);
+        for (var i = 0; i < 3; i++)
+            await SendAsync(work);
 
         Assert.InRange(whileBusy, HttpConnections.BusyThreshold, Requests / 2);
         Assert.Equal(whileBusy + 3, server.Connections);
@@ -33,7 +35,8 @@ public sealed class HttpConnectionsSpec
     {
         await using var server = new OneAnswerServer(AnswerAsync) { KeepsAlive = true };
         var work = new HttpWork { Url = server.Url };
-        for (var i = 0; i < Requests; i++) await SendAsync(work);
+        for (var i = 0; i < Requests; i++)
+            await SendAsync(work);
         var before = server.Connections;
 
         await SendAsync(work with { NewConnection = true });
@@ -49,8 +52,14 @@ public sealed class HttpConnectionsSpec
     public async Task A_request_on_a_dropped_shared_connection_fails_without_a_retry(string method, string? body)
     {
         await using var server = new OneAnswerServer(DropAsync) { KeepsAlive = true };
-        var work = new HttpWork { Url = server.Url, Method = method, Body = body };
-        for (var i = 0; i < Requests; i++) await SendAsync(work);
+        var work = new HttpWork
+        {
+            Url = server.Url,
+            Method = method,
+            Body = body,
+        };
+        for (var i = 0; i < Requests; i++)
+            await SendAsync(work);
 
         var end = await SendAsync(work with { Url = server.Url + "drop" });
 
@@ -58,7 +67,9 @@ public sealed class HttpConnectionsSpec
         Assert.Equal(Requests + 1, server.Requests.Count);
 
         static Task DropAsync(OneAnswerServer.Request request, Stream to) =>
-            request.Line.Contains("/drop", StringComparison.Ordinal) ? to.DisposeAsync().AsTask() : AnswerAsync(request, to);
+            request.Line.Contains("/drop", StringComparison.Ordinal)
+                ? to.DisposeAsync().AsTask()
+                : AnswerAsync(request, to);
     }
 
     [Theory]
@@ -73,7 +84,15 @@ public sealed class HttpConnectionsSpec
     {
         await using var server = new OneAnswerServer((_, to) => to.DisposeAsync().AsTask());
 
-        var end = await SendAsync(new HttpWork { Url = server.Url, Method = "POST", Body = body, Headers = ConfiguredNode.ParsePairs(header) });
+        var end = await SendAsync(
+            new HttpWork
+            {
+                Url = server.Url,
+                Method = "POST",
+                Body = body,
+                Headers = ConfiguredNode.ParsePairs(header),
+            }
+        );
 
         Assert.Equal((Outcome.Failed, 1), (end.Outcome, server.Connections));
     }
@@ -83,10 +102,15 @@ public sealed class HttpConnectionsSpec
     [InlineData(HttpRequestError.NameResolutionError, "could not connect to the proxy proxy:3128 for example.org")]
     [InlineData(HttpRequestError.ProxyTunnelError, "(through the proxy proxy:3128)")]
     public void A_failure_names_the_proxy(HttpRequestError error, string reason) =>
-        Assert.Contains(reason, HttpFailures.Explain(new Uri("https://example.org/"), "proxy:3128", new HttpRequestException(error)), StringComparison.Ordinal);
+        Assert.Contains(
+            reason,
+            HttpFailures.Explain(new Uri("https://example.org/"), "proxy:3128", new HttpRequestException(error)),
+            StringComparison.Ordinal
+        );
 
     private static Task AnswerAsync(OneAnswerServer.Request request, Stream to) =>
         to.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"u8.ToArray()).AsTask();
 
-    private async Task<RunEnd> SendAsync(HttpWork work) => await Runs.RunToEndAsync(runner, Runs.Create(work) with { Clock = clock });
+    private async Task<RunEnd> SendAsync(HttpWork work) =>
+        await Runs.RunToEndAsync(runner, Runs.Create(work) with { Clock = clock });
 }

@@ -24,21 +24,46 @@ public sealed class HttpRunnerSpec
     public async Task Begins_the_output_with_the_remark_of_the_job()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("hallo"));
-        var run = Runs.Create(new HttpWork { Url = server.Url, Remark = "the headers cannot be read: the request is sent without headers" });
+        var run = Runs.Create(
+            new HttpWork
+            {
+                Url = server.Url,
+                Remark = "the headers cannot be read: the request is sent without headers",
+            }
+        );
         Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, run));
-        Assert.Equal("the headers cannot be read: the request is sent without headers\nHTTP/1.1 200 OK\n\nhallo", run.Output.ToText());
+        Assert.Equal(
+            "the headers cannot be read: the request is sent without headers\nHTTP/1.1 200 OK\n\nhallo",
+            run.Output.ToText()
+        );
     }
 
     [Fact]
     public async Task Verbose_mode_shows_request_and_response_headers_with_secrets_masked()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("hallo"));
-        var run = Runs.Create(new HttpWork { Url = server.Url + "a?b=c", Verbose = true, Headers = Headers(("Authorization", "Bearer hush"), ("X-Api-Token", "hush"), ("X-Name", "ann")) });
+        var run = Runs.Create(
+            new HttpWork
+            {
+                Url = server.Url + "a?b=c",
+                Verbose = true,
+                Headers = Headers(("Authorization", "Bearer hush"), ("X-Api-Token", "hush"), ("X-Name", "ann")),
+            }
+        );
         Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, run));
 
         var output = run.Output.ToText();
         Assert.StartsWith($"GET {server.Url}a?b=c\n", output, StringComparison.Ordinal);
-        foreach (var line in new[] { "Authorization: ***\n", "X-Api-Token: ***\n", "X-Name: ***\n", "\nHTTP/1.1 200 OK\n", "Content-Length: 5\n" })
+        foreach (
+            var line in new[]
+            {
+                "Authorization: ***\n",
+                "X-Api-Token: ***\n",
+                "X-Name: ***\n",
+                "\nHTTP/1.1 200 OK\n",
+                "Content-Length: 5\n",
+            }
+        )
             Assert.Contains(line, output, StringComparison.Ordinal);
         Assert.EndsWith("\n\nhallo", output, StringComparison.Ordinal);
         Assert.DoesNotContain("hush", output, StringComparison.Ordinal);
@@ -49,12 +74,18 @@ public sealed class HttpRunnerSpec
     public async Task Sends_each_request_on_a_new_connection()
     {
         var idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var server = new OneAnswerServer(async (_, to) =>
-        {
-            await to.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
-            await idle.Task;
-        });
-        for (var i = 0; i < 3; i++) Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url })));
+        await using var server = new OneAnswerServer(
+            async (_, to) =>
+            {
+                await to.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+                await idle.Task;
+            }
+        );
+        for (var i = 0; i < 3; i++)
+            Assert.Equal(
+                RunEnd.Succeeded(200),
+                await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url }))
+            );
         idle.SetResult();
 
         Assert.Equal(3, server.Requests.Count);
@@ -83,7 +114,12 @@ public sealed class HttpRunnerSpec
         {
             Method = "PATCH",
             Url = server.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal) + "a?b=c",
-            Headers = Headers(("Content-Type", "application/json"), ("X-Name", "ünë"), ("Idempotency-Key", "mine"), ("User-Agent", "mine too")),
+            Headers = Headers(
+                ("Content-Type", "application/json"),
+                ("X-Name", "ünë"),
+                ("Idempotency-Key", "mine"),
+                ("User-Agent", "mine too")
+            ),
             Body = "{\"ü\":1}",
         };
         Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, Runs.Create(work)));
@@ -104,8 +140,14 @@ public sealed class HttpRunnerSpec
     public async Task Checks_the_status_against_the_expected_codes(string status, int[] expected, string reason)
     {
         await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("", status));
-        var end = await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url, ExpectedStatus = [.. expected] }));
-        Assert.Equal(new RunEnd(reason is "" ? Outcome.Succeeded : Outcome.Failed, int.Parse(status[..3]), reason), end);
+        var end = await Runs.RunToEndAsync(
+            runner,
+            Runs.Create(new HttpWork { Url = server.Url, ExpectedStatus = [.. expected] })
+        );
+        Assert.Equal(
+            new RunEnd(reason is "" ? Outcome.Succeeded : Outcome.Failed, int.Parse(status[..3]), reason),
+            end
+        );
     }
 
     [Theory]
@@ -116,9 +158,14 @@ public sealed class HttpRunnerSpec
     [InlineData("(o)\\1", "can be used here")]
     public async Task Checks_the_body_against_the_expected_pattern(string pattern, string reason)
     {
-        var body = pattern.StartsWith("((", StringComparison.Ordinal) ? string.Concat(Enumerable.Repeat("ok 4", 20)) : "ok 42";
+        var body = pattern.StartsWith("((", StringComparison.Ordinal)
+            ? string.Concat(Enumerable.Repeat("ok 4", 20))
+            : "ok 42";
         await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(body));
-        var end = await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url, ExpectedBody = pattern }));
+        var end = await Runs.RunToEndAsync(
+            runner,
+            Runs.Create(new HttpWork { Url = server.Url, ExpectedBody = pattern })
+        );
         Assert.Equal((reason is "" ? Outcome.Succeeded : Outcome.Failed, 200), (end.Outcome, end.ExitCode));
         Assert.Contains(reason, end.Reason, StringComparison.Ordinal);
     }
@@ -131,7 +178,10 @@ public sealed class HttpRunnerSpec
     {
         await using var server = new OneAnswerServer((_, _) => Task.CompletedTask);
 
-        Assert.Equal(Outcome.Failed, (await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Method = method, Url = server.Url }))).Outcome);
+        Assert.Equal(
+            Outcome.Failed,
+            (await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Method = method, Url = server.Url }))).Outcome
+        );
 
         Assert.Single(server.Requests);
     }
@@ -139,18 +189,24 @@ public sealed class HttpRunnerSpec
     [Fact]
     public async Task Shares_no_cookies_between_jobs()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("", headers: "Set-Cookie: session=1\r\n"));
+        await using var server = new OneAnswerServer(
+            OneAnswerServer.FormatResponse("", headers: "Set-Cookie: session=1\r\n")
+        );
         await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url }));
         await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url }));
         Assert.DoesNotContain("Cookie", server.Requests[1].Headers.Keys);
     }
 
     [Fact]
-    public Task Reports_a_refused_connection() => AssertFailsAsync(new HttpWork { Url = "http://127.0.0.1:1/" }, "could not connect to 127.0.0.1:1: ");
+    public Task Reports_a_refused_connection() =>
+        AssertFailsAsync(new HttpWork { Url = "http://127.0.0.1:1/" }, "could not connect to 127.0.0.1:1: ");
 
     [Fact]
     public Task Reports_an_unknown_host() =>
-        AssertFailsAsync(new HttpWork { Url = "http://no-such-host.invalid/" }, "the host of no-such-host.invalid was not found");
+        AssertFailsAsync(
+            new HttpWork { Url = "http://no-such-host.invalid/" },
+            "the host of no-such-host.invalid was not found"
+        );
 
     [Fact]
     public async Task Reports_a_connection_closed_without_a_response()
@@ -176,8 +232,22 @@ public sealed class HttpRunnerSpec
     [InlineData("http://localhost:1", "GE T", "X", "v", "'GE T' is not an HTTP method")]
     [InlineData("http://localhost:1", "GET", "X Y", "v", "'X Y' is not a header's name")]
     [InlineData("http://localhost:1", "GET", "X", "a\r\nEvil: b", "the value of the header 'X' contains a line end")]
-    public Task Rejects_an_invalid_URL_method_or_header(string url, string method, string header, string value, string reason) =>
-        AssertFailsAsync(new HttpWork { Url = url, Method = method, Headers = Headers((header, value)) }, reason);
+    public Task Rejects_an_invalid_URL_method_or_header(
+        string url,
+        string method,
+        string header,
+        string value,
+        string reason
+    ) =>
+        AssertFailsAsync(
+            new HttpWork
+            {
+                Url = url,
+                Method = method,
+                Headers = Headers((header, value)),
+            },
+            reason
+        );
 
     [Theory]
     [InlineData("", "stopped before the answer came", null)]
@@ -186,15 +256,20 @@ public sealed class HttpRunnerSpec
     {
         using var stop = new CancellationTokenSource();
         var waiting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var server = new OneAnswerServer(async (_, to) =>
-        {
-            await to.WriteAsync(Encoding.ASCII.GetBytes(sent));
-            await to.FlushAsync();
-            await waiting.Task;
-        });
+        await using var server = new OneAnswerServer(
+            async (_, to) =>
+            {
+                await to.WriteAsync(Encoding.ASCII.GetBytes(sent));
+                await to.FlushAsync();
+                await waiting.Task;
+            }
+        );
         var run = Runs.Create(new HttpWork { Url = server.Url });
         var ending = Runs.RunToEndAsync(runner, run, stop.Token);
-        await Runs.Until(() => sent is "" ? server.Requests.Count > 0 : run.Output.Written > 0, "the request is under way");
+        await Runs.Until(
+            () => sent is "" ? server.Requests.Count > 0 : run.Output.Written > 0,
+            "the request is under way"
+        );
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed(reason, status), await ending);
         waiting.SetResult();

@@ -42,7 +42,10 @@ public sealed class HttpTlsSpec : IDisposable
     public async Task Trusts_the_CAs_in_the_CA_file()
     {
         await using var server = StartServer();
-        Assert.Equal(RunEnd.Succeeded(200), await GetAsync(server.Url, HttpTls.Default with { CaFile = WritePem("ca.pem", this.serverCertificate) }));
+        Assert.Equal(
+            RunEnd.Succeeded(200),
+            await GetAsync(server.Url, HttpTls.Default with { CaFile = WritePem("ca.pem", this.serverCertificate) })
+        );
     }
 
     [Fact]
@@ -50,7 +53,10 @@ public sealed class HttpTlsSpec : IDisposable
     {
         await using var server = StartServer();
         using var other = CreateCertificate("localhost");
-        Assert.Equal(Outcome.Failed, (await GetAsync(server.Url, HttpTls.Default with { CaFile = WritePem("ca.pem", other) })).Outcome);
+        Assert.Equal(
+            Outcome.Failed,
+            (await GetAsync(server.Url, HttpTls.Default with { CaFile = WritePem("ca.pem", other) })).Outcome
+        );
     }
 
     [Fact]
@@ -60,7 +66,10 @@ public sealed class HttpTlsSpec : IDisposable
         using var other = CreateCertificate("localhost");
         var tls = HttpTls.Default with { CaFile = WritePem("ca.pem", other) };
         Assert.Equal(Outcome.Failed, (await GetAsync(server.Url, tls)).Outcome);
-        File.SetLastWriteTimeUtc(WritePem("ca.pem", this.serverCertificate), new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc));
+        File.SetLastWriteTimeUtc(
+            WritePem("ca.pem", this.serverCertificate),
+            new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc)
+        );
         Assert.Equal(RunEnd.Succeeded(200), await GetAsync(server.Url, tls));
     }
 
@@ -73,7 +82,8 @@ public sealed class HttpTlsSpec : IDisposable
         using var client = CreateCertificate("client");
         var key = client.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem();
         var certificate = WritePem("client.pem", client);
-        if (!separateKey) File.AppendAllText(certificate, "\n" + key);
+        if (!separateKey)
+            File.AppendAllText(certificate, "\n" + key);
         var keyFile = separateKey ? Write("key.pem", key) : null;
 
         Assert.Equal(RunEnd.Succeeded(200), await GetAsync(server.Url, new HttpTls(true, null, certificate, keyFile)));
@@ -85,11 +95,26 @@ public sealed class HttpTlsSpec : IDisposable
     {
         using var client = CreateCertificate("client");
         var empty = Write("empty.pem", "nothing");
-        await AssertNotSentAsync(new HttpTls(false, "/no/such/ca.pem", null, null), "'/no/such/ca.pem' does not exist on node n1");
-        await AssertNotSentAsync(new HttpTls(false, empty, null, null), $"the CA file '{empty}' on node n1 holds no PEM certificate");
-        await AssertNotSentAsync(new HttpTls(false, null, empty, null), $"the client certificate '{empty}' on node n1 cannot be read");
-        await AssertNotSentAsync(new HttpTls(false, null, WritePem("client.pem", client), empty), "on node n1 cannot be read");
-        await AssertNotSentAsync(new HttpTls(false, null, null, empty), "a key file is given without the certificate file");
+        await AssertNotSentAsync(
+            new HttpTls(false, "/no/such/ca.pem", null, null),
+            "'/no/such/ca.pem' does not exist on node n1"
+        );
+        await AssertNotSentAsync(
+            new HttpTls(false, empty, null, null),
+            $"the CA file '{empty}' on node n1 holds no PEM certificate"
+        );
+        await AssertNotSentAsync(
+            new HttpTls(false, null, empty, null),
+            $"the client certificate '{empty}' on node n1 cannot be read"
+        );
+        await AssertNotSentAsync(
+            new HttpTls(false, null, WritePem("client.pem", client), empty),
+            "on node n1 cannot be read"
+        );
+        await AssertNotSentAsync(
+            new HttpTls(false, null, null, empty),
+            "a key file is given without the certificate file"
+        );
     }
 
     private async Task AssertNotSentAsync(HttpTls tls, string reason)
@@ -100,16 +125,22 @@ public sealed class HttpTlsSpec : IDisposable
         Assert.Contains(reason, end.Reason, StringComparison.Ordinal);
     }
 
-    private Task<RunEnd> GetAsync(string url, HttpTls tls) => Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = url, Tls = tls }));
+    private Task<RunEnd> GetAsync(string url, HttpTls tls) =>
+        Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = url, Tls = tls }));
 
-    private OneAnswerServer StartServer(bool askClient = false) => new(OneAnswerServer.FormatResponse("hi"), new SslServerAuthenticationOptions
-    {
-        ServerCertificate = this.serverCertificate,
-        ClientCertificateRequired = askClient,
-        RemoteCertificateValidationCallback = (_, _, _, _) => true,
-    });
+    private OneAnswerServer StartServer(bool askClient = false) =>
+        new(
+            OneAnswerServer.FormatResponse("hi"),
+            new SslServerAuthenticationOptions
+            {
+                ServerCertificate = this.serverCertificate,
+                ClientCertificateRequired = askClient,
+                RemoteCertificateValidationCallback = (_, _, _, _) => true,
+            }
+        );
 
-    private string WritePem(string name, X509Certificate2 certificate) => Write(name, certificate.ExportCertificatePem());
+    private string WritePem(string name, X509Certificate2 certificate) =>
+        Write(name, certificate.ExportCertificatePem());
 
     private string Write(string name, string text)
     {
@@ -129,6 +160,10 @@ public sealed class HttpTlsSpec : IDisposable
         var now = TimeProvider.System.GetUtcNow();
         using var made = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
         // Round-trips through PKCS#12, because a Windows TLS server cannot use an in-memory key.
-        return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), null, X509KeyStorageFlags.Exportable);
+        return X509CertificateLoader.LoadPkcs12(
+            made.Export(X509ContentType.Pkcs12),
+            null,
+            X509KeyStorageFlags.Exportable
+        );
     }
 }

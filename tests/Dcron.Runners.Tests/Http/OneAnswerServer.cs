@@ -6,7 +6,9 @@ using System.Text;
 
 namespace Dcron.Runners.Tests.Http;
 
-/// <summary>A loopback HTTP server that writes the test's raw response to each request and then closes the connection.</summary>
+/// <summary>
+/// A loopback HTTP server that writes the test's raw response to each request and then closes the connection.
+/// </summary>
 internal sealed class OneAnswerServer : IAsyncDisposable
 {
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);
@@ -19,17 +21,20 @@ internal sealed class OneAnswerServer : IAsyncDisposable
     public OneAnswerServer(Func<Request, Stream, Task> answer, SslServerAuthenticationOptions? tls = null)
     {
         this.answer = answer;
-this.tls = tls;
+        this.tls = tls;
         listener.Start();
         accepting = AcceptAsync();
     }
 
     public OneAnswerServer(string answer, SslServerAuthenticationOptions? tls = null)
-        : this((_, to) => to.WriteAsync(Encoding.UTF8.GetBytes(answer)).AsTask(), tls)
-    {
-    }
+        : this((_, to) => to.WriteAsync(Encoding.UTF8.GetBytes(answer)).AsTask(), tls) { }
 
-    internal sealed record Request(string Line, IReadOnlyDictionary<string, string> Headers, string Body, X509Certificate? Client);
+    internal sealed record Request(
+        string Line,
+        IReadOnlyDictionary<string, string> Headers,
+        string Body,
+        X509Certificate? Client
+    );
 
     public List<Request> Requests { get; } = [];
 
@@ -59,7 +64,8 @@ this.tls = tls;
         var serving = new List<Task>();
         try
         {
-            while (true) serving.Add(ServeAsync(await listener.AcceptTcpClientAsync(stop.Token)));
+            while (true)
+                serving.Add(ServeAsync(await listener.AcceptTcpClientAsync(stop.Token)));
         }
         catch (OperationCanceledException)
         {
@@ -75,17 +81,25 @@ this.tls = tls;
             try
             {
                 Stream stream = client.GetStream();
-                if (this.tls is not null) stream = await SecureAsync(stream);
+                if (this.tls is not null)
+                    stream = await SecureAsync(stream);
                 await using var closing = stream;
                 do
                 {
                     var request = await ReadAsync(stream);
-                    lock (Requests) Requests.Add(request);
+                    lock (Requests)
+                        Requests.Add(request);
                     await this.answer(request, stream);
-                }
-                while (KeepsAlive);
+                } while (KeepsAlive);
             }
-            catch (Exception fault) when (fault is IOException or SocketException or InvalidOperationException or OperationCanceledException or System.Security.Authentication.AuthenticationException)
+            catch (Exception fault)
+                when (fault
+                        is IOException
+                            or SocketException
+                            or InvalidOperationException
+                            or OperationCanceledException
+                            or System.Security.Authentication.AuthenticationException
+                )
             {
                 // The client disconnected or rejected the certificate. Tests assert on the client's side.
             }
@@ -105,12 +119,15 @@ this.tls = tls;
         var one = new byte[1];
         while (bytes is not [.., 13, 10, 13, 10])
         {
-            if (await stream.ReadAsync(one, stop.Token) == 0) throw new IOException("closed");
+            if (await stream.ReadAsync(one, stop.Token) == 0)
+                throw new IOException("closed");
             bytes.Add(one[0]);
         }
 
         var lines = Encoding.UTF8.GetString([.. bytes]).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
-        var headers = lines[1..].Select(line => line.Split(": ", 2)).ToDictionary(p => p[0].TrimEnd(':'), p => p.ElementAtOrDefault(1) ?? "", StringComparer.OrdinalIgnoreCase);
+        var headers = lines[1..]
+            .Select(line => line.Split(": ", 2))
+            .ToDictionary(p => p[0].TrimEnd(':'), p => p.ElementAtOrDefault(1) ?? "", StringComparer.OrdinalIgnoreCase);
         var body = new byte[int.Parse(headers.GetValueOrDefault("Content-Length", "0"))];
         await stream.ReadExactlyAsync(body, stop.Token);
         return new Request(lines[0], headers, Encoding.UTF8.GetString(body), (stream as SslStream)?.RemoteCertificate);

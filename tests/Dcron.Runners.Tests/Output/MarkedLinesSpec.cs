@@ -20,7 +20,10 @@ public sealed class MarkedLinesSpec
 
         await Runs.RunToEndAsync(new ShellRunner(), run);
 
-        Assert.Equal(["", "one two", "stderr: bad", "stderr: worse"], run.Output.ToText().Split(Environment.NewLine).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["", "one two", "stderr: bad", "stderr: worse"],
+            run.Output.ToText().Split(Environment.NewLine).Order(StringComparer.Ordinal)
+        );
     }
 
     [Theory]
@@ -32,7 +35,9 @@ public sealed class MarkedLinesSpec
         // The order of the two readers is nondeterministic, so one run would prove little.
         for (var i = 0; i < 25; i++)
         {
-            var run = Runs.Create(new ShellWork { Command = $"seq {lines}; echo 'fatal: boom' >&2", MarkStderr = true });
+            var run = Runs.Create(
+                new ShellWork { Command = $"seq {lines}; echo 'fatal: boom' >&2", MarkStderr = true }
+            );
 
             await Runs.RunToEndAsync(new ShellRunner(), run);
 
@@ -46,7 +51,10 @@ public sealed class MarkedLinesSpec
     [InlineData("exec >&-; seq 100000 >&2")]
     public async Task Standard_error_is_read_whether_standard_output_is_endless_idle_or_closed(string command)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "cmd.exe cannot close its output or run a command in the background");
+        Assert.SkipWhen(
+            OperatingSystem.IsWindows(),
+            "cmd.exe cannot close its output or run a command in the background"
+        );
         var run = Runs.Create(new ShellWork { Command = command, MarkStderr = true });
 
         Assert.Equal(0, (await Runs.RunToEndAsync(new ShellRunner(), run)).ExitCode);
@@ -71,7 +79,8 @@ public sealed class MarkedLinesSpec
     {
         var lines = new MarkedLines(output, "! ");
 
-        foreach (var piece in Encoding.UTF8.GetBytes(new string('€', 30_000)).Chunk(7000)) lines.Append(piece);
+        foreach (var piece in Encoding.UTF8.GetBytes(new string('€', 30_000)).Chunk(7000))
+            lines.Append(piece);
         lines.End();
 
         Assert.Equal($"! {new string('€', 23_334)}\n! {new string('€', 6666)}\n", output.ToText());

@@ -35,40 +35,59 @@ public sealed class OutputBufferSpec
 
     [Fact]
     public void The_result_does_not_depend_on_how_writes_are_chunked() =>
-        Gen.Select(Gen.Byte.Array[0, 200], Gen.Int[0, 64], Gen.Int[1, 20]).Seeded().Sample((bytes, capacity, step) =>
-        {
-            var whole = new OutputBuffer(capacity);
-            whole.Append(bytes);
-            var pieces = new OutputBuffer(capacity);
-            foreach (var piece in bytes.Chunk(step)) pieces.Append(piece);
-            Assert.Equal((whole.ToText(), whole.OmittedBytes), (pieces.ToText(), pieces.OmittedBytes));
-        });
+        Gen.Select(Gen.Byte.Array[0, 200], Gen.Int[0, 64], Gen.Int[1, 20])
+            .Seeded()
+            .Sample(
+                (bytes, capacity, step) =>
+                {
+                    var whole = new OutputBuffer(capacity);
+                    whole.Append(bytes);
+                    var pieces = new OutputBuffer(capacity);
+                    foreach (var piece in bytes.Chunk(step))
+                        pieces.Append(piece);
+                    Assert.Equal((whole.ToText(), whole.OmittedBytes), (pieces.ToText(), pieces.OmittedBytes));
+                }
+            );
 
     [Fact]
     public void Keeps_exactly_head_and_tail_of_plain_text() =>
-        Gen.Select(Gen.Char['a', 'z'].Array[0, 200], Gen.Int[0, 64]).Seeded().Sample((chars, capacity) =>
-        {
-            var buffer = new OutputBuffer(capacity);
-            buffer.Append(new string(chars));
-            var head = capacity / 2;
-            var expected = chars.Length <= capacity
-                ? new string(chars)
-                : $"{new string(chars[..head])}\n[... {chars.Length - capacity} bytes cut ...]\n{new string(chars[^(capacity - head)..])}";
-            Assert.Equal(expected, buffer.ToText());
-        });
+        Gen.Select(Gen.Char['a', 'z'].Array[0, 200], Gen.Int[0, 64])
+            .Seeded()
+            .Sample(
+                (chars, capacity) =>
+                {
+                    var buffer = new OutputBuffer(capacity);
+                    buffer.Append(new string(chars));
+                    var head = capacity / 2;
+                    var expected =
+                        chars.Length <= capacity
+                            ? new string(chars)
+                            : $"{new string(chars[..head])}\n[... {chars.Length - capacity} bytes cut ...]\n{new string(chars[^(capacity - head)..])}";
+                    Assert.Equal(expected, buffer.ToText());
+                }
+            );
 
     [Fact]
     public void Never_splits_a_character_at_the_cut() =>
-        Gen.Select(Gen.Int[1, 60], Gen.Int[0, 3]).Seeded().Sample((capacity, shift) =>
-        {
-            var buffer = new OutputBuffer(capacity);
-            var text = new string('x', shift) + string.Concat(Enumerable.Repeat("é€😀", 30));
-            buffer.Append(text);
-            var parts = buffer.ToText().Split('\n');
-            Assert.StartsWith(parts[0], text, StringComparison.Ordinal);
-            Assert.EndsWith(parts[2], text, StringComparison.Ordinal);
-            Assert.Equal(buffer.Written, buffer.OmittedBytes + Encoding.UTF8.GetByteCount(parts[0]) + Encoding.UTF8.GetByteCount(parts[2]));
-        });
+        Gen.Select(Gen.Int[1, 60], Gen.Int[0, 3])
+            .Seeded()
+            .Sample(
+                (capacity, shift) =>
+                {
+                    var buffer = new OutputBuffer(capacity);
+                    var text = new string('x', shift) + string.Concat(Enumerable.Repeat("é€😀", 30));
+                    buffer.Append(text);
+                    var parts = buffer.ToText().Split('\n');
+                    Assert.StartsWith(parts[0], text, StringComparison.Ordinal);
+                    Assert.EndsWith(parts[2], text, StringComparison.Ordinal);
+                    Assert.Equal(
+                        buffer.Written,
+                        buffer.OmittedBytes
+                            + Encoding.UTF8.GetByteCount(parts[0])
+                            + Encoding.UTF8.GetByteCount(parts[2])
+                    );
+                }
+            );
 
     [Fact]
     public void Replaces_invalid_UTF8_bytes()
@@ -103,42 +122,56 @@ public sealed class OutputBufferSpec
         buffer.Append(chunk);
         buffer.Append(chunk);
         var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1000; i++) buffer.Append(chunk);
+        for (var i = 0; i < 1000; i++)
+            buffer.Append(chunk);
         Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
     }
 
     [Fact]
     public void Incremental_reads_return_the_written_text_for_any_chunking() =>
-        Gen.Select(Gen.Int[0, 4].Select(i => SampleCharacters[i]).Array[0, 60], Gen.Int[0, 80], Gen.Int[4, 20], Gen.Int[1, 9])
-            .Seeded().Sample((letters, capacity, most, step) =>
-        {
-            var buffer = new OutputBuffer(capacity);
-            var all = Encoding.UTF8.GetBytes(string.Concat(letters));
-            var text = new StringBuilder();
-            var offset = 0L;
-            foreach (var piece in all.Chunk(step))
-            {
-                buffer.Append(piece);
-                ReadAll(ended: false);
-            }
-
-            ReadAll(ended: true);
-
-            void ReadAll(bool ended)
-            {
-                while (buffer.Read(offset, most, ended) is { } part)
+        Gen.Select(
+                Gen.Int[0, 4].Select(i => SampleCharacters[i]).Array[0, 60],
+                Gen.Int[0, 80],
+                Gen.Int[4, 20],
+                Gen.Int[1, 9]
+            )
+            .Seeded()
+            .Sample(
+                (letters, capacity, most, step) =>
                 {
-                    Assert.Equal((offset + part.Skipped, part.Offset + Encoding.UTF8.GetByteCount(part.Text)), (part.Offset, part.Next));
-                    text.Append(Encoding.UTF8.GetString(all.AsSpan((int)part.Offset..(int)part.Next)));
-                    Assert.EndsWith(part.Text, text.ToString());
-                    offset = part.Next;
+                    var buffer = new OutputBuffer(capacity);
+                    var all = Encoding.UTF8.GetBytes(string.Concat(letters));
+                    var text = new StringBuilder();
+                    var offset = 0L;
+                    foreach (var piece in all.Chunk(step))
+                    {
+                        buffer.Append(piece);
+                        ReadAll(ended: false);
+                    }
+
+                    ReadAll(ended: true);
+
+                    void ReadAll(bool ended)
+                    {
+                        while (buffer.Read(offset, most, ended) is { } part)
+                        {
+                            Assert.Equal(
+                                (offset + part.Skipped, part.Offset + Encoding.UTF8.GetByteCount(part.Text)),
+                                (part.Offset, part.Next)
+                            );
+                            text.Append(Encoding.UTF8.GetString(all.AsSpan((int)part.Offset..(int)part.Next)));
+                            Assert.EndsWith(part.Text, text.ToString());
+                            offset = part.Next;
+                        }
+
+                        if (capacity >= all.Length)
+                            Assert.Equal(0, text.ToString().Count(c => c == '\ufffd'));
+                    }
+
+                    if (capacity >= all.Length)
+                        Assert.Equal(string.Concat(letters), text.ToString());
                 }
-
-                if (capacity >= all.Length) Assert.Equal(0, text.ToString().Count(c => c == '\ufffd'));
-            }
-
-            if (capacity >= all.Length) Assert.Equal(string.Concat(letters), text.ToString());
-        });
+            );
 
     [Fact]
     public void Reports_the_skipped_bytes_to_a_late_reader()

@@ -19,7 +19,9 @@ public sealed class OutputFileSpec : IDisposable
 {
     private const string NotCopied = "\n[not copied to a file in ";
 
-    private static readonly string Numbers = string.Concat(Enumerable.Range(1, 200_000).Select(number => $"{number}\n"));
+    private static readonly string Numbers = string.Concat(
+        Enumerable.Range(1, 200_000).Select(number => $"{number}\n")
+    );
 
     private readonly ConfiguredNode node = new();
     private readonly ManualResetEventSlim diskReleased = new();
@@ -54,10 +56,16 @@ public sealed class OutputFileSpec : IDisposable
     public async Task The_file_grows_while_the_command_runs_and_never_has_part_of_a_secret()
     {
         node.Variables["DCRON_SECRET_A"] = "zq1zq2zq3zq4";
-        var command = $"printf 'before zq1zq2'; until [ -e {node.Data}/go ]; do sleep 0.02; done; printf 'zq3zq4 after zq1zq2zq3'";
-        var running = RunAsync(CreateRun(new ShellWork { Command = command, Environment = ConfiguredNode.ParsePairs("S=${secret:a}") }));
+        var command =
+            $"printf 'before zq1zq2'; until [ -e {node.Data}/go ]; do sleep 0.02; done; printf 'zq3zq4 after zq1zq2zq3'";
+        var running = RunAsync(
+            CreateRun(new ShellWork { Command = command, Environment = ConfiguredNode.ParsePairs("S=${secret:a}") })
+        );
 
-        await Runs.Until(() => File.Exists(LogFile) && new FileInfo(LogFile).Length > 0, "the first output is in the file");
+        await Runs.Until(
+            () => File.Exists(LogFile) && new FileInfo(LogFile).Length > 0,
+            "the first output is in the file"
+        );
         var early = File.ReadAllText(LogFile);
         node.Write("go", "");
         await running;
@@ -68,7 +76,9 @@ public sealed class OutputFileSpec : IDisposable
     [Fact]
     public async Task Control_characters_and_invalid_bytes_are_replaced_as_in_the_history()
     {
-        var ended = await RunAsync(CreateShellRun(@"printf '\033[1m\000\t\377'; yes € | head -20000 | tr -d '\n'; printf '\342'"));
+        var ended = await RunAsync(
+            CreateShellRun(@"printf '\033[1m\000\t\377'; yes € | head -20000 | tr -d '\n'; printf '\342'")
+        );
 
         Assert.Equal($"\u241b[1m\u2400\t\ufffd{new string('€', 20_000)}\ufffd", File.ReadAllText(LogFile));
         Assert.Equal(ended.Output.ToText(), File.ReadAllText(LogFile));
@@ -77,12 +87,19 @@ public sealed class OutputFileSpec : IDisposable
     [Fact]
     public async Task Truncates_the_file_with_a_note_at_the_limit_and_the_command_continues()
     {
-        var ended = await RunAsync(CreateShellRun("yes € | head -200000 | tr -d '\\n'; echo end", inHistory: false), "output-file-limit = 1KiB");
+        var ended = await RunAsync(
+            CreateShellRun("yes € | head -200000 | tr -d '\\n'; echo end", inHistory: false),
+            "output-file-limit = 1KiB"
+        );
 
         const string cut = "cut at 1KiB by dcron.executor.output-file-limit";
         Assert.Equal(Outcome.Succeeded, ended.Outcome);
         Assert.Equal($"{new string('€', 341)}\n[... {cut} ...]\n", File.ReadAllText(LogFile));
-        Assert.EndsWith($"€end\n{NotCopied}{Folder}: '{LogFile}' is {cut}]\n", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"€end\n{NotCopied}{Folder}: '{LogFile}' is {cut}]\n",
+            ended.Output.ToText(),
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -92,7 +109,12 @@ public sealed class OutputFileSpec : IDisposable
     {
         await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(Numbers));
 
-        await RunAsync(CreateRun(new HttpWork { Url = server.Url }, new OutputCopy(OutputPlace.File, Folder) { BodyOnly = bodyOnly }));
+        await RunAsync(
+            CreateRun(
+                new HttpWork { Url = server.Url },
+                new OutputCopy(OutputPlace.File, Folder) { BodyOnly = bodyOnly }
+            )
+        );
 
         Assert.Equal(head + Numbers, File.ReadAllText(LogFile));
     }
@@ -100,9 +122,17 @@ public sealed class OutputFileSpec : IDisposable
     [Fact]
     public async Task Two_paths_to_one_directory_share_the_file()
     {
-        var link = Directory.CreateSymbolicLink(Path.Combine(node.Data, "link"), Directory.CreateDirectory(Folder).FullName).FullName;
+        var link = Directory
+            .CreateSymbolicLink(Path.Combine(node.Data, "link"), Directory.CreateDirectory(Folder).FullName)
+            .FullName;
 
-        var ended = await RunAsync(CreateRun(new ShellWork { Command = "seq 200000" }, new(OutputPlace.File, Folder, false), new(OutputPlace.File, link, false)));
+        var ended = await RunAsync(
+            CreateRun(
+                new ShellWork { Command = "seq 200000" },
+                new(OutputPlace.File, Folder, false),
+                new(OutputPlace.File, link, false)
+            )
+        );
 
         Assert.Equal(Numbers, File.ReadAllText(LogFile));
         Assert.Equal($"{LogFile}\n{Path.Combine(link, Path.GetFileName(LogFile))}", ended.Output.ToText());
@@ -130,7 +160,11 @@ public sealed class OutputFileSpec : IDisposable
         var ended = await CopyAsync(run, await Runs.RunToEndAsync(new ShellRunner(), run with { OutputFiles = files }));
 
         Assert.Equal("as it was", File.ReadAllText(other));
-        Assert.StartsWith($"output\n{NotCopied}{Folder}: the folder is no longer '{Folder}'", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"output\n{NotCopied}{Folder}: the folder is no longer '{Folder}'",
+            ended.Output.ToText(),
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -139,7 +173,12 @@ public sealed class OutputFileSpec : IDisposable
     [InlineData("rm -r $(dirname $0)")]
     public async Task A_file_moved_or_deleted_during_the_run_is_rewritten_in_full(string collect)
     {
-        var ended = await RunAsync(CreateShellRun($"echo 0; until [ -s {LogFile} ]; do sleep 0.02; done; sh -c '{collect}' {LogFile}; seq 200000", inHistory: false));
+        var ended = await RunAsync(
+            CreateShellRun(
+                $"echo 0; until [ -s {LogFile} ]; do sleep 0.02; done; sh -c '{collect}' {LogFile}; seq 200000",
+                inHistory: false
+            )
+        );
 
         Assert.Equal((LogFile, $"0\n{Numbers}"), (ended.Output.ToText(), File.ReadAllText(LogFile)));
     }
@@ -147,7 +186,10 @@ public sealed class OutputFileSpec : IDisposable
     [Fact]
     public async Task A_file_can_be_made_to_appear_only_when_it_is_complete()
     {
-        await RunAsync(CreateShellRun($"echo first; until [ -s {Folder}/.*.tmp ]; do sleep 0.02; done; ls {Folder}; echo last"), "complete-output-files = on");
+        await RunAsync(
+            CreateShellRun($"echo first; until [ -s {Folder}/.*.tmp ]; do sleep 0.02; done; ls {Folder}; echo last"),
+            "complete-output-files = on"
+        );
 
         Assert.Equal("first\nlast\n", File.ReadAllText(LogFile));
         Assert.Single(Directory.GetFiles(Folder));
@@ -158,7 +200,11 @@ public sealed class OutputFileSpec : IDisposable
     {
         Assert.SkipUnless(Account.NodeIsRoot, "needs root");
         File.SetUnixFileMode(node.Data, File.GetUnixFileMode(node.Data) | UnixFileMode.OtherExecute);
-        var work = new ShellWork { Command = $"echo; until [ -s {LogFile} ]; do sleep 0.02; done; stat -c '%U %a' {LogFile}", User = "daemon" };
+        var work = new ShellWork
+        {
+            Command = $"echo; until [ -s {LogFile} ]; do sleep 0.02; done; stat -c '%U %a' {LogFile}",
+            User = "daemon",
+        };
 
         await RunAsync(CreateRun(work), "private-output-files = on");
 
@@ -168,12 +214,18 @@ public sealed class OutputFileSpec : IDisposable
     [Fact]
     public async Task A_full_disk_leaves_the_output_in_the_history()
     {
-        var run = WithFileWriter(CreateShellRun("seq 200000", inHistory: false), (_, _) => throw new IOException("No space left on device"));
+        var run = WithFileWriter(CreateShellRun("seq 200000", inHistory: false), (_, _) =>
+            throw new IOException("No space left on device")
+        );
 
         var ended = await CopyAsync(run, await Runs.RunToEndAsync(new ShellRunner(), run));
 
         Assert.Equal(Outcome.Succeeded, ended.Outcome);
-        Assert.EndsWith($"200000\n{NotCopied}{Folder}: No space left on device]\n", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"200000\n{NotCopied}{Folder}: No space left on device]\n",
+            ended.Output.ToText(),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -201,7 +253,11 @@ public sealed class OutputFileSpec : IDisposable
         var ended = await CopyAsync(run, await running);
 
         Assert.Equal(Outcome.Succeeded, ended.Outcome);
-        Assert.EndsWith($"200000\n{NotCopied}{Folder}: the file system did not respond within 10 s]\n", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"200000\n{NotCopied}{Folder}: the file system did not respond within 10 s]\n",
+            ended.Output.ToText(),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -240,28 +296,57 @@ public sealed class OutputFileSpec : IDisposable
         run.Output.Append("output");
         var end = RunEnd.Succeeded() with { Files = [new OutputFileResult("/logs", "/logs/a.log", failure)] };
 
-        Assert.Equal(expected, OutputCopier.GetHistoryOutputAfterEarlierCopy(run.Attempt, run.Output, end.ToProto(1, default, null).ToRunEnd().Files).ToText());
+        Assert.Equal(
+            expected,
+            OutputCopier
+                .GetHistoryOutputAfterEarlierCopy(
+                    run.Attempt,
+                    run.Output,
+                    end.ToProto(1, default, null).ToRunEnd().Files
+                )
+                .ToText()
+        );
     }
 
     [Fact]
     public void All_output_file_properties_survive_serialization_to_the_shim()
     {
-        var file = new OutputFile(CreateShellRun("").Attempt.Id.Execution.Job, "/a/", "/a/b.log", "/real") { Limit = 1L << 40, IsPrivate = true, Owner = (0, 2) };
+        var file = new OutputFile(CreateShellRun("").Attempt.Id.Execution.Job, "/a/", "/a/b.log", "/real")
+        {
+            Limit = 1L << 40,
+            IsPrivate = true,
+            Owner = (0, 2),
+        };
         var launch = new Launch("/bin/true", [], null, "/", new Dictionary<string, string>(), null);
         var command = new Command(launch, Runners.Limits.AttemptLimits.None, TimeSpan.Zero) { OutputFiles = [file] };
 
-        Assert.Equal([file], command.ToProto(hasScope: false).ToCommand(_ => throw new InvalidOperationException()).OutputFiles);
+        Assert.Equal(
+            [file],
+            command.ToProto(hasScope: false).ToCommand(_ => throw new InvalidOperationException()).OutputFiles
+        );
     }
 
     [Fact]
     public async Task A_shim_reports_the_result_once_the_file_is_complete()
     {
-        var launch = new Launch("/bin/sh", ["-c", "seq 200000"], null, "/", new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" }, null);
+        var launch = new Launch(
+            "/bin/sh",
+            ["-c", "seq 200000"],
+            null,
+            "/",
+            new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" },
+            null
+        );
         var files = OutputFile.AllForAttempt(CreateShellRun("").Attempt, NodeRules.Default.Allow);
-        var start = new Command(launch, Runners.Limits.AttemptLimits.None, TimeSpan.Zero) { OutputFiles = files }.ToProto(hasScope: false);
+        var start = new Command(launch, Runners.Limits.AttemptLimits.None, TimeSpan.Zero)
+        {
+            OutputFiles = files,
+        }.ToProto(hasScope: false);
         start.Held = new() { OutputLimit = 1000 };
 
-        var ended = await new HeldCommand(start, TimeProvider.System).RunAsync(start, _ => throw new InvalidOperationException());
+        var ended = await new HeldCommand(start, TimeProvider.System).RunAsync(start, _ =>
+            throw new InvalidOperationException()
+        );
 
         Assert.Equal(Numbers, File.ReadAllText(LogFile));
         Assert.Equal(new OutputFileResult(Folder, LogFile, null), Assert.Single(ended.ToRunEnd().Files!));
@@ -274,31 +359,55 @@ public sealed class OutputFileSpec : IDisposable
         await Runs.Until(() => run.Output.Files?.WaitForSpaceAsync().IsCompleted is false, "the queue is full");
     }
 
-    private Run CreateRunOnHungDisk(string command) => WithFileWriter(CreateShellRun(command) with { Clock = new FakeTimeProvider() }, (stream, bytes) =>
-    {
-        if (!diskReleased.IsSet) node.Write("hung", "");
-        diskReleased.Wait();
-        stream.Write(bytes.Span);
-    });
+    private Run CreateRunOnHungDisk(string command) =>
+        WithFileWriter(CreateShellRun(command) with { Clock = new FakeTimeProvider() }, (stream, bytes) =>
+        {
+            if (!diskReleased.IsSet)
+                node.Write("hung", "");
+            diskReleased.Wait();
+            stream.Write(bytes.Span);
+        });
 
     private static Run WithFileWriter(Run run, Action<FileStream, ReadOnlyMemory<byte>> write) =>
-        run with { OutputFiles = [OutputFile.AllForAttempt(run.Attempt, NodeRules.Default.Allow)[0] with { Write = write }] };
+        run with
+        {
+            OutputFiles = [OutputFile.AllForAttempt(run.Attempt, NodeRules.Default.Allow)[0] with { Write = write }],
+        };
 
-    private Run CreateShellRun(string command, bool inHistory = true) => CreateRun(new ShellWork { Command = command }, new OutputCopy(OutputPlace.File, Folder, inHistory));
+    private Run CreateShellRun(string command, bool inHistory = true) =>
+        CreateRun(new ShellWork { Command = command }, new OutputCopy(OutputPlace.File, Folder, inHistory));
 
     private Run CreateRun(WorkSpec work, params OutputCopy[] copies)
     {
         var run = Runs.Create(work);
-        return run with { Attempt = run.Attempt with { CopyOutput = copies is [] ? [new OutputCopy(OutputPlace.File, Folder)] : [.. copies] } };
+        return run with
+        {
+            Attempt = run.Attempt with
+            {
+                CopyOutput = copies is [] ? [new OutputCopy(OutputPlace.File, Folder)] : [.. copies],
+            },
+        };
     }
 
-    private async Task<WorkEnded> RunAsync(Run run, string settings = "") => await CopyAsync(
-        run, await RunnerSet.All(node.CreateRules(settings)).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System));
+    private async Task<WorkEnded> RunAsync(Run run, string settings = "") =>
+        await CopyAsync(
+            run,
+            await RunnerSet
+                .All(node.CreateRules(settings))
+                .RunAsync(run, CancellationToken.None)
+                .AsTask()
+                .WaitAsync(Patience, TimeProvider.System)
+        );
 
     private Task<WorkEnded> CopyAsync(Run run, RunEnd end)
     {
-        var ended = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, default, run.Output) { Files = end.Files };
+        var ended = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, default, run.Output)
+        {
+            Files = end.Files,
+        };
         return new OutputCopier(NoLogger.Instance, run.Clock, new SystemLog(Path.Combine(node.Data, "syslog")))
-            .CopyAsync(ended, NodeRules.Default.Allow, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
+            .CopyAsync(ended, NodeRules.Default.Allow, CancellationToken.None)
+            .AsTask()
+            .WaitAsync(Patience, TimeProvider.System);
     }
 }

@@ -10,10 +10,17 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Runners.Tests.Platform;
 
-/// <summary>Tests the macOS code paths on any Unix: real processes with the host's constants but without the features that macOS lacks, and structs in the macOS layout.</summary>
+/// <summary>
+/// Tests the macOS code paths on any Unix: real processes with the host's constants but without the features that macOS
+/// lacks, and structs in the macOS layout.
+/// </summary>
 public sealed class MacPathsSpec
 {
-    private static readonly Unix SimulatedMac = Unix.Current with { HasProc = Unix.MacOS.HasProc, HasSetpriv = Unix.MacOS.HasSetpriv };
+    private static readonly Unix SimulatedMac = Unix.Current with
+    {
+        HasProc = Unix.MacOS.HasProc,
+        HasSetpriv = Unix.MacOS.HasSetpriv,
+    };
 
     private readonly ShellRunner runner = new() { Unix = SimulatedMac };
 
@@ -23,7 +30,13 @@ public sealed class MacPathsSpec
     public async Task Stops_the_process_group_but_not_processes_that_left_it()
     {
         using var stop = new CancellationTokenSource();
-        var run = Runs.Create(new ShellWork { Shell = "bash", Command = "sleep 600 & echo $!; set -m; sleep 600 >&- 2>&- & echo $!; wait" });
+        var run = Runs.Create(
+            new ShellWork
+            {
+                Shell = "bash",
+                Command = "sleep 600 & echo $!; set -m; sleep 600 >&- 2>&- & echo $!; wait",
+            }
+        );
         var ending = Runs.RunToEndAsync(runner, run, stop.Token);
         var (within, outside) = await ReadTwoPidsAsync(run);
 
@@ -59,7 +72,10 @@ public sealed class MacPathsSpec
         var identity = ProcessIdentity.Find(first, SimulatedMac)!.Value;
         var attempt = StartedAttempt.FromArmed(run.Attempt, DateTimeOffset.UnixEpoch);
         var ended = new TaskCompletionSource<OrphanEnded>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var orphans = new Orphans(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult) { Unix = SimulatedMac };
+        using var orphans = new Orphans(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult)
+        {
+            Unix = SimulatedMac,
+        };
 
         Assert.NotNull(orphans.Watch(attempt with { Process = identity with { Started = identity.Started - 1 } }));
         Assert.Null(orphans.Watch(attempt with { Process = identity }));
@@ -71,7 +87,13 @@ public sealed class MacPathsSpec
     [Fact]
     public async Task Runs_jobs_only_as_the_nodes_own_user()
     {
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = "true", User = Environment.UserName })));
+        Assert.Equal(
+            RunEnd.Succeeded(0),
+            await Runs.RunToEndAsync(
+                runner,
+                Runs.Create(new ShellWork { Command = "true", User = Environment.UserName })
+            )
+        );
         var other = await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = "true", User = "daemon" }));
         Assert.Contains("runs on macOS, where a job cannot run as another user", other.Reason);
     }
@@ -84,7 +106,10 @@ public sealed class MacPathsSpec
         var limited = run with { Rules = run.Rules with { Limits = AttemptLimits.None with { Memory = 1 << 30 } } };
 
         Assert.Contains("limits.memory cannot be held", (await Runs.RunToEndAsync(runner, limited)).Reason);
-        Assert.Contains("cannot limit memory", (await Runs.RunToEndAsync(runner, Runs.Create(work with { MemoryLimit = 1 << 30 }))).Reason);
+        Assert.Contains(
+            "cannot limit memory",
+            (await Runs.RunToEndAsync(runner, Runs.Create(work with { MemoryLimit = 1 << 30 }))).Reason
+        );
     }
 
     [Fact]
@@ -104,7 +129,10 @@ public sealed class MacPathsSpec
         nint[] texts = [.. new[] { "alice", "class", "/Users/alice" }.Select(Marshal.StringToCoTaskMemUTF8)];
         long[] entry = [texts[0], 0, (20L << 32) | 501, 0, texts[1], 0, texts[2]];
 
-        Assert.Equal(new Account("alice", 501, 20, "/Users/alice"), Account.Read(MemoryMarshal.AsBytes(entry.AsSpan()), null, Unix.MacOS));
+        Assert.Equal(
+            new Account("alice", 501, 20, "/Users/alice"),
+            Account.Read(MemoryMarshal.AsBytes(entry.AsSpan()), null, Unix.MacOS)
+        );
         Array.ForEach(texts, Marshal.FreeCoTaskMem);
     }
 

@@ -13,6 +13,9 @@ public sealed class ProcessStatSpec
     {
         var line = $"{pid} (a) b) R 1 70 70 0 -1 {flags} 0 0 0 0 0 0 0 0 20 0 1 0 555 8000000 900 0 0";
 
-        Assert.Equal(new ProcessStat(pid, "R", 70, 70, 555, pages), ProcessStat.Read(pid, Encoding.ASCII.GetBytes(line)));
+        Assert.Equal(
+            new ProcessStat(pid, "R", 70, 70, 555, pages),
+            ProcessStat.Read(pid, Encoding.ASCII.GetBytes(line))
+        );
     }
 }

@@ -7,7 +7,9 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Runners.Tests.Platform;
 
-/// <summary>Tests the text handling of Windows command lines and output. Dcron.System.Tests covers real processes.</summary>
+/// <summary>
+/// Tests the text handling of Windows command lines and output. Dcron.System.Tests covers real processes.
+/// </summary>
 public sealed class WindowsTextSpec
 {
     [Fact]
@@ -18,7 +20,11 @@ public sealed class WindowsTextSpec
         string[] arguments = [.. from a in parts from b in parts from c in parts from d in parts select a + b + c + d];
 
         // Even on Unix, .NET splits a command line by the Windows rules.
-        var start = new ProcessStartInfo("printf", WindowsArguments.Join(["%s|", .. arguments])) { RedirectStandardOutput = true, UseShellExecute = false };
+        var start = new ProcessStartInfo("printf", WindowsArguments.Join(["%s|", .. arguments]))
+        {
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
         using var printf = Process.Start(start)!;
 
         Assert.Equal(arguments, (await printf.StandardOutput.ReadToEndAsync()).Split('|')[..^1]);
@@ -29,7 +35,10 @@ public sealed class WindowsTextSpec
     {
         var launch = new Launch("tidy.cmd", [], null, @"\\files\share", new Dictionary<string, string>(), null);
 
-        Assert.Contains("pushd", Assert.Throws<CannotStartException>(() => WindowsCommand.BuildCommandLine(launch)).Message);
+        Assert.Contains(
+            "pushd",
+            Assert.Throws<CannotStartException>(() => WindowsCommand.BuildCommandLine(launch)).Message
+        );
         Assert.Equal("tidy.exe", WindowsCommand.BuildCommandLine(launch with { Program = "tidy.exe" }).Program);
     }
 
@@ -38,7 +47,9 @@ public sealed class WindowsTextSpec
     [InlineData("PowerShell.exe")]
     [InlineData("pwsh.exe")]
     public void Rejects_arguments_for_a_shell_that_would_execute_them(string shell) =>
-        Assert.Throws<CannotStartException>(() => WindowsCommand.GetRawShellArguments(shell, "report", hasArguments: true, Runs.Node));
+        Assert.Throws<CannotStartException>(() =>
+            WindowsCommand.GetRawShellArguments(shell, "report", hasArguments: true, Runs.Node)
+        );
 
     [Theory]
     [InlineData("ibm850", "Grüße, Fuß")]
@@ -51,7 +62,11 @@ public sealed class WindowsTextSpec
         for (var size = 1; size <= written.Length; size++)
         {
             var text = new ConsoleText(codePage);
-            byte[] read = [.. written.Chunk(size).SelectMany(piece => text.Read(piece, isLast: false)).ToArray(), .. text.Read([], isLast: true)];
+            byte[] read =
+            [
+                .. written.Chunk(size).SelectMany(piece => text.Read(piece, isLast: false)).ToArray(),
+                .. text.Read([], isLast: true),
+            ];
             Assert.Equal($"{line}\r\n✓ 😀\n{line}", Encoding.UTF8.GetString(read));
         }
     }

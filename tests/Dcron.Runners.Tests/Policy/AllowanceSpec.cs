@@ -40,13 +40,18 @@ public sealed class AllowanceSpec : IDisposable
         AssertRunResultAsync(rule.Replace("ME", Environment.UserName, StringComparison.Ordinal), Echo, refusal);
 
     [Fact]
-    public Task Allow_lists_also_apply_to_no_op_jobs() => AssertRunResultAsync("kinds = [shell]", new NoopWork(), "kinds does not allow work of kind 'noop'");
+    public Task Allow_lists_also_apply_to_no_op_jobs() =>
+        AssertRunResultAsync("kinds = [shell]", new NoopWork(), "kinds does not allow work of kind 'noop'");
 
     [Theory]
     [InlineData("programs = [\"/bin/echo\"]", "echo", null)]
     [InlineData("programs = [\"DATA/jobs/*\"]", "jobs/echo", null)]
     [InlineData("programs = [\"DATA/jobs/*\"]", "jobs/../echo", "programs does not allow the program 'DATA/echo'")]
-    [InlineData("programs = [\"DATA/jobs/*\"]", "jobs/link", "programs does not allow the program 'DATA/echo', to which 'DATA/jobs/link' leads")]
+    [InlineData(
+        "programs = [\"DATA/jobs/*\"]",
+        "jobs/link",
+        "programs does not allow the program 'DATA/echo', to which 'DATA/jobs/link' leads"
+    )]
     [InlineData("programs = [\"DATA/jobs/link\"]", "jobs/link", null)]
     [InlineData("programs = [\"DATA/echo\"]", "jobs/link", "programs")]
     [InlineData("programs = [\"*\", \"!DATA/echo\"]", "jobs/link", "programs")]
@@ -54,12 +59,22 @@ public sealed class AllowanceSpec : IDisposable
     public Task Checks_a_program_by_its_real_path(string rule, string program, string? refusal)
     {
         Directory.CreateDirectory(Path.Combine(node.Data, "jobs"));
-        foreach (var copy in (string[])["echo", "jobs/echo"]) File.Copy("/bin/echo", Path.Combine(node.Data, copy));
+        foreach (var copy in (string[])["echo", "jobs/echo"])
+            File.Copy("/bin/echo", Path.Combine(node.Data, copy));
         File.CreateSymbolicLink(Path.Combine(node.Data, "jobs/link"), "../echo");
         // A bare name is looked up in PATH, which may lack the system's directories.
-        var echo = Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(directory => Path.Combine(directory, "echo")).First(File.Exists);
-        if (echo != "/usr/bin/echo") rule = rule.Replace("/bin/echo", echo, StringComparison.Ordinal);
-        return AssertRunResultAsync(rule, new ShellWork { Arguments = [program, "ran"], WorkingDirectory = node.Data }, refusal);
+        var echo = Environment
+            .GetEnvironmentVariable("PATH")!
+            .Split(':')
+            .Select(directory => Path.Combine(directory, "echo"))
+            .First(File.Exists);
+        if (echo != "/usr/bin/echo")
+            rule = rule.Replace("/bin/echo", echo, StringComparison.Ordinal);
+        return AssertRunResultAsync(
+            rule,
+            new ShellWork { Arguments = [program, "ran"], WorkingDirectory = node.Data },
+            refusal
+        );
     }
 
     [Fact]
@@ -67,20 +82,60 @@ public sealed class AllowanceSpec : IDisposable
     {
         const string listed = "commands = [\"echo ran\"]";
         await AssertRunResultAsync(listed, Echo with { Shell = "/bin/echo" }, "commands does not allow the program");
-        await AssertRunResultAsync(listed, Echo with { Shell = "/bin/sh", Environment = ConfiguredNode.ParsePairs("LANG=C") }, null);
-        await AssertRunResultAsync(listed, Echo with { Environment = ConfiguredNode.ParsePairs("PATH=/tmp") }, "environment does not allow the variable 'PATH'");
-        await AssertRunResultAsync(listed + ", environment = [PATH]", Echo with { Environment = ConfiguredNode.ParsePairs("PATH=/tmp") }, null);
-        await AssertRunResultAsync("environment = [\"APP_*\"]", Echo with { Environment = ConfiguredNode.ParsePairs("LANG=C") }, "environment");
+        await AssertRunResultAsync(
+            listed,
+            Echo with
+            {
+                Shell = "/bin/sh",
+                Environment = ConfiguredNode.ParsePairs("LANG=C"),
+            },
+            null
+        );
+        await AssertRunResultAsync(
+            listed,
+            Echo with
+            {
+                Environment = ConfiguredNode.ParsePairs("PATH=/tmp"),
+            },
+            "environment does not allow the variable 'PATH'"
+        );
+        await AssertRunResultAsync(
+            listed + ", environment = [PATH]",
+            Echo with
+            {
+                Environment = ConfiguredNode.ParsePairs("PATH=/tmp"),
+            },
+            null
+        );
+        await AssertRunResultAsync(
+            "environment = [\"APP_*\"]",
+            Echo with
+            {
+                Environment = ConfiguredNode.ParsePairs("LANG=C"),
+            },
+            "environment"
+        );
     }
 
     [Fact]
     public async Task Passes_loader_variables_to_the_job_but_not_to_its_root_wrapper()
     {
         Assert.SkipUnless(Account.NodeIsRoot, "needs root");
-        var work = new ShellWork { Command = "env | grep LD_LIB", User = "daemon", Environment = ConfiguredNode.ParsePairs("LD_LIBRARY_PATH=/a \"$(b)") };
+        var work = new ShellWork
+        {
+            Command = "env | grep LD_LIB",
+            User = "daemon",
+            Environment = ConfiguredNode.ParsePairs("LD_LIBRARY_PATH=/a \"$(b)"),
+        };
 
-        Assert.DoesNotContain("LD_LIBRARY_PATH", Launch.Create(work, Runs.Create(work), new NodeEnvironment(ConfiguredNode.ParsePairs())).Environment.Keys);
-        Assert.Equal(("", "LD_LIBRARY_PATH=/a \"$(b)\n"), await node.RunAsync("allow.users = [\"*\", \"!root\"]", work));
+        Assert.DoesNotContain(
+            "LD_LIBRARY_PATH",
+            Launch.Create(work, Runs.Create(work), new NodeEnvironment(ConfiguredNode.ParsePairs())).Environment.Keys
+        );
+        Assert.Equal(
+            ("", "LD_LIBRARY_PATH=/a \"$(b)\n"),
+            await node.RunAsync("allow.users = [\"*\", \"!root\"]", work)
+        );
     }
 
     [Theory]
@@ -89,9 +144,17 @@ public sealed class AllowanceSpec : IDisposable
     [InlineData("srv/out", "folders does not allow the working directory 'DATA/srv2'")]
     public Task Checks_the_working_directory_against_the_allowed_directories(string folder, string? refusal)
     {
-        foreach (var name in (string[])["srv/a", "srv2/a"]) node.Write(name, "");
+        foreach (var name in (string[])["srv/a", "srv2/a"])
+            node.Write(name, "");
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "srv/out"), "../srv2");
-        return AssertRunResultAsync("folders = [\"DATA/srv\"]", Echo with { WorkingDirectory = Path.Combine(node.Data, folder) }, refusal);
+        return AssertRunResultAsync(
+            "folders = [\"DATA/srv\"]",
+            Echo with
+            {
+                WorkingDirectory = Path.Combine(node.Data, folder),
+            },
+            refusal
+        );
     }
 
     [Theory]
@@ -100,7 +163,7 @@ public sealed class AllowanceSpec : IDisposable
     public async Task Writes_no_output_file_that_a_rule_denies(string rule, string refusal)
     {
         var rules = node.CreateRules("allow." + rule);
-var run = WithOutputFile();
+        var run = WithOutputFile();
 
         Assert.StartsWith(Refused + refusal, (await node.RunAsync(rules, run)).Reason, StringComparison.Ordinal);
         await CopyAsync(run, rules);
@@ -111,8 +174,11 @@ var run = WithOutputFile();
     public async Task Writes_no_output_through_a_link()
     {
         var other = node.Write("logs/other", "as it was");
-var run = WithOutputFile();
-        var link = File.CreateSymbolicLink(Path.Combine(node.Data, "logs", run.Attempt.Id.ToString().Replace('/', '.') + ".log"), other);
+        var run = WithOutputFile();
+        var link = File.CreateSymbolicLink(
+            Path.Combine(node.Data, "logs", run.Attempt.Id.ToString().Replace('/', '.') + ".log"),
+            other
+        );
         run.Output.Append("output");
 
         await CopyAsync(run, NodeRules.Default);
@@ -124,9 +190,17 @@ var run = WithOutputFile();
     public async Task No_job_may_use_the_node_certificate()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(""));
-        var work = new HttpWork { Url = server.Url, Tls = new HttpTls(false, null, node.Write("trust/node.pem", ""), null) };
+        var work = new HttpWork
+        {
+            Url = server.Url,
+            Tls = new HttpTls(false, null, node.Write("trust/node.pem", ""), null),
+        };
 
-        Assert.Contains("no job may use the client certificate 'DATA/trust/node.pem'", (await node.RunAsync("", work)).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "no job may use the client certificate 'DATA/trust/node.pem'",
+            (await node.RunAsync("", work)).Reason,
+            StringComparison.Ordinal
+        );
         Assert.Equal(("", "ran\n"), await node.RunAsync("", Echo with { WorkingDirectory = node.Data }));
     }
 
@@ -134,10 +208,16 @@ var run = WithOutputFile();
     public void No_job_may_use_the_configured_node_key()
     {
         var key = node.Write("own.key", "");
-        var config = ConfigurationFactory.ParseString($"dcron.trust {{ certificate = own.pem, key = \"{key}\" }}").WithFallback(DcronSettings.Reference);
-        var run = Runs.Create(new HttpWork { Url = "https://example.test", Tls = new HttpTls(false, null, "copy.pem", key) });
+        var config = ConfigurationFactory
+            .ParseString($"dcron.trust {{ certificate = own.pem, key = \"{key}\" }}")
+            .WithFallback(DcronSettings.Reference);
+        var run = Runs.Create(
+            new HttpWork { Url = "https://example.test", Tls = new HttpTls(false, null, "copy.pem", key) }
+        );
 
-        Assert.Throws<NotAllowedException>(() => NodeRules.Create(RunnerSettings.Read(config), _ => null, node.Warnings.Add).Allow.CheckWork(run.Attempt));
+        Assert.Throws<NotAllowedException>(() =>
+            NodeRules.Create(RunnerSettings.Read(config), _ => null, node.Warnings.Add).Allow.CheckWork(run.Attempt)
+        );
     }
 
     [Theory]
@@ -148,18 +228,28 @@ var run = WithOutputFile();
     [InlineData("https://example.test", "https://example.test:8443/", false)]
     [InlineData("*://example.test:*", "https://example.test./a", true)]
     [InlineData("https://example.test/hooks/*", "https://example.test/hooks/%2e%2e/admin", false)]
-    public void Matches_a_URL_component_by_component(string pattern, string url, bool allowed) => Assert.Equal(
-        allowed ? null : typeof(NotAllowedException),
-        Record.Exception(() => node.CreateRules($"allow.urls = [\"{pattern}\"]").Allow.CheckUrl(new Uri(url)))?.GetType());
+    public void Matches_a_URL_component_by_component(string pattern, string url, bool allowed) =>
+        Assert.Equal(
+            allowed ? null : typeof(NotAllowedException),
+            Record
+                .Exception(() => node.CreateRules($"allow.urls = [\"{pattern}\"]").Allow.CheckUrl(new Uri(url)))
+                ?.GetType()
+        );
 
     [Fact]
     public async Task Sends_nothing_to_a_denied_URL_even_after_a_redirect()
     {
         await using var other = new OneAnswerServer(OneAnswerServer.FormatResponse(""));
-        await using var first = new OneAnswerServer(OneAnswerServer.FormatResponse("", "302 Found", $"Location: {other.Url}\r\n"));
+        await using var first = new OneAnswerServer(
+            OneAnswerServer.FormatResponse("", "302 Found", $"Location: {other.Url}\r\n")
+        );
 
         foreach (var url in (string[])[first.Url, other.Url])
-            await AssertRunResultAsync($"urls = [\"{first.Url}*\"]", new HttpWork { Url = url }, $"urls does not allow the address '{other.Url}'");
+            await AssertRunResultAsync(
+                $"urls = [\"{first.Url}*\"]",
+                new HttpWork { Url = url },
+                $"urls does not allow the address '{other.Url}'"
+            );
 
         Assert.Equal((1, 0), (first.Requests.Count, other.Requests.Count));
     }
@@ -167,18 +257,31 @@ var run = WithOutputFile();
     private Run WithOutputFile()
     {
         var run = Runs.Create(Echo);
-        return run with { Attempt = run.Attempt with { CopyOutput = [new OutputCopy(OutputPlace.File, Path.Combine(node.Data, "logs"))] } };
+        return run with
+        {
+            Attempt = run.Attempt with
+            {
+                CopyOutput = [new OutputCopy(OutputPlace.File, Path.Combine(node.Data, "logs"))],
+            },
+        };
     }
 
     private Task<WorkEnded> CopyAsync(Run run, NodeRules rules) =>
         new OutputCopier(NoLogger.Instance, TimeProvider.System, new SystemLog(Path.Combine(node.Data, "log")))
-            .CopyAsync(new WorkEnded(run.Attempt, Outcome.Failed, null, "", default, run.Output), rules.Allow, CancellationToken.None).AsTask();
+            .CopyAsync(
+                new WorkEnded(run.Attempt, Outcome.Failed, null, "", default, run.Output),
+                rules.Allow,
+                CancellationToken.None
+            )
+            .AsTask();
 
     private async Task AssertRunResultAsync(string rules, WorkSpec work, string? refusal)
     {
         var (reason, output) = await node.RunAsync($"allow {{ {rules} }}", work, "team=web");
-        if (refusal is null) Assert.Equal("", reason);
-        else Assert.StartsWith(Refused + refusal, reason, StringComparison.Ordinal);
+        if (refusal is null)
+            Assert.Equal("", reason);
+        else
+            Assert.StartsWith(Refused + refusal, reason, StringComparison.Ordinal);
         Assert.Equal(refusal is null ? "ran\n" : "", output);
     }
 }

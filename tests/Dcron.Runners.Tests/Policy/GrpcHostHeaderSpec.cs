@@ -2,7 +2,9 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Runners.Tests.Policy;
 
-/// <summary>A proxy routes a gRPC call by its Host header, so a job that could set it would get around <c>allow.urls</c>.</summary>
+/// <summary>
+/// A proxy routes a gRPC call by its Host header, so a job that could set it would get around <c>allow.urls</c>.
+/// </summary>
 public sealed class GrpcHostHeaderSpec : IDisposable
 {
     private readonly ConfiguredNode node = new();
@@ -19,10 +21,16 @@ public sealed class GrpcHostHeaderSpec : IDisposable
     {
         var connector = new CountingConnector(kind);
         var url = kind == ConnectorKind.Grpc ? "http://localhost:1/a.Service/Call" : "nats://localhost:1";
-        var work = new ConnectorWork { Connector = kind }.With("url", url).With(ConnectorWork.Header + header, "other.localhost");
+        var work = new ConnectorWork { Connector = kind }
+            .With("url", url)
+            .With(ConnectorWork.Header + header, "other.localhost");
         var rules = node.CreateRules("""allow.urls = ["http://localhost:1/*", "nats://localhost:1"]""");
 
-        var end = await RunnerSet.All(rules, connector).RunAsync(Runs.Create(work), CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
+        var end = await RunnerSet
+            .All(rules, connector)
+            .RunAsync(Runs.Create(work), CancellationToken.None)
+            .AsTask()
+            .WaitAsync(Patience, TimeProvider.System);
 
         Assert.Equal(allowed ? 1 : 0, connector.Calls);
         Assert.Matches(allowed ? "^$" : $"^not sent: work.headers.{header} ", end.Reason);

@@ -28,8 +28,11 @@ public sealed class InheritedVariablesSpec
     [InlineData("executor.inherit-environment = [\"*\", \"!AWS_*\"]", "AWS_REGION", false)]
     [InlineData("executor.inherit-environment = [DCRON_SECRET_A]", "DCRON_SECRET_A", false)]
     [InlineData("executor.inherit-environment = [OTEL_EXPORTER_OTLP_HEADERS]", "OTEL_EXPORTER_OTLP_HEADERS", false)]
-    public void A_job_inherits_what_is_listed_except_the_credentials_of_the_node(string settings, string name, bool inherited) =>
-        Assert.Equal(inherited, BuildJobEnvironment(settings, new Hashtable { [name] = "value" }).ContainsKey(name));
+    public void A_job_inherits_what_is_listed_except_the_credentials_of_the_node(
+        string settings,
+        string name,
+        bool inherited
+    ) => Assert.Equal(inherited, BuildJobEnvironment(settings, new Hashtable { [name] = "value" }).ContainsKey(name));
 
     [Theory]
     [InlineData("", null, Programs.DefaultPath)]
@@ -38,7 +41,10 @@ public sealed class InheritedVariablesSpec
     public void A_job_always_has_a_path(string settings, string? ofNode, string expected)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
-        Assert.Equal(expected, BuildJobEnvironment(settings, ofNode is null ? [] : new Hashtable { ["PATH"] = ofNode })["PATH"]);
+        Assert.Equal(
+            expected,
+            BuildJobEnvironment(settings, ofNode is null ? [] : new Hashtable { ["PATH"] = ofNode })["PATH"]
+        );
     }
 
     [Fact]
@@ -46,7 +52,7 @@ public sealed class InheritedVariablesSpec
     {
         var node = new NodeEnvironment(new Hashtable { ["A"] = "1", ["B"] = "2" });
         var first = ParseRules("executor.inherit-environment = [A]").Inherited;
-var second = ParseRules("executor.inherit-environment = [B]").Inherited;
+        var second = ParseRules("executor.inherit-environment = [B]").Inherited;
 
         node.Copy(first)["OF_A_JOB"] = "secret";
 
@@ -58,12 +64,16 @@ var second = ParseRules("executor.inherit-environment = [B]").Inherited;
     private static IReadOnlyDictionary<string, string> BuildJobEnvironment(string settings, Hashtable ofNode)
     {
         var work = new ShellWork { Command = "exit 0" };
-        return Launch.Create(work, Runs.Create(work) with { Rules = ParseRules(settings) }, new NodeEnvironment(ofNode)).Environment;
+        return Launch
+            .Create(work, Runs.Create(work) with { Rules = ParseRules(settings) }, new NodeEnvironment(ofNode))
+            .Environment;
     }
 
     private static NodeRules ParseRules(string settings)
     {
-        var config = ConfigurationFactory.ParseString($"dcron {{\nexecutor.limits.cgroup = off\n{settings}\n}}").WithFallback(DcronSettings.Reference);
+        var config = ConfigurationFactory
+            .ParseString($"dcron {{\nexecutor.limits.cgroup = off\n{settings}\n}}")
+            .WithFallback(DcronSettings.Reference);
         return NodeRules.Create(RunnerSettings.Read(config), _ => null, Assert.Fail);
     }
 }

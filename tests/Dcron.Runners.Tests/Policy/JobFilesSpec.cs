@@ -20,11 +20,16 @@ public sealed class JobFilesSpec : IDisposable
     public async Task Rejects_anything_but_a_small_regular_file(string field)
     {
         var pipe = Path.Combine(node.Data, "pipe");
-var large = node.Write("large", "");
-        using (var mkfifo = Process.Start("mkfifo", [pipe])) await mkfifo.WaitForExitAsync(TestContext.Current.CancellationToken);
-        using (var file = File.OpenWrite(large)) file.SetLength(JobFile.MaxBytes + 1);
+        var large = node.Write("large", "");
+        using (var mkfifo = Process.Start("mkfifo", [pipe]))
+            await mkfifo.WaitForExitAsync(TestContext.Current.CancellationToken);
+        using (var file = File.OpenWrite(large))
+            file.SetLength(JobFile.MaxBytes + 1);
 
-        Assert.Matches("^not sent: .*'DATA/pipe' on node n1 is empty or not a regular file", await GetFailureReasonAsync(field, pipe));
+        Assert.Matches(
+            "^not sent: .*'DATA/pipe' on node n1 is empty or not a regular file",
+            await GetFailureReasonAsync(field, pipe)
+        );
         Assert.Matches("^not sent: .*DATA/large has more than 4096 KiB", await GetFailureReasonAsync(field, large));
         Assert.Matches("^not sent: .*'DATA' is a directory", await GetFailureReasonAsync(field, node.Data));
         Assert.Null(connector.Sent);
@@ -37,22 +42,37 @@ var large = node.Write("large", "");
         // Test the secrets first, because the node has no certificate until the "trust" directory exists.
         foreach (var name in (string[])["secrets/a", "credentials/a", "journal.db", "trust/node.pem", "node.conf"])
         {
-            var link = File.CreateSymbolicLink(Path.Combine(node.Data, Path.GetRandomFileName()), node.Write(name, "private"));
-            Assert.Matches($"^not allowed on node n1: no job may use .* 'DATA/{name}'", await GetFailureReasonAsync(field, link.FullName));
+            var link = File.CreateSymbolicLink(
+                Path.Combine(node.Data, Path.GetRandomFileName()),
+                node.Write(name, "private")
+            );
+            Assert.Matches(
+                $"^not allowed on node n1: no job may use .* 'DATA/{name}'",
+                await GetFailureReasonAsync(field, link.FullName)
+            );
         }
     }
 
     [Theory]
     [InlineData("tls.caFile", "")]
-    [InlineData("credentialsFile", "not allowed on node n1: dcron.executor.allow.folders does not allow work.credentialsFile 'DATA/a'")]
+    [InlineData(
+        "credentialsFile",
+        "not allowed on node n1: dcron.executor.allow.folders does not allow work.credentialsFile 'DATA/a'"
+    )]
     public async Task Applies_the_directory_allow_list_only_to_credential_files(string field, string reason) =>
-        Assert.Equal(reason, await GetFailureReasonAsync(field, node.Write("a", "text"), "allow.folders = [\"DATA/srv\"]"));
+        Assert.Equal(
+            reason,
+            await GetFailureReasonAsync(field, node.Write("a", "text"), "allow.folders = [\"DATA/srv\"]")
+        );
 
     [Fact]
     public async Task Gives_a_connector_the_text_without_its_byte_order_mark()
     {
         Assert.Equal("", await GetFailureReasonAsync("tls.caFile", node.Write("ca.pem", "\uFEFFtext")));
-        Assert.Equal(("text", null), (connector.Sent!.FileContent("tls.caFile"), connector.Sent.FileContent("credentialsFile")));
+        Assert.Equal(
+            ("text", null),
+            (connector.Sent!.FileContent("tls.caFile"), connector.Sent.FileContent("credentialsFile"))
+        );
     }
 
     private async Task<string> GetFailureReasonAsync(string field, string path, string settings = "")
@@ -63,10 +83,19 @@ var large = node.Write("large", "");
             "caFile" => http with { Tls = new HttpTls(false, path, null, null) },
             "certificateFile" => http with { Tls = new HttpTls(false, null, path, null) },
             "keyFile" => http with { Tls = new HttpTls(false, null, node.Write("client.pem", "certificate"), path) },
-            _ => new ConnectorWork { Connector = connector.Kind }.With("url", "tls://localhost:1").With(field, path),
+            _ => new ConnectorWork { Connector = connector.Kind }
+                .With("url", "tls://localhost:1")
+                .With(field, path),
         };
-        var running = RunnerSet.All(node.CreateRules(settings), connector).RunAsync(Runs.Create(work), CancellationToken.None).AsTask();
-        return (await running.WaitAsync(Patience, TimeProvider.System)).Reason.Replace(node.Data, "DATA", StringComparison.Ordinal);
+        var running = RunnerSet
+            .All(node.CreateRules(settings), connector)
+            .RunAsync(Runs.Create(work), CancellationToken.None)
+            .AsTask();
+        return (await running.WaitAsync(Patience, TimeProvider.System)).Reason.Replace(
+            node.Data,
+            "DATA",
+            StringComparison.Ordinal
+        );
     }
 
     private sealed class RecordingConnector : IConnector

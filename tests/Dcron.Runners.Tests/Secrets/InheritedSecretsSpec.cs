@@ -12,11 +12,22 @@ public sealed class InheritedSecretsSpec
     public async Task A_sensitive_variable_of_the_node_is_masked(bool isContainer)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs sh");
-        var variables = new Hashtable { ["DB_PASSWORD"] = "pelican-4711", ["TOKEN_FILE"] = "/run/token-file", ["GREETING"] = "hello-world" };
+        var variables = new Hashtable
+        {
+            ["DB_PASSWORD"] = "pelican-4711",
+            ["TOKEN_FILE"] = "/run/token-file",
+            ["GREETING"] = "hello-world",
+        };
         var runners = new RunnerSet(new ShellRunner { Variables = new NodeEnvironment(variables) });
         var run = Runs.Create(new ShellWork { Command = "echo $DB_PASSWORD $TOKEN_FILE $GREETING" });
 
-        await runners.RunAsync(run with { Cron = isContainer ? new CronLaunch { InheritsEnvironment = true } : null }, CancellationToken.None);
+        await runners.RunAsync(
+            run with
+            {
+                Cron = isContainer ? new CronLaunch { InheritsEnvironment = true } : null,
+            },
+            CancellationToken.None
+        );
 
         Assert.Equal("*** /run/token-file hello-world\n", run.Output.ToText());
     }

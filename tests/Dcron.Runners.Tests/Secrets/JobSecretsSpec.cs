@@ -8,7 +8,8 @@ namespace Dcron.Runners.Tests.Secrets;
 
 public sealed class JobSecretsSpec : IDisposable
 {
-    private const string SecretValue = "horse \"battery\"/staple&1", SecretReference = "${secret:db-password}";
+    private const string SecretValue = "horse \"battery\"/staple&1",
+        SecretReference = "${secret:db-password}";
 
     private readonly ConfiguredNode node = new();
 
@@ -18,10 +19,17 @@ public sealed class JobSecretsSpec : IDisposable
     public async Task A_process_receives_the_secret_and_its_output_is_masked()
     {
         node.Write("secrets/db-password", SecretValue + "\n");
-        var work = Shell("""echo "$S|$1|$(cat)|"'${secret:db-password}' | tee got""") with { Arguments = ["-p" + SecretReference], Stdin = SecretReference };
+        var work = Shell("""echo "$S|$1|$(cat)|"'${secret:db-password}' | tee got""") with
+        {
+            Arguments = ["-p" + SecretReference],
+            Stdin = SecretReference,
+        };
 
         Assert.Equal(("", $"***|-p***|***|{SecretReference}\n"), await node.RunAsync("", work));
-        Assert.Equal($"{SecretValue}|-p{SecretValue}|{SecretValue}|{SecretReference}\n", File.ReadAllText(Path.Combine(node.Data, "got")));
+        Assert.Equal(
+            $"{SecretValue}|-p{SecretValue}|{SecretValue}|{SecretReference}\n",
+            File.ReadAllText(Path.Combine(node.Data, "got"))
+        );
     }
 
     [Fact]
@@ -30,7 +38,16 @@ public sealed class JobSecretsSpec : IDisposable
         node.Write("secrets/db-password", SecretValue);
         await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse($"you said {SecretValue}"));
 
-        var (_, output) = await node.RunAsync("", new HttpWork { Url = server.Url, Headers = ConfiguredNode.ParsePairs("X-Key=" + SecretReference), Body = SecretReference, Verbose = true });
+        var (_, output) = await node.RunAsync(
+            "",
+            new HttpWork
+            {
+                Url = server.Url,
+                Headers = ConfiguredNode.ParsePairs("X-Key=" + SecretReference),
+                Body = SecretReference,
+                Verbose = true,
+            }
+        );
 
         Assert.Equal((SecretValue, SecretValue), (server.Requests[0].Headers["X-Key"], server.Requests[0].Body));
         Assert.Contains("X-Key: ***\n", output, StringComparison.Ordinal);
@@ -41,7 +58,14 @@ public sealed class JobSecretsSpec : IDisposable
     public async Task Masks_the_secret_in_a_failure_reason()
     {
         node.Write("secrets/db-password", SecretValue);
-        var (reason, _) = await node.RunAsync("", new ShellWork { Arguments = ["nothing"], Environment = ConfiguredNode.ParsePairs("PATH=" + SecretReference) });
+        var (reason, _) = await node.RunAsync(
+            "",
+            new ShellWork
+            {
+                Arguments = ["nothing"],
+                Environment = ConfiguredNode.ParsePairs("PATH=" + SecretReference),
+            }
+        );
         Assert.EndsWith("(PATH is ***)", reason, StringComparison.Ordinal);
     }
 
@@ -50,10 +74,16 @@ public sealed class JobSecretsSpec : IDisposable
     {
         const string warned = "\n\n[the secret 'db-password' has fewer than 8 characters, and is not masked]\n";
         var echo = Shell("echo $S");
-        Assert.StartsWith("not started: node n1 has no secret 'db-password'; write", (await node.RunAsync("", echo)).Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "not started: node n1 has no secret 'db-password'; write",
+            (await node.RunAsync("", echo)).Reason,
+            StringComparison.Ordinal
+        );
         node.Variables["DCRON_SECRET_DB_PASSWORD"] = "third";
         Assert.Equal(("", "third" + warned), await node.RunAsync("", echo));
-        node.Variables["CREDENTIALS_DIRECTORY"] = Path.GetDirectoryName(node.Write("credentials/db-password", "second"))!;
+        node.Variables["CREDENTIALS_DIRECTORY"] = Path.GetDirectoryName(
+            node.Write("credentials/db-password", "second")
+        )!;
         Assert.Equal(("", "second" + warned), await node.RunAsync("", echo));
         node.Write("vault/db-password", "first");
         Assert.Equal(("", "first" + warned), await node.RunAsync("secrets-dir = \"DATA/vault\"", echo));
@@ -99,7 +129,10 @@ public sealed class JobSecretsSpec : IDisposable
     public async Task Leaves_text_that_is_not_a_secret_reference_unchanged()
     {
         const string script = "${secret:-none} ${secret:0:4} $${HOME} ${secret:../x} ";
-        Assert.Equal(("", script + SecretReference), await node.RunAsync("", new ShellWork { Command = "cat", Stdin = script + "$" + SecretReference }));
+        Assert.Equal(
+            ("", script + SecretReference),
+            await node.RunAsync("", new ShellWork { Command = "cat", Stdin = script + "$" + SecretReference })
+        );
     }
 
     [Theory]
@@ -108,31 +141,52 @@ public sealed class JobSecretsSpec : IDisposable
     [InlineData("2: second line\r\n", @"^2: \*{3}\r\n$")]
     [InlineData("cut: horse \"batt", @"^cut: \*{3}$")]
     [InlineData("a horse", "^a horse$")]
-    public void Masks_encoded_multi_line_and_truncated_forms_of_a_secret(string text, string shown) => Assert.Matches(shown, SecretMask.Hide(SecretForms.Generate([SecretValue, "first\nsecond line\n"]), text));
+    public void Masks_encoded_multi_line_and_truncated_forms_of_a_secret(string text, string shown) =>
+        Assert.Matches(shown, SecretMask.Hide(SecretForms.Generate([SecretValue, "first\nsecond line\n"]), text));
 
     [Theory]
     [InlineData("")]
     [InlineData(":")]
     [InlineData("a:")]
-    public void Masks_base64_wherever_the_secret_begins(string before) => Assert.Matches(
-        @"^.{0,3}\*{3}.{0,4}$", SecretMask.Hide(SecretForms.Generate([SecretValue]), Convert.ToBase64String(Encoding.UTF8.GetBytes(before + SecretValue + "\n"))));
+    public void Masks_base64_wherever_the_secret_begins(string before) =>
+        Assert.Matches(
+            @"^.{0,3}\*{3}.{0,4}$",
+            SecretMask.Hide(
+                SecretForms.Generate([SecretValue]),
+                Convert.ToBase64String(Encoding.UTF8.GetBytes(before + SecretValue + "\n"))
+            )
+        );
 
     [Fact]
     public void Masking_does_not_depend_on_how_the_output_is_chunked()
     {
         var forms = SecretForms.Generate(["abababab", "ababcdcdä"]);
-        Gen.Select(Gen.Int[0, 3].Select(i => new[] { "ab", "abab", "cdcdä", "x" }[i]).Array[0, 30], Gen.Int[1, 12]).Seeded().Sample((words, size) =>
-        {
-            var text = string.Concat(words);
-var mask = new SecretMask(forms);
-            var pieces = Encoding.UTF8.GetBytes(text).Chunk(size).SelectMany(piece => mask.Process(piece).ToArray()).ToList();
-            var shown = Encoding.UTF8.GetString([.. pieces, .. mask.Flush()]);
+        Gen.Select(Gen.Int[0, 3].Select(i => new[] { "ab", "abab", "cdcdä", "x" }[i]).Array[0, 30], Gen.Int[1, 12])
+            .Seeded()
+            .Sample(
+                (words, size) =>
+                {
+                    var text = string.Concat(words);
+                    var mask = new SecretMask(forms);
+                    var pieces = Encoding
+                        .UTF8.GetBytes(text)
+                        .Chunk(size)
+                        .SelectMany(piece => mask.Process(piece).ToArray())
+                        .ToList();
+                    var shown = Encoding.UTF8.GetString([.. pieces, .. mask.Flush()]);
 
-            Assert.Equal(SecretMask.Hide(forms, text), shown);
-            Assert.DoesNotMatch("abababab|ababcdcdä", shown);
-            Assert.Equal(text.Count(c => c == 'x'), shown.Count(c => c == 'x'));
-        });
+                    Assert.Equal(SecretMask.Hide(forms, text), shown);
+                    Assert.DoesNotMatch("abababab|ababcdcdä", shown);
+                    Assert.Equal(text.Count(c => c == 'x'), shown.Count(c => c == 'x'));
+                }
+            );
     }
 
-    private ShellWork Shell(string command) => new() { Command = command, Environment = ConfiguredNode.ParsePairs("S=" + SecretReference), WorkingDirectory = node.Data };
+    private ShellWork Shell(string command) =>
+        new()
+        {
+            Command = command,
+            Environment = ConfiguredNode.ParsePairs("S=" + SecretReference),
+            WorkingDirectory = node.Data,
+        };
 }

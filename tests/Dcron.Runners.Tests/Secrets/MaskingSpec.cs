@@ -10,7 +10,14 @@ public sealed class MaskingSpec : IDisposable
 {
     // Every run of letters is too short to be masked on its own, so any "zq" in the output is a leak.
     private static readonly string[] Secrets =
-        ["zq1'zq2''zq3", "zq1$zq2`zq3\"zq4\\zq5", "zq1 zq2&zq3(zq4)*!#~", "zq1\tzq2\nzq3'\e\u0001zq4", "zq1äzq2€zq3 '", "'zq1 zq2 zq3\\"];
+    [
+        "zq1'zq2''zq3",
+        "zq1$zq2`zq3\"zq4\\zq5",
+        "zq1 zq2&zq3(zq4)*!#~",
+        "zq1\tzq2\nzq3'\e\u0001zq4",
+        "zq1äzq2€zq3 '",
+        "'zq1 zq2 zq3\\",
+    ];
 
     private readonly ConfiguredNode node = new();
 
@@ -18,15 +25,29 @@ public sealed class MaskingSpec : IDisposable
 
     [Theory]
     [InlineData("/bin/sh", "set -x; : \"$S\"; set +x; export -p | grep -A1 ' S='; set | grep -A1 ^S=")]
-    [InlineData("/bin/bash", "set -x; : \"$S\"; A=$S; set +x; declare -p S; printf '%q\\n' \"$S\" \"${S@Q}\"; echo \"${S@Q}\"")]
-    [InlineData("/bin/bash", "LC_ALL=C; set -x; : \"$S\"; set +x; declare -p S; printf '%q\\n' \"$S\"; env LC_ALL=C printf '%q\\n' \"$S\"")]
+    [InlineData(
+        "/bin/bash",
+        "set -x; : \"$S\"; A=$S; set +x; declare -p S; printf '%q\\n' \"$S\" \"${S@Q}\"; echo \"${S@Q}\""
+    )]
+    [InlineData(
+        "/bin/bash",
+        "LC_ALL=C; set -x; : \"$S\"; set +x; declare -p S; printf '%q\\n' \"$S\"; env LC_ALL=C printf '%q\\n' \"$S\""
+    )]
     public async Task Masks_every_quoting_of_real_shells(string shell, string command)
     {
         Assert.SkipUnless(File.Exists(shell), $"needs {shell}");
         foreach (var secret in Secrets)
         {
             node.Variables["DCRON_SECRET_A"] = secret;
-            var (reason, output) = await node.RunAsync("", new ShellWork { Shell = shell, Command = command, Environment = ConfiguredNode.ParsePairs("S=${secret:a}") });
+            var (reason, output) = await node.RunAsync(
+                "",
+                new ShellWork
+                {
+                    Shell = shell,
+                    Command = command,
+                    Environment = ConfiguredNode.ParsePairs("S=${secret:a}"),
+                }
+            );
 
             Assert.Equal("", reason);
             Assert.Contains("***", output, StringComparison.Ordinal);
@@ -39,7 +60,8 @@ public sealed class MaskingSpec : IDisposable
     {
         Func<string, string>[] quotings =
         [
-            text => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'", text => $"'{text.Replace("'", "'\"'\"'", StringComparison.Ordinal)}'",
+            text => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'",
+            text => $"'{text.Replace("'", "'\"'\"'", StringComparison.Ordinal)}'",
             text => string.Concat(text.Select(c => char.IsLetterOrDigit(c) ? $"{c}" : $"\\{c}")),
         ];
         var random = new Random(1);
@@ -48,14 +70,23 @@ public sealed class MaskingSpec : IDisposable
             var secret = $"zq{string.Join("zq", random.GetItems("'\"\\$ ;&".ToCharArray(), 4))}zq";
             var text = random.GetItems(quotings, random.Next(3)).Aggregate(secret, (quoted, quote) => quote(quoted));
             var mask = new SecretMask(SecretForms.Generate([secret]));
-            var pieces = Encoding.UTF8.GetBytes($"<{text}>").Chunk(random.Next(1, 10)).SelectMany(piece => mask.Process(piece).ToArray()).ToList();
+            var pieces = Encoding
+                .UTF8.GetBytes($"<{text}>")
+                .Chunk(random.Next(1, 10))
+                .SelectMany(piece => mask.Process(piece).ToArray())
+                .ToList();
             Assert.Matches(@"^<\W*\*{3}\W*>$", Encoding.UTF8.GetString([.. pieces, .. mask.Flush()]));
         }
     }
 
     [Fact]
     public void Does_not_buffer_an_endless_run_of_quotes() =>
-        Assert.Equal(1001, new SecretMask(SecretForms.Generate(["password"])).Process(Encoding.UTF8.GetBytes("p" + new string('\'', 1000))).Length);
+        Assert.Equal(
+            1001,
+            new SecretMask(SecretForms.Generate(["password"]))
+                .Process(Encoding.UTF8.GetBytes("p" + new string('\'', 1000)))
+                .Length
+        );
 
     [Theory]
     [InlineData("postgres://shop:hunter2%2Fx@db.example.org/shop", "hunter2/x")]
@@ -76,7 +107,10 @@ public sealed class MaskingSpec : IDisposable
     [InlineData("host: db.example.org\npassword: hunter2x\n", "hunter2x")]
     [InlineData("hunter/2+x", "hunter%2f2%2bx")]
     public void Masks_the_password_inside_a_secret_and_not_its_host(string secret, string printed) =>
-        Assert.Equal("<***> <db.example.org>", SecretMask.Hide(SecretForms.Generate([secret]), $"<{printed}> <db.example.org>"));
+        Assert.Equal(
+            "<***> <db.example.org>",
+            SecretMask.Hide(SecretForms.Generate([secret]), $"<{printed}> <db.example.org>")
+        );
 
     [Theory]
     [InlineData("DCRON_INPUT_DB_PASSWORD", "***")]
@@ -84,8 +118,18 @@ public sealed class MaskingSpec : IDisposable
     [InlineData("PGPASSWORD", "***")]
     [InlineData("TOKEN_FILE", "some-value")]
     [InlineData("DCRON_INPUT_PARTITION_KEY", "some-value")]
-    public async Task Masks_an_input_or_variable_with_a_sensitive_name(string name, string shown) => Assert.Equal(
-        ("", shown + "\n"), await node.RunAsync("", new ShellWork { Command = $"echo ${name}", Environment = ConfiguredNode.ParsePairs($"{name}=some-value") }));
+    public async Task Masks_an_input_or_variable_with_a_sensitive_name(string name, string shown) =>
+        Assert.Equal(
+            ("", shown + "\n"),
+            await node.RunAsync(
+                "",
+                new ShellWork
+                {
+                    Command = $"echo ${name}",
+                    Environment = ConfiguredNode.ParsePairs($"{name}=some-value"),
+                }
+            )
+        );
 
     [Theory]
     [InlineData("some-value", "***\n")]
@@ -93,10 +137,19 @@ public sealed class MaskingSpec : IDisposable
     [InlineData("", "\n")]
     public async Task Masks_a_secret_input_or_warns_that_it_is_too_short(string value, string shown)
     {
-        var given = new RunOverrides(ConfiguredNode.ParsePairs($"DCRON_INPUT_PIN={value}"), []) { SecretInputs = ["DCRON_INPUT_PIN"] };
+        var given = new RunOverrides(ConfiguredNode.ParsePairs($"DCRON_INPUT_PIN={value}"), [])
+        {
+            SecretInputs = ["DCRON_INPUT_PIN"],
+        };
         var run = Runs.Create(given.Apply(new ShellWork { Command = "echo $DCRON_INPUT_PIN" }));
 
-        var ended = await node.RunAsync(node.CreateRules(""), run with { Attempt = run.Attempt with { Request = new RunRequest(false, given.Masked()) } });
+        var ended = await node.RunAsync(
+            node.CreateRules(""),
+            run with
+            {
+                Attempt = run.Attempt with { Request = new RunRequest(false, given.Masked()) },
+            }
+        );
 
         Assert.Equal(("", shown), ended);
     }
@@ -108,7 +161,13 @@ public sealed class MaskingSpec : IDisposable
     public async Task Masks_a_secret_in_output_of_another_encoding(string encoding, bool marked)
     {
         node.Variables["DCRON_SECRET_A"] = "zq1äzq2€zq3";
-        var work = new ShellWork { Command = "echo \"$S\"", Environment = ConfiguredNode.ParsePairs("S=${secret:a}"), OutputEncoding = encoding, MarkStderr = marked };
+        var work = new ShellWork
+        {
+            Command = "echo \"$S\"",
+            Environment = ConfiguredNode.ParsePairs("S=${secret:a}"),
+            OutputEncoding = encoding,
+            MarkStderr = marked,
+        };
 
         Assert.Equal(("", "***\n"), await node.RunAsync("", work));
     }
@@ -117,20 +176,39 @@ public sealed class MaskingSpec : IDisposable
     public async Task Masks_a_secret_in_a_response_with_the_wrong_charset()
     {
         node.Variables["DCRON_SECRET_A"] = "zq1äzq2€zq3";
-        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("<zq1äzq2€zq3>", "200 OK", "Content-Type: text/plain; charset=iso-8859-1\r\n"));
+        await using var server = new OneAnswerServer(
+            OneAnswerServer.FormatResponse(
+                "<zq1äzq2€zq3>",
+                "200 OK",
+                "Content-Type: text/plain; charset=iso-8859-1\r\n"
+            )
+        );
 
-        Assert.EndsWith("<***>", (await node.RunAsync("", new HttpWork { Url = server.Url, Body = "${secret:a}" })).Output, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "<***>",
+            (await node.RunAsync("", new HttpWork { Url = server.Url, Body = "${secret:a}" })).Output,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task Verbose_output_shows_only_harmless_headers_of_the_job()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("", "200 OK", "x-signature: hush\r\nServer: mock\r\n"));
-        var work = new HttpWork { Url = server.Url, Verbose = true, Headers = ConfiguredNode.ParsePairs("X-Api-Key=hush", "X-Signature=hush", "Accept=text/plain") };
+        await using var server = new OneAnswerServer(
+            OneAnswerServer.FormatResponse("", "200 OK", "x-signature: hush\r\nServer: mock\r\n")
+        );
+        var work = new HttpWork
+        {
+            Url = server.Url,
+            Verbose = true,
+            Headers = ConfiguredNode.ParsePairs("X-Api-Key=hush", "X-Signature=hush", "Accept=text/plain"),
+        };
 
         var (_, output) = await node.RunAsync("", work);
 
         Assert.DoesNotContain("hush", output, StringComparison.Ordinal);
-        Assert.All(["X-Api-Key: ***\n", "Accept: text/plain\n", "Server: mock\n"], line => Assert.Contains(line, output, StringComparison.Ordinal));
+        Assert.All(["X-Api-Key: ***\n", "Accept: text/plain\n", "Server: mock\n"], line =>
+            Assert.Contains(line, output, StringComparison.Ordinal)
+        );
     }
 }

@@ -19,35 +19,92 @@ public sealed class CronEnvironmentSpec : IDisposable
     public void A_crontab_line_gets_cron_variables_and_none_from_the_node()
     {
         var own = Account.FindNodeUser()!;
-        var work = new ShellWork { Command = "env", User = own.Name, Environment = ConfiguredNode.ParsePairs("LOGNAME=other", "A=1") };
+        var work = new ShellWork
+        {
+            Command = "env",
+            User = own.Name,
+            Environment = ConfiguredNode.ParsePairs("LOGNAME=other", "A=1"),
+        };
 
-        var launch = Launch.Create(work, Runs.Create(work) with { Cron = DefaultCronLaunch }, new NodeEnvironment(new Hashtable { ["LANG"] = "C", ["PATH"] = "/node" }));
+        var launch = Launch.Create(
+            work,
+            Runs.Create(work) with
+            {
+                Cron = DefaultCronLaunch,
+            },
+            new NodeEnvironment(new Hashtable { ["LANG"] = "C", ["PATH"] = "/node" })
+        );
 
         Assert.Equal(
-            ConfiguredNode.ParsePairs("A=1", $"HOME={own.Home}", $"LOGNAME={own.Name}", "PATH=/usr/bin:/bin", "SHELL=/bin/sh").ToDictionary(),
-            launch.Environment.Where(variable => !variable.Key.StartsWith("DCRON_", StringComparison.Ordinal)).ToDictionary());
+            ConfiguredNode
+                .ParsePairs("A=1", $"HOME={own.Home}", $"LOGNAME={own.Name}", "PATH=/usr/bin:/bin", "SHELL=/bin/sh")
+                .ToDictionary(),
+            launch
+                .Environment.Where(variable => !variable.Key.StartsWith("DCRON_", StringComparison.Ordinal))
+                .ToDictionary()
+        );
     }
 
     [Fact]
     public void Passes_a_containers_environment_without_credentials_to_a_user_without_a_name()
     {
-        var work = new ShellWork { Command = "env", User = "54321", WorkingDirectory = "~", Environment = ConfiguredNode.ParsePairs("B=file") };
-        var rules = NodeRules.Create(new RunnerOptions { InheritEnvironment = ["PATH"], CredentialVariables = ["TOKEN"] }, _ => null, _ => { });
-        var variables = new Hashtable { ["A"] = "node", ["B"] = "node", ["TOKEN"] = "hidden", ["DCRON__STORE"] = "hidden" };
+        var work = new ShellWork
+        {
+            Command = "env",
+            User = "54321",
+            WorkingDirectory = "~",
+            Environment = ConfiguredNode.ParsePairs("B=file"),
+        };
+        var rules = NodeRules.Create(
+            new RunnerOptions { InheritEnvironment = ["PATH"], CredentialVariables = ["TOKEN"] },
+            _ => null,
+            _ => { }
+        );
+        var variables = new Hashtable
+        {
+            ["A"] = "node",
+            ["B"] = "node",
+            ["TOKEN"] = "hidden",
+            ["DCRON__STORE"] = "hidden",
+        };
 
-        var launch = Launch.Create(work, Runs.Create(work) with { Cron = DefaultCronLaunch with { InheritsEnvironment = true }, Rules = rules }, new NodeEnvironment(variables));
+        var launch = Launch.Create(
+            work,
+            Runs.Create(work) with
+            {
+                Cron = DefaultCronLaunch with { InheritsEnvironment = true },
+                Rules = rules,
+            },
+            new NodeEnvironment(variables)
+        );
 
-        Assert.Equal(("node", "file", Environment.CurrentDirectory), (launch.Environment["A"], launch.Environment["B"], launch.WorkingDirectory));
+        Assert.Equal(
+            ("node", "file", Environment.CurrentDirectory),
+            (launch.Environment["A"], launch.Environment["B"], launch.WorkingDirectory)
+        );
         Assert.DoesNotContain("hidden", launch.Environment.Values);
     }
 
     [Fact]
     public async Task Runs_only_watched_lines_on_a_node_that_cannot_open_PAM_sessions()
     {
-        var work = new ShellWork { Command = "umask; pwd", User = Environment.UserName, Pam = true, Environment = ConfiguredNode.ParsePairs("HOME=/usr") };
+        var work = new ShellWork
+        {
+            Command = "umask; pwd",
+            User = Environment.UserName,
+            Pam = true,
+            Environment = ConfiguredNode.ParsePairs("HOME=/usr"),
+        };
 
-        Assert.Equal(("", "0022\n/usr\n"), await node.RunAsync(node.CreateRules(""), Runs.Create(work) with { Cron = DefaultCronLaunch }));
-        Assert.StartsWith("not started: node n1 cannot open a PAM session", (await node.RunAsync("", work)).Reason, StringComparison.Ordinal);
+        Assert.Equal(
+            ("", "0022\n/usr\n"),
+            await node.RunAsync(node.CreateRules(""), Runs.Create(work) with { Cron = DefaultCronLaunch })
+        );
+        Assert.StartsWith(
+            "not started: node n1 cannot open a PAM session",
+            (await node.RunAsync("", work)).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -56,8 +113,22 @@ public sealed class CronEnvironmentSpec : IDisposable
     public async Task Substitutes_secrets_only_for_a_crontab_that_may_use_them(bool mayUseSecrets, string output)
     {
         node.Write("secrets/db", "correct-horse");
-        var work = new ShellWork { Command = "echo $A | tr a-z A-Z", User = Environment.UserName, Environment = ConfiguredNode.ParsePairs("A=${secret:db}") };
+        var work = new ShellWork
+        {
+            Command = "echo $A | tr a-z A-Z",
+            User = Environment.UserName,
+            Environment = ConfiguredNode.ParsePairs("A=${secret:db}"),
+        };
 
-        Assert.Equal(("", output), await node.RunAsync(node.CreateRules(""), Runs.Create(work) with { Cron = DefaultCronLaunch with { MayUseSecrets = mayUseSecrets } }));
+        Assert.Equal(
+            ("", output),
+            await node.RunAsync(
+                node.CreateRules(""),
+                Runs.Create(work) with
+                {
+                    Cron = DefaultCronLaunch with { MayUseSecrets = mayUseSecrets },
+                }
+            )
+        );
     }
 }

@@ -18,9 +18,15 @@ public sealed class CronMailSpec : IDisposable
     private CronLaunch cronLaunch;
     private string user = Environment.UserName;
 
-    public CronMailSpec() => cronLaunch = new CronLaunch { Sendmail = WriteFakeSendmail("{ echo \"$@\"; cat; } >mail"), MayUseSecrets = true };
+    public CronMailSpec() =>
+        cronLaunch = new CronLaunch
+        {
+            Sendmail = WriteFakeSendmail("{ echo \"$@\"; cat; } >mail"),
+            MayUseSecrets = true,
+        };
 
-    private string? Mail => Path.Combine(node.Data, "mail") is var file && File.Exists(file) ? File.ReadAllText(file) : null;
+    private string? Mail =>
+        Path.Combine(node.Data, "mail") is var file && File.Exists(file) ? File.ReadAllText(file) : null;
 
     public void Dispose() => node.Dispose();
 
@@ -28,7 +34,8 @@ public sealed class CronMailSpec : IDisposable
     public async Task Mails_the_output_of_a_success_to_the_owner()
     {
         Assert.Equal(("", "disk is full\n"), await RunAsync("echo disk is full", "HOME=/"));
-        Assert.Equal($"""
+        Assert.Equal(
+            $"""
             -FCronDaemon -i -B8BITMIME -oem {user}
             From: root (Cron Daemon)
             To: {user}
@@ -43,7 +50,9 @@ public sealed class CronMailSpec : IDisposable
 
             disk is full
 
-            """, Mail);
+            """,
+            Mail
+        );
     }
 
     [Theory]
@@ -62,7 +71,12 @@ public sealed class CronMailSpec : IDisposable
     [InlineData("echo report", "MAILTO=", false, false)]
     [InlineData("echo report", "MAILTO=ops", true, false)]
     [InlineData("echo report; false", "MAILTO=ops", true, true)]
-    public async Task Mails_only_non_empty_output_as_MAILTO_and_the_failure_filter_allow(string command, string variable, bool onlyFailures, bool isMailed)
+    public async Task Mails_only_non_empty_output_as_MAILTO_and_the_failure_filter_allow(
+        string command,
+        string variable,
+        bool onlyFailures,
+        bool isMailed
+    )
     {
         cronLaunch = cronLaunch with { MailsOnlyFailures = onlyFailures };
         Assert.DoesNotContain("mailed", (await RunAsync(command, variable)).Output, StringComparison.Ordinal);
@@ -84,7 +98,11 @@ public sealed class CronMailSpec : IDisposable
     [InlineData(",")]
     public async Task Rejects_an_invalid_recipient(string to)
     {
-        Assert.Contains("not mailed: a recipient is invalid", (await RunAsync("echo report", $"MAILTO={to}")).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "not mailed: a recipient is invalid",
+            (await RunAsync("echo report", $"MAILTO={to}")).Output,
+            StringComparison.Ordinal
+        );
         Assert.Null(Mail);
     }
 
@@ -125,7 +143,10 @@ public sealed class CronMailSpec : IDisposable
     public async Task Notes_a_failing_or_missing_sendmail_without_failing_the_job()
     {
         WriteFakeSendmail("echo queue is full >&2; exit 75");
-        Assert.Equal(("", "report\n\n[the output was not mailed: sendmail failed (exit code 75) queue is full]\n"), await RunAsync("echo report"));
+        Assert.Equal(
+            ("", "report\n\n[the output was not mailed: sendmail failed (exit code 75) queue is full]\n"),
+            await RunAsync("echo report")
+        );
 
         File.Delete(cronLaunch.Sendmail!);
         var (reason, output) = await RunAsync("echo report");
@@ -140,14 +161,21 @@ public sealed class CronMailSpec : IDisposable
         WriteFakeSendmail("echo $$ >mail; exec sleep 600");
         var running = RunAsync("seq 30000");
         await Runs.Until(() => Mail is { Length: > 0 }, "sendmail runs");
-        await Runs.Until(() =>
-        {
-            clock.Advance(MailDelivery.ResultWait / 10);
-            return running.IsCompleted;
-        }, "the attempt ends");
+        await Runs.Until(
+            () =>
+            {
+                clock.Advance(MailDelivery.ResultWait / 10);
+                return running.IsCompleted;
+            },
+            "the attempt ends"
+        );
 
         Assert.Equal("", (await running).Reason);
-        Assert.EndsWith("sendmail is still running; check the mail log]\n", (await running).Output, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "sendmail is still running; check the mail log]\n",
+            (await running).Output,
+            StringComparison.Ordinal
+        );
         clock.Advance(MailDelivery.Timeout);
         await Runs.Until(() => ProcessIdentity.Find(int.Parse(Mail!)) is null, "sendmail is killed");
     }
@@ -160,7 +188,18 @@ public sealed class CronMailSpec : IDisposable
     }
 
     private Run CreateRun(string command, params string[] variables) =>
-        Runs.Create(new ShellWork { Command = command, User = user, Environment = ConfiguredNode.ParsePairs(variables) }) with { Cron = cronLaunch, Clock = clock };
+        Runs.Create(
+            new ShellWork
+            {
+                Command = command,
+                User = user,
+                Environment = ConfiguredNode.ParsePairs(variables),
+            }
+        ) with
+        {
+            Cron = cronLaunch,
+            Clock = clock,
+        };
 
     private Task<(string Reason, string Output)> RunAsync(string command, params string[] variables) =>
         node.RunAsync(node.CreateRules(""), CreateRun(command, variables));

@@ -18,11 +18,18 @@ public sealed class LaunchSpec
     {
         var environment = CreateLaunch(new ShellWork { Command = "date" }).Environment;
 
-        Assert.Equal((NodeAccount.Home, NodeAccount.Name, NodeAccount.Name, "/bin/sh"), (environment["HOME"], environment["USER"], environment["LOGNAME"], environment["SHELL"]));
+        Assert.Equal(
+            (NodeAccount.Home, NodeAccount.Name, NodeAccount.Name, "/bin/sh"),
+            (environment["HOME"], environment["USER"], environment["LOGNAME"], environment["SHELL"])
+        );
     }
 
     [Fact]
-    public void Keeps_variables_inherited_from_the_node() => Assert.Equal("/srv", CreateLaunch(new ShellWork { Command = "date" }, new Hashtable { ["HOME"] = "/srv" }).Environment["HOME"]);
+    public void Keeps_variables_inherited_from_the_node() =>
+        Assert.Equal(
+            "/srv",
+            CreateLaunch(new ShellWork { Command = "date" }, new Hashtable { ["HOME"] = "/srv" }).Environment["HOME"]
+        );
 
     [Fact]
     public void Starts_in_the_home_directory_if_the_working_directory_is_a_tilde()
@@ -38,9 +45,19 @@ public sealed class LaunchSpec
     {
         var work = new ShellWork { Command = "date", WorkingDirectory = "~/." };
 
-        if (Directory.Exists(NodeAccount.Home)) Assert.Equal(Path.GetFullPath(NodeAccount.Home).TrimEnd('/'), CreateLaunch(work).WorkingDirectory.TrimEnd('/'));
-        else Assert.Contains("does not exist", Assert.Throws<CannotStartException>(() => CreateLaunch(work)).Message, StringComparison.Ordinal);
+        if (Directory.Exists(NodeAccount.Home))
+            Assert.Equal(
+                Path.GetFullPath(NodeAccount.Home).TrimEnd('/'),
+                CreateLaunch(work).WorkingDirectory.TrimEnd('/')
+            );
+        else
+            Assert.Contains(
+                "does not exist",
+                Assert.Throws<CannotStartException>(() => CreateLaunch(work)).Message,
+                StringComparison.Ordinal
+            );
     }
 
-    private static Launch CreateLaunch(ShellWork work, Hashtable? node = null) => Launch.Create(work, Runs.Create(work), new NodeEnvironment(node ?? []));
+    private static Launch CreateLaunch(ShellWork work, Hashtable? node = null) =>
+        Launch.Create(work, Runs.Create(work), new NodeEnvironment(node ?? []));
 }

@@ -27,7 +27,8 @@ public sealed class NodeRestartsSpec
     [Fact]
     public void Gives_up_at_the_fifth_failure_in_a_row()
     {
-        for (var failure = 1; failure < 5; failure++) Assert.NotNull(restarts.GetRestartDelay(KilledExitCode, ShortUptime, wasRequested: false));
+        for (var failure = 1; failure < 5; failure++)
+            Assert.NotNull(restarts.GetRestartDelay(KilledExitCode, ShortUptime, wasRequested: false));
 
         Assert.Null(restarts.GetRestartDelay(KilledExitCode, ShortUptime, wasRequested: false));
     }
@@ -38,7 +39,8 @@ public sealed class NodeRestartsSpec
         for (var round = 0; round < 20; round++)
         {
             Assert.NotNull(restarts.GetRestartDelay(76, NodeRestarts.StableAfter, wasRequested: false));
-            for (var request = 0; request < 10; request++) Assert.NotNull(restarts.GetRestartDelay(0, ShortUptime, wasRequested: true));
+            for (var request = 0; request < 10; request++)
+                Assert.NotNull(restarts.GetRestartDelay(0, ShortUptime, wasRequested: true));
         }
     }
 }

@@ -6,7 +6,9 @@ using Dcron.Runners.Shell.Pam;
 
 namespace Dcron.Runners.Tests.Shell;
 
-/// <summary>A runner whose PAM wrapper sees a temporary /etc/pam.d in a private mount namespace, and cannot raise a hard limit.</summary>
+/// <summary>
+/// A runner whose PAM wrapper sees a temporary /etc/pam.d in a private mount namespace, and cannot raise a hard limit.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class PamMachine : IDisposable
 {
@@ -17,7 +19,20 @@ internal sealed class PamMachine : IDisposable
         Assert.SkipUnless(OperatingSystem.IsLinux() && Account.NodeIsRoot, "needs root on Linux");
         Node = new ConfiguredNode();
         var services = Directory.CreateDirectory(Path.Combine(Node.Data, "pam.d")).FullName;
-        Runner = new ShellRunner { PamWrapper = ["/usr/bin/unshare", "--mount", "sh", "-c", Script, services, .. OwnProgram.CommandLine, PamProgram.Verb] };
+        Runner = new ShellRunner
+        {
+            PamWrapper =
+            [
+                "/usr/bin/unshare",
+                "--mount",
+                "sh",
+                "-c",
+                Script,
+                services,
+                .. OwnProgram.CommandLine,
+                PamProgram.Verb,
+            ],
+        };
     }
 
     public ConfiguredNode Node { get; }
@@ -26,12 +41,17 @@ internal sealed class PamMachine : IDisposable
 
     /// <summary>Writes a PAM service file that permits everything the given lines do not deny.</summary>
     public void WriteService(string lines = "", string name = "cron") =>
-        Node.Write($"pam.d/{name}", $"auth required pam_permit.so\naccount required pam_permit.so\nsession required pam_permit.so\n{lines}\n");
+        Node.Write(
+            $"pam.d/{name}",
+            $"auth required pam_permit.so\naccount required pam_permit.so\nsession required pam_permit.so\n{lines}\n"
+        );
 
     /// <summary>Returns a PAM line that runs a script when the session opens and closes.</summary>
-    public string WriteSessionHook(string script) => $"session required pam_exec.so /bin/sh {Node.Write("hook", $"cd {Node.Data}\n{script}")}";
+    public string WriteSessionHook(string script) =>
+        $"session required pam_exec.so /bin/sh {Node.Write("hook", $"cd {Node.Data}\n{script}")}";
 
-    public string Read(string name) => Path.Combine(Node.Data, name) is var file && File.Exists(file) ? File.ReadAllText(file) : "";
+    public string Read(string name) =>
+        Path.Combine(Node.Data, name) is var file && File.Exists(file) ? File.ReadAllText(file) : "";
 
     public void Dispose() => Node.Dispose();
 
@@ -39,6 +59,7 @@ internal sealed class PamMachine : IDisposable
     [ModuleInitializer]
     internal static void RunAsWrapper()
     {
-        if (OperatingSystem.IsLinux() && Environment.GetCommandLineArgs() is [_, PamProgram.Verb]) Environment.Exit(PamProgram.Run());
+        if (OperatingSystem.IsLinux() && Environment.GetCommandLineArgs() is [_, PamProgram.Verb])
+            Environment.Exit(PamProgram.Run());
     }
 }

@@ -20,9 +20,16 @@ public sealed class PamSessionSpec : IDisposable
     public async Task Applies_limits_priority_umask_and_login_uid()
     {
         var limits = machine.Node.Write("limits", "daemon - nproc 200\ndaemon - nofile 512\ndaemon - priority 19\n");
-        machine.WriteService($"session required pam_limits.so conf={limits}\nsession required pam_umask.so umask=0077\nsession required pam_loginuid.so");
+        machine.WriteService(
+            $"session required pam_limits.so conf={limits}\nsession required pam_umask.so umask=0077\nsession required pam_loginuid.so"
+        );
 
-        var output = await RunAndGetOutputAsync(PamWork("id -un; id -Gn; ulimit -u; ulimit -Hn; nice; umask; pwd; cat /proc/self/loginuid") with { Shell = "/bin/bash" });
+        var output = await RunAndGetOutputAsync(
+            PamWork("id -un; id -Gn; ulimit -u; ulimit -Hn; nice; umask; pwd; cat /proc/self/loginuid") with
+            {
+                Shell = "/bin/bash",
+            }
+        );
 
         Assert.Equal("daemon\ndaemon\n200\n512\n19\n0077\n/usr/sbin\n1", output);
     }
@@ -30,10 +37,18 @@ public sealed class PamSessionSpec : IDisposable
     [Fact]
     public async Task Runs_under_limits_that_the_runtime_itself_exceeds()
     {
-        var limits = machine.Node.Write("limits", "daemon - as 32768\ndaemon - data 4096\ndaemon - nofile 16\ndaemon - fsize 1\ndaemon - stack 256\n");
-        machine.WriteService($"session required pam_limits.so conf={limits}\n{WritePamEnvironment("LATER=module")}\n{machine.WriteSessionHook("echo $PAM_TYPE >>log")}");
+        var limits = machine.Node.Write(
+            "limits",
+            "daemon - as 32768\ndaemon - data 4096\ndaemon - nofile 16\ndaemon - fsize 1\ndaemon - stack 256\n"
+        );
+        machine.WriteService(
+            $"session required pam_limits.so conf={limits}\n{WritePamEnvironment("LATER=module")}\n{machine.WriteSessionHook("echo $PAM_TYPE >>log")}"
+        );
 
-        Assert.Equal("32768\n4096\n16\nmodule\n", await RunAndGetOutputAsync(PamWork("ulimit -Hv; ulimit -Hd; ulimit -Hn; echo $LATER")));
+        Assert.Equal(
+            "32768\n4096\n16\nmodule\n",
+            await RunAndGetOutputAsync(PamWork("ulimit -Hv; ulimit -Hd; ulimit -Hn; echo $LATER"))
+        );
         await UntilSessionClosedAsync();
     }
 
@@ -41,7 +56,10 @@ public sealed class PamSessionSpec : IDisposable
     public async Task Keeps_a_session_limit_that_is_lower_than_the_nodes()
     {
         machine.WriteService($"session required pam_limits.so conf={machine.Node.Write("limits", "daemon - cpu 1\n")}");
-        var run = Runs.Create(PamWork("ulimit -t; ulimit -d")) with { Rules = machine.Node.CreateRules("limits { cpu-time = 1h, memory = 64MiB }") };
+        var run = Runs.Create(PamWork("ulimit -t; ulimit -d")) with
+        {
+            Rules = machine.Node.CreateRules("limits { cpu-time = 1h, memory = 64MiB }"),
+        };
 
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(machine.Runner, run));
         Assert.Equal("60\n65536\n", run.Output.ToText());
@@ -53,8 +71,16 @@ public sealed class PamSessionSpec : IDisposable
         machine.WriteService();
         machine.Node.Write("cgroup.controllers", "pids");
         machine.Node.Write("cgroup.procs", "");
-        var work = PamWork("[ $(cat attempt-*/cgroup.procs) = $$ ] && cat") with { User = null, WorkingDirectory = machine.Node.Data, Stdin = "in\n" };
-        var run = Runs.Create(work) with { Rules = machine.Node.CreateRules("limits { processes = 5, cgroup = \"DATA\" }") };
+        var work = PamWork("[ $(cat attempt-*/cgroup.procs) = $$ ] && cat") with
+        {
+            User = null,
+            WorkingDirectory = machine.Node.Data,
+            Stdin = "in\n",
+        };
+        var run = Runs.Create(work) with
+        {
+            Rules = machine.Node.CreateRules("limits { processes = 5, cgroup = \"DATA\" }"),
+        };
 
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(machine.Runner, run));
         Assert.Equal("in\n", run.Output.ToText());
@@ -64,12 +90,27 @@ public sealed class PamSessionSpec : IDisposable
     public async Task PAM_variables_override_the_nodes_but_not_crons_or_the_jobs()
     {
         machine.WriteService(WritePamEnvironment("APP_ENV=production\nOWN=pam\nPATH=/pam"));
-        var work = PamWork("echo $APP_ENV $OWN $PATH ${DOTNET_gcServer-none}") with { Environment = ConfiguredNode.ParsePairs("OWN=job") };
+        var work = PamWork("echo $APP_ENV $OWN $PATH ${DOTNET_gcServer-none}") with
+        {
+            Environment = ConfiguredNode.ParsePairs("OWN=job"),
+        };
 
         Assert.StartsWith("production job /pam ", await RunAndGetOutputAsync(work), StringComparison.Ordinal);
         Assert.Equal("production job /usr/bin:/bin none\n", await RunAndGetOutputAsync(work, DefaultCronLaunch));
-        Assert.Equal("production job /pam none\n", await RunAndGetOutputAsync(work, DefaultCronLaunch with { Flavor = CronFlavor.Ubuntu }));
-        Assert.Equal("daemon /usr/bin:/bin:/usr/sbin:/sbin\n", await RunAndGetOutputAsync(PamWork("echo $USER $PATH"), DefaultCronLaunch with { Flavor = CronFlavor.Cronie }));
+        Assert.Equal(
+            "production job /pam none\n",
+            await RunAndGetOutputAsync(work, DefaultCronLaunch with { Flavor = CronFlavor.Ubuntu })
+        );
+        Assert.Equal(
+            "daemon /usr/bin:/bin:/usr/sbin:/sbin\n",
+            await RunAndGetOutputAsync(
+                PamWork("echo $USER $PATH"),
+                DefaultCronLaunch with
+                {
+                    Flavor = CronFlavor.Cronie,
+                }
+            )
+        );
     }
 
     [Fact]
@@ -78,8 +119,17 @@ public sealed class PamSessionSpec : IDisposable
         machine.WriteService("");
         var work = PamWork("true") with { Environment = ConfiguredNode.ParsePairs("HOME=/nonexistent") };
 
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = DefaultCronLaunch }));
-        var end = await Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = DefaultCronLaunch with { Flavor = CronFlavor.Cronie } });
+        Assert.Equal(
+            RunEnd.Succeeded(0),
+            await Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = DefaultCronLaunch })
+        );
+        var end = await Runs.RunToEndAsync(
+            machine.Runner,
+            Runs.Create(work) with
+            {
+                Cron = DefaultCronLaunch with { Flavor = CronFlavor.Cronie },
+            }
+        );
         Assert.Contains("/nonexistent", end.Reason, StringComparison.Ordinal);
     }
 
@@ -88,7 +138,11 @@ public sealed class PamSessionSpec : IDisposable
     {
         machine.WriteService("account required pam_deny.so", "other");
 
-        Assert.Contains("create /etc/pam.d/dcron-cron", (await Runs.RunToEndAsync(machine.Runner, Runs.Create(PamWork("true")))).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "create /etc/pam.d/dcron-cron",
+            (await Runs.RunToEndAsync(machine.Runner, Runs.Create(PamWork("true")))).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -98,12 +152,19 @@ public sealed class PamSessionSpec : IDisposable
     public async Task Does_not_run_as_an_account_that_the_first_PAM_service_denies(string service, string later)
     {
         machine.WriteService(name: later);
-        machine.WriteService($"account required pam_access.so accessfile={machine.Node.Write("access", "-:daemon:cron\n")}", service);
+        machine.WriteService(
+            $"account required pam_access.so accessfile={machine.Node.Write("access", "-:daemon:cron\n")}",
+            service
+        );
         var run = Runs.Create(PamWork("echo ran")) with { Cron = DefaultCronLaunch };
 
         var end = await Runs.RunToEndAsync(machine.Runner, run);
 
-        Assert.StartsWith($"not started: the account 'daemon' is expired or denied by the PAM service '{service}'", end.Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"not started: the account 'daemon' is expired or denied by the PAM service '{service}'",
+            end.Reason,
+            StringComparison.Ordinal
+        );
         Assert.Equal("", run.Output.ToText());
     }
 
@@ -111,23 +172,36 @@ public sealed class PamSessionSpec : IDisposable
     public async Task Does_not_run_if_the_PAM_session_cannot_be_opened()
     {
         machine.WriteService("session required pam_deny.so");
-        Assert.StartsWith("not started: the PAM service 'cron' could not open a session", (await RunToEndAsync(PamWork("true"))).Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "not started: the PAM service 'cron' could not open a session",
+            (await RunToEndAsync(PamWork("true"))).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task Runs_only_watched_lines_where_PAM_is_missing()
     {
-        Assert.Contains("install PAM or remove 'pam'", (await RunToEndAsync(PamWork("true"))).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "install PAM or remove 'pam'",
+            (await RunToEndAsync(PamWork("true"))).Reason,
+            StringComparison.Ordinal
+        );
         Assert.Equal("daemon\n", await RunAndGetOutputAsync(PamWork("id -un"), DefaultCronLaunch));
     }
 
     [Fact]
     public async Task Passes_the_users_variables_to_no_root_process()
     {
-        machine.WriteService(machine.WriteSessionHook("{ env; cat /proc/$PPID/environ; } >>seen; echo $PAM_TYPE >>log"));
+        machine.WriteService(
+            machine.WriteSessionHook("{ env; cat /proc/$PPID/environ; } >>seen; echo $PAM_TYPE >>log")
+        );
         var work = PamWork("echo $DOTNET_STARTUP_HOOKS $LD_LIBRARY_PATH") with
         {
-            Environment = ConfiguredNode.ParsePairs("DOTNET_STARTUP_HOOKS=/of-the-user.dll", "LD_LIBRARY_PATH=/of-the-user"),
+            Environment = ConfiguredNode.ParsePairs(
+                "DOTNET_STARTUP_HOOKS=/of-the-user.dll",
+                "LD_LIBRARY_PATH=/of-the-user"
+            ),
         };
 
         Assert.Equal("/of-the-user.dll /of-the-user\n", await RunAndGetOutputAsync(work, DefaultCronLaunch));
@@ -143,12 +217,31 @@ public sealed class PamSessionSpec : IDisposable
         var hidden = Directory.CreateDirectory(Path.Combine(machine.Node.Data, "readable")).FullName;
 
         Assert.Equal(
-            RunEnd.Failed($"not started: the user 'daemon' cannot enter the working directory '{hidden}': Permission denied"),
-            await RunToEndAsync(PamWork("pwd") with { WorkingDirectory = hidden }));
-        Assert.Matches("^/(var/spool/cron)?\n$", await RunAndGetOutputAsync(PamWork("pwd") with { Environment = ConfiguredNode.ParsePairs($"HOME={hidden}") }, DefaultCronLaunch));
+            RunEnd.Failed(
+                $"not started: the user 'daemon' cannot enter the working directory '{hidden}': Permission denied"
+            ),
+            await RunToEndAsync(PamWork("pwd") with { WorkingDirectory = hidden })
+        );
+        Assert.Matches(
+            "^/(var/spool/cron)?\n$",
+            await RunAndGetOutputAsync(
+                PamWork("pwd") with
+                {
+                    Environment = ConfiguredNode.ParsePairs($"HOME={hidden}"),
+                },
+                DefaultCronLaunch
+            )
+        );
         Assert.Equal(
             RunEnd.Failed($"not started: '{hidden}/sh' could not be started as 'daemon': Permission denied"),
-            await RunToEndAsync(PamWork("pwd") with { Environment = ConfiguredNode.ParsePairs($"SHELL={hidden}/sh") }, DefaultCronLaunch));
+            await RunToEndAsync(
+                PamWork("pwd") with
+                {
+                    Environment = ConfiguredNode.ParsePairs($"SHELL={hidden}/sh"),
+                },
+                DefaultCronLaunch
+            )
+        );
     }
 
     [Theory]
@@ -165,7 +258,15 @@ public sealed class PamSessionSpec : IDisposable
     public async Task Passes_the_standard_streams_but_not_the_wrapper_channel()
     {
         machine.WriteService();
-        Assert.Equal("in\n", await RunAndGetOutputAsync(PamWork("cat /dev/stdin >/dev/stderr; [ ! -e /proc/$$/fd/3 ]") with { Stdin = "in\n" }));
+        Assert.Equal(
+            "in\n",
+            await RunAndGetOutputAsync(
+                PamWork("cat /dev/stdin >/dev/stderr; [ ! -e /proc/$$/fd/3 ]") with
+                {
+                    Stdin = "in\n",
+                }
+            )
+        );
     }
 
     [Fact]
@@ -174,8 +275,12 @@ public sealed class PamSessionSpec : IDisposable
         machine.WriteService(machine.WriteSessionHook("echo $PAM_TYPE >>log"));
         using var stop = new CancellationTokenSource();
         var pid = 0;
-var usage = (ResourceUsage?)null;
-        var run = Runs.Create(PamWork("trap '' TERM; echo $$; sleep 600"), killGrace: TimeSpan.Zero) with { OnProcessStarted = its => pid = its, OnResourceUsage = used => usage = used };
+        var usage = (ResourceUsage?)null;
+        var run = Runs.Create(PamWork("trap '' TERM; echo $$; sleep 600"), killGrace: TimeSpan.Zero) with
+        {
+            OnProcessStarted = its => pid = its,
+            OnResourceUsage = used => usage = used,
+        };
         var end = Runs.RunToEndAsync(machine.Runner, run, stop.Token);
         await Runs.Until(() => run.Output.Written > 0, "the command runs");
         Assert.Equal(($"{pid}\n", pid), (run.Output.ToText(), LibC.getsid(pid)));
@@ -205,23 +310,38 @@ var usage = (ResourceUsage?)null;
     public async Task Ends_a_command_whose_wrapper_is_killed()
     {
         machine.WriteService();
-        Assert.Equal(RunEnd.Failed("killed by SIGKILL"), await RunToEndAsync(PamWork("kill -KILL $PPID; sleep 600") with { User = null }));
+        Assert.Equal(
+            RunEnd.Failed("killed by SIGKILL"),
+            await RunToEndAsync(PamWork("kill -KILL $PPID; sleep 600") with { User = null })
+        );
     }
 
     [Fact]
     public async Task Reports_why_the_wrapper_did_not_start()
     {
-        var end = await Runs.RunToEndAsync(new ShellRunner { PamWrapper = ["/bin/sh", "-c", "echo no runtime >&2; exit 131"] }, Runs.Create(PamWork("true")));
+        var end = await Runs.RunToEndAsync(
+            new ShellRunner { PamWrapper = ["/bin/sh", "-c", "echo no runtime >&2; exit 131"] },
+            Runs.Create(PamWork("true"))
+        );
         Assert.Matches("^not started: the PAM wrapper failed .* no runtime$", end.Reason);
     }
 
-    private static ShellWork PamWork(string command) => new() { Command = command, User = "daemon", Pam = true };
+    private static ShellWork PamWork(string command) =>
+        new()
+        {
+            Command = command,
+            User = "daemon",
+            Pam = true,
+        };
 
-    private string WritePamEnvironment(string lines) => $"session required pam_env.so conffile=/dev/null envfile={machine.Node.Write("environment", lines + "\n")}";
+    private string WritePamEnvironment(string lines) =>
+        $"session required pam_env.so conffile=/dev/null envfile={machine.Node.Write("environment", lines + "\n")}";
 
-    private Task UntilSessionClosedAsync() => Runs.Until(() => machine.Read("log") == "open_session\nclose_session\n", "the session is closed");
+    private Task UntilSessionClosedAsync() =>
+        Runs.Until(() => machine.Read("log") == "open_session\nclose_session\n", "the session is closed");
 
-    private Task<RunEnd> RunToEndAsync(ShellWork work, CronLaunch? cron = null) => Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = cron });
+    private Task<RunEnd> RunToEndAsync(ShellWork work, CronLaunch? cron = null) =>
+        Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = cron });
 
     private async Task<string> RunAndGetOutputAsync(ShellWork work, CronLaunch? cron = null)
     {

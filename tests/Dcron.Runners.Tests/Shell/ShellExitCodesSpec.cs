@@ -16,7 +16,12 @@ public sealed class ShellExitCodesSpec
     [InlineData("exit 23", Outcome.Failed, 23, "exit code 23")]
     [InlineData("kill -TERM $$", Outcome.Failed, null, "killed by SIGTERM")]
     [InlineData("echo 'dcron-run-as: ulimit failed'; exit 1", Outcome.Failed, 1, "exit code 1")]
-    public async Task A_listed_exit_code_counts_as_success_and_is_still_reported(string command, Outcome outcome, int? code, string reason)
+    public async Task A_listed_exit_code_counts_as_success_and_is_still_reported(
+        string command,
+        Outcome outcome,
+        int? code,
+        string reason
+    )
     {
         var run = Runs.Create(new ShellWork { Command = command, SuccessExitCodes = [1, 15, 24, 143] });
 
@@ -27,7 +32,13 @@ public sealed class ShellExitCodesSpec
     public async Task A_listed_exit_code_after_a_stop_is_a_failure()
     {
         using var stop = new CancellationTokenSource();
-        var run = Runs.Create(new ShellWork { Command = "trap 'exit 24' TERM; echo ready; while :; do sleep 0.01; done", SuccessExitCodes = [24] });
+        var run = Runs.Create(
+            new ShellWork
+            {
+                Command = "trap 'exit 24' TERM; echo ready; while :; do sleep 0.01; done",
+                SuccessExitCodes = [24],
+            }
+        );
         var ending = new ShellRunner().RunAsync(run, stop.Token).AsTask();
         await Until.TrueAsync("the trap is set", () => run.Output.Written > 0);
 

@@ -27,6 +27,12 @@ public sealed class ShellMemorySpec
     [Fact]
     public async Task Lets_a_command_run_that_keeps_within_its_limit()
     {
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(Runner, Runs.Create(new ShellWork { Command = "sleep 1.5", MemoryLimit = 512 << 20 })));
+        Assert.Equal(
+            RunEnd.Succeeded(0),
+            await Runs.RunToEndAsync(
+                Runner,
+                Runs.Create(new ShellWork { Command = "sleep 1.5", MemoryLimit = 512 << 20 })
+            )
+        );
     }
 }

@@ -11,12 +11,15 @@ public sealed class ShellRunAsSpec
 {
     private readonly ShellRunner runner = new();
 
-    public ShellRunAsSpec() => Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
+    public ShellRunAsSpec() =>
+        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
 
     [Fact]
     public async Task Becomes_the_user_with_its_groups_and_environment()
     {
-        var run = Runs.Create(new ShellWork { Command = "id -un; id -gn; id -Gn; echo $HOME $USER $LOGNAME $SHELL; pwd", User = "daemon" });
+        var run = Runs.Create(
+            new ShellWork { Command = "id -un; id -gn; id -Gn; echo $HOME $USER $LOGNAME $SHELL; pwd", User = "daemon" }
+        );
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("daemon\ndaemon\ndaemon\n/usr/sbin daemon daemon /bin/sh\n/usr/sbin\n", run.Output.ToText());
     }
@@ -28,7 +31,7 @@ public sealed class ShellRunAsSpec
         try
         {
             var busybox = Path.Combine(folder.FullName, "busybox");
-var link = Path.Combine(folder.FullName, "setpriv");
+            var link = Path.Combine(folder.FullName, "setpriv");
             File.WriteAllText(busybox, "");
             File.CreateSymbolicLink(link, busybox);
             Assert.True(RunAs.IsBusyBoxLink(link));
@@ -43,7 +46,14 @@ var link = Path.Combine(folder.FullName, "setpriv");
     [Fact]
     public async Task Lets_the_user_open_its_streams_by_name()
     {
-        var run = Runs.Create(new ShellWork { Command = "cat /dev/stdin > /dev/stdout; echo err > /dev/stderr", Stdin = "in\n", User = "daemon" });
+        var run = Runs.Create(
+            new ShellWork
+            {
+                Command = "cat /dev/stdin > /dev/stdout; echo err > /dev/stderr",
+                Stdin = "in\n",
+                User = "daemon",
+            }
+        );
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("in\nerr\n", run.Output.ToText());
     }
@@ -69,11 +79,17 @@ var link = Path.Combine(folder.FullName, "setpriv");
     [InlineData(126)]
     [InlineData(127)]
     public async Task Keeps_the_jobs_exit_code(int code) =>
-        Assert.Equal(RunEnd.Failed($"exit code {code}", code), await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = $"exit {code}", User = "nobody" })));
+        Assert.Equal(
+            RunEnd.Failed($"exit code {code}", code),
+            await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = $"exit {code}", User = "nobody" }))
+        );
 
     [Fact]
     public async Task Keeps_the_jobs_signal() =>
-        Assert.Equal(RunEnd.Failed("killed by SIGABRT"), await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = "kill -ABRT $$", User = "nobody" })));
+        Assert.Equal(
+            RunEnd.Failed("killed by SIGABRT"),
+            await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = "kill -ABRT $$", User = "nobody" }))
+        );
 
     [Fact]
     public async Task Reports_that_the_user_may_not_execute_the_program()
@@ -83,7 +99,10 @@ var link = Path.Combine(folder.FullName, "setpriv");
         {
             File.WriteAllText(file, "#!/bin/sh\n");
             File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-            var end = await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Arguments = [file], User = "nobody" }));
+            var end = await Runs.RunToEndAsync(
+                runner,
+                Runs.Create(new ShellWork { Arguments = [file], User = "nobody" })
+            );
             Assert.Equal((Outcome.Failed, null), (end.Outcome, end.ExitCode));
             Assert.StartsWith("not started as 'nobody': ", end.Reason, StringComparison.Ordinal);
             Assert.Contains(file, end.Reason, StringComparison.Ordinal);
@@ -97,7 +116,9 @@ var link = Path.Combine(folder.FullName, "setpriv");
     [Fact]
     public async Task Passes_arguments_verbatim()
     {
-        var run = Runs.Create(new ShellWork { Arguments = ["printf", "%s|", "a b", "$HOME", "-c", "é"], User = "nobody" });
+        var run = Runs.Create(
+            new ShellWork { Arguments = ["printf", "%s|", "a b", "$HOME", "-c", "é"], User = "nobody" }
+        );
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("a b|$HOME|-c|é|", run.Output.ToText());
     }
@@ -105,9 +126,13 @@ var link = Path.Combine(folder.FullName, "setpriv");
     [Fact]
     public async Task Drops_all_root_capabilities()
     {
-        var run = Runs.Create(new ShellWork { Command = "grep -E 'Cap(Inh|Prm|Eff|Amb)' /proc/self/status", User = "nobody" });
+        var run = Runs.Create(
+            new ShellWork { Command = "grep -E 'Cap(Inh|Prm|Eff|Amb)' /proc/self/status", User = "nobody" }
+        );
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
-        Assert.All(run.Output.ToText().Trim().Split('\n'), line => Assert.EndsWith("\t0000000000000000", line, StringComparison.Ordinal));
+        Assert.All(run.Output.ToText().Trim().Split('\n'), line =>
+            Assert.EndsWith("\t0000000000000000", line, StringComparison.Ordinal)
+        );
     }
 
     [Fact]

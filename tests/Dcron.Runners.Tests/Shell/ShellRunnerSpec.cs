@@ -66,15 +66,24 @@ public sealed class ShellRunnerSpec
     [InlineData("kill -KILL $$", null, "killed by SIGKILL")]
     [InlineData("kill -PIPE $$; exit 4", null, "killed by SIGPIPE")]
     public async Task Fails_with_the_exit_code_or_the_signal(string command, int? code, string reason) =>
-        Assert.Equal(RunEnd.Failed(reason, code), await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = command })));
+        Assert.Equal(
+            RunEnd.Failed(reason, code),
+            await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = command }))
+        );
 
     [Fact]
     public async Task Describes_the_attempt_in_DCRON_variables()
     {
         // Filters out the variables inherited from the test process, such as DCRON_GOLDEN.
-        var inherited = Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(name => name.StartsWith("DCRON_", StringComparison.Ordinal));
+        var inherited = Environment
+            .GetEnvironmentVariables()
+            .Keys.Cast<string>()
+            .Where(name => name.StartsWith("DCRON_", StringComparison.Ordinal));
         var filters = string.Concat(inherited.Select(name => $" | grep -v ^{name}="));
-        var run = Runs.Create(new ShellWork { Command = $"env | grep ^DCRON_{filters} | sort" }, trigger: Trigger.CatchUp);
+        var run = Runs.Create(
+            new ShellWork { Command = $"env | grep ^DCRON_{filters} | sort" },
+            trigger: Trigger.CatchUp
+        );
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal(
             """
@@ -86,7 +95,8 @@ public sealed class ShellRunnerSpec
             DCRON_TRIGGER=catch-up
 
             """,
-            run.Output.ToText());
+            run.Output.ToText()
+        );
     }
 
     [Fact]
@@ -97,7 +107,9 @@ public sealed class ShellRunnerSpec
         var work = new ShellWork
         {
             Command = "echo $RUNNER_SPEC_INHERITED; echo $GREETING; echo $DCRON_JOB; env | grep -c DCRON__",
-            Environment = ImmutableSortedDictionary<string, string>.Empty.Add("GREETING", "a=b 'c' é").Add("DCRON_JOB", "forged"),
+            Environment = ImmutableSortedDictionary<string, string>
+                .Empty.Add("GREETING", "a=b 'c' é")
+                .Add("DCRON_JOB", "forged"),
         };
         var run = Runs.Create(work);
         await Runs.RunToEndAsync(new ShellRunner(), run);
@@ -152,7 +164,9 @@ public sealed class ShellRunnerSpec
     [Fact]
     public async Task Keeps_up_with_a_flood_of_output_in_bounded_memory()
     {
-        var run = Runs.Create(new ShellWork { Command = "echo first; head -c 300000000 /dev/zero | tr '\\0' x; echo; echo last" });
+        var run = Runs.Create(
+            new ShellWork { Command = "echo first; head -c 300000000 /dev/zero | tr '\\0' x; echo; echo last" }
+        );
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal(300_000_012, run.Output.Written);
         Assert.Equal(300_000_012 - OutputBuffer.DefaultCapacity, run.Output.OmittedBytes);
@@ -164,8 +178,11 @@ public sealed class ShellRunnerSpec
     [Fact]
     public async Task Starts_many_at_once_and_loses_no_exit_code()
     {
-        var ends = await Task.WhenAll(Enumerable.Range(0, 300).Select(i =>
-            Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = $"exit {i % 200}" }))));
+        var ends = await Task.WhenAll(
+            Enumerable
+                .Range(0, 300)
+                .Select(i => Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = $"exit {i % 200}" })))
+        );
         Assert.Equal(Enumerable.Range(0, 300).Select(i => (int?)(i % 200)), ends.Select(e => e.ExitCode));
     }
 

@@ -29,7 +29,9 @@ public sealed class ShellStopSpec : IDisposable
     [Fact]
     public async Task Lets_a_process_clean_up_within_the_grace_period()
     {
-        var (run, ending) = await StartAndWaitUntilReadyAsync("trap 'echo tidy; exit 7' TERM; echo ready; while :; do sleep 0.01; done");
+        var (run, ending) = await StartAndWaitUntilReadyAsync(
+            "trap 'echo tidy; exit 7' TERM; echo ready; while :; do sleep 0.01; done"
+        );
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("exit code 7 when it was stopped", 7), await ending);
         Assert.EndsWith("tidy\n", run.Output.ToText(), StringComparison.Ordinal);
@@ -38,7 +40,9 @@ public sealed class ShellStopSpec : IDisposable
     [Fact]
     public async Task A_stopped_process_that_exits_with_0_still_fails()
     {
-        var (_, ending) = await StartAndWaitUntilReadyAsync("trap 'exit 0' TERM; echo ready; while :; do sleep 0.01; done");
+        var (_, ending) = await StartAndWaitUntilReadyAsync(
+            "trap 'exit 0' TERM; echo ready; while :; do sleep 0.01; done"
+        );
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("ended when it was stopped", 0), await ending);
     }
@@ -48,7 +52,10 @@ public sealed class ShellStopSpec : IDisposable
     {
         var clock = new FakeTimeProvider();
         var (run, ending) = await StartAndWaitUntilReadyAsync(
-            "trap '' TERM; (sleep 600 & echo $!; (sleep 600 & echo $!; wait); wait) & echo $!; echo ready; wait; wait; sleep 600", pids: 3, clock);
+            "trap '' TERM; (sleep 600 & echo $!; (sleep 600 & echo $!; wait); wait) & echo $!; echo ready; wait; wait; sleep 600",
+            pids: 3,
+            clock
+        );
         await stop.CancelAsync();
         await Runs.Until(() => Advance(clock, TimeSpan.FromSeconds(1)) && ending.IsCompleted, "the attempt ends");
         Assert.Equal(RunEnd.Failed("killed by SIGKILL 10 s after it was told to stop"), await ending);
@@ -59,7 +66,10 @@ public sealed class ShellStopSpec : IDisposable
     public async Task Waits_the_full_grace_period_for_a_process_that_ignores_SIGTERM()
     {
         var clock = new FakeTimeProvider();
-        var (run, ending) = await StartAndWaitUntilReadyAsync("trap 'echo deaf' TERM; echo ready; while :; do sleep 0.01; done", clock: clock);
+        var (run, ending) = await StartAndWaitUntilReadyAsync(
+            "trap 'echo deaf' TERM; echo ready; while :; do sleep 0.01; done",
+            clock: clock
+        );
         await stop.CancelAsync();
         await Runs.Until(() => run.Output.ToText().Contains("deaf", StringComparison.Ordinal), "the signal arrives");
         clock.Advance(TimeSpan.FromSeconds(9));
@@ -71,7 +81,11 @@ public sealed class ShellStopSpec : IDisposable
     public async Task A_forced_kill_cuts_the_grace_period_short()
     {
         using var kill = new CancellationTokenSource();
-        var (_, ending) = await StartAndWaitUntilReadyAsync("trap '' TERM; echo ready; while :; do sleep 0.01; done", clock: new FakeTimeProvider(), kill: kill.Token);
+        var (_, ending) = await StartAndWaitUntilReadyAsync(
+            "trap '' TERM; echo ready; while :; do sleep 0.01; done",
+            clock: new FakeTimeProvider(),
+            kill: kill.Token
+        );
         await stop.CancelAsync();
         Assert.False(ending.IsCompleted);
         await kill.CancelAsync();
@@ -82,7 +96,11 @@ public sealed class ShellStopSpec : IDisposable
     public async Task Kills_the_rest_of_the_group_after_the_grace_period_if_the_main_process_exits()
     {
         var clock = new FakeTimeProvider();
-        var (run, ending) = await StartAndWaitUntilReadyAsync("(trap '' TERM; sleep 600 & echo $!; wait; sleep 600) & echo $!; echo ready; wait", pids: 2, clock);
+        var (run, ending) = await StartAndWaitUntilReadyAsync(
+            "(trap '' TERM; sleep 600 & echo $!; wait; sleep 600) & echo $!; echo ready; wait",
+            pids: 2,
+            clock
+        );
         await stop.CancelAsync();
         await Runs.Until(() => Advance(clock, TimeSpan.FromSeconds(1)) && ending.IsCompleted, "the attempt ends");
         Assert.Equal(RunEnd.Failed("killed by SIGTERM when it was stopped"), await ending);
@@ -94,7 +112,10 @@ public sealed class ShellStopSpec : IDisposable
     public async Task Lets_a_script_clean_up_after_its_shell_has_died_and_keeps_that_output()
     {
         const string script = "trap 'sleep 0.3; echo clean; exit' TERM; echo ready; while :; do sleep 0.01; done";
-        var (run, ending) = await StartAndWaitUntilReadyAsync($"({script}); echo unreached", clock: new FakeTimeProvider());
+        var (run, ending) = await StartAndWaitUntilReadyAsync(
+            $"({script}); echo unreached",
+            clock: new FakeTimeProvider()
+        );
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("killed by SIGTERM when it was stopped"), await ending);
         Assert.EndsWith("clean\n", run.Output.ToText(), StringComparison.Ordinal);
@@ -104,7 +125,11 @@ public sealed class ShellStopSpec : IDisposable
     public async Task A_forced_kill_ends_the_remaining_processes_within_the_grace_period()
     {
         using var kill = new CancellationTokenSource();
-        var (run, ending) = await StartAndWaitUntilReadyAsync("(trap '' TERM; sleep 600 & echo $!; wait) & echo $$; echo ready; wait", pids: 2, kill: kill.Token);
+        var (run, ending) = await StartAndWaitUntilReadyAsync(
+            "(trap '' TERM; sleep 600 & echo $!; wait) & echo $$; echo ready; wait",
+            pids: 2,
+            kill: kill.Token
+        );
         await stop.CancelAsync();
         await Runs.Until(() => ParsePids(run).Count(IsAlive) < 2, "the shell has died");
         await kill.CancelAsync();
@@ -119,7 +144,10 @@ public sealed class ShellStopSpec : IDisposable
         var clock = new FakeTimeProvider();
         // With job control, each background command gets its own process group. Children inherit the ignored SIGTERM.
         var (run, ending) = await StartAndWaitUntilReadyAsync(
-            "set -m; trap '' TERM; (sleep 600 & echo $!; (trap '' TERM; sleep 600 & echo $!; wait) & echo $!; wait) & echo $!; echo ready; wait; sleep 600", pids: 4, clock);
+            "set -m; trap '' TERM; (sleep 600 & echo $!; (trap '' TERM; sleep 600 & echo $!; wait) & echo $!; wait) & echo $!; echo ready; wait; sleep 600",
+            pids: 4,
+            clock
+        );
         await stop.CancelAsync();
         await Runs.Until(() => Advance(clock, TimeSpan.FromSeconds(1)) && ending.IsCompleted, "the attempt ends");
         Assert.Equal(RunEnd.Failed("killed by SIGKILL 10 s after it was told to stop"), await ending);
@@ -171,7 +199,12 @@ public sealed class ShellStopSpec : IDisposable
         try
         {
             var clock = new FakeTimeProvider();
-            var work = new ShellWork { Command = "(while [ ! -e go ]; do sleep 0.02; done; head -c 400000 /dev/zero && echo 1 && echo 2 && touch done) & echo ready", WorkingDirectory = folder.FullName };
+            var work = new ShellWork
+            {
+                Command =
+                    "(while [ ! -e go ]; do sleep 0.02; done; head -c 400000 /dev/zero && echo 1 && echo 2 && touch done) & echo ready",
+                WorkingDirectory = folder.FullName,
+            };
             var run = Runs.Create(work) with { Clock = clock };
             var ending = Runs.RunToEndAsync(runner, run);
             await Runs.Until(() => ending.IsCompleted || !Advance(clock, Supervisor.OutputGrace), "the job has ended");
@@ -180,7 +213,10 @@ public sealed class ShellStopSpec : IDisposable
             GC.WaitForPendingFinalizers();
 
             await File.WriteAllTextAsync(Path.Combine(folder.FullName, "go"), "");
-            await Runs.Until(() => File.Exists(Path.Combine(folder.FullName, "done")) || !Advance(clock, TimeSpan.FromSeconds(1)), "the background has written all that it wanted");
+            await Runs.Until(
+                () => File.Exists(Path.Combine(folder.FullName, "done")) || !Advance(clock, TimeSpan.FromSeconds(1)),
+                "the background has written all that it wanted"
+            );
 
             Assert.Equal("ready\n", run.Output.ToText());
         }
@@ -190,12 +226,21 @@ public sealed class ShellStopSpec : IDisposable
         }
     }
 
-    private async Task<(Run Run, Task<RunEnd> Ending)> StartAndWaitUntilReadyAsync(string command, int pids = 0, FakeTimeProvider? clock = null, CancellationToken kill = default)
+    private async Task<(Run Run, Task<RunEnd> Ending)> StartAndWaitUntilReadyAsync(
+        string command,
+        int pids = 0,
+        FakeTimeProvider? clock = null,
+        CancellationToken kill = default
+    )
     {
         var run = Runs.Create(new ShellWork { Command = command }) with { Kill = kill };
-        if (clock is not null) run = run with { Clock = clock };
+        if (clock is not null)
+            run = run with { Clock = clock };
         var ending = Runs.RunToEndAsync(runner, run, stop.Token);
-        await Runs.Until(() => run.Output.ToText().Contains("ready", StringComparison.Ordinal) && ParsePids(run).Length == pids, "the job is ready");
+        await Runs.Until(
+            () => run.Output.ToText().Contains("ready", StringComparison.Ordinal) && ParsePids(run).Length == pids,
+            "the job is ready"
+        );
         return (run, ending);
     }
 
@@ -213,15 +258,23 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     private static int[] ParsePids(Run run) =>
-        [.. run.Output.ToText().Split('\n').Where(line => int.TryParse(line, CultureInfo.InvariantCulture, out _)).Select(int.Parse)];
+        [
+            .. run
+                .Output.ToText()
+                .Split('\n')
+                .Where(line => int.TryParse(line, CultureInfo.InvariantCulture, out _))
+                .Select(int.Parse),
+        ];
 
     // A zombie keeps its PID until init reaps it, but counts as dead.
     private static bool IsAlive(int pid)
     {
-        if (LibC.kill(pid, 0) != 0) return false;
+        if (LibC.kill(pid, 0) != 0)
+            return false;
         try
         {
-            return !OperatingSystem.IsLinux() || !File.ReadAllText($"/proc/{pid}/stat").Contains(") Z ", StringComparison.Ordinal);
+            return !OperatingSystem.IsLinux()
+                || !File.ReadAllText($"/proc/{pid}/stat").Contains(") Z ", StringComparison.Ordinal);
         }
         catch (IOException)
         {

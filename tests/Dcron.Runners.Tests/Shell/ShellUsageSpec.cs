@@ -30,14 +30,18 @@ public sealed class ShellUsageSpec
     }
 
     [Fact]
-    public async Task Does_not_attribute_the_nodes_memory_to_a_short_command() => Assert.InRange((await MeasureUsageAsync("true")).PeakMemory ?? 0, 0, 8 << 20);
+    public async Task Does_not_attribute_the_nodes_memory_to_a_short_command() =>
+        Assert.InRange((await MeasureUsageAsync("true")).PeakMemory ?? 0, 0, 8 << 20);
 
     [Theory]
     [InlineData(0, null)]
     [InlineData(1500, 5L << 30)]
     public void Usage_survives_serialization_of_the_result(int millis, long? bytes)
     {
-        var result = new AttemptResult(Outcome.Succeeded, 0, "", null, DateTimeOffset.UnixEpoch) { Usage = new(TimeSpan.FromMilliseconds(millis), bytes) };
+        var result = new AttemptResult(Outcome.Succeeded, 0, "", null, DateTimeOffset.UnixEpoch)
+        {
+            Usage = new(TimeSpan.FromMilliseconds(millis), bytes),
+        };
 
         Assert.Equal(result, result.ToProto().ToCore());
     }
@@ -45,7 +49,13 @@ public sealed class ShellUsageSpec
     private static async Task<ResourceUsage> MeasureUsageAsync(string command)
     {
         var reported = new List<ResourceUsage>();
-        await Runs.RunToEndAsync(new ShellRunner(), Runs.Create(new ShellWork { Command = command }) with { OnResourceUsage = reported.Add });
+        await Runs.RunToEndAsync(
+            new ShellRunner(),
+            Runs.Create(new ShellWork { Command = command }) with
+            {
+                OnResourceUsage = reported.Add,
+            }
+        );
         return Assert.Single(reported);
     }
 }

@@ -29,7 +29,14 @@ public sealed class ShimClockSpec : IDisposable
     [InlineData(-2)]
     public void A_timeout_fires_on_time_when_the_wall_clock_is_stepped(int hours)
     {
-        var command = new HeldCommand(new Start { Held = new() { OutputLimit = 1024 }, Timeout = 60_000 }, clock);
+        var command = new HeldCommand(
+            new Start
+            {
+                Held = new() { OutputLimit = 1024 },
+                Timeout = 60_000,
+            },
+            clock
+        );
 
         clock.Step(TimeSpan.FromHours(hours));
         clock.Advance(TimeSpan.FromMilliseconds(59_999));
@@ -52,7 +59,10 @@ public sealed class ShimClockSpec : IDisposable
 
         var successor = await AttachAsync(Assert.Single(ShimSocket.FindAll(Sockets)).Connect()!);
         await File.WriteAllTextAsync(Path.Combine(folder, "gate"), "", TestContext.Current.CancellationToken);
-        var end = await Assert.Single(successor.InheritedCommands).WaitAsync(run, CancellationToken.None).WaitAsync(Patience, TimeProvider.System);
+        var end = await Assert
+            .Single(successor.InheritedCommands)
+            .WaitAsync(run, CancellationToken.None)
+            .WaitAsync(Patience, TimeProvider.System);
         Assert.Equal(Outcome.Succeeded, end.Outcome);
         server.Terminate();
         await successor.Detach();
@@ -74,7 +84,15 @@ public sealed class ShimClockSpec : IDisposable
 
     private static async Task<ShimConnection> AttachAsync(Socket socket)
     {
-        var connection = new ShimConnection(ShimChannel.FromSocket(socket), killShim: () => { }, Runs.Node, TimeProvider.System) { Pid = 0 };
+        var connection = new ShimConnection(
+            ShimChannel.FromSocket(socket),
+            killShim: () => { },
+            Runs.Node,
+            TimeProvider.System
+        )
+        {
+            Pid = 0,
+        };
         Assert.NotNull(await connection.OpenAsync(Patience));
         return connection;
     }
@@ -85,14 +103,24 @@ public sealed class ShimClockSpec : IDisposable
         var address = new ShimSocket(Path.Combine(folder, "owner"), default);
         using var listener = address.Listen();
         var nodeSide = address.Connect()!;
-var server = new ShimServer(clock, new BootClock());
+        var server = new ShimServer(clock, new BootClock());
         var owner = ShimChannel.FromSocket(await listener.AcceptAsync());
         var serving = Task.Factory.StartNew(
             () => server.Run(new Init { Node = Runs.Node, SocketFolder = Sockets }, owner),
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
         var node = await AttachAsync(nodeSide);
         var script = $"echo begun; until [ -e '{folder}/gate' ]; do [ -d '{folder}' ] || exit 99; sleep 0.1; done";
-        var launch = new Launch("/bin/sh", ["-c", script], null, "/", new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" }, null);
+        var launch = new Launch(
+            "/bin/sh",
+            ["-c", script],
+            null,
+            "/",
+            new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" },
+            null
+        );
         var start = new Command(launch, AttemptLimits.None, TimeSpan.Zero).ToProto(hasScope: false);
         start.Held = new Held { Attempt = run.Attempt.Id.ToString(), OutputLimit = 1024 };
         node.Start(start, run);
@@ -103,13 +131,15 @@ var server = new ShimServer(clock, new BootClock());
     /// <summary>A manual clock with real timers, so that a shim can still supervise a process.</summary>
     private sealed class ManualClock : TimeProvider
     {
-        private long elapsed, stepped;
+        private long elapsed,
+            stepped;
 
         public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
         public override long GetTimestamp() => Volatile.Read(ref elapsed);
 
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(56).AddTicks(GetTimestamp() + Volatile.Read(ref stepped));
+        public override DateTimeOffset GetUtcNow() =>
+            DateTimeOffset.UnixEpoch.AddYears(56).AddTicks(GetTimestamp() + Volatile.Read(ref stepped));
 
         public void Advance(TimeSpan by) => Interlocked.Add(ref elapsed, by.Ticks);
 

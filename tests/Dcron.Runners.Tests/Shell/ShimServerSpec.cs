@@ -20,20 +20,35 @@ public sealed class ShimServerSpec
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
         using var orders = new AnonymousPipeServerStream(PipeDirection.Out);
         using var reports = new AnonymousPipeServerStream(PipeDirection.Out);
-        var node = new ShimChannel(new AnonymousPipeClientStream(PipeDirection.In, reports.ClientSafePipeHandle), orders, orders.Dispose);
-        var shim = new ShimChannel(new AnonymousPipeClientStream(PipeDirection.In, orders.ClientSafePipeHandle), reports, reports.Dispose);
+        var node = new ShimChannel(
+            new AnonymousPipeClientStream(PipeDirection.In, reports.ClientSafePipeHandle),
+            orders,
+            orders.Dispose
+        );
+        var shim = new ShimChannel(
+            new AnonymousPipeClientStream(PipeDirection.In, orders.ClientSafePipeHandle),
+            reports,
+            reports.Dispose
+        );
         var server = new ShimServer(new ClockThatFailsOnce(), new BootClock());
-        var serving = Task.Factory.StartNew(() => server.Run(new Init { Node = "n" }, shim), TaskCreationOptions.LongRunning);
+        var serving = Task.Factory.StartNew(
+            () => server.Run(new Init { Node = "n" }, shim),
+            TaskCreationOptions.LongRunning
+        );
         var launch = new Launch("/bin/sh", ["-c", "exit 0"], null, "/", new Dictionary<string, string>(), null);
         var start = new Command(launch, AttemptLimits.None, TimeSpan.Zero).ToProto(hasScope: false);
         start.Held = new Held { Key = 7 };
 
         node.Send(new Frame { Start = start });
-        var ended = await Task.Factory.StartNew(() => ReceiveFirstResult(node), TaskCreationOptions.LongRunning)
+        var ended = await Task
+            .Factory.StartNew(() => ReceiveFirstResult(node), TaskCreationOptions.LongRunning)
             .WaitAsync(TimeSpan.FromMinutes(2), TimeProvider.System);
 
         Assert.Equal((7UL, Outcome.Lost), (ended.Key, (Outcome)ended.Outcome));
-        Assert.Equal("the shim failed with FileNotFoundException while it reported the result: a library is missing", ended.Reason);
+        Assert.Equal(
+            "the shim failed with FileNotFoundException while it reported the result: a library is missing",
+            ended.Reason
+        );
         node.Close();
         await serving;
     }
@@ -41,8 +56,16 @@ public sealed class ShimServerSpec
     [Fact]
     public void An_exception_while_reporting_keeps_the_known_outcome_and_exit_code()
     {
-        var known = new Ended { Key = 7, Outcome = (int)Outcome.Succeeded, ExitCode = 0 };
-        var command = new HeldCommand(new Start { Held = new Held { Key = 7 } }, TimeProvider.System) { Result = known };
+        var known = new Ended
+        {
+            Key = 7,
+            Outcome = (int)Outcome.Succeeded,
+            ExitCode = 0,
+        };
+        var command = new HeldCommand(new Start { Held = new Held { Key = 7 } }, TimeProvider.System)
+        {
+            Result = known,
+        };
 
         var ended = command.CreateFallbackResult(new IOException("no memory"));
 
@@ -54,7 +77,8 @@ public sealed class ShimServerSpec
     {
         while (true)
         {
-            if (node.Receive()!.Ended is { } ended) return ended;
+            if (node.Receive()!.Ended is { } ended)
+                return ended;
         }
     }
 
@@ -64,6 +88,8 @@ public sealed class ShimServerSpec
         private int readings;
 
         public override DateTimeOffset GetUtcNow() =>
-            Interlocked.Increment(ref readings) == 1 ? throw new FileNotFoundException("a library is missing") : base.GetUtcNow();
+            Interlocked.Increment(ref readings) == 1
+                ? throw new FileNotFoundException("a library is missing")
+                : base.GetUtcNow();
     }
 }

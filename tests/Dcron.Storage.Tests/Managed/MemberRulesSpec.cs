@@ -3,7 +3,10 @@ using Dcron.Storage.Managed;
 
 namespace Dcron.Storage.Tests.Managed;
 
-/// <summary>Member notation: upper case is a voter and lower case a learner. The suffix '-' means unreachable, '!' revoked and '?' never started.</summary>
+/// <summary>
+/// Member notation: upper case is a voter and lower case a learner. The suffix '-' means unreachable, '!' revoked and
+/// '?' never started.
+/// </summary>
 public sealed class MemberRulesSpec
 {
     [Theory]
@@ -18,7 +21,8 @@ public sealed class MemberRulesSpec
     [InlineData("A! b-", "")]
     [InlineData("A! b!", "remove b")]
     [InlineData("A!", "")]
-    public void Keeps_the_voter_count_odd_and_removes_only_revoked_members(string members, string expected) => Assert.Equal(expected, FormatStep(MemberRules.NextMaintenanceStep(ParseMembers(members))));
+    public void Keeps_the_voter_count_odd_and_removes_only_revoked_members(string members, string expected) =>
+        Assert.Equal(expected, FormatStep(MemberRules.NextMaintenanceStep(ParseMembers(members))));
 
     [Theory]
     [InlineData("A", "n", "AddSelf")]
@@ -33,7 +37,11 @@ public sealed class MemberRulesSpec
     [InlineData("A B N", "elsewhere", "another member named n is running")]
     [InlineData("A B C-", "c", "dcron.store.etcd.peer-port")]
     public void A_node_without_data_joins_as_a_learner(string members, string at, string expected) =>
-        Assert.Contains(expected, FormatStep(MemberRules.NextJoinStep(ParseMembers(members), "n", at)), StringComparison.Ordinal);
+        Assert.Contains(
+            expected,
+            FormatStep(MemberRules.NextJoinStep(ParseMembers(members), "n", at)),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("A B C", "may")]
@@ -45,7 +53,11 @@ public sealed class MemberRulesSpec
     [InlineData("A B C-", "Start or revoke c first")]
     [InlineData("A B C- d", "Start or revoke c first")]
     public void A_voter_can_be_revoked_only_if_a_quorum_remains(string members, string expected) =>
-        Assert.Contains(expected, MemberRules.WhyNotRevocable(ParseMembers(members), "b") ?? "may", StringComparison.Ordinal);
+        Assert.Contains(
+            expected,
+            MemberRules.WhyNotRevocable(ParseMembers(members), "b") ?? "may",
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("A n", "elsewhere", "remove n")]
@@ -60,7 +72,13 @@ public sealed class MemberRulesSpec
     public void Members_defragment_in_turn()
     {
         int[] members = [0, 1, 2];
-        var turns = Enumerable.Range(0, 30).Select(minute => members.Where(m => EtcdMaintenance.IsDefragmentationWindow(m, 3, Records.Noon.AddMinutes(minute))).ToList())
+        var turns = Enumerable
+            .Range(0, 30)
+            .Select(minute =>
+                members
+                    .Where(m => EtcdMaintenance.IsDefragmentationWindow(m, 3, Records.Noon.AddMinutes(minute)))
+                    .ToList()
+            )
             .ToList();
 
         Assert.All(turns, turn => Assert.InRange(turn.Count, 0, 1));
@@ -68,20 +86,21 @@ public sealed class MemberRulesSpec
     }
 
     private static StoreMember[] ParseMembers(string members) =>
-    [
-        .. from word in members.Split(' ')
-           let name = word[..1].ToLowerInvariant()
-           select new StoreMember(word[0], name, name, word.Contains('?') ? null : name, char.IsUpper(word[0]))
-           {
-               IsHealthy = !word.Contains('-') && !word.Contains('?'),
-               IsRevoked = word.Contains('!'),
-           },
-    ];
+        [
+            .. from word in members.Split(' ')
+            let name = word[..1].ToLowerInvariant()
+            select new StoreMember(word[0], name, name, word.Contains('?') ? null : name, char.IsUpper(word[0]))
+            {
+                IsHealthy = !word.Contains('-') && !word.Contains('?'),
+                IsRevoked = word.Contains('!'),
+            },
+        ];
 
-    private static string FormatStep(MemberStep? step) => step switch
-    {
-        MemberStep.Promote(var member) => $"promote {member.Name}",
-        MemberStep.Remove(var member, _) => $"remove {member.Name}",
-        _ => $"{step}",
-    };
+    private static string FormatStep(MemberStep? step) =>
+        step switch
+        {
+            MemberStep.Promote(var member) => $"promote {member.Name}",
+            MemberStep.Remove(var member, _) => $"remove {member.Name}",
+            _ => $"{step}",
+        };
 }

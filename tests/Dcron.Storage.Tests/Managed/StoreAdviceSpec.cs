@@ -14,14 +14,26 @@ public sealed class StoreAdviceSpec
     [InlineData("3.6.4", "3.6.1", false)]
     [InlineData("3.5.26", "3.5.16", false)]
     [InlineData("3.6.4", "unknown", false)]
-    public void Warns_about_an_upgrade_that_skips_the_required_patch_release(string program, string oldest, bool warns) =>
-        Assert.Equal(warns, new EtcdProgram("etcd", EtcdProgram.ParseVersion(program)!).UpgradeWarning(EtcdProgram.ParseVersion(oldest)) is not null);
+    public void Warns_about_an_upgrade_that_skips_the_required_patch_release(
+        string program,
+        string oldest,
+        bool warns
+    ) =>
+        Assert.Equal(
+            warns,
+            new EtcdProgram("etcd", EtcdProgram.ParseVersion(program)!).UpgradeWarning(EtcdProgram.ParseVersion(oldest))
+                is not null
+        );
 
     [Theory]
     [InlineData("no reason given", "The disk is full.", "The disk is full. etcd")]
     [InlineData("write wal: no space left on device", null, "Free up space")]
     [InlineData("walpb: crc mismatch", null, "delete")]
-    public void Deleting_data_is_advised_only_when_the_disk_has_room(string crashMessage, string? diskProblem, string expected)
+    public void Deleting_data_is_advised_only_when_the_disk_has_room(
+        string crashMessage,
+        string? diskProblem,
+        string expected
+    )
     {
         var advice = StoreReport.CrashAdvice($"etcd crashes ({crashMessage}).", diskProblem, new StoreFolder("data"));
 

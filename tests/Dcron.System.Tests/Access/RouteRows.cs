@@ -12,21 +12,45 @@ internal sealed record RouteRow(AllowedCallers Who, string Request, string? Body
     public string Route => Request.EndsWith('}') ? Request : Request.Split('?')[0];
 }
 
-/// <summary>Every route of a node, and who may use it. <see cref="RightsMatrixSpec"/> sends them in this order.</summary>
+/// <summary>
+/// Every route of a node, and who may use it. <see cref="RightsMatrixSpec"/> sends them in this order.
+/// </summary>
 internal static class RouteRows
 {
-    private const string Job = """{"name": "JOB", "labels": {"team": "web"}, "schedule": "@manually", "work": {"kind": "noop"}}""";
-    private const string DkronJob = """{"name": "JOB", "metadata": {"team": "web"}, "schedule": "@manually", "executor": "noop"}""";
+    private const string Job =
+        """{"name": "JOB", "labels": {"team": "web"}, "schedule": "@manually", "work": {"kind": "noop"}}""";
+    private const string DkronJob =
+        """{"name": "JOB", "metadata": {"team": "web"}, "schedule": "@manually", "executor": "noop"}""";
 
     private static readonly (AllowedCallers Who, string Path)[] Pages =
     [
-        (Viewers, "/"), (Viewers, "/jobs"), (Viewers, "/jobs/{Name}"), (Viewers, "/executions/{Name}"), (Viewers, "/timeline"), (Viewers, "/deleted"),
-        (Viewers, "/night"), (Viewers, "/runs"), (Viewers, "/search"), (Viewers, "/wall"), (Viewers, "/pauses"), (Viewers, "/queue"),
-        (Viewers, "/calendars"), (Viewers, "/calendars/{Name}"),
-        (Viewers, "/nodes"), (Viewers, "/cluster"), (Viewers, "/me"), (Viewers, "/tokens"), (Viewers, "/not-found"),
-        (Editors, "/new"), (Editors, "/jobs/{Name}/edit"), (Editors, "/import"),
-        (Operators, "/changes"), (Editors, "/spread"),
-        (Viewers, "/alerts"), (ViewersOfAll, "/alerts/channels"), (Administrators, "/audit"),
+        (Viewers, "/"),
+        (Viewers, "/jobs"),
+        (Viewers, "/jobs/{Name}"),
+        (Viewers, "/executions/{Name}"),
+        (Viewers, "/timeline"),
+        (Viewers, "/deleted"),
+        (Viewers, "/night"),
+        (Viewers, "/runs"),
+        (Viewers, "/search"),
+        (Viewers, "/wall"),
+        (Viewers, "/pauses"),
+        (Viewers, "/queue"),
+        (Viewers, "/calendars"),
+        (Viewers, "/calendars/{Name}"),
+        (Viewers, "/nodes"),
+        (Viewers, "/cluster"),
+        (Viewers, "/me"),
+        (Viewers, "/tokens"),
+        (Viewers, "/not-found"),
+        (Editors, "/new"),
+        (Editors, "/jobs/{Name}/edit"),
+        (Editors, "/import"),
+        (Operators, "/changes"),
+        (Editors, "/spread"),
+        (Viewers, "/alerts"),
+        (ViewersOfAll, "/alerts/channels"),
+        (Administrators, "/audit"),
     ];
 
     public static readonly RouteRow[] All =
@@ -42,7 +66,6 @@ internal static class RouteRows
         new(Anybody, "GET /docs/scalar.aspnetcore.js"),
         new(Anybody, "GET /docs/favicon.svg"),
         new(Anybody, "GET /docs/{documentName?}"),
-
         // The web UI.
         new(Anybody, "GET /sign-in"),
         new(Anybody, "POST /sign-in"),
@@ -53,7 +76,6 @@ internal static class RouteRows
         new(Viewers, "GET /_blazor/disconnect/"),
         new(Viewers, "GET /_blazor/initializers/"),
         new(Viewers, "GET /_framework/opaque-redirect"),
-
         // Reading.
         new(Viewers, "GET /api/whoami"),
         new(Viewers, "GET /api/tokens"),
@@ -106,7 +128,11 @@ internal static class RouteRows
         new(Operators, "POST /api/alerts/acknowledge", """{"job": "JOB"}"""),
         new(Operators, "POST /api/alerts/unacknowledge", """{"job": "JOB"}"""),
         new(Viewers, "GET /api/silences"),
-        new(Operators, "POST /api/silences", $$"""{"jobs": ["legacy-*"], "until": "{{TimeProvider.System.GetUtcNow().AddDays(1):O}}"}"""),
+        new(
+            Operators,
+            "POST /api/silences",
+            $$"""{"jobs": ["legacy-*"], "until": "{{TimeProvider.System.GetUtcNow().AddDays(1):O}}"}"""
+        ),
         new(Operators, "DELETE /api/silences/{id}"),
         new(ViewersOfAll, "GET /metrics"),
         new(Viewers, "GET /debug/vars"),
@@ -123,11 +149,9 @@ internal static class RouteRows
         new(Viewers, "GET /v1/jobs/{job}/executions"),
         new(Viewers, "GET /v1/jobs/{job}/executions/{id}"),
         new(Viewers, "GET /v1/executions/{job}"),
-
         // The caller's own tokens.
         new(Viewers, "POST /api/tokens", """{"name": "own", "role": "viewer", "labels": {"team": "web"}}"""),
         new(Viewers, "DELETE /api/tokens/{id}"),
-
         // Operating existing jobs.
         new(Operators, "POST /api/jobs/{name}/run"),
         new(Operators, "POST /api/night:rerun", """{"dueTimes": ["none.20261124T070000Z"]}"""),
@@ -135,7 +159,11 @@ internal static class RouteRows
         new(Operators, "POST /api/executions/{id}/mark-succeeded", """{"reason": "repaired"}"""),
         new(Operators, "POST /api/jobs/{name}/pause"),
         new(Operators, "POST /api/jobs/{name}/resume"),
-        new(Operators, "POST /api/jobs/{name}/backfill", """{"from": "2025-01-01T00:00:00Z", "to": "2025-01-02T00:00:00Z"}"""),
+        new(
+            Operators,
+            "POST /api/jobs/{name}/backfill",
+            """{"from": "2025-01-01T00:00:00Z", "to": "2025-01-02T00:00:00Z"}"""
+        ),
         new(Operators, "DELETE /api/jobs/{name}/backfill"),
         new(Operators, "POST /api/pauses", """{"label": "team=web"}"""),
         new(Operators, "DELETE /api/pauses/{id}"),
@@ -144,16 +172,18 @@ internal static class RouteRows
         new(Operators, "POST /v1/jobs/{job}/run"),
         new(Operators, "POST /v1/jobs/{job}/toggle"),
         new(Operators, "POST /v1/jobs/{job}/toggle?again"),
-
         // Bulk changes and undo.
         new(Operators, "POST /api/changes", """{"action": "resume", "jobs": ["JOB"]}"""),
         new(Operators, "POST /api/changes?dryRun=true", """{"action": "pause", "all": true}"""),
         new(Editors, "POST /api/changes", """{"action": "edit", "jobs": ["JOB"], "set": {"retries": 1}}"""),
-        new(EditorsOfAll, "POST /api/changes?dryRun=true", """{"action": "calendar", "calendar": {"name": "c", "dates": ["2030-01-01"]}}"""),
+        new(
+            EditorsOfAll,
+            "POST /api/changes?dryRun=true",
+            """{"action": "calendar", "calendar": {"name": "c", "dates": ["2030-01-01"]}}"""
+        ),
         new(Administrators, "POST /api/changes", """{"action": "drain", "node": "none"}"""),
         new(Operators, "GET /api/changes"),
         new(Operators, "POST /api/changes/{id}/undo"),
-
         // Changing jobs.
         new(Editors, "POST /api/jobs/{name}/run", """{"environment": {"A": "b"}}"""),
         new(Editors, "POST /api/jobs/{name}/run", """{"arguments": ["a"]}"""),
@@ -169,7 +199,6 @@ internal static class RouteRows
         new(Editors, "DELETE /api/jobs/{name}/output"),
         new(Editors, "DELETE /v1/jobs/{job}/executions"),
         new(Editors, "DELETE /v1/jobs/{job}"),
-
         // Cluster-wide operations.
         new(EditorsOfAll, "PUT /api/calendars/{name}", """{"dates": ["2030-01-01"]}"""),
         new(EditorsOfAll, "POST /api/calendars/{name}:import"),
@@ -178,7 +207,6 @@ internal static class RouteRows
         new(EditorsOfAll, "POST /api/cluster/resume"),
         new(EditorsOfAll, "POST /v1/pause"),
         new(EditorsOfAll, "POST /v1/unpause"),
-
         // Nodes. These requests stop no node: they name none that exists, and the cluster has no CA.
         new(Administrators, "POST /api/nodes/{name}/drain"),
         new(Administrators, "POST /api/nodes/{name}/undrain"),
@@ -196,11 +224,23 @@ internal static class RouteRows
     /// <summary>The commands of <c>dcron pbm</c>.</summary>
     public static readonly (AllowedCallers Who, string Line)[] Commands =
     [
-        (Viewers, "cluster show"), (Viewers, "cluster status"), (Viewers, "cluster tail"),
-        (Viewers, "dcron jobs"), (Viewers, "dcron leader"), (Viewers, "dcron why JOB"),
-        (Operators, "dcron run JOB"), (Operators, "dcron pause JOB"), (Operators, "dcron resume JOB"),
-        (Administrators, "dcron drain none"), (Administrators, "dcron undrain none"), (Administrators, "cluster join no-address"),
-        (Administrators, "cluster leave none"), (Administrators, "cluster down none"), (Administrators, "cluster down-unreachable"),
-        (Administrators, "actor hierarchy"), (Administrators, "log peek"), (Administrators, "log tail"),
+        (Viewers, "cluster show"),
+        (Viewers, "cluster status"),
+        (Viewers, "cluster tail"),
+        (Viewers, "dcron jobs"),
+        (Viewers, "dcron leader"),
+        (Viewers, "dcron why JOB"),
+        (Operators, "dcron run JOB"),
+        (Operators, "dcron pause JOB"),
+        (Operators, "dcron resume JOB"),
+        (Administrators, "dcron drain none"),
+        (Administrators, "dcron undrain none"),
+        (Administrators, "cluster join no-address"),
+        (Administrators, "cluster leave none"),
+        (Administrators, "cluster down none"),
+        (Administrators, "cluster down-unreachable"),
+        (Administrators, "actor hierarchy"),
+        (Administrators, "log peek"),
+        (Administrators, "log tail"),
     ];
 }

@@ -12,9 +12,23 @@ public sealed class SecretInputSpec(AuthenticatedCluster cluster)
     {
         var work = new { kind = "shell", command = "echo \"$DCRON_INPUT_PIN has ${#DCRON_INPUT_PIN} characters\"" };
         var inputs = new[] { new { name = "pin", kind = "secret" } };
-        await cluster.SendAsAdminAsync("PUT /api/jobs/vault", JsonSerializer.Serialize(new { schedule = "@manually", work, inputs }));
+        await cluster.SendAsAdminAsync(
+            "PUT /api/jobs/vault",
+            JsonSerializer.Serialize(
+                new
+                {
+                    schedule = "@manually",
+                    work,
+                    inputs,
+                }
+            )
+        );
 
-        var id = (await cluster.SendAsAdminAsync("POST /api/jobs/vault/run", $$"""{"inputs": {"pin": "{{SecretValue}}"} }""")).GetProperty("executionId").GetString();
+        var id = (
+            await cluster.SendAsAdminAsync("POST /api/jobs/vault/run", $$"""{"inputs": {"pin": "{{SecretValue}}"} }""")
+        )
+            .GetProperty("executionId")
+            .GetString();
 
         await Until.TrueAsync("the output is recorded", async () =>
         {
@@ -22,7 +36,19 @@ public sealed class SecretInputSpec(AuthenticatedCluster cluster)
             Assert.DoesNotContain(SecretValue, run.GetRawText(), StringComparison.Ordinal);
             return run.GetRawText().Contains("*** has 11 characters", StringComparison.Ordinal);
         });
-        foreach (var path in new[] { "/api/jobs/vault", "/api/jobs/vault/executions", "/v1/jobs/vault/executions", "/api/audit" })
-            Assert.DoesNotContain(SecretValue, (await cluster.SendAsAdminAsync($"GET {path}")).GetRawText(), StringComparison.Ordinal);
+        foreach (
+            var path in new[]
+            {
+                "/api/jobs/vault",
+                "/api/jobs/vault/executions",
+                "/v1/jobs/vault/executions",
+                "/api/audit",
+            }
+        )
+            Assert.DoesNotContain(
+                SecretValue,
+                (await cluster.SendAsAdminAsync($"GET {path}")).GetRawText(),
+                StringComparison.Ordinal
+            );
     }
 }

@@ -20,7 +20,10 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
     [Fact]
     public async Task A_token_cannot_impersonate_another_user()
     {
-        await cluster.SendAsAdminAsync("PUT /api/jobs/invoices", AuthenticatedCluster.CreateJobJson("invoices", "billing"));
+        await cluster.SendAsAdminAsync(
+            "PUT /api/jobs/invoices",
+            AuthenticatedCluster.CreateJobJson("invoices", "billing")
+        );
         var token = await cluster.CreateTokenAsync("mallory", Role.Operator, "billing");
         foreach (var name in new[] { "intermediate", "ada@example.org" })
         {
@@ -30,8 +33,16 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
 
         await cluster.SendAsync(token, "POST /api/jobs/invoices/pause");
 
-        Assert.Equal("mallory's token ada@example.org", (await cluster.SendAsAdminAsync("GET /api/jobs/invoices")).GetProperty("paused").GetProperty("by").GetString());
-        var entry = (await cluster.SendAsAdminAsync("GET /api/audit?who=ada@example.org&action=job.pause")).GetProperty("items")[0];
+        Assert.Equal(
+            "mallory's token ada@example.org",
+            (await cluster.SendAsAdminAsync("GET /api/jobs/invoices"))
+                .GetProperty("paused")
+                .GetProperty("by")
+                .GetString()
+        );
+        var entry = (await cluster.SendAsAdminAsync("GET /api/audit?who=ada@example.org&action=job.pause")).GetProperty(
+            "items"
+        )[0];
         Assert.Equal("token created by mallory", entry.GetProperty("detail").GetString());
     }
 
@@ -51,7 +62,9 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
         foreach (var endpoint in new[] { cluster.Endpoint, cluster.SchedulerEndpoint })
         {
             await Until.TrueAsync($"{endpoint} lists two items", async () =>
-                await cluster.SendAsync(token, $"GET {endpoint}{both}") is { Status: 200 } page && page.Json.GetProperty("items").GetArrayLength() == 2);
+                await cluster.SendAsync(token, $"GET {endpoint}{both}") is { Status: 200 } page
+                && page.Json.GetProperty("items").GetArrayLength() == 2
+            );
         }
 
         var first = (await cluster.SendAsync(token, "GET " + list)).Json;
@@ -60,7 +73,10 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
 
         // Every unencrypted cursor contains a timestamp in digits.
         Assert.DoesNotMatch("[0-9]{8}", Encoding.Latin1.GetString(Base64Url.DecodeFromChars(cursor)));
-        Assert.NotEqual(first.GetProperty("items")[0].GetProperty("id").GetString(), second.GetProperty("items")[0].GetProperty("id").GetString());
+        Assert.NotEqual(
+            first.GetProperty("items")[0].GetProperty("id").GetString(),
+            second.GetProperty("items")[0].GetProperty("id").GetString()
+        );
         Assert.Equal(400, (await cluster.SendAsync(token, $"GET {list}&cursor={cursor[4..]}")).Status);
     }
 
@@ -72,16 +88,26 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
 
         await cluster.SendAsync(token, "POST /api/alerts/acknowledge", """{"job": "theirs", "reason": "mine"}""");
 
-        await Until.SeenAsync("it is audited", () => cluster.SendAsAdminAsync("GET /api/audit?who=stranger&action=alert.acknowledge"), page =>
-            page.GetProperty("items").EnumerateArray().Select(entry => entry.GetProperty("outcome").GetString()).SequenceEqual(["Denied"]));
-        Assert.Contains("deliveries", (await cluster.SendAsync(token, "GET /api/alerts/deliveries")).Json.GetProperty("detail").GetString());
+        await Until.SeenAsync(
+            "it is audited",
+            () => cluster.SendAsAdminAsync("GET /api/audit?who=stranger&action=alert.acknowledge"),
+            page =>
+                page.GetProperty("items")
+                    .EnumerateArray()
+                    .Select(entry => entry.GetProperty("outcome").GetString())
+                    .SequenceEqual(["Denied"])
+        );
+        Assert.Contains(
+            "deliveries",
+            (await cluster.SendAsync(token, "GET /api/alerts/deliveries")).Json.GetProperty("detail").GetString()
+        );
     }
 
     [Fact]
     public async Task A_pause_records_whether_an_administrator_set_it()
     {
         var token = await cluster.CreateTokenAsync("pauser", Role.Operator, "halted");
-var client = Client;
+        var client = Client;
         await cluster.SendAsAdminAsync("PUT /api/jobs/halted", AuthenticatedCluster.CreateJobJson("halted", "halted"));
         var label = new JobLabel("team", "halted");
 
@@ -91,7 +117,10 @@ var client = Client;
             await cluster.SendAsync(caller, "POST /api/pauses", """{"label": "team=halted"}""");
 
             Assert.Equal(expected, (await client.FindJobAsync(JobId.Of("halted"), default))!.Pause!.ByAdministrator);
-            Assert.Equal(expected, (await client.ListPausesAsync(default)).Single(rule => rule.Label == label).ByAdministrator);
+            Assert.Equal(
+                expected,
+                (await client.ListPausesAsync(default)).Single(rule => rule.Label == label).ByAdministrator
+            );
         }
 
         await cluster.SendAsAdminAsync("DELETE /api/pauses/" + PauseRule.GetId(label));
@@ -101,9 +130,14 @@ var client = Client;
     public async Task A_pause_restored_from_a_backup_keeps_its_start_time()
     {
         var client = Client;
-var began = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        var began = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-        var rule = (await client.PauseJobsAsync(new SetPause(new JobLabel("team", "restored"), "", "", null) { At = began }, default)).Rule!;
+        var rule = (
+            await client.PauseJobsAsync(
+                new SetPause(new JobLabel("team", "restored"), "", "", null) { At = began },
+                default
+            )
+        ).Rule!;
         await client.LiftPauseAsync(rule.Id, default);
 
         Assert.Equal(began, rule.At);

@@ -13,7 +13,15 @@ internal sealed class FollowedCommand
     public FollowedCommand(Run run, Func<Run, CancellationToken, Task<RunEnd>> perform)
     {
         Output = run.Output;
-        ending = perform(run with { Kill = Stop.Killed, StopReason = () => Stop.Reason, OnResourceUsage = used => Usage = used }, Stop.Requested);
+        ending = perform(
+            run with
+            {
+                Kill = Stop.Killed,
+                StopReason = () => Stop.Reason,
+                OnResourceUsage = used => Usage = used,
+            },
+            Stop.Requested
+        );
     }
 
     public AttemptStop Stop { get; } = new();
@@ -38,5 +46,6 @@ internal sealed class FollowedCommand
         return (end.Outcome, end.Reason);
     }
 
-    public Task UntilOutputAsync(string text) => Until.SeenAsync($"the output '{text}'", () => Task.FromResult(Output.ToText()), seen => seen == text);
+    public Task UntilOutputAsync(string text) =>
+        Until.SeenAsync($"the output '{text}'", () => Task.FromResult(Output.ToText()), seen => seen == text);
 }

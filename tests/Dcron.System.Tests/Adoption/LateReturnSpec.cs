@@ -2,11 +2,15 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>A real executor as <c>dcrond join</c> sets it up, with the shortest return grace. Its scheduler runs in the test's process.</summary>
+/// <summary>
+/// A real executor as <c>dcrond join</c> sets it up, with the shortest return grace. Its scheduler runs in the test's
+/// process.
+/// </summary>
 public sealed class LateReturnSpec : IAsyncDisposable
 {
     private readonly Gates gates = new(Directory.CreateTempSubdirectory("dcron-late-").FullName);
-    private readonly TestMachine first = new("first"), worker = new("worker");
+    private readonly TestMachine first = new("first"),
+        worker = new("worker");
 
     [Fact]
     public async Task Commands_are_terminated_when_their_node_returns_too_late_or_is_revoked()
@@ -15,12 +19,26 @@ public sealed class LateReturnSpec : IAsyncDisposable
         TestMachine.AssertSucceeded(await first.InitAsync());
         await first.StartAsync();
         string[] settings = ["--set", "dcron.node.tags.kind=worker", "--set", "dcron.executor.return-grace=5s"];
-        TestMachine.AssertSucceeded(await worker.JoinAsync(first.Address, await first.InviteAsync("--roles executor"), settings));
+        TestMachine.AssertSucceeded(
+            await worker.JoinAsync(first.Address, await first.InviteAsync("--roles executor"), settings)
+        );
         await using var node = TestNode.StartFromNodeConf("worker", worker.Data, new HttpClient());
-        var jobs = new JobDriver((line, input) => first.DcronAsync(line, input), () => $"{first.Log}\n===== worker\n{node.Log}");
+        var jobs = new JobDriver(
+            (line, input) => first.DcronAsync(line, input),
+            () => $"{first.Log}\n===== worker\n{node.Log}"
+        );
         var target = new { tags = new { kind = "worker" } };
         await jobs.UntilLoggedAsync(node, "Connected to the active scheduler");
-        await jobs.RunAsync("exclusive", gates.IgnoringSigterm("exclusive"), new { target, overlap = "skip", killGrace = "1h" });
+        await jobs.RunAsync(
+            "exclusive",
+            gates.IgnoringSigterm("exclusive"),
+            new
+            {
+                target,
+                overlap = "skip",
+                killGrace = "1h",
+            }
+        );
         await jobs.RunAsync("running", gates.Command("running"), new { target, overlap = "allow" });
         await jobs.RunAsync("finished", gates.Command("finished", exitCode: 3), new { target, overlap = "allow" });
         string[] all = ["exclusive", "running", "finished"];
@@ -29,18 +47,27 @@ public sealed class LateReturnSpec : IAsyncDisposable
 
         await node.KillAsync();
 
-        foreach (var job in all) Assert.Equal("Lost", $"{(await jobs.UntilEndedAsync(job))["outcome"]}");
+        foreach (var job in all)
+            Assert.Equal("Lost", $"{(await jobs.UntilEndedAsync(job))["outcome"]}");
         Assert.Equal((false, true), (gates.IsRunning("exclusive"), gates.IsRunning("running")));
         gates.Open("finished");
         await gates.UntilEndedAsync("finished");
         node.Restart();
-        await jobs.UntilAsync("the command is cut off and its shim has ended", () => Task.FromResult(!Gates.IsAlive(gates.ShimPid("running"))));
+        await jobs.UntilAsync("the command is cut off and its shim has ended", () =>
+            Task.FromResult(!Gates.IsAlive(gates.ShimPid("running")))
+        );
         Assert.False(gates.IsRunning("running"));
-        var finished = await jobs.UntilAttemptAsync("finished", "has its real result", attempt => attempt["exitCode"] is not null);
+        var finished = await jobs.UntilAttemptAsync("finished", "has its real result", attempt =>
+            attempt["exitCode"] is not null
+        );
         Assert.Equal((3, "before\nafter\n"), ((int)finished["exitCode"]!, $"{finished["output"]}"));
 
         await RetagAsync(node, "reloaded");
-        await jobs.RunAsync("revoked", gates.Command("revoked"), new { target = new { tags = new { kind = "reloaded" } }, overlap = "allow" });
+        await jobs.RunAsync(
+            "revoked",
+            gates.Command("revoked"),
+            new { target = new { tags = new { kind = "reloaded" } }, overlap = "allow" }
+        );
         await gates.UntilBegunAsync("revoked");
         await jobs.DcronAsync("node revoke worker --timeout 2m");
 
@@ -58,13 +85,16 @@ public sealed class LateReturnSpec : IAsyncDisposable
         await Folders.DeleteAsync(gates.Folder);
     }
 
-    // Covers a reload with TLS, which the other reload specs lack. With TLS, the gateway also checks a linked executor's claims against its certificate.
+    // Covers a reload with TLS, which the other reload specs lack. With TLS, the gateway also checks a linked
+    // executor's claims against its certificate.
     private async Task RetagAsync(TestNode node, string kind)
     {
         await File.AppendAllTextAsync(Path.Combine(worker.Data, "node.conf"), $"\ndcron.node.tags.kind = {kind}\n");
         await node.SignalAsync("HUP");
         await first.UntilAsync("lists the linked executor with its new tag", async () =>
             await first.JsonAsync("node show worker") is var shown
-            && shown.GetProperty("linked").GetBoolean() && shown.GetProperty("tags").GetProperty("kind").GetString() == kind);
+            && shown.GetProperty("linked").GetBoolean()
+            && shown.GetProperty("tags").GetProperty("kind").GetString() == kind
+        );
     }
 }

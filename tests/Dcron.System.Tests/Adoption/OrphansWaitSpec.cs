@@ -2,7 +2,10 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>Even without adoption, the shim reads the output of commands and their daemons, so none gets SIGPIPE when its node exits.</summary>
+/// <summary>
+/// Even without adoption, the shim reads the output of commands and their daemons, so none gets SIGPIPE when its node
+/// exits.
+/// </summary>
 public sealed class OrphansWaitSpec
 {
     [Fact]
@@ -13,7 +16,10 @@ public sealed class OrphansWaitSpec
         var node = one.Process;
         var jobs = JobDriver.ForNode(() => node, () => node.Log);
         var gates = new Gates(one.Directory);
-        await jobs.RunAsync("prints", $"{gates.RecordStartScript("prints")}; {gates.WaitScript("prints")}; seq 100000 && {gates.OpenScript("printed")}");
+        await jobs.RunAsync(
+            "prints",
+            $"{gates.RecordStartScript("prints")}; {gates.WaitScript("prints")}; seq 100000 && {gates.OpenScript("printed")}"
+        );
         await gates.UntilBegunAsync("prints");
         await node.KillAsync();
         node.Restart();

@@ -2,11 +2,14 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>A real executor that is revoked between a crash and its next start. Its scheduler runs in the test's process.</summary>
+/// <summary>
+/// A real executor that is revoked between a crash and its next start. Its scheduler runs in the test's process.
+/// </summary>
 public sealed class RevokedWhileAwaySpec : IAsyncDisposable
 {
     private readonly ShimMachine machine = new();
-    private readonly TestMachine first = new("first"), worker = new("worker");
+    private readonly TestMachine first = new("first"),
+        worker = new("worker");
 
     private Gates Gates => machine.Gates;
 
@@ -15,12 +18,26 @@ public sealed class RevokedWhileAwaySpec : IAsyncDisposable
     {
         TestMachine.AssertSucceeded(await first.InitAsync());
         await first.StartAsync();
-        TestMachine.AssertSucceeded(await worker.JoinAsync(first.Address, await first.InviteAsync("--roles executor"), "--set", "dcron.node.tags.kind=worker"));
+        TestMachine.AssertSucceeded(
+            await worker.JoinAsync(
+                first.Address,
+                await first.InviteAsync("--roles executor"),
+                "--set",
+                "dcron.node.tags.kind=worker"
+            )
+        );
         await using var node = TestNode.StartFromNodeConf("worker", worker.Data, new HttpClient());
-        var jobs = new JobDriver((line, input) => first.DcronAsync(line, input), () => $"{first.Log}\n===== worker\n{node.Log}");
+        var jobs = new JobDriver(
+            (line, input) => first.DcronAsync(line, input),
+            () => $"{first.Log}\n===== worker\n{node.Log}"
+        );
         await jobs.UntilLoggedAsync(node, "Connected to the active scheduler");
         // Jobs that allow overlap are never fenced.
-        await jobs.RunAsync("asked", Gates.Command("asked"), new { target = new { tags = new { kind = "worker" } }, overlap = "allow" });
+        await jobs.RunAsync(
+            "asked",
+            Gates.Command("asked"),
+            new { target = new { tags = new { kind = "worker" } }, overlap = "allow" }
+        );
         await Gates.UntilBegunAsync("asked");
         await node.KillAsync();
         await jobs.DcronAsync("node revoke worker --timeout 2m");

@@ -42,16 +42,22 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
 
         var second = await machine.StartAsync();
         var ended = second.Follow("ended");
-var running = second.Follow("running");
+        var running = second.Follow("running");
 
         Assert.Equal((Outcome.Failed, 3, "before\nafter\n"), await ended.ResultAsync());
         Assert.InRange((await ended.WaitForEndAsync()).At!.Value, openedAt, TimeProvider.System.Now());
         Assert.NotNull(ended.Usage);
         await running.UntilOutputAsync("before\n");
         var held = second.Adopted["running"];
-        Assert.Equal((CreateRun("running", "").Attempt.Id, new Incarnation(1), Due), (held.Id, held.Owner, held.StartedAt));
+        Assert.Equal(
+            (CreateRun("running", "").Attempt.Id, new Incarnation(1), Due),
+            (held.Id, held.Owner, held.StartedAt)
+        );
         Assert.Equal(ProcessIdentity.Find(Gates.Pid("running")), held.Process);
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(machine.Options.SocketFolder!));
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute,
+            File.GetUnixFileMode(machine.Options.SocketFolder!)
+        );
         Gates.Open("running");
         Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await running.ResultAsync());
 
@@ -71,7 +77,8 @@ var running = second.Follow("running");
         first.Settle("probe");
         Gates.Signal(Gates.ShimPid("probe"), Unix.Current.SigStop);
         string[] jobs = ["a", "b", "c"];
-        foreach (var job in jobs) first.Start(job, $"{Gates.RecordStartScript(job)}; echo {job}");
+        foreach (var job in jobs)
+            first.Start(job, $"{Gates.RecordStartScript(job)}; echo {job}");
         await first.UntilSentAsync(jobs.Length);
         var crashed = first.CrashAsync();
 
@@ -81,7 +88,8 @@ var running = second.Follow("running");
         var second = await attaching;
 
         Assert.Equal(jobs, second.Adopted.Keys.Order(StringComparer.Ordinal));
-        foreach (var job in jobs) Assert.Equal((Outcome.Succeeded, 0, $"{job}\n"), await second.Follow(job).ResultAsync());
+        foreach (var job in jobs)
+            Assert.Equal((Outcome.Succeeded, 0, $"{job}\n"), await second.Follow(job).ResultAsync());
         Assert.All(jobs, job => Assert.Equal(1, Gates.CountStarts(job)));
     }
 
@@ -98,7 +106,10 @@ var running = second.Follow("running");
             await node.CrashAsync();
             node = await machine.StartAsync();
             Assert.Equal("open", Assert.Single(node.Adopted.Keys));
-            Assert.Equal((end, "kept\n"), (await node.Follow("open").WaitForEndAsync(), node.Adopted["open"].Output.ToText()));
+            Assert.Equal(
+                (end, "kept\n"),
+                (await node.Follow("open").WaitForEndAsync(), node.Adopted["open"].Output.ToText())
+            );
         }
 
         node.Settle("open");
@@ -110,8 +121,11 @@ var running = second.Follow("running");
     {
         const long gigabyte = 1 << 30;
         var first = await machine.StartAsync();
-        var command = $"echo before; {Gates.RecordStartScript("flood")}; {Gates.WaitScript("flood")}; head -c {gigabyte} /dev/zero; printf 'after---'";
-        await first.Start(CreateRun("flood", command) with { Output = new OutputBuffer(16) }).UntilOutputAsync("before\n");
+        var command =
+            $"echo before; {Gates.RecordStartScript("flood")}; {Gates.WaitScript("flood")}; head -c {gigabyte} /dev/zero; printf 'after---'";
+        await first
+            .Start(CreateRun("flood", command) with { Output = new OutputBuffer(16) })
+            .UntilOutputAsync("before\n");
         await Gates.UntilBegunAsync("flood");
         await first.CrashAsync();
         Gates.Open("flood");
@@ -121,8 +135,15 @@ var running = second.Follow("running");
 
         Assert.Equal(Outcome.Succeeded, (await flood.WaitForEndAsync()).Outcome);
         Assert.Equal(new OutputPart(7, "\u2400", 8, 0), flood.Output.Read(7, 100, ended: true));
-        Assert.Equal(new OutputPart(gigabyte + 7, "after---", gigabyte + 15, gigabyte - 1), flood.Output.Read(8, 100, ended: true));
-        Assert.InRange(ProcessStat.Find(Gates.ShimPid("flood"))!.Value.Pages * Environment.SystemPageSize, 1, gigabyte / 4);
+        Assert.Equal(
+            new OutputPart(gigabyte + 7, "after---", gigabyte + 15, gigabyte - 1),
+            flood.Output.Read(8, 100, ended: true)
+        );
+        Assert.InRange(
+            ProcessStat.Find(Gates.ShimPid("flood"))!.Value.Pages * Environment.SystemPageSize,
+            1,
+            gigabyte / 4
+        );
     }
 
     [Fact]
@@ -132,7 +153,8 @@ var running = second.Follow("running");
         var first = await machine.StartAsync();
         var work = new ShellWork
         {
-            Command = $"read line; printf '%s: %s' $line \"${{S%|*}}\"; {Gates.RecordStartScript("job")}; {Gates.WaitScript("job")}; echo \"|${{S#*|}}\"; wc -c",
+            Command =
+                $"read line; printf '%s: %s' $line \"${{S%|*}}\"; {Gates.RecordStartScript("job")}; {Gates.WaitScript("job")}; echo \"|${{S#*|}}\"; wc -c",
             Environment = ImmutableSortedDictionary<string, string>.Empty.Add("S", "${secret:token}"),
             Stdin = "token\n" + new string('x', 1_000_000),
         };
@@ -153,10 +175,23 @@ var running = second.Follow("running");
         machine.Rules = machine.Rules with { Limits = AttemptLimits.None with { CpuTime = TimeSpan.FromSeconds(1) } };
         var first = await machine.StartAsync();
         var late = CreateRun("late", Gates.IgnoringSigterm("late"));
-        var lateOne = first.Start(late with { Attempt = late.Attempt with { Timeout = TimeSpan.FromSeconds(1), KillGrace = TimeSpan.FromSeconds(0.1) } });
-        var hoard = $"{Gates.RecordStartScript("greedy")}; {Gates.WaitScript("away")}; x=$(printf %12000000s); {Gates.WaitScript("never")}";
+        var lateOne = first.Start(
+            late with
+            {
+                Attempt = late.Attempt with
+                {
+                    Timeout = TimeSpan.FromSeconds(1),
+                    KillGrace = TimeSpan.FromSeconds(0.1),
+                },
+            }
+        );
+        var hoard =
+            $"{Gates.RecordStartScript("greedy")}; {Gates.WaitScript("away")}; x=$(printf %12000000s); {Gates.WaitScript("never")}";
         first.Start(CreateRun("greedy", new ShellWork { Command = hoard, MemoryLimit = 8 << 20 }));
-        first.Start("busy", $"ulimit -c 0; {Gates.RecordStartScript("busy")}; {Gates.WaitScript("away")}; while :; do :; done");
+        first.Start(
+            "busy",
+            $"ulimit -c 0; {Gates.RecordStartScript("busy")}; {Gates.WaitScript("away")}; while :; do :; done"
+        );
         await Gates.UntilBegunAsync("greedy", "busy");
         await Until.TrueAsync("the third is ordered", () => first.Shims.AdoptableCount == 3 || lateOne.HasEnded);
         await first.CrashAsync();
@@ -166,8 +201,15 @@ var running = second.Follow("running");
         var second = await machine.StartAsync();
 
         Assert.Equal((Outcome.TimedOut, "it ran longer than its timeout"), await second.Follow("late").ReasonAsync());
-        Assert.EndsWith("and its limit is 8MiB", (await second.Follow("greedy").WaitForEndAsync()).Reason, StringComparison.Ordinal);
-        Assert.Equal((Outcome.Failed, "killed by SIGXCPU: it used up the 1 s of dcron.executor.limits.cpu-time"), await second.Follow("busy").ReasonAsync());
+        Assert.EndsWith(
+            "and its limit is 8MiB",
+            (await second.Follow("greedy").WaitForEndAsync()).Reason,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(
+            (Outcome.Failed, "killed by SIGXCPU: it used up the 1 s of dcron.executor.limits.cpu-time"),
+            await second.Follow("busy").ReasonAsync()
+        );
     }
 
     [Fact]
@@ -196,25 +238,42 @@ var running = second.Follow("running");
     public async Task Three_shims_coexist_after_upgrades_have_replaced_the_program_and_its_runtime()
     {
         var installed = Gates.PathOf("installed");
-var program = machine.Program;
+        var program = machine.Program;
         machine.WriteSecret("token", "a-long-secret");
         machine.Program = await InstallAsync(installed);
         var first = await machine.StartAsync();
-        Assert.Equal(Outcome.Succeeded, (await LaunchWarmUp.RunAsync(first.Runners, ShimClient.Node, 1024, TimeProvider.System)).Outcome);
+        Assert.Equal(
+            Outcome.Succeeded,
+            (await LaunchWarmUp.RunAsync(first.Runners, ShimClient.Node, 1024, TimeProvider.System)).Outcome
+        );
         var files = Directory.GetFiles(installed, "*", SearchOption.AllDirectories);
-        foreach (var file in files) File.Delete(file);
-        foreach (var file in files.Where((_, i) => i % 2 == 0)) await File.WriteAllTextAsync(file, "another release", Encoding.ASCII, CancellationToken.None);
+        foreach (var file in files)
+            File.Delete(file);
+        foreach (var file in files.Where((_, i) => i % 2 == 0))
+            await File.WriteAllTextAsync(file, "another release", Encoding.ASCII, CancellationToken.None);
 
         // These options need code that the warm-up has not loaded.
         var rich = new ShellWork
         {
-            Command = $"{Gates.RecordStartScript("one")}; {Gates.WaitScript("one")}; (printf '\\200 '; cat) >&2", Stdin = "${secret:token}\n",
-            OutputEncoding = "windows-1252", MarkStderr = true, MemoryLimit = 1 << 30,
+            Command = $"{Gates.RecordStartScript("one")}; {Gates.WaitScript("one")}; (printf '\\200 '; cat) >&2",
+            Stdin = "${secret:token}\n",
+            OutputEncoding = "windows-1252",
+            MarkStderr = true,
+            MemoryLimit = 1 << 30,
         };
         var one = CreateRun("one", rich);
-        first.Start(one with { Attempt = one.Attempt with { CopyOutput = [new OutputCopy(OutputPlace.File, Gates.PathOf("copies"))] } });
+        first.Start(
+            one with
+            {
+                Attempt = one.Attempt with { CopyOutput = [new OutputCopy(OutputPlace.File, Gates.PathOf("copies"))] },
+            }
+        );
         first.Start("stopped", Gates.Command("stopped"));
-        Assert.StartsWith("not started: ", (await first.Start("long", "true " + new string('x', 4_000_000)).WaitForEndAsync()).Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "not started: ",
+            (await first.Start("long", "true " + new string('x', 4_000_000)).WaitForEndAsync()).Reason,
+            StringComparison.Ordinal
+        );
         await Gates.UntilBegunAsync("one", "stopped");
         await first.CrashAsync();
         machine.Program = program;
@@ -230,10 +289,14 @@ var program = machine.Program;
         Assert.Equal(jobs.Select(Gates.ShimPid).Order(), machine.Shims.Running.Order());
         var stopped = third.Follow("stopped");
         stopped.Stop.Request(Outcome.Cancelled, "killed by ada");
-        foreach (var job in jobs) Gates.Open(job);
+        foreach (var job in jobs)
+            Gates.Open(job);
         Assert.Equal((Outcome.Cancelled, "killed by ada"), await stopped.ReasonAsync());
         Assert.Equal((Outcome.Succeeded, 0, "stderr: € ***\n"), await third.Follow("one").ResultAsync());
-        Assert.Equal("stderr: € ***\n", await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(Gates.PathOf("copies")))));
+        Assert.Equal(
+            "stderr: € ***\n",
+            await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(Gates.PathOf("copies"))))
+        );
         Assert.Equal((Outcome.Failed, 2, "before\nafter\n"), await third.Follow("two").ResultAsync());
         Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await three.ResultAsync());
         third.Settle([.. jobs, "stopped", "long"]);
@@ -249,10 +312,14 @@ var program = machine.Program;
     {
         machine.Options = machine.Options with { Adopts = adopts };
         var node = await machine.StartAsync();
-        Assert.Equal((Outcome.Succeeded, 0, ""), await node.Start("daemon", Gates.LeavingDaemon("daemon")).ResultAsync());
+        Assert.Equal(
+            (Outcome.Succeeded, 0, ""),
+            await node.Start("daemon", Gates.LeavingDaemon("daemon")).ResultAsync()
+        );
         node.Settle("daemon");
         await node.CrashAsync();
-        if (adopts) await Until.TrueAsync("the shim awaits no successor", () => machine.Sockets.Length == 0);
+        if (adopts)
+            await Until.TrueAsync("the shim awaits no successor", () => machine.Sockets.Length == 0);
 
         Gates.Open("daemon");
 
@@ -265,7 +332,10 @@ var program = machine.Program;
     {
         machine.Options = machine.Options with { Adopts = false };
         var first = await machine.StartAsync();
-        first.Start("job", $"{Gates.RecordStartScript("job")}; {Gates.WaitScript("job")}; seq 100000 && {Gates.OpenScript("printed")}");
+        first.Start(
+            "job",
+            $"{Gates.RecordStartScript("job")}; {Gates.WaitScript("job")}; seq 100000 && {Gates.OpenScript("printed")}"
+        );
         await Gates.UntilBegunAsync("job");
         await first.CrashAsync();
 
@@ -285,7 +355,15 @@ var program = machine.Program;
             runtime=$(cd "$1/../../.." && pwd)
             put "$3" "$runtime/dotnet" "$runtime/host" "$runtime/shared" && put "$3/app" "$2"/*.dll "$2"/dcrond.*.json
             """;
-        await new Command("sh", "-c", script, "sh", RuntimeEnvironment.GetRuntimeDirectory(), Path.GetDirectoryName(TestNode.Program)!, folder).OutputAsync();
+        await new Command(
+            "sh",
+            "-c",
+            script,
+            "sh",
+            RuntimeEnvironment.GetRuntimeDirectory(),
+            Path.GetDirectoryName(TestNode.Program)!,
+            folder
+        ).OutputAsync();
         return [Path.Combine(folder, "dotnet"), Path.Combine(folder, "app", "dcrond.dll"), "shim"];
     }
 }

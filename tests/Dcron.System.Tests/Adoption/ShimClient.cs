@@ -35,7 +35,9 @@ internal sealed class ShimClient : IBootClock
 
     public RunnerSet Runners { get; }
 
-    /// <summary>Drives the pings and the attach timeout, so that a slow machine cannot make a shim look frozen.</summary>
+    /// <summary>
+    /// Drives the pings and the attach timeout, so that a slow machine cannot make a shim look frozen.
+    /// </summary>
     public FakeTimeProvider Clock { get; } = new();
 
     /// <summary>How far its messages are backdated. The shim counts the fence deadline from the last message.</summary>
@@ -52,10 +54,24 @@ internal sealed class ShimClient : IBootClock
     public static Run CreateRun(string job, ShellWork work)
     {
         // After a shim dies, its node searches the whole machine for attempts, so IDs must be unique per test.
-        var due = DueTimeByTest.GetOrAdd(TestContext.Current.Test!.UniqueID, _ => Due.AddSeconds(-RandomNumberGenerator.GetInt32(1_000_000_000)));
+        var due = DueTimeByTest.GetOrAdd(TestContext.Current.Test!.UniqueID, _ =>
+            Due.AddSeconds(-RandomNumberGenerator.GetInt32(1_000_000_000))
+        );
         var id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), due), Node, 1);
-        var attempt = new ArmedAttempt(id, Due, Trigger.Schedule, 1, work, null, TimeSpan.FromHours(1), HistoryPolicy.Default);
-        return new Run(attempt, Node, new OutputBuffer(), TimeProvider.System) { Handover = new Handover(Encoding.UTF8.GetBytes(job), Due, Fence: null) };
+        var attempt = new ArmedAttempt(
+            id,
+            Due,
+            Trigger.Schedule,
+            1,
+            work,
+            null,
+            TimeSpan.FromHours(1),
+            HistoryPolicy.Default
+        );
+        return new Run(attempt, Node, new OutputBuffer(), TimeProvider.System)
+        {
+            Handover = new Handover(Encoding.UTF8.GetBytes(job), Due, Fence: null),
+        };
     }
 
     public static Run CreateRun(string job, string command) => CreateRun(job, new ShellWork { Command = command });
@@ -70,17 +86,20 @@ internal sealed class ShimClient : IBootClock
 
     public FollowedCommand Start(Run run) => new(run, (its, stop) => Runners.RunAsync(its, stop).AsTask());
 
-    public FollowedCommand Follow(string job) => new(CreateRun(job, "") with { Output = Adopted[job].Output }, Adopted[job].WaitAsync);
+    public FollowedCommand Follow(string job) =>
+        new(CreateRun(job, "") with { Output = Adopted[job].Output }, Adopted[job].WaitAsync);
 
     /// <summary>Waits until the start requests have been sent. The shim may not have read them yet.</summary>
-    public Task UntilSentAsync(int commands) => Until.TrueAsync($"{commands} commands are ordered", () => Shims.AdoptableCount == commands);
+    public Task UntilSentAsync(int commands) =>
+        Until.TrueAsync($"{commands} commands are ordered", () => Shims.AdoptableCount == commands);
 
     /// <summary>Closes the connection, which a shim cannot distinguish from a crash.</summary>
     public Task CrashAsync() => Shims.DetachAsync().WaitAsync(Until.Patience, TimeProvider.System);
 
     public void Settle(params string[] jobs)
     {
-        foreach (var job in jobs) Shims.Settle(CreateRun(job, "").Attempt.Id);
+        foreach (var job in jobs)
+            Shims.Settle(CreateRun(job, "").Attempt.Id);
         Shims.ForgetSettled();
     }
 }

@@ -10,7 +10,10 @@ using static Dcron.SystemTests.Adoption.ShimClient;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>Tests that every part of a command and its result passes through a real shim. The supervisor's specs cover the details.</summary>
+/// <summary>
+/// Tests that every part of a command and its result passes through a real shim. The supervisor's specs cover the
+/// details.
+/// </summary>
 public sealed class ShimCommandsSpec : IAsyncDisposable
 {
     private readonly ShimMachine machine = new();
@@ -29,7 +32,14 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         [
             (new() { Arguments = ["printf", "%s|", "a b", "", "$HOME", "é"] }, "a b||$HOME|é|"),
             (new() { Command = "pwd", WorkingDirectory = Gates.Folder }, Gates.Folder + "\n"),
-            (new() { Command = "echo \"${EMPTY-unset}$TEXT$DCRON_ATTEMPT${DOTNET_GCgen0size-}\"", Environment = variables }, "ö=\n1\n"),
+            (
+                new()
+                {
+                    Command = "echo \"${EMPTY-unset}$TEXT$DCRON_ATTEMPT${DOTNET_GCgen0size-}\"",
+                    Environment = variables,
+                },
+                "ö=\n1\n"
+            ),
             (new() { Command = "cat", Stdin = large }, large),
             (new() { Command = "cat", Stdin = "" }, ""),
             (new() { Command = "cat" }, ""),
@@ -41,7 +51,8 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
 
         var started = cases.Select((one, i) => node.Start(CreateRun($"job-{i}", one.Work))).ToList();
 
-        foreach (var (command, one) in started.Zip(cases)) Assert.Equal((Outcome.Succeeded, 0, one.Output), await command.ResultAsync());
+        foreach (var (command, one) in started.Zip(cases))
+            Assert.Equal((Outcome.Succeeded, 0, one.Output), await command.ResultAsync());
         Assert.Empty(node.Warnings);
     }
 
@@ -51,9 +62,16 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         var node = await machine.StartAsync();
 
         Assert.Equal((Outcome.Failed, 3, ""), await node.Start("code", "exit 3").ResultAsync());
-        Assert.Equal((Outcome.Succeeded, 3, ""), await node.Start(CreateRun("listed", new ShellWork { Command = "exit 3", SuccessExitCodes = [3] })).ResultAsync());
+        Assert.Equal(
+            (Outcome.Succeeded, 3, ""),
+            await node.Start(CreateRun("listed", new ShellWork { Command = "exit 3", SuccessExitCodes = [3] }))
+                .ResultAsync()
+        );
         var signalled = await node.Start("signal", "kill -TERM $$").WaitForEndAsync();
-        Assert.Equal((Outcome.Failed, null, "killed by SIGTERM"), (signalled.Outcome, signalled.ExitCode, signalled.Reason));
+        Assert.Equal(
+            (Outcome.Failed, null, "killed by SIGTERM"),
+            (signalled.Outcome, signalled.ExitCode, signalled.Reason)
+        );
         // This error only shows when the shim tries to start the process.
         var tooLong = await node.Start("long", "true " + new string('x', 4_000_000)).WaitForEndAsync();
         Assert.Equal((Outcome.Failed, null), (tooLong.Outcome, tooLong.ExitCode));
@@ -66,7 +84,12 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         var node = await machine.StartAsync();
-        var work = new ShellWork { Command = "id -un; cat /dev/stdin > /dev/stdout", Stdin = "in\n", User = "daemon" };
+        var work = new ShellWork
+        {
+            Command = "id -un; cat /dev/stdin > /dev/stdout",
+            Stdin = "in\n",
+            User = "daemon",
+        };
 
         Assert.Equal((Outcome.Succeeded, 0, "daemon\nin\n"), await node.Start(CreateRun("user", work)).ResultAsync());
     }
@@ -76,9 +99,17 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     {
         // An ordinary directory simulates the cgroup.
         var cgroup = Directory.CreateDirectory(Gates.PathOf("cgroup")).FullName;
-        await File.WriteAllTextAsync(Path.Combine(cgroup, "cgroup.controllers"), "cpu memory pids\n", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(cgroup, "cgroup.controllers"),
+            "cpu memory pids\n",
+            TestContext.Current.CancellationToken
+        );
         Gates.Open("cgroup/cgroup.procs");
-        machine.Rules = machine.Rules with { Cgroup = cgroup, Limits = new AttemptLimits(64 << 20, 150, TimeSpan.Zero, 20_000) };
+        machine.Rules = machine.Rules with
+        {
+            Cgroup = cgroup,
+            Limits = new AttemptLimits(64 << 20, 150, TimeSpan.Zero, 20_000),
+        };
         var node = await machine.StartAsync();
 
         // The probe's directory remains, because an ordinary directory cannot be removed while it has files.
@@ -94,7 +125,10 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         machine.WriteSecret("pin", "12");
         var node = await machine.StartAsync();
 
-        var (_, _, output) = await node.Start(CreateRun("short", new ShellWork { Command = "cat", Stdin = "${secret:pin}" })).ResultAsync();
+        var (_, _, output) = await node.Start(
+                CreateRun("short", new ShellWork { Command = "cat", Stdin = "${secret:pin}" })
+            )
+            .ResultAsync();
 
         Assert.Matches(@"\A12\n\[the secret 'pin' has fewer than \d+ characters, and is not masked\]\n\z", output);
     }
@@ -107,11 +141,20 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         var node = await machine.StartAsync();
 
         var descriptors = node.Start("descriptors", "ls /proc/$$/fd; true");
-        var signals = node.Start(CreateRun("signals", new ShellWork { Arguments = ["grep", "SigIgn", "/proc/self/status"] }));
+        var signals = node.Start(
+            CreateRun("signals", new ShellWork { Arguments = ["grep", "SigIgn", "/proc/self/status"] })
+        );
 
         Assert.Equal((Outcome.Succeeded, 0, "0\n1\n2\n"), await descriptors.ResultAsync());
         // Ignore the two signals above 31 that glibc reserves.
-        Assert.Equal(0, long.Parse((await signals.ResultAsync()).Output.Split('\t')[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture) & int.MaxValue);
+        Assert.Equal(
+            0,
+            long.Parse(
+                (await signals.ResultAsync()).Output.Split('\t')[1],
+                NumberStyles.HexNumber,
+                CultureInfo.InvariantCulture
+            ) & int.MaxValue
+        );
     }
 
     [Fact]
@@ -123,7 +166,8 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         var shim = Assert.Single(machine.Shims.Running);
 
         const int sigHup = 1;
-        foreach (var signal in new[] { sigHup, Unix.Current.SigUsr1, Unix.Current.SigUsr2, LibC.SigTerm }) Gates.Signal(shim, signal);
+        foreach (var signal in new[] { sigHup, Unix.Current.SigUsr1, Unix.Current.SigUsr2, LibC.SigTerm })
+            Gates.Signal(shim, signal);
         Gates.Open("job");
 
         Assert.Equal((shim, shim), (Gates.ShimPid("job"), ProcessStat.Find(shim)?.Session));

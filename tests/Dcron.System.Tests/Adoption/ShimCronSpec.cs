@@ -7,7 +7,10 @@ using Dcron.Runners.Shell;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>Runs a watched crontab line under the real <c>dcrond shim</c> and <c>dcrond pam</c>, with a temporary /etc/pam.d in a private mount namespace.</summary>
+/// <summary>
+/// Runs a watched crontab line under the real <c>dcrond shim</c> and <c>dcrond pam</c>, with a temporary /etc/pam.d in
+/// a private mount namespace.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class ShimCronSpec : IAsyncDisposable
 {
@@ -17,16 +20,31 @@ public sealed class ShimCronSpec : IAsyncDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Account.NodeIsRoot, "needs root on Linux");
         machine = new ShimMachine();
-        machine.Program = ["unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /etc/pam.d && exec \"$@\"", Gates.Folder, .. TestProgram()];
+        machine.Program =
+        [
+            "unshare",
+            "--mount",
+            "sh",
+            "-c",
+            "mount --bind \"$0\" /etc/pam.d && exec \"$@\"",
+            Gates.Folder,
+            .. TestProgram(),
+        ];
         File.WriteAllText(Gates.PathOf("limits"), "root - as 65536\nroot - nofile 16\n");
-        File.WriteAllText(Gates.PathOf("cron"), $"""
+        File.WriteAllText(
+            Gates.PathOf("cron"),
+            $"""
             auth required pam_permit.so
             account required pam_permit.so
             session required pam_limits.so conf={Gates.PathOf("limits")}
             session required pam_exec.so type=close_session /usr/bin/touch {Gates.PathOf("closed")}
 
-            """);
-        File.WriteAllText(Gates.PathOf("sendmail"), $"#!/bin/sh\ncat >'{Gates.PathOf("mail")}' && {Gates.OpenScript("mailed")}\n");
+            """
+        );
+        File.WriteAllText(
+            Gates.PathOf("sendmail"),
+            $"#!/bin/sh\ncat >'{Gates.PathOf("mail")}' && {Gates.OpenScript("mailed")}\n"
+        );
         File.SetUnixFileMode(Gates.PathOf("sendmail"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
         // The wrapper's PATH may not contain dotnet.
@@ -49,7 +67,11 @@ public sealed class ShimCronSpec : IAsyncDisposable
 
         await Gates.UntilOpenAsync("mailed");
         await Gates.UntilOpenAsync("closed");
-        Assert.EndsWith("\n\n65536\nbefore\nafter\n", await File.ReadAllTextAsync(Gates.PathOf("mail")), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "\n\n65536\nbefore\nafter\n",
+            await File.ReadAllTextAsync(Gates.PathOf("mail")),
+            StringComparison.Ordinal
+        );
         var end = await (await machine.StartAsync()).Follow("job").WaitForEndAsync();
         Assert.Equal((Outcome.Failed, 3), (end.Outcome, end.ExitCode));
     }
@@ -84,8 +106,17 @@ public sealed class ShimCronSpec : IAsyncDisposable
         await Gates.UntilOpenAsync("closed");
     }
 
-    private Run CreateCronRun(string command) => ShimClient.CreateRun("job", new ShellWork { Command = command, User = "root", Pam = true }) with
-    {
-        Cron = new CronLaunch { Sendmail = Gates.PathOf("sendmail") },
-    };
+    private Run CreateCronRun(string command) =>
+        ShimClient.CreateRun(
+            "job",
+            new ShellWork
+            {
+                Command = command,
+                User = "root",
+                Pam = true,
+            }
+        ) with
+        {
+            Cron = new CronLaunch { Sendmail = Gates.PathOf("sendmail") },
+        };
 }

@@ -8,7 +8,10 @@ namespace Dcron.SystemTests.Adoption;
 /// <summary>Tests a real shim that is killed, frozen, terminated or unable to start.</summary>
 public sealed class ShimFailureSpec : IAsyncDisposable
 {
-    private static readonly (Outcome, string) LostWithShim = (Outcome.Lost, "killed because the shim of node n1 ended while it ran");
+    private static readonly (Outcome, string) LostWithShim = (
+        Outcome.Lost,
+        "killed because the shim of node n1 ended while it ran"
+    );
 
     private readonly ShimMachine machine = new();
 
@@ -29,7 +32,11 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         await Gates.UntilEndedAsync("job");
         Assert.Equal((Outcome.Succeeded, 0, "again\n"), await node.Start("next", "echo again").ResultAsync());
         await Until.TrueAsync("a warning", () => !node.Warnings.IsEmpty);
-        Assert.StartsWith($"The shim (process {Gates.ShimPid("job")}) has ended: killed by SIGKILL.", Assert.Single(node.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"The shim (process {Gates.ShimPid("job")}) has ended: killed by SIGKILL.",
+            Assert.Single(node.Warnings),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -90,7 +97,11 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         await opening;
 
         Assert.Empty(second.Adopted);
-        Assert.Contains($"(process {Gates.ShimPid("job")}) does not respond", Assert.Single(second.Warnings), StringComparison.Ordinal);
+        Assert.Contains(
+            $"(process {Gates.ShimPid("job")}) does not respond",
+            Assert.Single(second.Warnings),
+            StringComparison.Ordinal
+        );
         await Gates.UntilGoneAsync(Gates.ShimPid("job"));
         Assert.Equal(Outcome.Succeeded, (await second.Start("next", "true").WaitForEndAsync()).Outcome);
         Assert.Single(machine.Sockets);
@@ -155,7 +166,9 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     [Fact]
     public async Task A_shim_whose_directory_is_deleted_exits_after_its_commands_finish()
     {
-        await CrashNodeDuringCommandAsync($"{Gates.RecordStartScript("job")}; {Gates.WaitScript("job")}; echo late && {Gates.OpenScript("finished")}");
+        await CrashNodeDuringCommandAsync(
+            $"{Gates.RecordStartScript("job")}; {Gates.WaitScript("job")}; echo late && {Gates.OpenScript("finished")}"
+        );
 
         Directory.Delete(machine.Options.SocketFolder!, recursive: true);
         Gates.Open("job");
@@ -190,8 +203,16 @@ public sealed class ShimFailureSpec : IAsyncDisposable
 
         var (outcome, reason) = await node.Start("early", Gates.RecordStartScript("early")).ReasonAsync();
 
-        Assert.Equal((Outcome.Failed, "not started: node n1 cannot start its shim: '/usr/bin/env' failed: The runtime is missing"), (outcome, reason));
-        Assert.Contains(node.Warnings, warning => warning.StartsWith("Cannot start the shim", StringComparison.Ordinal));
+        Assert.Equal(
+            (
+                Outcome.Failed,
+                "not started: node n1 cannot start its shim: '/usr/bin/env' failed: The runtime is missing"
+            ),
+            (outcome, reason)
+        );
+        Assert.Contains(node.Warnings, warning =>
+            warning.StartsWith("Cannot start the shim", StringComparison.Ordinal)
+        );
         Assert.StartsWith("Cannot start the shim", node.Shims.Problem, StringComparison.Ordinal);
         Gates.Open("repaired");
         Assert.Equal(Outcome.Succeeded, (await node.Start("later", "true").WaitForEndAsync()).Outcome);
@@ -206,7 +227,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         var node = machine.NewClient();
         await node.OpenAsync();
         var stopped = node.Start("stopped", "true");
-var waiting = node.Start("waiting", "true");
+        var waiting = node.Start("waiting", "true");
         await Gates.UntilBegunAsync("hung");
 
         stopped.Stop.Request(Outcome.Cancelled, "killed by ada");
@@ -223,7 +244,10 @@ var waiting = node.Start("waiting", "true");
         var node = await machine.StartAsync();
         await node.CrashAsync();
 
-        Assert.Equal((Outcome.Lost, CutOff.FormatReason(ShimClient.Node)), await node.Start("job", Gates.RecordStartScript("job")).ReasonAsync());
+        Assert.Equal(
+            (Outcome.Lost, CutOff.FormatReason(ShimClient.Node)),
+            await node.Start("job", Gates.RecordStartScript("job")).ReasonAsync()
+        );
         Assert.Equal(0, Gates.CountStarts("job"));
     }
 
@@ -253,11 +277,12 @@ var waiting = node.Start("waiting", "true");
         Assert.Equal(300, node.Runners.MeasureOpenFiles(1000)?.Limit);
     }
 
-    private static Task AdvanceUntilAsync(ShimClient node, TimeSpan step, Func<bool> condition) => Until.TrueAsync("the node gives up", () =>
-    {
-        node.Clock.Advance(step);
-        return condition();
-    });
+    private static Task AdvanceUntilAsync(ShimClient node, TimeSpan step, Func<bool> condition) =>
+        Until.TrueAsync("the node gives up", () =>
+        {
+            node.Clock.Advance(step);
+            return condition();
+        });
 
     /// <summary>Also runs the command <c>next</c>, which is requested after the shim froze.</summary>
     private async Task<(ShimClient Node, FollowedCommand Command)> FreezeShimDuringCommandAsync()
@@ -274,7 +299,11 @@ var waiting = node.Start("waiting", "true");
 
         Assert.Equal(Outcome.Succeeded, (await next.WaitForEndAsync()).Outcome);
         Assert.NotEqual(Gates.ShimPid("job"), Gates.ShimPid("next"));
-        Assert.Contains($"(process {Gates.ShimPid("job")}) does not respond", Assert.Single(node.Warnings), StringComparison.Ordinal);
+        Assert.Contains(
+            $"(process {Gates.ShimPid("job")}) does not respond",
+            Assert.Single(node.Warnings),
+            StringComparison.Ordinal
+        );
         node.Shims.ForgetSettled();
         return (node, command);
     }

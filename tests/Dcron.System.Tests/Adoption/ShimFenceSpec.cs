@@ -6,12 +6,17 @@ using static Dcron.SystemTests.Adoption.ShimClient;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>Tests fencing: a real shim terminates commands that forbid overlap when their node stays down. The return grace is an hour, so it expires only through backdated messages, never because the machine is slow.</summary>
+/// <summary>
+/// Tests fencing: a real shim terminates commands that forbid overlap when their node stays down. The return grace is
+/// an hour, so it expires only through backdated messages, never because the machine is slow.
+/// </summary>
 public sealed class ShimFenceSpec : IAsyncDisposable
 {
     private static readonly TimeSpan Grace = TimeSpan.FromHours(1);
-    private static readonly (Outcome, string) Fenced =
-        (Outcome.Lost, "terminated because node n1 did not reach a scheduler within its return grace, and the job forbids overlap");
+    private static readonly (Outcome, string) Fenced = (
+        Outcome.Lost,
+        "terminated because node n1 did not reach a scheduler within its return grace, and the job forbids overlap"
+    );
 
     private readonly ShimMachine machine = new();
 
@@ -63,7 +68,10 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         var first = await StartWithBackdatedMessagesAsync();
         first.Start(CreateExclusiveRun("job", Gates.Command("job")));
         await Gates.UntilBegunAsync("job");
-        await CrashLongAgoAsync(first, TimeSpan.FromMilliseconds(new Fence((long)Grace.TotalMilliseconds).TerminateAfter) - TimeSpan.FromSeconds(2));
+        await CrashLongAgoAsync(
+            first,
+            TimeSpan.FromMilliseconds(new Fence((long)Grace.TotalMilliseconds).TerminateAfter) - TimeSpan.FromSeconds(2)
+        );
 
         var second = await machine.StartAsync();
         second.Clock.Advance(TimeSpan.FromSeconds(1));
@@ -133,7 +141,8 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         return node;
     }
 
-    private string CommandPrintingBetweenGates() => $"{Gates.RecordStartScript("job")}; {Gates.WaitScript("print")}; echo alive; {Gates.WaitScript("job")}";
+    private string CommandPrintingBetweenGates() =>
+        $"{Gates.RecordStartScript("job")}; {Gates.WaitScript("print")}; echo alive; {Gates.WaitScript("job")}";
 
     // The shim sends the output of a running command right after it has checked the fence.
     private async Task AssertSurvivesAsync(FollowedCommand command)

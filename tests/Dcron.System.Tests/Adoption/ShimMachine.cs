@@ -6,7 +6,9 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>A data directory with real <c>dcrond shim</c> processes. The test process simulates successive node processes.</summary>
+/// <summary>
+/// A data directory with real <c>dcrond shim</c> processes. The test process simulates successive node processes.
+/// </summary>
 internal sealed class ShimMachine : IAsyncDisposable
 {
     private readonly List<ShimClient> clients = [];
@@ -16,7 +18,11 @@ internal sealed class ShimMachine : IAsyncDisposable
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         Gates = new Gates(Directory.CreateTempSubdirectory("dcron-shim-").FullName);
         Options = new ShimOptions([], ShimClient.Node, default, Gates.PathOf("n1.shims"), Adopts: true);
-        Rules = new RunnerOptions { SecretsFolder = Directory.CreateDirectory(Gates.PathOf("secrets")).FullName, Cgroup = "off" };
+        Rules = new RunnerOptions
+        {
+            SecretsFolder = Directory.CreateDirectory(Gates.PathOf("secrets")).FullName,
+            Cgroup = "off",
+        };
     }
 
     public Gates Gates { get; }
@@ -32,20 +38,24 @@ internal sealed class ShimMachine : IAsyncDisposable
 
     public string[] Sockets => Directory.GetFiles(Options.SocketFolder!);
 
-    public void WriteSecret(string name, string value) => File.WriteAllText(Path.Combine(Rules.SecretsFolder, name), value);
+    public void WriteSecret(string name, string value) =>
+        File.WriteAllText(Path.Combine(Rules.SecretsFolder, name), value);
 
     /// <summary>Creates a simulated node process that has not attached yet.</summary>
     public ShimClient NewClient()
     {
         var options = Options with
         {
-            Program = ["/usr/bin/env", $"{TestShims.Variable}={Shims.Value}", .. Program], Owner = new Incarnation(clients.Count + 1),
+            Program = ["/usr/bin/env", $"{TestShims.Variable}={Shims.Value}", .. Program],
+            Owner = new Incarnation(clients.Count + 1),
         };
         clients.Add(new ShimClient(options, NodeRules.Create(Rules, _ => null, _ => { })));
         return clients[^1];
     }
 
-    /// <summary>Starts a client and waits for its shim, which could otherwise start after the test and recreate the directory.</summary>
+    /// <summary>
+    /// Starts a client and waits for its shim, which could otherwise start after the test and recreate the directory.
+    /// </summary>
     public async Task<ShimClient> StartAsync()
     {
         var client = NewClient();
@@ -56,7 +66,8 @@ internal sealed class ShimMachine : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var client in clients) _ = client.Shims.DetachAsync();
+        foreach (var client in clients)
+            _ = client.Shims.DetachAsync();
         await Shims.DisposeAsync();
         await Folders.DeleteAsync(Gates.Folder);
     }

@@ -6,7 +6,10 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>Takes one real node with <c>orphans = adopt</c> through three restarts. Startup is slow, so each restart tests many jobs.</summary>
+/// <summary>
+/// Takes one real node with <c>orphans = adopt</c> through three restarts. Startup is slow, so each restart tests many
+/// jobs.
+/// </summary>
 public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
 {
     private const string Secret = "correct-horse-battery";
@@ -23,17 +26,28 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         gates = new Gates(Directory.CreateTempSubdirectory("dcron-adopt-").FullName);
         // Longer than the maximum path of a Unix socket.
         data = gates.PathOf(new string('d', 110));
-        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(data, "secrets")).FullName, "token"), Secret);
+        File.WriteAllText(
+            Path.Combine(Directory.CreateDirectory(Path.Combine(data, "secrets")).FullName, "token"),
+            Secret
+        );
         var ports = FreePorts.Next(2);
-        File.WriteAllText(Path.Combine(data, "node.conf"), $$"""
+        File.WriteAllText(
+            Path.Combine(data, "node.conf"),
+            $$"""
             include {{JsonSerializer.Serialize(TestNode.ConfigPath("single.conf"))}}
             akka.remote.dot-netty.tcp.port = {{ports[0]}}
             dcron.http.port = {{ports[1]}}
             dcron.data-dir = {{JsonSerializer.Serialize(data)}}
             dcron.node { name = only, drain-timeout = 30m }
             dcron.executor { orphans = adopt, return-grace = 30m, output-limit = 4KiB }
-            """);
-        node = TestNode.StartFromNodeConf("only", data, new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[1]}") }, "setsid");
+            """
+        );
+        node = TestNode.StartFromNodeConf(
+            "only",
+            data,
+            new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[1]}") },
+            "setsid"
+        );
         jobs = JobDriver.ForNode(() => node, () => node.Log);
     }
 
@@ -47,7 +61,9 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         gates.Open("gap");
         await gates.UntilEndedAsync("fails", "flaky", "upstream");
         await gates.UntilOpenAsync("copied.printed");
-        await Until.TrueAsync("the timeout has struck", () => gates.CountStarts("late") == 0 || !gates.IsRunning("late"));
+        await Until.TrueAsync("the timeout has struck", () =>
+            gates.CountStarts("late") == 0 || !gates.IsRunning("late")
+        );
         var returnedAt = TimeProvider.System.Now();
         await RestartNodeAsync();
 
@@ -56,9 +72,24 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         await RestartBySigusr2Async();
         await CrashWithoutStartLedgerAsync();
 
-        string[] once = ["fails", "flaky", "upstream", "downstream", "watched", "killed", "doomed", "copied", "restarted", "unrecorded"];
+        string[] once =
+        [
+            "fails",
+            "flaky",
+            "upstream",
+            "downstream",
+            "watched",
+            "killed",
+            "doomed",
+            "copied",
+            "restarted",
+            "unrecorded",
+        ];
         Assert.All(once, job => Assert.Equal(1, gates.CountStarts(job)));
-        Assert.Equal(Path.Combine(data, "secrets", "token") + "\n", await new Command("grep", "-rlF", Secret[..13], gates.Folder).OutputAsync());
+        Assert.Equal(
+            Path.Combine(data, "secrets", "token") + "\n",
+            await new Command("grep", "-rlF", Secret[..13], gates.Folder).OutputAsync()
+        );
     }
 
     public async ValueTask DisposeAsync()
@@ -71,22 +102,39 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
     {
         var retried = new { retry = new { attempts = 2, delay = "0s" } };
         await jobs.RunAsync("fails", gates.Command("fails", exitCode: 3, gate: "gap"));
-        await jobs.RunAsync("flaky", $"[ $DCRON_ATTEMPT = 1 ] || exec echo retried; {gates.Command("flaky", exitCode: 4, gate: "gap")}", retried);
+        await jobs.RunAsync(
+            "flaky",
+            $"[ $DCRON_ATTEMPT = 1 ] || exec echo retried; {gates.Command("flaky", exitCode: 4, gate: "gap")}",
+            retried
+        );
         await jobs.ApplyAsync("upstream", gates.Command("upstream", gate: "gap"));
-        await jobs.ApplyAsync("downstream", gates.RecordStartScript("downstream"), new { after = new { jobs = (string[])["upstream"] } });
+        await jobs.ApplyAsync(
+            "downstream",
+            gates.RecordStartScript("downstream"),
+            new { after = new { jobs = (string[])["upstream"] } }
+        );
         await jobs.RunAgainAsync("upstream", "upstream");
-        await jobs.RunAsync("watched", $"echo before; {gates.RecordStartScript("watched")}; {gates.WaitScript("gap")}; echo meanwhile; {gates.WaitScript("watched")}; echo after");
+        await jobs.RunAsync(
+            "watched",
+            $"echo before; {gates.RecordStartScript("watched")}; {gates.WaitScript("gap")}; echo meanwhile; {gates.WaitScript("watched")}; echo after"
+        );
         await jobs.RunAsync("killed", gates.Command("killed"), retried);
         await jobs.RunAsync("doomed", gates.Command("doomed"));
         var locked = gates.PathOf("lock");
-        var alone = $"mkdir {locked} && {gates.RecordStartScript("queued")} && {gates.WaitScript("queued")} && rmdir {locked} && echo alone";
+        var alone =
+            $"mkdir {locked} && {gates.RecordStartScript("queued")} && {gates.WaitScript("queued")} && rmdir {locked} && echo alone";
         await jobs.RunAsync("queued", alone, new { overlap = "queue" });
         await jobs.RunAgainAsync("queued", "queued-next");
         await jobs.RunAsync(
             "copied",
             $"printf %s ${{S%-*}}; {gates.RecordStartScript("copied")}; {gates.WaitScript("gap")}; echo -${{S##*-}}; seq {Lines}; {gates.OpenScript("copied.printed")}; "
                 + $"{gates.WaitScript("copied")}; echo $S",
-            new { work = new { environment = new { S = "${secret:token}" } }, copyOutput = new[] { new { to = "file", folder = gates.PathOf("copies") } } });
+            new
+            {
+                work = new { environment = new { S = "${secret:token}" } },
+                copyOutput = new[] { new { to = "file", folder = gates.PathOf("copies") } },
+            }
+        );
         await gates.UntilBegunAsync("fails", "flaky", "upstream", "watched", "killed", "doomed", "queued", "copied");
         await UntilLiveOutputAsync(offset: 0, "before\n");
         await jobs.RunAsync("late", gates.IgnoringSigterm("late"), new { timeout = "2s", killGrace = "1s" });
@@ -112,7 +160,8 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         await jobs.AssertAttemptsAsync("killed", "Cancelled  before\n");
         Assert.Equal(1, gates.CountStarts("queued"));
 
-        foreach (var gate in (string[])["watched", "queued", "copied"]) gates.Open(gate);
+        foreach (var gate in (string[])["watched", "queued", "copied"])
+            gates.Open(gate);
 
         await jobs.AssertAttemptsAsync("watched", "Succeeded 0 before\nmeanwhile\nafter\n");
         await jobs.AssertAttemptsAsync("queued", "Succeeded 0 alone\n");
@@ -120,8 +169,13 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         Assert.Equal("Succeeded", $"{(await jobs.UntilEndedAsync("copied"))["outcome"]}");
         var kept = await jobs.UntilAttemptAsync("copied", "has its output", attempt => attempt["output"] is not null);
         Assert.Matches(@"(?s)\A\*\*\*\n1\n.{4000,4200}\n\*\*\*\n\z", $"{kept["output"]}");
-        var numbers = string.Concat(Enumerable.Range(1, Lines).Select(number => number.ToString(CultureInfo.InvariantCulture) + "\n"));
-        Assert.Equal($"***\n{numbers}***\n", await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(gates.PathOf("copies")))));
+        var numbers = string.Concat(
+            Enumerable.Range(1, Lines).Select(number => number.ToString(CultureInfo.InvariantCulture) + "\n")
+        );
+        Assert.Equal(
+            $"***\n{numbers}***\n",
+            await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(gates.PathOf("copies"))))
+        );
     }
 
     // With a drain timeout of half an hour, a node that waited for its commands would not exit.
@@ -147,7 +201,8 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         Assert.False(gates.IsRunning("doomed"));
     }
 
-    // A full disk removes the start ledger. The next process then cannot report for its predecessor, so the command's result has no recipient. The scheduler keeps waiting, because the predecessor's other work may have started.
+    // A full disk removes the start ledger. The next process then cannot report for its predecessor, so the command's
+    // result has no recipient. The scheduler keeps waiting, because the predecessor's other work may have started.
     private async Task CrashWithoutStartLedgerAsync()
     {
         await KillProcessGroupAsync();
@@ -157,12 +212,17 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         await RestartNodeAsync();
 
         await jobs.UntilAsync("the command is cut off", () => Task.FromResult(!gates.IsRunning("unrecorded")));
-        await jobs.UntilAttemptAsync("unrecorded", "has a result or is awaited", attempt => (attempt["awaitedUntil"] ?? attempt["outcome"]) is not null);
+        await jobs.UntilAttemptAsync("unrecorded", "has a result or is awaited", attempt =>
+            (attempt["awaitedUntil"] ?? attempt["outcome"]) is not null
+        );
         Assert.Null((await jobs.GetExecutionAsync("unrecorded"))["outcome"]);
     }
 
-    private Task UntilLiveOutputAsync(int offset, string text) => jobs.UntilAsync($"live output '{text}'", async () =>
-        await node.Http.GetStringAsync($"/api/executions/{jobs.GetExecutionId("watched")}/output?offset={offset}") == text);
+    private Task UntilLiveOutputAsync(int offset, string text) =>
+        jobs.UntilAsync($"live output '{text}'", async () =>
+            await node.Http.GetStringAsync($"/api/executions/{jobs.GetExecutionId("watched")}/output?offset={offset}")
+            == text
+        );
 
     private Task<int> KillProcessGroupAsync()
     {

@@ -3,7 +3,10 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>A real node with <c>orphans = adopt</c> whose shim cannot listen, because a file occupies the socket directory's path.</summary>
+/// <summary>
+/// A real node with <c>orphans = adopt</c> whose shim cannot listen, because a file occupies the socket directory's
+/// path.
+/// </summary>
 public sealed class UnadoptableNodeSpec
 {
     [Fact]
@@ -17,13 +20,23 @@ public sealed class UnadoptableNodeSpec
         await one.InitializeAsync();
         var node = one.Process;
         var jobs = JobDriver.ForNode(() => node, () => node.Log);
-        await jobs.RunAsync("job", $"{gates.RecordStartScript("job")}; {gates.WaitScript("job")}; {gates.OpenScript("finished")}");
+        await jobs.RunAsync(
+            "job",
+            $"{gates.RecordStartScript("job")}; {gates.WaitScript("job")}; {gates.OpenScript("finished")}"
+        );
         await gates.UntilBegunAsync("job");
 
         await Until.SeenAsync(
             "doctor warns of the shim",
             async () => (await jobs.TryDcronAsync("doctor")).Out,
-            said => Regex.IsMatch(said, @"shim +warning .*On only: The shim cannot listen in .*exists\. Commands", RegexOptions.None, Until.Patience));
+            said =>
+                Regex.IsMatch(
+                    said,
+                    @"shim +warning .*On only: The shim cannot listen in .*exists\. Commands",
+                    RegexOptions.None,
+                    Until.Patience
+                )
+        );
         await node.SignalAsync("USR2");
 
         await jobs.UntilLoggedAsync(node, "Draining: waiting for 1 running attempts");

@@ -22,7 +22,11 @@ public sealed class AlertsPageSpec(UiCluster ui)
     [Fact]
     public async Task Notifies_the_owner_of_a_failed_workflow_its_recovery_and_an_SLA_violation()
     {
-        await PutJobAsync("wages-sum", "echo reading 812 rows; echo 'ERROR: column <tax_rate> does not exist'; exit 3", after: null);
+        await PutJobAsync(
+            "wages-sum",
+            "echo reading 812 rows; echo 'ERROR: column <tax_rate> does not exist'; exit 3",
+            after: null
+        );
         await PutJobAsync("wages-pay", "echo paid nobody", after: "wages-sum");
         await RunUpstreamJobAsync();
 
@@ -31,10 +35,14 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await ui.Mail.WaitForMailAsync(Owner, "wages-pay did not run");
 
         await using var page = await ui.OpenAsync("alerts", node: ui.Cluster.Nodes[2]);
-        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Deliveries")).ToContainTextAsync("rejected for gone@example.org (550 mailbox unavailable)");
+        await Assertions
+            .Expect(page.FindByRole(AriaRole.Region, "Deliveries"))
+            .ToContainTextAsync("rejected for gone@example.org (550 mailbox unavailable)");
         await page.FindByRole(AriaRole.Button, "Send now: morning").ClickAsync();
         await ui.Mail.WaitForMailAsync("lead@example.org", "team=wages");
-        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Notification channels")).ToContainTextAsync("accepted by the mail server");
+        await Assertions
+            .Expect(page.FindByRole(AriaRole.Region, "Notification channels"))
+            .ToContainTextAsync("accepted by the mail server");
         await page.AssertAllLayoutsAsync("alerts");
         await CheckMailAndFollowLinkAsync(page, failed);
 
@@ -50,7 +58,8 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await page.LoadAsync("alerts");
         await page.WaitForTextAsync("wages-sum recovered");
         await Assertions.Expect(page.FindByRole(AriaRole.Region, "Firing")).Not.ToContainTextAsync("wages-sum");
-        foreach (var job in new[] { "wages-pay", "wages-sum" }) (await ui.Cluster.Nodes[0].Http.DeleteAsync($"/api/jobs/{job}")).EnsureSuccessStatusCode();
+        foreach (var job in new[] { "wages-pay", "wages-sum" })
+            (await ui.Cluster.Nodes[0].Http.DeleteAsync($"/api/jobs/{job}")).EnsureSuccessStatusCode();
     }
 
     private static async Task CheckMailAndFollowLinkAsync(UiPage page, MimeMessage mail)
@@ -62,7 +71,12 @@ public sealed class AlertsPageSpec(UiCluster ui)
         {
             await tab.SetViewportSizeAsync(width, 560);
             await tab.EmulateMediaAsync(new() { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light });
-            await tab.ScreenshotAsync(new() { Path = Path.Combine(UiCluster.Screenshots, $"alert-mail-{width}-{(dark ? "dark" : "light")}.png") });
+            await tab.ScreenshotAsync(
+                new()
+                {
+                    Path = Path.Combine(UiCluster.Screenshots, $"alert-mail-{width}-{(dark ? "dark" : "light")}.png"),
+                }
+            );
             Assert.Equal(width, await tab.EvaluateAsync<int>("document.documentElement.scrollWidth"));
         }
 
@@ -71,14 +85,21 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await tab.CloseAsync();
     }
 
-    private async Task RunUpstreamJobAsync() => (await ui.Cluster.Nodes[0].Http.PostAsync("/api/jobs/wages-sum/run", null)).EnsureSuccessStatusCode();
+    private async Task RunUpstreamJobAsync() =>
+        (await ui.Cluster.Nodes[0].Http.PostAsync("/api/jobs/wages-sum/run", null)).EnsureSuccessStatusCode();
 
-    private Task PutJobAsync(string name, string command, string? after) => ui.Cluster.Nodes[0].PutJobAsync(name, new
-    {
-        schedule = after is null ? "@manually" : null,
-        after = after is null ? null : new { jobs = new[] { after } },
-        labels = new { team = "wages" },
-        owner = new { email = Owner },
-        work = new { kind = "shell", command },
-    });
+    private Task PutJobAsync(string name, string command, string? after) =>
+        ui
+            .Cluster.Nodes[0]
+            .PutJobAsync(
+                name,
+                new
+                {
+                    schedule = after is null ? "@manually" : null,
+                    after = after is null ? null : new { jobs = new[] { after } },
+                    labels = new { team = "wages" },
+                    owner = new { email = Owner },
+                    work = new { kind = "shell", command },
+                }
+            );
 }

@@ -7,7 +7,10 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Alerts;
 
-/// <summary>Several simultaneous incidents on three nodes, with the default grouping and rate limit, as the on-call engineer sees them.</summary>
+/// <summary>
+/// Several simultaneous incidents on three nodes, with the default grouping and rate limit, as the on-call engineer
+/// sees them.
+/// </summary>
 [Trait("tier", "release")]
 public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
 {
@@ -29,11 +32,20 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         worker = cluster.Nodes.Last(node => node != scheduler);
         await FillTheDiskAsync();
         var flap = Path.Combine(cluster.Directory, "flap");
-        await PutJobAsync("flaky-sync", $"rm '{flap}' 2>/dev/null || {{ touch '{flap}'; echo 'ERROR: connection reset'; exit 1; }}", "@every 2s");
+        await PutJobAsync(
+            "flaky-sync",
+            $"rm '{flap}' 2>/dev/null || {{ touch '{flap}'; echo 'ERROR: connection reset'; exit 1; }}",
+            "@every 2s"
+        );
         await WaitForMailAsync("connection reset");
         Assert.Contains("Cause: exit code 1: cp: ", (await WaitForMailAsync("No space left on device")).TextBody);
 
-        await PutJobAsync("reindex", $"while [ -d '{cluster.Directory}' ]; do sleep 0.5; done", "@every 1h", new { runsAtMost = "5s" });
+        await PutJobAsync(
+            "reindex",
+            $"while [ -d '{cluster.Directory}' ]; do sleep 0.5; done",
+            "@every 1h",
+            new { runsAtMost = "5s" }
+        );
         (await worker.Http.PostAsync("/api/jobs/reindex/run", null)).EnsureSuccessStatusCode();
         await scheduler.KillAsync();
         await WaitForMailAsync("expected at most 5s");
@@ -53,7 +65,8 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (cluster is not null) await cluster.DisposeAsync();
+        if (cluster is not null)
+            await cluster.DisposeAsync();
         await mail.DisposeAsync();
     }
 
@@ -61,19 +74,32 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
     {
         foreach (var some in Enumerable.Range(0, Exports).Chunk(20))
         {
-            await Task.WhenAll(some.Select(i =>
-            {
-                var file = File.CreateSymbolicLink(Path.Combine(cluster.Directory, $"export-{i}.csv"), "/dev/full");
-                return PutOneTimeJobAsync($"export-{i}", $"cp /etc/passwd '{file.FullName}'");
-            }));
+            await Task.WhenAll(
+                some.Select(i =>
+                {
+                    var file = File.CreateSymbolicLink(Path.Combine(cluster.Directory, $"export-{i}.csv"), "/dev/full");
+                    return PutOneTimeJobAsync($"export-{i}", $"cp /etc/passwd '{file.FullName}'");
+                })
+            );
         }
     }
 
     private async Task RunFailingDiamondWorkflowAsync()
     {
         await PutJobAsync("sales-extract", "true", "@manually");
-        foreach (var (branch, error) in new[] { ("orders", "ERROR: relation orders does not exist"), ("rates", "KeyError: 'CHF'") })
-            await PutJobAsync($"sales-{branch}", $"test -e '{RepairMarkerPath}' || {{ echo \"{error}\"; exit 1; }}", null, after: ["sales-extract"]);
+        foreach (
+            var (branch, error) in new[]
+            {
+                ("orders", "ERROR: relation orders does not exist"),
+                ("rates", "KeyError: 'CHF'"),
+            }
+        )
+            await PutJobAsync(
+                $"sales-{branch}",
+                $"test -e '{RepairMarkerPath}' || {{ echo \"{error}\"; exit 1; }}",
+                null,
+                after: ["sales-extract"]
+            );
         await PutJobAsync("sales-load", "true", null, after: ["sales-orders", "sales-rates"]);
         await PutOneTimeJobAsync("sales-extract", "true");
     }
@@ -83,18 +109,27 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         var firing = await worker.GetAsync("/api/alerts/status");
         Assert.InRange(firing.GetProperty("openCount").GetInt32(), Exports + 5, Exports + 6);
         Assert.All(Enumerable.Range(0, Exports), i => Assert.Matches($@"export-{i}\b", GetMailboxText()));
-        Assert.All(mail.Received, one => Assert.InRange(one.TextBody!.Split("Cause: exit code 1: cp: ").Length - 1, 0, 1));
+        Assert.All(mail.Received, one =>
+            Assert.InRange(one.TextBody!.Split("Cause: exit code 1: cp: ").Length - 1, 0, 1)
+        );
     }
 
     private async Task AssertNoViewIsHealthyAsync(UiPage page)
     {
         Assert.Matches(@"30[45] of 306 failing", await worker.Http.GetStringAsync("/api/badge"));
         Assert.Matches("""dcron_job_healthy\{[^}]*"reindex"\} 0""", await worker.Http.GetStringAsync("/metrics"));
-        Assert.Matches("status +(degraded|unhealthy)", (await CliRun.RunAsync(["status"], endpointVariable: worker.Http.BaseAddress!.ToString())).Out);
+        Assert.Matches(
+            "status +(degraded|unhealthy)",
+            (await CliRun.RunAsync(["status"], endpointVariable: worker.Http.BaseAddress!.ToString())).Out
+        );
         (string Address, string Name, string Says)[] views =
         [
-            ("wall", "wall", "KeyError: 'CHF'"), ("", "overview", "expected at most 5s"), ("night?when=1h", "report", "reindex is taking too long"),
-            ("jobs?q=reindex", "jobs", "Exceeded max duration"), ("alerts", "alerts", "No space left"), ("jobs/reindex", "job", "expected at most 5s"),
+            ("wall", "wall", "KeyError: 'CHF'"),
+            ("", "overview", "expected at most 5s"),
+            ("night?when=1h", "report", "reindex is taking too long"),
+            ("jobs?q=reindex", "jobs", "Exceeded max duration"),
+            ("alerts", "alerts", "No space left"),
+            ("jobs/reindex", "job", "expected at most 5s"),
         ];
         foreach (var (address, name, says) in views)
         {
@@ -110,7 +145,8 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         await page.FindByRole(AriaRole.Button, "Acknowledge: reindex").ClickAsync();
         await page.WaitForTextAsync("Acknowledged");
         await page.FindByRole(AriaRole.Button, "Silence: reindex").ClickAsync();
-        await Expect(page.Page.GetByLabel("Jobs", new PageGetByLabelOptions { Exact = true })).ToHaveValueAsync("reindex");
+        await Expect(page.Page.GetByLabel("Jobs", new PageGetByLabelOptions { Exact = true }))
+            .ToHaveValueAsync("reindex");
         await page.AssertAllLayoutsAsync("incident-silence");
         await page.FindByRole(AriaRole.Button, "Create silence").ClickAsync();
         await page.WaitForTextAsync("Silenced until");
@@ -135,42 +171,68 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         await File.WriteAllTextAsync(RepairMarkerPath, "");
         var tab = await page.Page.Context.NewPageAsync();
         await tab.SetContentAsync(broken.HtmlBody!);
-        await tab.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, "incident-mail.png"), FullPage = true });
-        await page.LoadAsync((await tab.Locator("a[href*='/executions/sales-rates']").First.GetAttributeAsync("href"))!);
-        await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["extract succeeded", "orders failed", "rates failed", "load did not run"]);
+        await tab.ScreenshotAsync(
+            new PageScreenshotOptions
+            {
+                Path = Path.Combine(UiCluster.Screenshots, "incident-mail.png"),
+                FullPage = true,
+            }
+        );
+        await page.LoadAsync(
+            (await tab.Locator("a[href*='/executions/sales-rates']").First.GetAttributeAsync("href"))!
+        );
+        await Expect(page.Page.Locator(".chain-step"))
+            .ToContainTextAsync(["extract succeeded", "orders failed", "rates failed", "load did not run"]);
         await page.AssertAllLayoutsAsync("incident-diamond");
 
         await page.FindByRole(AriaRole.Button, "Rerun failed steps").ClickAsync();
         await page.FindByRole(AriaRole.Button, "Yes, run all 2").ClickAsync();
 
         await Expect(page.Page.Locator(".chain-step.ok")).ToHaveCountAsync(4);
-        await Until.TrueAsync("the workflow is healthy", async () => (await worker.Http.GetStringAsync("/api/badge?label=team%3Dsales")).Contains("4 ok"));
+        await Until.TrueAsync("the workflow is healthy", async () =>
+            (await worker.Http.GetStringAsync("/api/badge?label=team%3Dsales")).Contains("4 ok")
+        );
     }
 
-    /// <summary>Waits for the first mail with this text. NotificationSimulationSpec checks under fake time that it is sent within a minute.</summary>
+    /// <summary>
+    /// Waits for the first mail with this text. NotificationSimulationSpec checks under fake time that it is sent
+    /// within a minute.
+    /// </summary>
     private async Task<MimeMessage> WaitForMailAsync(string cause)
     {
-        MimeMessage? Find() => mail.Received.FirstOrDefault(one => one.TextBody!.Contains(cause, StringComparison.Ordinal));
+        MimeMessage? Find() =>
+            mail.Received.FirstOrDefault(one => one.TextBody!.Contains(cause, StringComparison.Ordinal));
         await Until.TrueAsync($"a mail says '{cause}'", () => Find() is not null, GetMailboxText);
         return Find()!;
     }
 
     private string GetMailboxText() => string.Join('\n', mail.Received.Select(one => one.TextBody));
 
-    private Task<string> PutOneTimeJobAsync(string name, string command) => DueSoon.PutAsync(async schedule =>
-    {
-        await PutJobAsync(name, command, schedule);
-        return await worker.GetAsync($"/api/jobs/{name}");
-    });
+    private Task<string> PutOneTimeJobAsync(string name, string command) =>
+        DueSoon.PutAsync(async schedule =>
+        {
+            await PutJobAsync(name, command, schedule);
+            return await worker.GetAsync($"/api/jobs/{name}");
+        });
 
     // All jobs run on a surviving node, so killing the scheduler loses none of them.
-    private Task PutJobAsync(string name, string command, string? schedule, object? expect = null, string[]? after = null) => worker.PutJobAsync(name, new
-    {
-        schedule,
-        expect,
-        after = after is null ? null : new { jobs = after },
-        labels = new { team = name.Split('-')[0] },
-        target = new { tags = new { node = worker.Name } },
-        work = new { kind = "shell", command },
-    });
+    private Task PutJobAsync(
+        string name,
+        string command,
+        string? schedule,
+        object? expect = null,
+        string[]? after = null
+    ) =>
+        worker.PutJobAsync(
+            name,
+            new
+            {
+                schedule,
+                expect,
+                after = after is null ? null : new { jobs = after },
+                labels = new { team = name.Split('-')[0] },
+                target = new { tags = new { node = worker.Name } },
+                work = new { kind = "shell", command },
+            }
+        );
 }

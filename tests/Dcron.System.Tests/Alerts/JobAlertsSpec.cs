@@ -11,7 +11,11 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     private readonly string marker = Path.GetTempFileName();
     private readonly OneNode node;
 
-    public JobAlertsSpec() => node = new OneNode($"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0") { IsInProcess = true };
+    public JobAlertsSpec() =>
+        node = new OneNode($"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0")
+        {
+            IsInProcess = true,
+        };
 
     private string HangingCommand => $"while [ -e {marker} ]; do sleep 0.2; done";
 
@@ -21,7 +25,15 @@ public sealed class JobAlertsSpec : IAsyncDisposable
         const string Zone = "Asia/Tokyo";
         const string Trace = "echo 'java.io.IOException: broken pipe'; seq -f '  at A.b(A.java:%g)' 50; exit 1";
         await node.InitializeAsync();
-        await PutJobAsync("hung", new { schedule = "@every 1s", overlap = "skip", work = Shell(HangingCommand) });
+        await PutJobAsync(
+            "hung",
+            new
+            {
+                schedule = "@every 1s",
+                overlap = "skip",
+                work = Shell(HangingCommand),
+            }
+        );
         await PutJobAsync("trace", new { schedule = "@manually", work = Shell(Trace) });
         (await node.Http.PostAsync("/api/jobs/trace/run", null)).EnsureSuccessStatusCode();
 
@@ -31,8 +43,25 @@ public sealed class JobAlertsSpec : IAsyncDisposable
 
         // Deadlines have a resolution of one minute.
         var deadline = TimeZoneInfo.ConvertTimeBySystemTimeZoneId(TimeProvider.System.GetUtcNow().AddSeconds(80), Zone);
-        await PutJobAsync("head", new { schedule = "* * * * * *", timezone = Zone, overlap = "skip", work = Shell(HangingCommand) });
-        await PutJobAsync("tail", new { after = new { jobs = "head".Split() }, expect = new { doneBy = $"{deadline:HH:mm}" }, work = Shell("true") });
+        await PutJobAsync(
+            "head",
+            new
+            {
+                schedule = "* * * * * *",
+                timezone = Zone,
+                overlap = "skip",
+                work = Shell(HangingCommand),
+            }
+        );
+        await PutJobAsync(
+            "tail",
+            new
+            {
+                after = new { jobs = "head".Split() },
+                expect = new { doneBy = $"{deadline:HH:mm}" },
+                work = Shell("true"),
+            }
+        );
         Assert.Contains($"{deadline:HH:mm} {Zone}", await WaitForAlertCauseAsync("tail", "overdue"));
     }
 
@@ -40,7 +69,15 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     public async Task An_auto_pause_alert_fires_until_resume_and_a_restored_job_alerts_again()
     {
         await node.InitializeAsync();
-        await PutJobAsync("guarded", new { schedule = "@manually", pauseAfterFailures = 1, work = Shell($"test ! -e {marker}") });
+        await PutJobAsync(
+            "guarded",
+            new
+            {
+                schedule = "@manually",
+                pauseAfterFailures = 1,
+                work = Shell($"test ! -e {marker}"),
+            }
+        );
         await DcronAsync("run guarded");
         Assert.StartsWith("failure guard: execution guarded.", await WaitForAlertCauseAsync("guarded", "paused"));
 
@@ -51,7 +88,10 @@ public sealed class JobAlertsSpec : IAsyncDisposable
         Assert.Matches("firing +paused since .*: failure guard", await DcronAsync("job show guarded"));
         await DcronAsync("job resume guarded");
         await WaitForAlertCauseAsync("guarded", "recovered");
-        Assert.Contains("guarded was resumed", Assert.Single(hook.Received, body => body.Contains("recovered", StringComparison.Ordinal)));
+        Assert.Contains(
+            "guarded was resumed",
+            Assert.Single(hook.Received, body => body.Contains("recovered", StringComparison.Ordinal))
+        );
 
         await PutJobAsync("guarded", new { schedule = "@manually", work = Shell("false") });
         await DcronAsync("run guarded");
@@ -72,8 +112,11 @@ public sealed class JobAlertsSpec : IAsyncDisposable
         await PutJobAsync("broken", new { schedule = "@manually", work = Shell("false") });
         await DcronAsync("run broken");
 
-        await Until.TrueAsync("the pager fails", async () => (await DcronAsync("status")).Contains("pager is failing", StringComparison.Ordinal));
-        foreach (var command in new[] { "channel list", "alert status" }) Assert.Contains("rejected with HTTP 401", await DcronAsync(command));
+        await Until.TrueAsync("the pager fails", async () =>
+            (await DcronAsync("status")).Contains("pager is failing", StringComparison.Ordinal)
+        );
+        foreach (var command in new[] { "channel list", "alert status" })
+            Assert.Contains("rejected with HTTP 401", await DcronAsync(command));
 
         await DcronAsync("alert test pager --job broken");
         await Until.TrueAsync("it is sent again", () => Task.FromResult(pager.Received.Count == 2));
@@ -85,13 +128,27 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     public async Task Creating_a_silence_warns_about_filters_that_match_nothing()
     {
         await node.InitializeAsync();
-        await PutJobAsync("backup-db", new { schedule = "@manually", labels = new { team = "db" }, work = Shell("true") });
+        await PutJobAsync(
+            "backup-db",
+            new
+            {
+                schedule = "@manually",
+                labels = new { team = "db" },
+                work = Shell("true"),
+            }
+        );
 
         Assert.DoesNotContain("Nothing matches", await SilenceAsync("backup-* *-db --label team=db"));
         Assert.DoesNotContain("Nothing matches", await SilenceAsync("--node *"));
-        Assert.Matches("(?s)matches job 'backup'.*matches label 'team=web'", await SilenceAsync("backup --label team=web"));
+        Assert.Matches(
+            "(?s)matches job 'backup'.*matches label 'team=web'",
+            await SilenceAsync("backup --label team=web")
+        );
         Assert.Contains("matches node 'nowhere'", await SilenceAsync("--node nowhere"));
-        Assert.Contains("--for", (await CliRun.RunAsync(["silence", "create", "a", "--for", "soon"], "", $"{node.Http.BaseAddress}")).Error);
+        Assert.Contains(
+            "--for",
+            (await CliRun.RunAsync(["silence", "create", "a", "--for", "soon"], "", $"{node.Http.BaseAddress}")).Error
+        );
 
         Task<string> SilenceAsync(string filters) => DcronAsync($"silence create {filters} --for 1h");
     }
@@ -105,24 +162,43 @@ public sealed class JobAlertsSpec : IAsyncDisposable
 
     private static object Shell(string command) => new { kind = "shell", command };
 
-    private async Task PutJobAsync(string name, object job) => (await node.Http.PutAsJsonAsync($"/api/jobs/{name}", job)).EnsureSuccessStatusCode();
+    private async Task PutJobAsync(string name, object job) =>
+        (await node.Http.PutAsJsonAsync($"/api/jobs/{name}", job)).EnsureSuccessStatusCode();
 
     private async Task<string> DcronAsync(string line)
     {
-        var run = await CliRun.RunAsync(line.Split(' '), "", $"{node.Http.BaseAddress}", change: terminal => terminal with { Clock = TimeProvider.System });
+        var run = await CliRun.RunAsync(line.Split(' '), "", $"{node.Http.BaseAddress}", change: terminal =>
+            terminal with
+            {
+                Clock = TimeProvider.System,
+            }
+        );
         Assert.True(run.ExitCode == 0, $"{line}: {run.Out}{run.Error}");
         return run.Out + run.Error;
     }
 
-    private Task UntilFiringAsync(string kinds) => Until.TrueAsync($"'{kinds}' fires", async () =>
-        string.Join(' ', JsonNode.Parse(await node.Http.GetStringAsync("/api/alerts/status"))!["open"]!.AsArray().Select(alert => alert!["kind"])) == kinds);
+    private Task UntilFiringAsync(string kinds) =>
+        Until.TrueAsync($"'{kinds}' fires", async () =>
+            string.Join(
+                ' ',
+                JsonNode.Parse(await node.Http.GetStringAsync("/api/alerts/status"))!["open"]!
+                    .AsArray()
+                    .Select(alert => alert!["kind"])
+            ) == kinds
+        );
 
     private async Task<string> WaitForAlertCauseAsync(string job, string kind)
     {
-        await Until.TrueAsync($"{job} is {kind}", () => Task.FromResult(Find() is not null), () => string.Join('\n', hook.Received));
+        await Until.TrueAsync(
+            $"{job} is {kind}",
+            () => Task.FromResult(Find() is not null),
+            () => string.Join('\n', hook.Received)
+        );
         return $"{Find()!["cause"]}";
 
-        JsonNode? Find() => hook.Received.SelectMany(body => JsonNode.Parse(body)!["alerts"]!.AsArray())
-            .FirstOrDefault(alert => $"{alert!["job"]}" == job && $"{alert["kind"]}" == kind);
+        JsonNode? Find() =>
+            hook
+                .Received.SelectMany(body => JsonNode.Parse(body)!["alerts"]!.AsArray())
+                .FirstOrDefault(alert => $"{alert!["job"]}" == job && $"{alert["kind"]}" == kind);
     }
 }

@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.SystemTests.Alerts;
 
-/// <summary>Tests that every view shows the same job health. The node is a separate process, because meters are shared within a process.</summary>
+/// <summary>
+/// Tests that every view shows the same job health. The node is a separate process, because meters are shared within a
+/// process.
+/// </summary>
 public sealed class JobHealthSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-health-").FullName;
@@ -14,7 +17,14 @@ public sealed class JobHealthSpec : IAsyncDisposable
     {
         var ports = FreePorts.Next(2);
         string[] settings = ["dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600"];
-        node = TestNode.Start("n1", ports[0], ports[1], Path.Combine(folder, "n1"), settings, TestNode.ConfigPath("single.conf"));
+        node = TestNode.Start(
+            "n1",
+            ports[0],
+            ports[1],
+            Path.Combine(folder, "n1"),
+            settings,
+            TestNode.ConfigPath("single.conf")
+        );
     }
 
     [Fact]
@@ -25,8 +35,14 @@ public sealed class JobHealthSpec : IAsyncDisposable
         await PutJobAsync("fine", "sleep 0.2");
         await RunJobsAsync("hasty", "fine");
 
-        await UntilResponseMatchesAsync("/metrics", MetricPattern("dcron_job_last_duration_seconds", "fine", @"[\d.]+"));
-        Assert.Matches(MetricPattern("dkron_job_executions_failed_total", "fine", "0"), await node.Http.GetStringAsync("/metrics"));
+        await UntilResponseMatchesAsync(
+            "/metrics",
+            MetricPattern("dcron_job_last_duration_seconds", "fine", @"[\d.]+")
+        );
+        Assert.Matches(
+            MetricPattern("dkron_job_executions_failed_total", "fine", "0"),
+            await node.Http.GetStringAsync("/metrics")
+        );
         await AssertFailingAsync();
 
         await node.KillAsync();
@@ -38,11 +54,16 @@ public sealed class JobHealthSpec : IAsyncDisposable
         await RunJobsAsync("hasty");
         await UntilResponseMatchesAsync("/api/badge", "2 ok");
         await UntilResponseMatchesAsync("/metrics", MetricPattern("dcron_job_healthy", "hasty", "1"));
-        Assert.Contains("Resolved: `hasty` finished too quickly", await node.Http.GetStringAsync("/api/night?when=1h&format=text"));
+        Assert.Contains(
+            "Resolved: `hasty` finished too quickly",
+            await node.Http.GetStringAsync("/api/night?when=1h&format=text")
+        );
 
         await DcronAsync("job pause fine");
         (await node.Http.DeleteAsync("/api/jobs/hasty")).EnsureSuccessStatusCode();
-        await Until.TrueAsync("no health is exported", async () => !(await node.Http.GetStringAsync("/metrics")).Contains("dcron_job_healthy{"));
+        await Until.TrueAsync("no health is exported", async () =>
+            !(await node.Http.GetStringAsync("/metrics")).Contains("dcron_job_healthy{")
+        );
 
         await AssertFailedDeliveryCounterStartsAtZeroAsync();
 
@@ -54,7 +75,10 @@ public sealed class JobHealthSpec : IAsyncDisposable
             Assert.Matches(MetricPattern("dcron_job_healthy", "fine", "1"), metrics);
             Assert.Matches(MetricPattern("dcron_job_last_success_timestamp_seconds", "fine", @"\d{10}"), metrics);
             var report = await node.GetAsync("/api/night?when=1h");
-            Assert.Equal((false, "too-short"), (report.GetProperty("quiet").GetBoolean(), $"{report.GetProperty("alerts")[0].GetProperty("kind")}"));
+            Assert.Equal(
+                (false, "too-short"),
+                (report.GetProperty("quiet").GetBoolean(), $"{report.GetProperty("alerts")[0].GetProperty("kind")}")
+            );
             Assert.Matches("degraded(?s:.*)1 firing", await DcronAsync("status"));
         }
     }
@@ -66,7 +90,8 @@ public sealed class JobHealthSpec : IAsyncDisposable
         await Folders.DeleteAsync(folder);
     }
 
-    private static string MetricPattern(string name, string job, string value) => $$"""{{name}}\{[^}]*job_name="{{job}}"\} {{value}}\s""";
+    private static string MetricPattern(string name, string job, string value) =>
+        $$"""{{name}}\{[^}]*job_name="{{job}}"\} {{value}}\s""";
 
     private async Task AssertFailedDeliveryCounterStartsAtZeroAsync()
     {
@@ -82,11 +107,20 @@ public sealed class JobHealthSpec : IAsyncDisposable
     }
 
     private Task PutJobAsync(string name, string command, object? expect = null) =>
-        node.PutJobAsync(name, new { schedule = "@manually", expect, work = new { kind = "shell", command } });
+        node.PutJobAsync(
+            name,
+            new
+            {
+                schedule = "@manually",
+                expect,
+                work = new { kind = "shell", command },
+            }
+        );
 
     private async Task RunJobsAsync(params string[] jobs)
     {
-        foreach (var job in jobs) (await node.Http.PostAsJsonAsync($"/api/jobs/{job}/run", new { })).EnsureSuccessStatusCode();
+        foreach (var job in jobs)
+            (await node.Http.PostAsJsonAsync($"/api/jobs/{job}/run", new { })).EnsureSuccessStatusCode();
     }
 
     private async Task<string> DcronAsync(string line)
@@ -99,7 +133,7 @@ public sealed class JobHealthSpec : IAsyncDisposable
     private Task UntilResponseMatchesAsync(string path, string pattern)
     {
         var response = "";
-var wanted = new Regex(pattern, RegexOptions.Singleline, Until.Patience);
+        var wanted = new Regex(pattern, RegexOptions.Singleline, Until.Patience);
         async Task<bool> MatchesAsync() => wanted.IsMatch(response = await node.Http.GetStringAsync(path));
         return Until.TrueAsync($"{path} matches {pattern}", MatchesAsync, () => response);
     }

@@ -18,7 +18,10 @@ public sealed class PostfixSpec : IDisposable
     {
         Assert.SkipUnless(File.Exists("/usr/bin/dpkg") && Environment.IsPrivilegedProcess, "needs root on Debian");
         await ConfigureAsync();
-        await using var postfix = new Command($"{Libraries}/sbin/master", "-c", folder, "-s", "-d") { Variables = { ["LD_LIBRARY_PATH"] = Libraries } }.Start();
+        await using var postfix = new Command($"{Libraries}/sbin/master", "-c", folder, "-s", "-d")
+        {
+            Variables = { ["LD_LIBRARY_PATH"] = Libraries },
+        }.Start();
         await postfix.WaitForOutputAsync("daemon started");
 
         var receipt = await SendAsync("");
@@ -26,23 +29,30 @@ public sealed class PostfixSpec : IDisposable
         Assert.Equal((DeliveryState.Delivered, "full@example.org"), (receipt.State, string.Concat(receipt.Deferred)));
         Assert.Contains("rejected for gone@example.org (550 5.1.1", receipt.Detail);
         await postfix.WaitForOutputAsync("status=sent");
-        var mail = await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles($"{folder}/mail/ops/new")), TestContext.Current.CancellationToken);
+        var mail = await File.ReadAllTextAsync(
+            Assert.Single(Directory.GetFiles($"{folder}/mail/ops/new")),
+            TestContext.Current.CancellationToken
+        );
         Assert.Contains("Cause: code 7", mail);
         Assert.Contains("504 5.5.2 <bare>: Helo command rejected", (await SendAsync("bare")).Detail);
     }
 
     private async Task<Receipt> SendAsync(string helo)
     {
-        using var channel = new TestChannel($$"""
+        using var channel = new TestChannel(
+            $$"""
             dcron.alerts.smtp { host = "127.0.0.1", port = {{port}}, security = none, from = "dcron@example.org", helo-name = "{{helo}}" }
             dcron.alerts.email.to = ["full@example.org", "gone@example.org", "ops@example.org"]
-            """);
+            """
+        );
         return await channel.SendAsync([.. TestChannel.Failures(8)]);
     }
 
     private async Task ConfigureAsync()
     {
-        await File.WriteAllTextAsync($"{folder}/main.cf", $$"""
+        await File.WriteAllTextAsync(
+            $"{folder}/main.cf",
+            $$"""
             compatibility_level = 3.6
             queue_directory = {{folder}}/queue
             data_directory = {{folder}}/data
@@ -70,19 +80,30 @@ public sealed class PostfixSpec : IDisposable
             smtpd_helo_restrictions = reject_invalid_helo_hostname, reject_non_fqdn_helo_hostname
             smtpd_relay_restrictions = reject_unauth_destination
             smtpd_recipient_restrictions = check_recipient_access inline:{ {full@example.org = 450 4.2.2 Mailbox full} }
-            """);
-        await File.WriteAllTextAsync($"{folder}/master.cf", $"""
+            """
+        );
+        await File.WriteAllTextAsync(
+            $"{folder}/master.cf",
+            $"""
             127.0.0.1:{port} inet n - n - - smtpd
             cleanup unix n - n - 0 cleanup
             qmgr unix n - n 300 1 qmgr
             rewrite unix - - n - - trivial-rewrite
             virtual unix - n n - - virtual
             postlog unix-dgram n - n - 1 postlogd
-            """);
+            """
+        );
         // Backdate the configuration files, because Postfix waits if they were just modified.
-        await new Command("bash", "-ec", """
+        await new Command(
+            "bash",
+            "-ec",
+            """
             mkdir -p data mail queue/{incoming,active,deferred,bounce,defer,flush,hold,trace,corrupt,private,public,pid,maildrop}
             chmod -R a+rX .; chown daemon data queue/*; chown root queue/pid; chown 65534 mail; touch -d '1 min ago' *.cf
-            """) { Folder = folder }.OutputAsync();
+            """
+        )
+        {
+            Folder = folder,
+        }.OutputAsync();
     }
 }

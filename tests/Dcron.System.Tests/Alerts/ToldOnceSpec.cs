@@ -6,14 +6,18 @@ using Npgsql;
 
 namespace Dcron.SystemTests.Alerts;
 
-/// <summary>Takes three nodes with one webhook through an outage, a failover and a restart. The other settings only shorten waits.</summary>
+/// <summary>
+/// Takes three nodes with one webhook through an outage, a failover and a restart. The other settings only shorten
+/// waits.
+/// </summary>
 public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
 {
     private readonly WebhookReceiver hook = new();
     private readonly WebhookReceiver heartbeat = new();
     private readonly List<OneNode> nodes = [];
 
-    private IEnumerable<JsonNode> Alerts => hook.Received.SelectMany(body => JsonNode.Parse(body)!["alerts"]!.AsArray()).OfType<JsonNode>();
+    private IEnumerable<JsonNode> Alerts =>
+        hook.Received.SelectMany(body => JsonNode.Parse(body)!["alerts"]!.AsArray()).OfType<JsonNode>();
 
     private IEnumerable<string> Titles => Alerts.Select(alert => $"{alert["title"]}");
 
@@ -23,7 +27,8 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
     public async Task Notifies_once_of_each_incident_and_its_recovery()
     {
         var database = await postgres.CreateDatabaseAsync();
-        for (var i = 1; i <= 3; i++) await StartNodeAsync($"n{i}", database);
+        for (var i = 1; i <= 3; i++)
+            await StartNodeAsync($"n{i}", database);
 
         hook.StatusCodes.Enqueue(503);
         await RunPayrollJobAsync("echo no such table; exit 3");
@@ -38,14 +43,18 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
         await RunPayrollJobAsync("exit 3");
 
         // Keep the recovery notification pending until the whole cluster stops.
-        for (var i = 0; i < 1000; i++) hook.StatusCodes.Enqueue(503);
+        for (var i = 0; i < 1000; i++)
+            hook.StatusCodes.Enqueue(503);
         await RunPayrollJobAsync("true");
         await nodes[1].Process.TerminateAsync();
         await nodes[2].Process.RestartAsync();
         hook.StatusCodes.Clear();
         await UntilDeliveredAsync("payroll recovered");
 
-        Assert.Equal(["payroll failed", "payroll recovered"], Titles.Where(title => title.StartsWith("payroll", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["payroll failed", "payroll recovered"],
+            Titles.Where(title => title.StartsWith("payroll", StringComparison.Ordinal))
+        );
         Assert.Single(Titles, "Node n1 is down");
     }
 
@@ -64,11 +73,21 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
         await UntilAsync("the store is missed", () => Task.FromResult(Titles.Contains("The store is unhealthy")));
         heartbeat.Received.Clear();
         InProcessNode.KillScheduler(nodes[0].Process);
-        await UntilAsync("the scheduler is missed", () => Task.FromResult(Titles.Contains("No scheduler is responding")));
+        await UntilAsync("the scheduler is missed", () =>
+            Task.FromResult(Titles.Contains("No scheduler is responding"))
+        );
         Assert.Empty(heartbeat.Received);
 
         await SqlAsync($"ALTER DATABASE {database} ALLOW_CONNECTIONS true");
-        foreach (var title in new[] { "The store recovered", "The scheduler recovered", "The store is unhealthy", "No scheduler is responding" })
+        foreach (
+            var title in new[]
+            {
+                "The store recovered",
+                "The scheduler recovered",
+                "The store is unhealthy",
+                "No scheduler is responding",
+            }
+        )
         {
             await UntilDeliveredAsync(title);
             Assert.Single(Titles, title);
@@ -87,10 +106,18 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
     {
         string[] settings =
         [
-            $"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}", "dcron.scheduler.partitions=2",
-            "dcron.scheduler.no-node-grace=1m", $"dcron.alerts.webhook.url={hook.Address}", $"dcron.alerts.heartbeat.url={heartbeat.Address}",
-            "dcron.alerts.heartbeat.every=2s", "dcron.alerts.group-wait=0", "dcron.alerts.outage-grace=4s", "dcron.alerts.node-grace=2s",
-            "dcron.alerts.per-hour=3600", OneNode.DefaultTimeoutSetting,
+            $"dcron.node.name={name}",
+            $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}",
+            "dcron.scheduler.partitions=2",
+            "dcron.scheduler.no-node-grace=1m",
+            $"dcron.alerts.webhook.url={hook.Address}",
+            $"dcron.alerts.heartbeat.url={heartbeat.Address}",
+            "dcron.alerts.heartbeat.every=2s",
+            "dcron.alerts.group-wait=0",
+            "dcron.alerts.outage-grace=4s",
+            "dcron.alerts.node-grace=2s",
+            "dcron.alerts.per-hour=3600",
+            OneNode.DefaultTimeoutSetting,
         ];
         nodes.Add(new OneNode(settings) { IsInProcess = true, ConfigFile = "postgresql.conf" });
         return nodes[^1].InitializeAsync();
@@ -98,14 +125,27 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
 
     private async Task RunPayrollJobAsync(string command)
     {
-        (await Http.PutAsJsonAsync("/api/jobs/payroll", new { schedule = "@manually", work = new { kind = "shell", command } })).EnsureSuccessStatusCode();
+        (
+            await Http.PutAsJsonAsync(
+                "/api/jobs/payroll",
+                new { schedule = "@manually", work = new { kind = "shell", command } }
+            )
+        ).EnsureSuccessStatusCode();
         (await Http.PostAsync("/api/jobs/payroll/run", null)).EnsureSuccessStatusCode();
-        await UntilAsync("it has ended", async () => (await Http.GetFromJsonAsync<JsonNode>("/api/jobs/payroll"))!["open"]!.AsArray().Count == 0);
+        await UntilAsync("it has ended", async () =>
+            (await Http.GetFromJsonAsync<JsonNode>("/api/jobs/payroll"))!["open"]!.AsArray().Count == 0
+        );
     }
 
-    private Task UntilDeliveredAsync(string title) => UntilAsync($"'{title}' is shown as delivered", async () =>
-        (await Http.GetFromJsonAsync<JsonNode>("/api/alerts"))!["items"]!.AsArray()
-            .Any(alert => $"{alert!["title"]}" == title && alert["deliveries"]!.AsArray().Any(one => $"{one!["state"]}" == "delivered")));
+    private Task UntilDeliveredAsync(string title) =>
+        UntilAsync($"'{title}' is shown as delivered", async () =>
+            (await Http.GetFromJsonAsync<JsonNode>("/api/alerts"))!["items"]!
+                .AsArray()
+                .Any(alert =>
+                    $"{alert!["title"]}" == title
+                    && alert["deliveries"]!.AsArray().Any(one => $"{one!["state"]}" == "delivered")
+                )
+        );
 
     private Task UntilAsync(string phase, Func<Task<bool>> condition) =>
         Until.TrueAsync(phase, condition, () => string.Join('\n', hook.Received));

@@ -9,7 +9,9 @@ namespace Dcron.SystemTests.Changes;
 public sealed class ChangeStoriesSpec(UiCluster ui)
 {
     // Six hours ahead, so that no job becomes due during these tests.
-    private readonly DateTimeOffset dueHour = DateTimeOffset.FromUnixTimeSeconds((TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() / 3600 + 6) * 3600);
+    private readonly DateTimeOffset dueHour = DateTimeOffset.FromUnixTimeSeconds(
+        (TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() / 3600 + 6) * 3600
+    );
 
     private TestNode Node => ui.Cluster.Nodes[0];
 
@@ -18,11 +20,13 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
     [Fact]
     public async Task Bulk_edits_by_keyboard_and_undo_skips_jobs_changed_since()
     {
-        for (var i = 0; i < 5; i++) await PutJobAsync($"tally-{i}", "ledger");
+        for (var i = 0; i < 5; i++)
+            await PutJobAsync($"tally-{i}", "ledger");
         await PutJobAsync("tally-feed", "ledger", "@manually");
         await using var page = await ui.OpenAsync("jobs?label=story%3Dledger");
         await Assertions.Expect(page.Page.Locator("tr.job")).ToHaveCountAsync(6);
-        await Assertions.Expect(page.Page.Locator("td.labels").First)
+        await Assertions
+            .Expect(page.Page.Locator("td.labels").First)
             .ToHaveAttributeAsync("title", "department=accounting, environment=production, story=ledger");
 
         await PressAsync(page, "Select all matches");
@@ -78,7 +82,9 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         Assert.Equal("active", (await GetJobAsync("vat-return")).GetProperty("state").GetString());
 
         (await Node.Http.PostAsync("/api/jobs/vat-return/run", null)).EnsureSuccessStatusCode();
-        await Until.TrueAsync("it has run", async () => (await GetJobAsync("vat-return")).GetProperty("last").GetArrayLength() > 0);
+        await Until.TrueAsync("it has run", async () =>
+            (await GetJobAsync("vat-return")).GetProperty("last").GetArrayLength() > 0
+        );
         await page.FindByRole(AriaRole.Button, "More").ClickAsync();
         await page.Page.Locator(".mud-popover-open").GetByText("Delete", new() { Exact = true }).ClickAsync();
         await page.WaitForTextAsync("1 run of 1 job is skipped");
@@ -90,7 +96,10 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await Assertions.Expect(page.Page.Locator(".entries > li")).ToHaveCountAsync(1);
         await page.AssertAllLayoutsAsync("change-trash");
         var kept = (await Node.GetAsync("/api/jobs:deleted")).GetProperty("items")[0];
-        Assert.Equal(TimeSpan.FromDays(30), kept.GetProperty("keptUntil").GetDateTimeOffset() - kept.GetProperty("deletedAt").GetDateTimeOffset());
+        Assert.Equal(
+            TimeSpan.FromDays(30),
+            kept.GetProperty("keptUntil").GetDateTimeOffset() - kept.GetProperty("deletedAt").GetDateTimeOffset()
+        );
         await PressAsync(page, "Restore");
         await page.WaitForTextAsync("1 job done");
         Assert.Equal(1, (await GetJobAsync("vat-return")).GetProperty("last").GetArrayLength());
@@ -109,7 +118,8 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
     [Fact]
     public async Task Spreads_the_jobs_of_a_selected_hour_and_undoes_it()
     {
-        for (var i = 0; i < 10; i++) await PutJobAsync($"crowd-{i}", "crowd");
+        for (var i = 0; i < 10; i++)
+            await PutJobAsync($"crowd-{i}", "crowd");
         await using var page = await ui.OpenAsync("spread?label=story%3Dcrowd");
 
         var marked = page.Page.Locator($".spread-hours a[href*='from={dueHour.ToUnixTimeSeconds()}']");
@@ -126,14 +136,20 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         Assert.Equal(Schedule, await GetScheduleAsync("crowd-9"));
 
         // Clean up, because other tests expect their jobs near the top of the list.
-        for (var i = 0; i < 10; i++) (await Node.Http.DeleteAsync($"/api/jobs/crowd-{i}")).EnsureSuccessStatusCode();
+        for (var i = 0; i < 10; i++)
+            (await Node.Http.DeleteAsync($"/api/jobs/crowd-{i}")).EnsureSuccessStatusCode();
     }
 
     [Fact]
     public async Task Previews_and_undoes_the_deletion_of_a_blackout_calendar()
     {
         await PutJobAsync("year-end", "freeze");
-        var freeze = new { dates = new[] { $"{dueHour:yyyy-MM-dd}" }, blackout = true, appliesTo = new { labels = new { story = "freeze" } } };
+        var freeze = new
+        {
+            dates = new[] { $"{dueHour:yyyy-MM-dd}" },
+            blackout = true,
+            appliesTo = new { labels = new { story = "freeze" } },
+        };
         (await Node.Http.PutAsJsonAsync("/api/calendars/year-end", freeze)).EnsureSuccessStatusCode();
         await using var page = await ui.OpenAsync("calendars/year-end");
 
@@ -154,17 +170,37 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
     }
 
     private static Task PressAsync(UiPage page, string button) =>
-        page.Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = button, Exact = true, Disabled = false }).First.PressAsync("Enter");
+        page
+            .Page.GetByRole(
+                AriaRole.Button,
+                new PageGetByRoleOptions
+                {
+                    Name = button,
+                    Exact = true,
+                    Disabled = false,
+                }
+            )
+            .First.PressAsync("Enter");
 
     private Task<JsonElement> GetJobAsync(string name) => Node.GetAsync("/api/jobs/" + name);
 
-    private async Task<string?> GetScheduleAsync(string name) => (await GetJobAsync(name)).GetProperty("schedule").GetString();
+    private async Task<string?> GetScheduleAsync(string name) =>
+        (await GetJobAsync(name)).GetProperty("schedule").GetString();
 
-    private Task PutJobAsync(string name, string story, string? schedule = null) => Node.PutJobAsync(name, new
-    {
-        description = "Closes the books of the day",
-        schedule = schedule ?? Schedule,
-        work = new { kind = "noop" },
-        labels = new { story, department = "accounting", environment = "production" },
-    });
+    private Task PutJobAsync(string name, string story, string? schedule = null) =>
+        Node.PutJobAsync(
+            name,
+            new
+            {
+                description = "Closes the books of the day",
+                schedule = schedule ?? Schedule,
+                work = new { kind = "noop" },
+                labels = new
+                {
+                    story,
+                    department = "accounting",
+                    environment = "production",
+                },
+            }
+        );
 }

@@ -10,7 +10,13 @@ namespace Dcron.SystemTests.Channels;
 /// <summary>Managed channels on real nodes. Every credential contains "hush".</summary>
 public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposable
 {
-    private static readonly string[] FastSettings = ["dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600", "dcron.scheduler.partitions=2", "dcron.audit.mode=on"];
+    private static readonly string[] FastSettings =
+    [
+        "dcron.alerts.group-wait=0",
+        "dcron.alerts.per-hour=3600",
+        "dcron.scheduler.partitions=2",
+        "dcron.audit.mode=on",
+    ];
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-managed-").FullName;
     private readonly WebhookReceiver hook = new();
@@ -21,12 +27,18 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     {
         await using var mail = new MailServer();
         var first = StartNode(TestNode.AsProcess, "first", mail);
-var second = StartNode(InProcessNode.FromCommand, "second", mail);
+        var second = StartNode(InProcessNode.FromCommand, "second", mail);
         await first.UntilReadyAsync();
         Assert.Contains("there is no notification channel", await DcronAsync(first.Http, "doctor"));
-        await DcronAsync(first.Http, $"channel set hook type=webhook url={hook.Address}hush-url secret=hush-secret headers=X-From:hush-header");
-        await DcronAsync(first.Http, $"channel set mail type=email to=ops@example.org smtp.host=127.0.0.1 smtp.port={mail.Port} smtp.from=own@example.org "
-            + $"smtp.user=dcron smtp.password={MailServer.Password}");
+        await DcronAsync(
+            first.Http,
+            $"channel set hook type=webhook url={hook.Address}hush-url secret=hush-secret headers=X-From:hush-header"
+        );
+        await DcronAsync(
+            first.Http,
+            $"channel set mail type=email to=ops@example.org smtp.host=127.0.0.1 smtp.port={mail.Port} smtp.from=own@example.org "
+                + $"smtp.user=dcron smtp.password={MailServer.Password}"
+        );
 
         await first.KillAsync();
         first.Restart();
@@ -40,17 +52,31 @@ var second = StartNode(InProcessNode.FromCommand, "second", mail);
         Assert.Contains("2 channels", await DcronAsync(first.Http, $"backup create {backup}"));
         var audit = await first.Http.GetStringAsync("/api/audit");
         Assert.Contains("type = webhook; url entered; headers entered; secret entered", audit);
-        Assert.DoesNotContain("hush", audit + await first.Http.GetStringAsync("/api/channels") + await first.Http.GetStringAsync("/api/alerts"));
+        Assert.DoesNotContain(
+            "hush",
+            audit + await first.Http.GetStringAsync("/api/channels") + await first.Http.GetStringAsync("/api/alerts")
+        );
         await first.KillAsync();
         AssertNoPlaintextCredentials(Path.Combine(folder, "first"), backup, first.Log);
 
         await second.UntilReadyAsync();
-        Assert.Contains("lacks the key of their credentials: hook, mail.", await DcronAsync(second.Http, $"backup restore {backup}"));
-        Assert.Matches("channels +warning +hook cannot send: the key of its credentials", await DcronAsync(second.Http, "doctor"));
+        Assert.Contains(
+            "lacks the key of their credentials: hook, mail.",
+            await DcronAsync(second.Http, $"backup restore {backup}")
+        );
+        Assert.Matches(
+            "channels +warning +hook cannot send: the key of its credentials",
+            await DcronAsync(second.Http, "doctor")
+        );
         await RunFailingJobAsync(second.Http, "invoices");
-        await Until.TrueAsync("the delivery is listed", async () => (await DcronAsync(second.Http, "alert deliveries")).Contains("the channel is broken"));
+        await Until.TrueAsync("the delivery is listed", async () =>
+            (await DcronAsync(second.Http, "alert deliveries")).Contains("the channel is broken")
+        );
         var key = Assert.Single(Directory.GetFiles(Path.Combine(folder, "first", "channel-keys")));
-        File.Copy(key, Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "second", "channel-keys")).FullName, "old.key"));
+        File.Copy(
+            key,
+            Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "second", "channel-keys")).FullName, "old.key")
+        );
         await UntilReceivedAsync("invoices failed");
     }
 
@@ -58,16 +84,27 @@ var second = StartNode(InProcessNode.FromCommand, "second", mail);
     public async Task New_nodes_use_a_channel_after_a_failover_and_without_store_or_scheduler()
     {
         var database = await postgres.CreateDatabaseAsync();
-var seed = FreePorts.Next();
+        var seed = FreePorts.Next();
         var first = await JoinAsync("n1", database);
         await DcronAsync(first.Http, $"channel set hook type=webhook url={hook.Address}hush");
         var second = await JoinAsync("n2", database, $"akka.remote.dot-netty.tcp.port={seed}");
-        var api = await JoinAsync("n3", database, "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{seed}\"]");
+        var api = await JoinAsync(
+            "n3",
+            database,
+            "akka.cluster.roles=[api]",
+            $"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{seed}\"]"
+        );
         // The response waits for all nodes. The credential must survive an update by a node that did not encrypt it.
-        Assert.Equal("updated hook\n", await DcronAsync(api.Http, "channel set hook kinds=failed kinds=store-trouble kinds=no-scheduler"));
-        for (var i = 0; i < 1000; i++) hook.StatusCodes.Enqueue(503);
+        Assert.Equal(
+            "updated hook\n",
+            await DcronAsync(api.Http, "channel set hook kinds=failed kinds=store-trouble kinds=no-scheduler")
+        );
+        for (var i = 0; i < 1000; i++)
+            hook.StatusCodes.Enqueue(503);
         await RunFailingJobAsync(api.Http, "payroll");
-        await Until.TrueAsync("the delivery is retried", async () => (await DcronAsync(api.Http, "channel show hook")).Contains("sending: HTTP 503"));
+        await Until.TrueAsync("the delivery is retried", async () =>
+            (await DcronAsync(api.Http, "channel show hook")).Contains("sending: HTTP 503")
+        );
 
         await first.Process.TerminateAsync();
         hook.StatusCodes.Clear();
@@ -94,20 +131,33 @@ var seed = FreePorts.Next();
     [Fact]
     public async Task With_certificates_the_channel_key_reaches_API_nodes_but_not_executors()
     {
-        TestMachine first = new("first"), api = new("api"), worker = new("worker");
+        TestMachine first = new("first"),
+            api = new("api"),
+            worker = new("worker");
         started.AddRange([worker, api, first]);
         TestMachine.AssertSucceeded(await first.InitAsync());
         await first.StartAsync();
         foreach (var (machine, role) in new[] { (api, "api"), (worker, "executor") })
         {
-            TestMachine.AssertSucceeded(await machine.JoinAsync(first.Address, await first.InviteAsync($"--roles {role}"), "--set", "dcron.node.connection=member"));
+            TestMachine.AssertSucceeded(
+                await machine.JoinAsync(
+                    first.Address,
+                    await first.InviteAsync($"--roles {role}"),
+                    "--set",
+                    "dcron.node.connection=member"
+                )
+            );
             await machine.StartAsync();
         }
 
-        await first.UntilAsync("lists all nodes", async () => (await first.JsonAsync("node list")).GetArrayLength() == 3);
+        await first.UntilAsync("lists all nodes", async () =>
+            (await first.JsonAsync("node list")).GetArrayLength() == 3
+        );
         TestMachine.AssertSucceeded(await first.DcronAsync($"channel set hook type=webhook url={hook.Address}hush"));
 
-        await api.UntilAsync("has the key", () => Task.FromResult(Directory.Exists(Path.Combine(api.Data, "channel-keys"))));
+        await api.UntilAsync("has the key", () =>
+            Task.FromResult(Directory.Exists(Path.Combine(api.Data, "channel-keys")))
+        );
         Assert.False(Directory.Exists(Path.Combine(worker.Data, "channel-keys")));
         Assert.Equal("admin", (await first.JsonAsync("channel show hook")).GetProperty("updatedBy").GetString());
         // A node that has not confirmed would be named on standard error.
@@ -117,11 +167,21 @@ var seed = FreePorts.Next();
     [Fact]
     public async Task A_cluster_that_allows_rollback_rejects_managed_channels_but_lists_configured_ones()
     {
-        await using var node = await OneNode.StartInProcessAsync([.. FastSettings, "dcron.cluster.keep-way-back=on", $"dcron.alerts.webhook.url={hook.Address}"]);
+        await using var node = await OneNode.StartInProcessAsync([
+            .. FastSettings,
+            "dcron.cluster.keep-way-back=on",
+            $"dcron.alerts.webhook.url={hook.Address}",
+        ]);
 
-        using var answer = await node.Http.PutAsJsonAsync("/api/channels/a", new { type = "slack", url = hook.Address });
+        using var answer = await node.Http.PutAsJsonAsync(
+            "/api/channels/a",
+            new { type = "slack", url = hook.Address }
+        );
 
-        Assert.Contains("needs storage format 3. That format is held back by only", await answer.Content.ReadAsStringAsync());
+        Assert.Contains(
+            "needs storage format 3. That format is held back by only",
+            await answer.Content.ReadAsStringAsync()
+        );
         Assert.Equal("webhook\n", await DcronAsync(node.Http, "channel list -o name"));
         Assert.StartsWith("delivered", await DcronAsync(node.Http, "channel test webhook"));
     }
@@ -159,22 +219,43 @@ var seed = FreePorts.Next();
         (await node.PostAsync($"/api/jobs/{job}/run", null)).EnsureSuccessStatusCode();
     }
 
-    private Task UntilReceivedAsync(string text) => Until.TrueAsync(
-        $"the receiver has '{text}'", () => hook.Received.Any(body => body.Contains(text)), () => string.Join('\n', hook.Received));
+    private Task UntilReceivedAsync(string text) =>
+        Until.TrueAsync(
+            $"the receiver has '{text}'",
+            () => hook.Received.Any(body => body.Contains(text)),
+            () => string.Join('\n', hook.Received)
+        );
 
     private TestNode StartNode(Func<Command, INodeRun> launch, string name, MailServer mail)
     {
         var ports = FreePorts.Next(2);
         string[] settings = [.. FastSettings, $"dcron.alerts.smtp.ca-file={JsonSerializer.Serialize(mail.CaFile)}"];
-        var node = TestNode.Start(launch, name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.ConfigPath("single.conf"));
+        var node = TestNode.Start(
+            launch,
+            name,
+            ports[0],
+            ports[1],
+            Path.Combine(folder, name),
+            settings,
+            TestNode.ConfigPath("single.conf")
+        );
         started.Add(node);
         return node;
     }
 
     private async Task<OneNode> JoinAsync(string name, string database, params string[] more)
     {
-        string[] settings = [$"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}", OneNode.DefaultTimeoutSetting];
-        var node = new OneNode([.. FastSettings, .. settings, "dcron.alerts.outage-grace=4s", .. more]) { IsInProcess = true, ConfigFile = "postgresql.conf" };
+        string[] settings =
+        [
+            $"dcron.node.name={name}",
+            $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}",
+            OneNode.DefaultTimeoutSetting,
+        ];
+        var node = new OneNode([.. FastSettings, .. settings, "dcron.alerts.outage-grace=4s", .. more])
+        {
+            IsInProcess = true,
+            ConfigFile = "postgresql.conf",
+        };
         started.Add(node);
         await node.InitializeAsync();
         return node;

@@ -9,7 +9,10 @@ using Dcron.SystemTests.Application;
 
 namespace Dcron.SystemTests.Cli;
 
-/// <summary>Tests repeated imports of a changing crontab into real nodes. Each test puts a unique word in its commands and names.</summary>
+/// <summary>
+/// Tests repeated imports of a changing crontab into real nodes. Each test puts a unique word in its commands and
+/// names.
+/// </summary>
 [Collection(AuthenticatedCollection.Name)]
 public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposable
 {
@@ -30,13 +33,21 @@ public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposa
 
         var plain = await ImportSuccessfullyAsync($"{PathOf()} --tag host=db1");
         Assert.Contains($"their lines were removed or changed: {old}. Use --prune", plain.Error);
-        Assert.EndsWith($"\nwould delete {old}\n", (await ImportSuccessfullyAsync($"{PathOf()} --prune --dry-run")).Out);
+        Assert.EndsWith(
+            $"\nwould delete {old}\n",
+            (await ImportSuccessfullyAsync($"{PathOf()} --prune --dry-run")).Out
+        );
         Assert.Equal(2, (await ImportAsync($"{PathOf()} --prune")).ExitCode);
         Assert.Equal("new old same", await GetCommandsAsync());
 
-        Assert.Equal($"deleted {old}\n0 created, 0 updated, 2 unchanged, 1 deleted\n", (await ImportSuccessfullyAsync($"{PathOf()} --prune --yes")).Out);
+        Assert.Equal(
+            $"deleted {old}\n0 created, 0 updated, 2 unchanged, 1 deleted\n",
+            (await ImportSuccessfullyAsync($"{PathOf()} --prune --yes")).Out
+        );
         Assert.Equal("new same", await GetCommandsAsync());
-        Assert.All(await GetJobsAsync(), job => Assert.Equal("""{"tags":{"host":"db1"}}""", job.GetProperty("target").GetRawText()));
+        Assert.All(await GetJobsAsync(), job =>
+            Assert.Equal("""{"tags":{"host":"db1"}}""", job.GetProperty("target").GetRawText())
+        );
         await cluster.SendAsAdminAsync($"POST /api/jobs/{old}/restore");
     }
 
@@ -44,14 +55,17 @@ public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposa
     public async Task A_job_with_a_legacy_generated_name_is_neither_duplicated_nor_pruned()
     {
         var old = $"0 0 29 2 * /bin/bash -l -c 'rake db:clean' {uniqueWord} old\n";
-var added = $"0 0 29 2 * /bin/bash -l -c 'rake mail:send' {uniqueWord} new\n";
+        var added = $"0 0 29 2 * /bin/bash -l -c 'rake mail:send' {uniqueWord} new\n";
         var former = Dcron.Core.Crontabs.CrontabReader.Read(old, new()).Jobs[0].FormerName!.Value.Value;
         WriteCrontab($"# dcron: name={former}\n{old}");
         await ImportSuccessfullyAsync(PathOf());
         WriteCrontab(old + added);
 
         Assert.DoesNotContain("would delete", (await ImportSuccessfullyAsync($"{PathOf()} --prune --dry-run")).Out);
-        Assert.Equal("1 created, 0 updated, 1 unchanged, 0 deleted\n", (await ImportSuccessfullyAsync($"{PathOf()} --prune --yes")).Out);
+        Assert.Equal(
+            "1 created, 0 updated, 1 unchanged, 0 deleted\n",
+            (await ImportSuccessfullyAsync($"{PathOf()} --prune --yes")).Out
+        );
 
         Assert.StartsWith("bash-", await GetJobNameAsync("old"));
         Assert.StartsWith("rake-mail-send-", await GetJobNameAsync("new"));
@@ -64,9 +78,13 @@ var added = $"0 0 29 2 * /bin/bash -l -c 'rake mail:send' {uniqueWord} new\n";
         await ImportSuccessfullyAsync(PathOf());
         await EditAsync(uniqueWord, uniqueWord, job =>
         {
-            (job["timeout"], job["retry"], job["target"]) = ("10m", JsonNode.Parse("""{"attempts":3}"""), JsonNode.Parse("""{"tags":{"host":"db1"}}"""));
+            (job["timeout"], job["retry"], job["target"]) = (
+                "10m",
+                JsonNode.Parse("""{"attempts":3}"""),
+                JsonNode.Parse("""{"tags":{"host":"db1"}}""")
+            );
             job["labels"]!["team"] = uniqueWord;
-job["work"]!["environment"]!["MINE"] = "2";
+            job["work"]!["environment"]!["MINE"] = "2";
         });
         await cluster.SendAsAdminAsync($"POST /api/jobs/{uniqueWord}/pause");
         Assert.Equal("0 created, 0 updated, 1 unchanged\n", (await ImportSuccessfullyAsync(PathOf())).Out);
@@ -77,7 +95,10 @@ job["work"]!["environment"]!["MINE"] = "2";
 
         var lines = CrontabReader.Read(NamedLine("third"), new CrontabOptions()).Jobs;
         var page = Interfaces.InPage<JobService>((jobs, _) => Interfaces.GetRejectionsAsync(jobs.ImportAll(lines)));
-        Assert.Equal("", await page.SendAsync(cluster, await cluster.CreateTokenAsync(uniqueWord, Role.Editor), JobId.Of(uniqueWord)));
+        Assert.Equal(
+            "",
+            await page.SendAsync(cluster, await cluster.CreateTokenAsync(uniqueWord, Role.Editor), JobId.Of(uniqueWord))
+        );
         await AssertKeptAsync("third");
 
         async Task AssertKeptAsync(string command)
@@ -85,8 +106,17 @@ job["work"]!["environment"]!["MINE"] = "2";
             var job = JsonNode.Parse((await cluster.SendAsAdminAsync($"GET /api/jobs/{uniqueWord}")).GetRawText())!;
             Assert.Equal(
                 $$"""echo {{uniqueWord}} {{command}}|10m|3|db1|{{uniqueWord}}|paused|{"MINE":"2"}""",
-                string.Join('|', job["work"]!["command"], job["timeout"], job["retry"]!["attempts"], job["target"]!["tags"]!["host"], job["labels"]!["team"],
-                    job["state"], job["work"]!["environment"]!.ToJsonString()));
+                string.Join(
+                    '|',
+                    job["work"]!["command"],
+                    job["timeout"],
+                    job["retry"]!["attempts"],
+                    job["target"]!["tags"]!["host"],
+                    job["labels"]!["team"],
+                    job["state"],
+                    job["work"]!["environment"]!.ToJsonString()
+                )
+            );
             Assert.StartsWith("web1:", (string?)job["labels"]!["crontab-source"]);
         }
     }
@@ -95,7 +125,12 @@ job["work"]!["environment"]!["MINE"] = "2";
     public async Task An_empty_file_prunes_only_the_jobs_of_its_machine_user_and_prefix()
     {
         (string Command, string Options, string Host)[] imports =
-            [("mine", "", "web1"), ("machine", "", "web10"), ("prefix", " --prefix p-", "web1"), ("user", " --user joe", "web1")];
+        [
+            ("mine", "", "web1"),
+            ("machine", "", "web10"),
+            ("prefix", " --prefix p-", "web1"),
+            ("user", " --user joe", "web1"),
+        ];
         foreach (var (command, options, host) in imports)
         {
             WriteCrontab(Line(command));
@@ -105,7 +140,9 @@ job["work"]!["environment"]!["MINE"] = "2";
         WriteCrontab(Line("neighbour"), "crontab2");
         await ImportSuccessfullyAsync(PathOf("crontab2"));
         await ImportSuccessfullyAsync("-", input: Line("stdin"));
-        await EditAsync(await GetJobNameAsync("mine"), $"{uniqueWord}-copy", job => job["work"]!["command"] = $"echo {uniqueWord} copy");
+        await EditAsync(await GetJobNameAsync("mine"), $"{uniqueWord}-copy", job =>
+            job["work"]!["command"] = $"echo {uniqueWord} copy"
+        );
         WriteCrontab("");
 
         Assert.Equal(2, (await ImportAsync(PathOf())).ExitCode);
@@ -137,7 +174,10 @@ job["work"]!["environment"]!["MINE"] = "2";
     {
         await ImportSuccessfullyAsync($"- --source {uniqueWord}", input: Line("broken") + Line("good"));
 
-        var run = await ImportSuccessfullyAsync($"- --source {uniqueWord} --prune --yes --keep-going", input: "6" + Line("broken") + Line("good"));
+        var run = await ImportSuccessfullyAsync(
+            $"- --source {uniqueWord} --prune --yes --keep-going",
+            input: "6" + Line("broken") + Line("good")
+        );
 
         Assert.Contains("Nothing is pruned", run.Error);
         Assert.Equal("broken good", await GetCommandsAsync());
@@ -147,7 +187,10 @@ job["work"]!["environment"]!["MINE"] = "2";
     public async Task A_job_without_a_source_is_pruned_only_after_it_is_adopted()
     {
         // A job without a source, as imported by release 0.2.0 or created manually.
-        await cluster.SendAsAdminAsync($"PUT /api/jobs/{uniqueWord}", Dcron.Core.Documents.JobDocument.ToJson(CrontabReader.Read(NamedLine("old"), new()).Jobs[0].Definition));
+        await cluster.SendAsAdminAsync(
+            $"PUT /api/jobs/{uniqueWord}",
+            Dcron.Core.Documents.JobDocument.ToJson(CrontabReader.Read(NamedLine("old"), new()).Jobs[0].Definition)
+        );
 
         var run = await ImportSuccessfullyAsync($"- --source {uniqueWord}", input: NamedLine("old"));
         Assert.Equal("0 created, 0 updated, 1 unchanged\n", run.Out);
@@ -173,7 +216,10 @@ job["work"]!["environment"]!["MINE"] = "2";
 
         Assert.Equal(1, retarget.ExitCode);
         Assert.Contains("--tag would change the target of a job from web1:", retarget.Error);
-        Assert.Equal("""{"tags":{"host":"web1"}}""", Assert.Single(await GetJobsAsync()).GetProperty("target").GetRawText());
+        Assert.Equal(
+            """{"tags":{"host":"web1"}}""",
+            Assert.Single(await GetJobsAsync()).GetProperty("target").GetRawText()
+        );
     }
 
     [Fact]
@@ -184,7 +230,10 @@ job["work"]!["environment"]!["MINE"] = "2";
         var retarget = await ImportAsync("- --tag host=web2", "web2", Line("shared"));
 
         Assert.Equal(1, retarget.ExitCode);
-        Assert.Equal("""{"tags":{"host":"web1"}}""", Assert.Single(await GetJobsAsync()).GetProperty("target").GetRawText());
+        Assert.Equal(
+            """{"tags":{"host":"web1"}}""",
+            Assert.Single(await GetJobsAsync()).GetProperty("target").GetRawText()
+        );
     }
 
     [Fact]
@@ -222,11 +271,20 @@ job["work"]!["environment"]!["MINE"] = "2";
 
     private void WriteCrontab(string text, string name = "crontab") => File.WriteAllText(PathOf(name), text);
 
-    private Task<CliRun> ImportAsync(string arguments, string host = "web1", string input = "", string? token = null) => CliRun.RunAsync(
-        ["crontab", "import", .. arguments.Split(' ')], input, cluster.Endpoint,
-        terminal => CliRun.WithVariables(("DCRON_TOKEN", token ?? cluster.AdminToken))(terminal) with { HostName = () => host });
+    private Task<CliRun> ImportAsync(string arguments, string host = "web1", string input = "", string? token = null) =>
+        CliRun.RunAsync(["crontab", "import", .. arguments.Split(' ')], input, cluster.Endpoint, terminal =>
+            CliRun.WithVariables(("DCRON_TOKEN", token ?? cluster.AdminToken))(terminal) with
+            {
+                HostName = () => host,
+            }
+        );
 
-    private async Task<CliRun> ImportSuccessfullyAsync(string arguments, string host = "web1", string input = "", string? token = null)
+    private async Task<CliRun> ImportSuccessfullyAsync(
+        string arguments,
+        string host = "web1",
+        string input = "",
+        string? token = null
+    )
     {
         var run = await ImportAsync(arguments, host, input, token);
         Assert.True(run.ExitCode == 0, $"{arguments}: {run.ExitCode} {run.Error}");
@@ -235,17 +293,23 @@ job["work"]!["environment"]!["MINE"] = "2";
 
     private async Task EditAsync(string name, string saveAs, Action<JsonNode> edit)
     {
-        var job = JsonNode.Parse(Dcron.Cli.Jobs.JobShow.ExtractDocument(await cluster.SendAsAdminAsync($"GET /api/jobs/{name}")).GetRawText())!;
+        var job = JsonNode.Parse(
+            Dcron.Cli.Jobs.JobShow.ExtractDocument(await cluster.SendAsAdminAsync($"GET /api/jobs/{name}")).GetRawText()
+        )!;
         job["name"] = saveAs;
         edit(job);
         await cluster.SendAsAdminAsync($"PUT /api/jobs/{saveAs}", job.ToJsonString());
     }
 
-    private async Task<List<JsonElement>> GetJobsAsync() => [.. (await cluster.SendAsAdminAsync($"GET /api/jobs?q={uniqueWord}")).GetProperty("items").EnumerateArray()];
+    private async Task<List<JsonElement>> GetJobsAsync() =>
+        [.. (await cluster.SendAsAdminAsync($"GET /api/jobs?q={uniqueWord}")).GetProperty("items").EnumerateArray()];
 
-    private async Task<string> GetCommandsAsync() => string.Join(' ', (await GetJobsAsync()).Select(CommandOf).Order(StringComparer.Ordinal));
+    private async Task<string> GetCommandsAsync() =>
+        string.Join(' ', (await GetJobsAsync()).Select(CommandOf).Order(StringComparer.Ordinal));
 
-    private async Task<string> GetJobNameAsync(string command) => (await GetJobsAsync()).Single(job => CommandOf(job) == command).GetProperty("name").GetString()!;
+    private async Task<string> GetJobNameAsync(string command) =>
+        (await GetJobsAsync()).Single(job => CommandOf(job) == command).GetProperty("name").GetString()!;
 
-    private static string CommandOf(JsonElement job) => job.GetProperty("work").GetProperty("command").GetString()!.Split(' ')[^1];
+    private static string CommandOf(JsonElement job) =>
+        job.GetProperty("work").GetProperty("command").GetString()!.Split(' ')[^1];
 }

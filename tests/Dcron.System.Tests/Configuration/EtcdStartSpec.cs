@@ -15,7 +15,9 @@ namespace Dcron.SystemTests.Configuration;
 /// <summary>Tests a node's etcd configuration, and its startup errors when etcd is unusable or misconfigured.</summary>
 public sealed class EtcdStartSpec : IDisposable
 {
-    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("etcd.conf").Set("dcron.cluster.alone=on");
+    private readonly TestConfigLoader loading = new TestConfigLoader()
+        .WithConfig("etcd.conf")
+        .Set("dcron.cluster.alone=on");
 
     public void Dispose() => loading.Dispose();
 
@@ -25,14 +27,28 @@ public sealed class EtcdStartSpec : IDisposable
         var config = loading.Load();
         Assert.Null(config.Journal);
         Assert.Null(config.History);
-        Assert.Equal((true, true, 256L * 1024 * 1024, "dcron/"), (config.Etcd!.HasJournal, config.Etcd.HasHistory, config.Etcd.HistoryMaxBytes, config.Etcd.Settings.KeyPrefix));
+        Assert.Equal(
+            (true, true, 256L * 1024 * 1024, "dcron/"),
+            (
+                config.Etcd!.HasJournal,
+                config.Etcd.HasHistory,
+                config.Etcd.HistoryMaxBytes,
+                config.Etcd.Settings.KeyPrefix
+            )
+        );
         Assert.Empty(config.Warnings);
     }
 
     [Fact]
     public void The_history_can_use_a_different_store_than_the_journal()
     {
-        var config = loading.Set("dcron.history.store=sql", "dcron.history.provider=PostgreSQL.13", "dcron.postgresql.connection-string=Host=h").Load();
+        var config = loading
+            .Set(
+                "dcron.history.store=sql",
+                "dcron.history.provider=PostgreSQL.13",
+                "dcron.postgresql.connection-string=Host=h"
+            )
+            .Load();
         Assert.Equal("Host=h", config.History!.ConnectionString);
         Assert.False(config.Etcd!.HasHistory);
 
@@ -56,13 +72,20 @@ public sealed class EtcdStartSpec : IDisposable
     [InlineData("akka.persistence.etcd.username=dcron", "username and password must be set together")]
     [InlineData("akka.persistence.etcd.endpoint=http://h:1", "akka.persistence.etcd.endpoint is not a setting")]
     [InlineData("dcron.history.store=mysql", "expected one of auto, sql, etcd")]
-    [InlineData("akka.persistence.snapshot-store.plugin=akka.persistence.snapshot-store.sql", "expected both in SQL or both in etcd")]
-    public void Rejects_invalid_settings_with_an_explanation(string setting, string words) => Assert.Contains(loading.Set(setting).Problems(), p => p.Contains(words, StringComparison.Ordinal));
+    [InlineData(
+        "akka.persistence.snapshot-store.plugin=akka.persistence.snapshot-store.sql",
+        "expected both in SQL or both in etcd"
+    )]
+    public void Rejects_invalid_settings_with_an_explanation(string setting, string words) =>
+        Assert.Contains(loading.Set(setting).Problems(), p => p.Contains(words, StringComparison.Ordinal));
 
     [Fact]
     public void Hides_the_password()
     {
-        var config = loading.Set("akka.persistence.etcd.username=dcron").WithVariable("AKKA__PERSISTENCE__ETCD__PASSWORD", "hunter2").Load();
+        var config = loading
+            .Set("akka.persistence.etcd.username=dcron")
+            .WithVariable("AKKA__PERSISTENCE__ETCD__PASSWORD", "hunter2")
+            .Load();
         Assert.Equal("hunter2", config.Etcd!.Settings.Password);
         Assert.DoesNotContain("hunter2", config.MaskedHocon + config.Etcd, StringComparison.Ordinal);
     }
@@ -70,7 +93,15 @@ public sealed class EtcdStartSpec : IDisposable
     [Fact]
     public async Task Reports_that_etcd_is_unreachable()
     {
-        var refusal = await AssertStoreCheckFailsAsync(loading.Set("akka.persistence.etcd.endpoints=http://127.0.0.1:1", "akka.persistence.etcd.deadline=2s", "akka.persistence.etcd.attempt-timeout=1s").Load());
+        var refusal = await AssertStoreCheckFailsAsync(
+            loading
+                .Set(
+                    "akka.persistence.etcd.endpoints=http://127.0.0.1:1",
+                    "akka.persistence.etcd.deadline=2s",
+                    "akka.persistence.etcd.attempt-timeout=1s"
+                )
+                .Load()
+        );
         Assert.Contains("The journal in etcd cannot be used.", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("http://127.0.0.1:1", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("akka.persistence.etcd.endpoints", refusal.Message, StringComparison.Ordinal);
@@ -85,16 +116,26 @@ public sealed class EtcdStartSpec : IDisposable
         {
             var first = new ListedNode(new Incarnation(1), "a", "10.0.0.1:4053");
             await store.HeartbeatAndReadAsync(null, TestContext.Current.CancellationToken);
-            var list = MemberList.CreateInitial("c1", "payroll", new ListChange("1", ListChangeKind.Founded, "a", "", default, [first]));
+            var list = MemberList.CreateInitial(
+                "c1",
+                "payroll",
+                new ListChange("1", ListChangeKind.Founded, "a", "", default, [first])
+            );
             Assert.True(await store.TryReplaceAsync(list, [], TestContext.Current.CancellationToken));
         }
 
         var refusal = await AssertStoreCheckFailsAsync(config);
 
         Assert.Contains(
-            "the store belongs to cluster 'payroll', but this node belongs to 'dcron' (dcron.cluster.name)", refusal.Message, StringComparison.Ordinal);
+            "the store belongs to cluster 'payroll', but this node belongs to 'dcron' (dcron.cluster.name)",
+            refusal.Message,
+            StringComparison.Ordinal
+        );
         Assert.Contains("akka.persistence.etcd.key-prefix", refusal.Message, StringComparison.Ordinal);
-        await StoreCheck.RunAsync(loading.Set("dcron.cluster.name=payroll").Load().Storage, TestContext.Current.CancellationToken);
+        await StoreCheck.RunAsync(
+            loading.Set("dcron.cluster.name=payroll").Load().Storage,
+            TestContext.Current.CancellationToken
+        );
     }
 
     [Fact]
@@ -111,10 +152,15 @@ public sealed class EtcdStartSpec : IDisposable
         await StoreCheck.RunAsync(LoadWithPassword("secret").Storage, TestContext.Current.CancellationToken);
         var refusal = await AssertStoreCheckFailsAsync(LoadWithPassword("hunter2"));
 
-        Assert.Contains("Check akka.persistence.etcd.username ('root') and password", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Check akka.persistence.etcd.username ('root') and password",
+            refusal.Message,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain("hunter2", refusal.ToString(), StringComparison.Ordinal);
 
-        NodeConfig LoadWithPassword(string password) => loading.Set("akka.persistence.etcd.username=root", $"akka.persistence.etcd.password={password}").Load();
+        NodeConfig LoadWithPassword(string password) =>
+            loading.Set("akka.persistence.etcd.username=root", $"akka.persistence.etcd.password={password}").Load();
     }
 
     [Fact]
@@ -123,10 +169,19 @@ public sealed class EtcdStartSpec : IDisposable
         await using var etcd = await EtcdServers.StartAsync(1, "--quota-backend-bytes=2000000");
         var config = loading.Set(etcd.EndpointsSetting).Load();
         using var connection = new EtcdConnection(config.Etcd!.Settings, TimeProvider.System);
-        var put = new PutRequest { Key = ByteString.CopyFromUtf8("filling"), Value = ByteString.CopyFrom(new byte[500_000]) };
+        var put = new PutRequest
+        {
+            Key = ByteString.CopyFromUtf8("filling"),
+            Value = ByteString.CopyFrom(new byte[500_000]),
+        };
         var full = await Assert.ThrowsAsync<EtcdException>(async () =>
         {
-            for (var i = 0; i < 100; i++) await connection.CallAsync("Put", (e, o) => e.Kv.PutAsync(put, o), TestContext.Current.CancellationToken);
+            for (var i = 0; i < 100; i++)
+                await connection.CallAsync(
+                    "Put",
+                    (e, o) => e.Kv.PutAsync(put, o),
+                    TestContext.Current.CancellationToken
+                );
         });
         Assert.Equal(EtcdFault.NoSpace, full.Fault);
 
@@ -138,7 +193,9 @@ public sealed class EtcdStartSpec : IDisposable
 
     private static async Task<StartException> AssertStoreCheckFailsAsync(NodeConfig config)
     {
-        var refusal = await Assert.ThrowsAsync<StartException>(() => StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken));
+        var refusal = await Assert.ThrowsAsync<StartException>(() =>
+            StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
+        );
         Assert.Equal(NodeExitCode.Store, refusal.Code);
         return refusal;
     }

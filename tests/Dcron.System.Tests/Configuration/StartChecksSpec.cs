@@ -54,10 +54,16 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     [Fact]
     public async Task Reports_the_name_and_path_of_a_store_that_cannot_be_opened()
     {
-        await File.WriteAllTextAsync(Path.Combine(loading.Folder, "journal.db"), string.Concat(Enumerable.Repeat("no database", 100)), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(loading.Folder, "journal.db"),
+            string.Concat(Enumerable.Repeat("no database", 100)),
+            TestContext.Current.CancellationToken
+        );
         var config = loading.Set($"dcron.data-dir={loading.Folder}").Load();
 
-        var refusal = await Assert.ThrowsAsync<StartException>(() => StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken));
+        var refusal = await Assert.ThrowsAsync<StartException>(() =>
+            StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
+        );
 
         Assert.Equal(NodeExitCode.Store, refusal.Code);
         Assert.Contains("The journal cannot be opened", refusal.Message, StringComparison.Ordinal);
@@ -71,12 +77,20 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         await using (var connection = new NpgsqlConnection(server.ConnectionString()))
         {
             await connection.OpenAsync(TestContext.Current.CancellationToken);
-            await using var create = new NpgsqlCommand("CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0", connection);
+            await using var create = new NpgsqlCommand(
+                "CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0",
+                connection
+            );
             await create.ExecuteNonQueryAsync(TestContext.Current.CancellationToken);
         }
 
-        var config = loading.WithConfig("postgresql.conf").Set("dcron.cluster.alone=on", $"dcron.postgresql.connection-string={server.ConnectionString("latin")}").Load();
-        var refusal = await Assert.ThrowsAsync<StartException>(() => StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken));
+        var config = loading
+            .WithConfig("postgresql.conf")
+            .Set("dcron.cluster.alone=on", $"dcron.postgresql.connection-string={server.ConnectionString("latin")}")
+            .Load();
+        var refusal = await Assert.ThrowsAsync<StartException>(() =>
+            StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
+        );
 
         Assert.Equal(NodeExitCode.Store, refusal.Code);
         Assert.Contains("database latin uses the encoding LATIN1", refusal.Message, StringComparison.Ordinal);
@@ -97,10 +111,17 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     [Fact]
     public async Task Hides_the_password_of_an_unreachable_database()
     {
-        var config = loading.WithConfig("postgresql.conf")
-            .Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=Host=127.0.0.1;Port=1;Username=u;Password=hunter2").Load();
+        var config = loading
+            .WithConfig("postgresql.conf")
+            .Set(
+                "dcron.cluster.alone=on",
+                "dcron.postgresql.connection-string=Host=127.0.0.1;Port=1;Username=u;Password=hunter2"
+            )
+            .Load();
 
-        var refusal = await Assert.ThrowsAsync<StartException>(() => StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken));
+        var refusal = await Assert.ThrowsAsync<StartException>(() =>
+            StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
+        );
 
         Assert.Equal(NodeExitCode.Store, refusal.Code);
         Assert.DoesNotContain("hunter2", refusal.Message, StringComparison.Ordinal);

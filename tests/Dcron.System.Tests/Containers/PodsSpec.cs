@@ -6,11 +6,17 @@ using static Dcron.Fixtures.Deployment;
 
 namespace Dcron.SystemTests.Containers;
 
-/// <summary>Runs the manifests' pods as real processes, with a mock Kubernetes API and an OTLP collector. It is one test, because processes are expensive to start.</summary>
+/// <summary>
+/// Runs the manifests' pods as real processes, with a mock Kubernetes API and an OTLP collector. It is one test,
+/// because processes are expensive to start.
+/// </summary>
 [Trait("tier", "release")]
 public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
 {
-    private const string FirstScheduler = "dcron-scheduler-0", SecondScheduler = "dcron-scheduler-1", Worker = "dcron-executor-a", Secret = "hush-hush";
+    private const string FirstScheduler = "dcron-scheduler-0",
+        SecondScheduler = "dcron-scheduler-1",
+        Worker = "dcron-executor-a",
+        Secret = "hush-hush";
 
     private readonly Deployment deployment = new("kubernetes");
     private readonly MockKubernetes kubernetes = new();
@@ -39,12 +45,23 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
     [Fact]
     public async Task Pods_discover_their_cluster_and_export_telemetry()
     {
-        var worker = StartPod(Executor, Worker, [.. TelemetrySettings(collector.Grpc), "dcron.telemetry.protocol=grpc", "dcron.node.tags.is=worker"]);
-        var member = StartPod(Executor, "member",
-        [
-            .. TelemetrySettings($"{collector.Http}/away"), "dcron.node.connection=member", "dcron.node.tags.is=member", "dcron.probes.metrics=off",
-            $"dcron.trust.certificate={deployment.PathOf("certificates/member.pem")}", "akka.remote.dot-netty.tcp.public-hostname=127.0.0.1",
-        ]);
+        var worker = StartPod(
+            Executor,
+            Worker,
+            [.. TelemetrySettings(collector.Grpc), "dcron.telemetry.protocol=grpc", "dcron.node.tags.is=worker"]
+        );
+        var member = StartPod(
+            Executor,
+            "member",
+            [
+                .. TelemetrySettings($"{collector.Http}/away"),
+                "dcron.node.connection=member",
+                "dcron.node.tags.is=member",
+                "dcron.probes.metrics=off",
+                $"dcron.trust.certificate={deployment.PathOf("certificates/member.pem")}",
+                "akka.remote.dot-netty.tcp.public-hostname=127.0.0.1",
+            ]
+        );
         await AssertNotReadyWithoutSchedulerAsync(worker, member);
 
         var first = await StartSchedulerAsync(FirstScheduler, worker);
@@ -55,10 +72,20 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
         await AssertDashboardAndRuleMetricsExistAsync(first, worker);
         var second = await TraceAcrossFailoverAsync(first, worker);
 
-        foreach (var (node, metric) in new[] { (Worker, "dcron.attempt.lateness"), (SecondScheduler, "dcron.executions.ended") })
+        foreach (
+            var (node, metric) in new[]
+            {
+                (Worker, "dcron.attempt.lateness"),
+                (SecondScheduler, "dcron.executions.ended"),
+            }
+        )
         {
-            await UntilAsync($"metrics and log of {node} arrive", () => collector.Metrics.Contains((node, metric))
-                && collector.Logs.Any(line => line.Node == node && line.Body.StartsWith("dcron is ready", StringComparison.Ordinal)));
+            await UntilAsync($"metrics and log of {node} arrive", () =>
+                collector.Metrics.Contains((node, metric))
+                && collector.Logs.Any(line =>
+                    line.Node == node && line.Body.StartsWith("dcron is ready", StringComparison.Ordinal)
+                )
+            );
         }
 
         Assert.DoesNotContain(collector.Bodies, body => body.Contains(Secret));
@@ -67,32 +94,44 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var pod in pods) await pod.Process.DisposeAsync();
+        foreach (var pod in pods)
+            await pod.Process.DisposeAsync();
         await collector.DisposeAsync();
         await kubernetes.DisposeAsync();
         await Folders.DeleteAsync(deployment.Folder);
     }
 
-    private static string[] TelemetrySettings(string endpoint) => [$"dcron.telemetry.endpoint={endpoint}", $"dcron.telemetry.headers={Collector.Header}"];
+    private static string[] TelemetrySettings(string endpoint) =>
+        [$"dcron.telemetry.endpoint={endpoint}", $"dcron.telemetry.headers={Collector.Header}"];
 
     private async Task AssertNotReadyWithoutSchedulerAsync(RunningPod worker, RunningPod member)
     {
         await UntilAsync("it says that it may not ask", () => worker.Process.Log.Contains("Check RBAC"));
         kubernetes.Pods = [MockKubernetes.CreatePod(Executor, worker.RemotingPort)];
-        await UntilAsync("it says that none is there", () => worker.Process.Log.Contains("No running pod has the labels"));
+        await UntilAsync("it says that none is there", () =>
+            worker.Process.Log.Contains("No running pod has the labels")
+        );
         // With wrong labels a node discovers itself, which Akka treats as the signal to form a cluster.
         kubernetes.Pods = [MockKubernetes.CreatePod(Scheduler, member.RemotingPort)];
-        await UntilAsync("the member finds itself", () => member.Process.Log.Contains($"scheduler nodes through Kubernetes: 127.0.0.1:{member.RemotingPort}"));
-        foreach (var pod in pods) Assert.Equal((true, false), (await pod.IsLiveAsync(), await pod.IsReadyAsync()));
+        await UntilAsync("the member finds itself", () =>
+            member.Process.Log.Contains($"scheduler nodes through Kubernetes: 127.0.0.1:{member.RemotingPort}")
+        );
+        foreach (var pod in pods)
+            Assert.Equal((true, false), (await pod.IsLiveAsync(), await pod.IsReadyAsync()));
     }
 
     private async Task AssertJobsRunWithoutCollectorAsync(RunningPod scheduler, RunningPod member)
     {
-        await UntilAsync("it says that its collector is away", () => member.Process.Log.Contains("Telemetry is being dropped"));
+        await UntilAsync("it says that its collector is away", () =>
+            member.Process.Log.Contains("Telemetry is being dropped")
+        );
         await RunJobAsync(scheduler, "unseen", "member", new { kind = "noop" });
 
         Assert.Equal("Succeeded", (await WaitForSpanAsync("unseen", "job unseen")).Tags["dcron.outcome"]);
-        Assert.Equal(HttpStatusCode.Forbidden, (await Assert.ThrowsAsync<HttpRequestException>(member.ScrapeAsync)).StatusCode);
+        Assert.Equal(
+            HttpStatusCode.Forbidden,
+            (await Assert.ThrowsAsync<HttpRequestException>(member.ScrapeAsync)).StatusCode
+        );
         Assert.Equal(0, await member.Process.TerminateAsync());
     }
 
@@ -101,25 +140,46 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
         using var server = new WebhookReceiver();
         server.StatusCodes.Enqueue(500);
         server.StatusCodes.Enqueue(500);
-        await RunJobAsync(scheduler, "call", "worker", new { kind = "http", url = $"{server.Address}?key={Secret}" }, attempts: 2);
+        await RunJobAsync(
+            scheduler,
+            "call",
+            "worker",
+            new { kind = "http", url = $"{server.Address}?key={Secret}" },
+            attempts: 2
+        );
 
         var root = await WaitForSpanAsync("call", "job call");
         var runs = collector.Spans.Where(span => span.Trace == root.Trace && span.Name == "run").ToList();
         Assert.True(root.Failed);
-        Assert.Equal([("1", "500"), ("2", "500")], runs.Select(run => (run.Tags["dcron.attempt"], run.Tags["dcron.exit_code"])));
+        Assert.Equal(
+            [("1", "500"), ("2", "500")],
+            runs.Select(run => (run.Tags["dcron.attempt"], run.Tags["dcron.exit_code"]))
+        );
         Assert.Equal($"00-{root.Trace}-{runs[1].Id}-01", server.Headers["traceparent"]);
     }
 
     private async Task AssertDashboardAndRuleMetricsExistAsync(RunningPod scheduler, RunningPod worker)
     {
-        await UntilAsync("the alert of the failure is tried", () => collector.Metrics.Contains((FirstScheduler, "dcron.alerts.tries")));
+        await UntilAsync("the alert of the failure is tried", () =>
+            collector.Metrics.Contains((FirstScheduler, "dcron.alerts.tries"))
+        );
         var queries = ShippedQueries.All();
-var lacking = "";
-        await Until.TrueAsync("nodes have all that the queries name", async () =>
-        {
-            var scraped = await scheduler.ScrapeAsync() + await worker.ScrapeAsync();
-            return (lacking = string.Join('\n', queries.SelectMany(one => ShippedQueries.FindMissingSeries(scraped, one.Query, one.Texts)))) is "";
-        }, () => lacking + Logs);
+        var lacking = "";
+        await Until.TrueAsync(
+            "nodes have all that the queries name",
+            async () =>
+            {
+                var scraped = await scheduler.ScrapeAsync() + await worker.ScrapeAsync();
+                return (
+                    lacking = string.Join(
+                        '\n',
+                        queries.SelectMany(one => ShippedQueries.FindMissingSeries(scraped, one.Query, one.Texts))
+                    )
+                )
+                    is "";
+            },
+            () => lacking + Logs
+        );
         Assert.Matches("""dcron_executions_ended_total\{[^}]*outcome="Failed"\} 1\b""", await scheduler.ScrapeAsync());
     }
 
@@ -136,11 +196,23 @@ var lacking = "";
         var second = await StartSchedulerAsync(SecondScheduler, worker);
 
         var root = await WaitForSpanAsync("long", "job long");
-var run = await WaitForSpanAsync("long", "run");
+        var run = await WaitForSpanAsync("long", "run");
         Assert.Equal(("", "Succeeded", Worker), (root.Parent, root.Tags["dcron.outcome"], run.Tags["dcron.node"]));
         Assert.Equal(
-            [("arm", Worker), ("end", SecondScheduler), ("persist", FirstScheduler), ("plan", FirstScheduler), ("run", SecondScheduler), ("start", Worker)],
-            collector.Spans.Where(span => span.Trace == root.Trace && span.Parent == root.Id).Select(span => (span.Name, span.Node)).Distinct().Order());
+            [
+                ("arm", Worker),
+                ("end", SecondScheduler),
+                ("persist", FirstScheduler),
+                ("plan", FirstScheduler),
+                ("run", SecondScheduler),
+                ("start", Worker),
+            ],
+            collector
+                .Spans.Where(span => span.Trace == root.Trace && span.Parent == root.Id)
+                .Select(span => (span.Name, span.Node))
+                .Distinct()
+                .Order()
+        );
         Assert.Equal($"00-{root.Trace}-{run.Id}-01\n", await File.ReadAllTextAsync(gate));
         return second;
     }
@@ -148,11 +220,19 @@ var run = await WaitForSpanAsync("long", "run");
     private async Task AssertExecutorsShareCertificateAsync(RunningPod scheduler, RunningPod worker)
     {
         variables.Clear();
-        string[] bySeeds = ["dcron.cluster.kubernetes.selector=", $"akka.cluster.seed-nodes=akka.tcp://dcron@localhost:{scheduler.RemotingPort}"];
+        string[] bySeeds =
+        [
+            "dcron.cluster.kubernetes.selector=",
+            $"akka.cluster.seed-nodes=akka.tcp://dcron@localhost:{scheduler.RemotingPort}",
+        ];
         var plain = StartPod(Executor, "dcron-executor-b", bySeeds);
         await UntilAsync("a second pod is taken in", plain.IsReadyAsync);
         Assert.True(await worker.IsReadyAsync());
-        if (OperatingSystem.IsLinux()) Assert.DoesNotMatch("Kubernetes|OpenTelemetryProtocol", await File.ReadAllTextAsync($"/proc/{plain.Process.Id}/maps"));
+        if (OperatingSystem.IsLinux())
+            Assert.DoesNotMatch(
+                "Kubernetes|OpenTelemetryProtocol",
+                await File.ReadAllTextAsync($"/proc/{plain.Process.Id}/maps")
+            );
 
         await PostAsync(scheduler, "/api/nodes/dcron-executor-*/revoke");
 
@@ -161,37 +241,64 @@ var run = await WaitForSpanAsync("long", "run");
 
     private async Task<RunningPod> StartSchedulerAsync(string name, RunningPod worker)
     {
-        var pod = StartPod(Scheduler, name,
+        var pod = StartPod(
+            Scheduler,
+            name,
+            [
+                "dcron.limits.labels.\"pool=db\"=1",
+                $"dcron.alerts.webhook.url={collector.Http}/away",
+                "dcron.alerts.group-wait=1s",
+                "dcron.scheduler.no-node-grace=4m",
+                "dcron.scheduler.partitions=1",
+            ]
+        );
+        kubernetes.Pods =
         [
-            "dcron.limits.labels.\"pool=db\"=1", $"dcron.alerts.webhook.url={collector.Http}/away", "dcron.alerts.group-wait=1s",
-            "dcron.scheduler.no-node-grace=4m", "dcron.scheduler.partitions=1",
-        ]);
-        kubernetes.Pods = [MockKubernetes.CreatePod(Executor, worker.RemotingPort), MockKubernetes.CreatePod(Scheduler, pod.RemotingPort)];
+            MockKubernetes.CreatePod(Executor, worker.RemotingPort),
+            MockKubernetes.CreatePod(Scheduler, pod.RemotingPort),
+        ];
         await UntilAsync($"{name} has started", () => pod.Process.Log.Contains("dcron is ready"));
         await UntilAsync($"{name} is ready", async () => await pod.IsLiveAsync() && await pod.IsReadyAsync());
-        await UntilAsync("it wants a token", async () => (await pod.Process.Http.GetAsync("/api/jobs")).StatusCode == HttpStatusCode.Unauthorized);
+        await UntilAsync("it wants a token", async () =>
+            (await pod.Process.Http.GetAsync("/api/jobs")).StatusCode == HttpStatusCode.Unauthorized
+        );
         var token = await RunDcrondAsync(["admin-token", .. pod.Container.Args], pod.Container.Variables);
         pod.Process.Http.DefaultRequestHeaders.Authorization = new("Bearer", token.Out.Trim());
-        await UntilAsync("the token counts", async () => (await pod.Process.Http.GetAsync("/api/jobs")).IsSuccessStatusCode);
+        await UntilAsync("the token counts", async () =>
+            (await pod.Process.Http.GetAsync("/api/jobs")).IsSuccessStatusCode
+        );
         return pod;
     }
 
     private RunningPod StartPod(V1PodTemplateSpec template, string name, string[] settings)
     {
-        pods.Add(new RunningPod(deployment, template, name, variables, ["dcron.trust.nodes.member=executor", .. settings]));
+        pods.Add(
+            new RunningPod(deployment, template, name, variables, ["dcron.trust.nodes.member=executor", .. settings])
+        );
         return pods[^1];
     }
 
     private async Task RunJobAsync(RunningPod scheduler, string job, string on, object work, int attempts = 1)
     {
         var target = new { tags = new { @is = on } };
-        await scheduler.Process.PutJobAsync(job, new { schedule = "@manually", work, target, retry = new { attempts, delay = "1s" } });
+        await scheduler.Process.PutJobAsync(
+            job,
+            new
+            {
+                schedule = "@manually",
+                work,
+                target,
+                retry = new { attempts, delay = "1s" },
+            }
+        );
         await PostAsync(scheduler, $"/api/jobs/{job}/run");
     }
 
     // Retries the request, which is rejected until an eligible node is available.
     private Task PostAsync(RunningPod scheduler, string path) =>
-        UntilAsync($"{path} is taken", async () => (await scheduler.Process.Http.PostAsJsonAsync(path, new { })).EnsureSuccessStatusCode().IsSuccessStatusCode);
+        UntilAsync($"{path} is taken", async () =>
+            (await scheduler.Process.Http.PostAsJsonAsync(path, new { })).EnsureSuccessStatusCode().IsSuccessStatusCode
+        );
 
     private async Task<ReceivedSpan> WaitForSpanAsync(string job, string name)
     {

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Shifts a real node's clock forward and back. Nothing may run early or twice, and every due time must be accounted for.</summary>
+/// <summary>
+/// Shifts a real node's clock forward and back. Nothing may run early or twice, and every due time must be accounted
+/// for.
+/// </summary>
 public sealed class ClockSpec
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -15,32 +18,55 @@ public sealed class ClockSpec
         var runs = new RunFile(Path.Combine(node.Directory, "runs"));
         await node.Process.PutJobAsync(RunFile.Job, runs.CreateJobDocument("* * * * * *"));
         await node.UntilAsync("four runs", () => runs.Read().Count >= 4);
-        await node.Process.PutJobAsync("long", new { schedule = "@manually", timeout = "30m", work = new { kind = "shell", command = "sleep 600" } });
+        await node.Process.PutJobAsync(
+            "long",
+            new
+            {
+                schedule = "@manually",
+                timeout = "30m",
+                work = new { kind = "shell", command = "sleep 600" },
+            }
+        );
         var running = (await node.DcronAsync("job", "run", "long")).Out.Trim();
 
         var forward = await ShiftClockAsync(node, clock, Hour);
         await node.UntilAsync("runs of the hour ahead", () => runs.Read().Count(r => r.Due > forward) >= 4);
         var back = await ShiftClockAsync(node, clock, TimeSpan.Zero);
-        // Due times of the hour ahead do not run again, so the job is idle until the clock catches up. Other jobs keep running.
+        // Due times of the hour ahead do not run again, so the job is idle until the clock catches up. Other jobs keep
+        // running.
         await node.Process.PutJobAsync("new", runs.CreateJobDocument("* * * * * *"));
         await node.UntilAsync("a run of a job that is new", () => GetRuns("new").Count >= 1);
         var served = GetRuns(RunFile.Job).Count;
         await node.UntilAsync("runs of a job that is new", () => GetRuns("new").Count >= 4);
         Assert.Equal(served, GetRuns(RunFile.Job).Count);
-        await node.UntilAsync("the list of jobs is live", async () => (await node.Process.GetAsync("/api/jobs?state=running")).GetProperty("total").GetInt32() >= 1);
-        Assert.Equal("Null", (await node.Process.GetAsync($"/api/executions/{running}")).GetProperty("outcome").ValueKind.ToString());
+        await node.UntilAsync("the list of jobs is live", async () =>
+            (await node.Process.GetAsync("/api/jobs?state=running")).GetProperty("total").GetInt32() >= 1
+        );
+        Assert.Equal(
+            "Null",
+            (await node.Process.GetAsync($"/api/executions/{running}")).GetProperty("outcome").ValueKind.ToString()
+        );
 
         await node.DcronAsync("job", "delete", "new", "--yes");
         await ShiftClockAsync(node, clock, Hour);
         await node.UntilAsync("runs of the hour ahead go on", () => GetRuns(RunFile.Job).Count >= served + 4);
-        var accounting = await node.Process.GetAsync($"/api/jobs/{RunFile.Job}/accounting?from={FormatTime(back.AddMinutes(-1))}&to={FormatTime(forward.AddMinutes(1))}");
+        var accounting = await node.Process.GetAsync(
+            $"/api/jobs/{RunFile.Job}/accounting?from={FormatTime(back.AddMinutes(-1))}&to={FormatTime(forward.AddMinutes(1))}"
+        );
         var ticks = GetRuns(RunFile.Job);
         Assert.Equal(ticks.Count, ticks.Select(r => r.Due).Distinct().Count());
         foreach (var entry in accounting.GetProperty("items").EnumerateArray())
-            if (entry.TryGetProperty("startedAt", out var started) && started.ValueKind == System.Text.Json.JsonValueKind.String)
-                Assert.True(started.GetDateTimeOffset() >= entry.GetProperty("due").GetDateTimeOffset(), $"Early: {entry}\n{node.Process.Log}");
+            if (
+                entry.TryGetProperty("startedAt", out var started)
+                && started.ValueKind == System.Text.Json.JsonValueKind.String
+            )
+                Assert.True(
+                    started.GetDateTimeOffset() >= entry.GetProperty("due").GetDateTimeOffset(),
+                    $"Early: {entry}\n{node.Process.Log}"
+                );
 
-        List<RunFile.Line> GetRuns(string job) => [.. runs.Read().Where(r => r.Execution.StartsWith(job + ".", StringComparison.Ordinal))];
+        List<RunFile.Line> GetRuns(string job) =>
+            [.. runs.Read().Where(r => r.Execution.StartsWith(job + ".", StringComparison.Ordinal))];
     }
 
     // Simulates a suspended machine by stopping the process while its clock advances.
@@ -61,13 +87,16 @@ public sealed class ClockSpec
 
         // A run less than a minute late is not a misfire, and one run may have been starting at the suspend.
         Assert.DoesNotContain(runs.Read(), r => r.Due > slept.AddSeconds(2) && r.Due < woke.AddSeconds(-61));
-        Assert.All(await runs.FindMissingRunsAsync(node.Process, () => node.Process.Log), e => Assert.Contains("misfire", e.GetProperty("reason").GetString()));
+        Assert.All(await runs.FindMissingRunsAsync(node.Process, () => node.Process.Log), e =>
+            Assert.Contains("misfire", e.GetProperty("reason").GetString())
+        );
     }
 
     private static async Task<ShiftedClock> StartAsync(OneNode node)
     {
         var clock = new ShiftedClock(Path.Combine(node.Directory, "clock"));
-        foreach (var (name, value) in clock.Environment) node.Environment[name] = value;
+        foreach (var (name, value) in clock.Environment)
+            node.Environment[name] = value;
         await node.InitializeAsync();
         return clock;
     }
@@ -84,5 +113,6 @@ public sealed class ClockSpec
         return now;
     }
 
-    private static string FormatTime(DateTimeOffset at) => at.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    private static string FormatTime(DateTimeOffset at) =>
+        at.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

@@ -34,7 +34,9 @@ public sealed class ContainerSpec : IAsyncDisposable
     public async Task With_adopt_process_1_restarts_its_node_and_keeps_commands_running()
     {
         await StartAsync("dcron.executor.orphans=adopt");
-        var execution = await RunJobAsync($"echo before; touch {folder}/began; until [ -e {folder}/go ]; do sleep 0.1; done; echo after; exit 3");
+        var execution = await RunJobAsync(
+            $"echo before; touch {folder}/began; until [ -e {folder}/go ]; do sleep 0.1; done; echo after; exit 3"
+        );
         await Until.TrueAsync("the command has started", () => File.Exists($"{folder}/began"));
 
         await AssertSignalRestartsNodeAsync("KILL", await FindNodePidAsync());
@@ -42,35 +44,63 @@ public sealed class ContainerSpec : IAsyncDisposable
         await File.WriteAllTextAsync($"{folder}/go", "");
 
         var attempt = await WaitForResultAsync(execution, hasOutput: true);
-        Assert.Equal((3, "before\nafter\n"), (attempt.GetProperty("exitCode").GetInt32(), attempt.GetProperty("output").GetString()));
+        Assert.Equal(
+            (3, "before\nafter\n"),
+            (attempt.GetProperty("exitCode").GetInt32(), attempt.GetProperty("output").GetString())
+        );
         await SignalAsync("TERM", initPid);
         Assert.Equal(0, await WaitForExitCodeAsync());
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (unshareProcess is { HasExited: false }) unshareProcess.Kill();
+        if (unshareProcess is { HasExited: false })
+            unshareProcess.Kill();
         unshareProcess?.Dispose();
         http.Dispose();
         await Folders.DeleteAsync(folder);
     }
 
     private static async Task<int> FindChildPidAsync(int parent, string name) =>
-        int.Parse(await new Command("pgrep", "--parent", $"{parent}", "--exact", name).OutputAsync(), CultureInfo.InvariantCulture);
+        int.Parse(
+            await new Command("pgrep", "--parent", $"{parent}", "--exact", name).OutputAsync(),
+            CultureInfo.InvariantCulture
+        );
 
-    private static async Task SignalAsync(string signal, int pid) => await new Command("kill", $"-{signal}", $"{pid}").OutputAsync();
+    private static async Task SignalAsync(string signal, int pid) =>
+        await new Command("kill", $"-{signal}", $"{pid}").OutputAsync();
 
     private async Task StartAsync(params string[] more)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
         var ports = FreePorts.Next(2);
         http.BaseAddress = new Uri($"http://127.0.0.1:{ports[0]}");
-        string[] settings = [$"dcron.http.port={ports[0]}", $"akka.remote.dot-netty.tcp.port={ports[1]}", $"dcron.data-dir={folder}", .. more];
-        unshareProcess = Process.Start(new ProcessStartInfo("unshare",
+        string[] settings =
         [
-            "--fork", "--pid", "--mount-proc", "--kill-child", "dotnet", TestNode.Program, "--config", TestNode.ConfigPath("single.conf"),
-            .. settings.SelectMany(s => new[] { "--set", s }),
-        ]) { UseShellExecute = false })!;
+            $"dcron.http.port={ports[0]}",
+            $"akka.remote.dot-netty.tcp.port={ports[1]}",
+            $"dcron.data-dir={folder}",
+            .. more,
+        ];
+        unshareProcess = Process.Start(
+            new ProcessStartInfo(
+                "unshare",
+                [
+                    "--fork",
+                    "--pid",
+                    "--mount-proc",
+                    "--kill-child",
+                    "dotnet",
+                    TestNode.Program,
+                    "--config",
+                    TestNode.ConfigPath("single.conf"),
+                    .. settings.SelectMany(s => new[] { "--set", s }),
+                ]
+            )
+            {
+                UseShellExecute = false,
+            }
+        )!;
         await UntilReadyAsync();
         initPid = await FindChildPidAsync(unshareProcess.Id, "dotnet");
     }
@@ -91,8 +121,15 @@ public sealed class ContainerSpec : IAsyncDisposable
 
     private async Task<string> RunJobAsync(string command)
     {
-        (await http.PutAsJsonAsync("/api/jobs/one", new { schedule = "@manually", work = new { kind = "shell", command } })).EnsureSuccessStatusCode();
-        var run = await (await http.PostAsync("/api/jobs/one/run", null)).EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>();
+        (
+            await http.PutAsJsonAsync(
+                "/api/jobs/one",
+                new { schedule = "@manually", work = new { kind = "shell", command } }
+            )
+        ).EnsureSuccessStatusCode();
+        var run = await (await http.PostAsync("/api/jobs/one/run", null))
+            .EnsureSuccessStatusCode()
+            .Content.ReadFromJsonAsync<JsonElement>();
         return run.GetProperty("executionId").GetString()!;
     }
 
@@ -100,12 +137,16 @@ public sealed class ContainerSpec : IAsyncDisposable
     private async Task<JsonElement> WaitForResultAsync(string execution, bool hasOutput = false)
     {
         var ended = default(JsonElement);
-        await Until.TrueAsync("the job has ended", async () =>
-        {
-            ended = await http.GetFromJsonAsync<JsonElement>($"/api/executions/{execution}");
-            return ended.GetProperty("outcome").ValueKind == JsonValueKind.String
-                && (!hasOutput || $"{ended.GetProperty("attempts")[0].GetProperty("output")}".Length > 0);
-        }, () => $"{ended}");
+        await Until.TrueAsync(
+            "the job has ended",
+            async () =>
+            {
+                ended = await http.GetFromJsonAsync<JsonElement>($"/api/executions/{execution}");
+                return ended.GetProperty("outcome").ValueKind == JsonValueKind.String
+                    && (!hasOutput || $"{ended.GetProperty("attempts")[0].GetProperty("output")}".Length > 0);
+            },
+            () => $"{ended}"
+        );
         return Assert.Single(ended.GetProperty("attempts").EnumerateArray());
     }
 

@@ -12,7 +12,12 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
 {
     private readonly TestMachine machine = new("n1");
     private readonly string[] etcdPorts =
-        ["--set", $"dcron.store.etcd.client-port={FreePorts.Next()}", "--set", $"dcron.store.etcd.peer-port={FreePorts.Next()}"];
+    [
+        "--set",
+        $"dcron.store.etcd.client-port={FreePorts.Next()}",
+        "--set",
+        $"dcron.store.etcd.peer-port={FreePorts.Next()}",
+    ];
 
     private RunFile Runs => new(Path.Combine(machine.Home, "runs"));
 
@@ -21,12 +26,19 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     [Fact]
     public async Task One_command_restores_the_cluster_paused_and_nothing_runs_twice()
     {
-        AssertSucceeded(await machine.InitAsync(["--store", "etcd", "--set", "dcron.scheduler.arm-ahead=1s", .. etcdPorts]));
+        AssertSucceeded(
+            await machine.InitAsync(["--store", "etcd", "--set", "dcron.scheduler.arm-ahead=1s", .. etcdPorts])
+        );
         await machine.StartAsync();
-        AssertSucceeded(await machine.DcronAsync("job apply -f -", $$"""
-            {"name": "tick", "schedule": "* * * * * *", "misfire": {"policy": "all"},
-             "work": {"kind": "shell", "command": "echo $DCRON_DUE_TIME $DCRON_EXECUTION_ID $DCRON_ATTEMPT $DCRON_NODE >> '{{Runs.Path}}'"} }
-            """));
+        AssertSucceeded(
+            await machine.DcronAsync(
+                "job apply -f -",
+                $$"""
+                {"name": "tick", "schedule": "* * * * * *", "misfire": {"policy": "all"},
+                 "work": {"kind": "shell", "command": "echo $DCRON_DUE_TIME $DCRON_EXECUTION_ID $DCRON_ATTEMPT $DCRON_NODE >> '{{Runs.Path}}'"} }
+                """
+            )
+        );
         await UntilMoreRunsAsync(1);
         var snapshot = await TakeSnapshotAsync();
         await UntilMoreRunsAsync(4);
@@ -35,18 +47,39 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
         var ranBefore = Runs.Read();
 
         Restore("trust", "node.conf");
-        AssertSucceeded(await machine.DcrondAsync("store", "recover", "--data-dir", machine.Data, "--snapshot", snapshot, "--paused", "--yes"));
+        AssertSucceeded(
+            await machine.DcrondAsync(
+                "store",
+                "recover",
+                "--data-dir",
+                machine.Data,
+                "--snapshot",
+                snapshot,
+                "--paused",
+                "--yes"
+            )
+        );
         await machine.StartAsync();
 
         Assert.Equal(cluster, (await machine.LoadAsync()).Trust!.Identity.Cluster);
-        await machine.UntilAsync("has recorded the pause", () => Task.FromResult(!File.Exists(Path.Combine(machine.Data, "n1.rollback"))));
-        Assert.Contains("the store was restored", AssertSucceeded(await machine.DcronAsync("cluster show")), StringComparison.Ordinal);
+        await machine.UntilAsync("has recorded the pause", () =>
+            Task.FromResult(!File.Exists(Path.Combine(machine.Data, "n1.rollback")))
+        );
+        Assert.Contains(
+            "the store was restored",
+            AssertSucceeded(await machine.DcronAsync("cluster show")),
+            StringComparison.Ordinal
+        );
         Assert.Equal(ranBefore, Runs.Read());
         AssertSucceeded(await machine.DcronAsync("cluster resume"));
         await UntilMoreRunsAsync(1);
         Assert.Distinct(Runs.Read().Select(run => run.Due));
         await machine.UntilAsync("explains the missing window", async () =>
-            (await machine.DcronAsync($"job why tick {ranBefore[^1].Due.UtcDateTime:s}Z")).Out.Contains("rolled back", StringComparison.Ordinal));
+            (await machine.DcronAsync($"job why tick {ranBefore[^1].Due.UtcDateTime:s}Z")).Out.Contains(
+                "rolled back",
+                StringComparison.Ordinal
+            )
+        );
     }
 
     [Theory]
@@ -57,8 +90,23 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
         AssertSucceeded(await machine.InitAsync(["--store", "etcd", .. etcdPorts]));
         var before = await machine.LoadAsync();
         Directory.Move(machine.Data, Backup);
-        string[] recover = ["store", "recover", "--data-dir", machine.Data, "--snapshot", "none.db", "--address", "127.0.0.2", "--yes"];
-        Assert.Contains("has no 'trust' directory", (await machine.DcrondAsync(recover)).Error, StringComparison.Ordinal);
+        string[] recover =
+        [
+            "store",
+            "recover",
+            "--data-dir",
+            machine.Data,
+            "--snapshot",
+            "none.db",
+            "--address",
+            "127.0.0.2",
+            "--yes",
+        ];
+        Assert.Contains(
+            "has no 'trust' directory",
+            (await machine.DcrondAsync(recover)).Error,
+            StringComparison.Ordinal
+        );
 
         Restore(kept);
 
@@ -66,7 +114,15 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
         var after = await machine.LoadAsync();
         Assert.Equal(
             (before.Name, before.Trust!.Identity, before.RemotingPort, before.Http.Port, "127.0.0.2", "127.0.0.2"),
-            (after.Name, after.Trust!.Identity, after.RemotingPort, after.Http.Port, after.Etcd!.Managed!.Host, after.Http.Address.ToString()));
+            (
+                after.Name,
+                after.Trust!.Identity,
+                after.RemotingPort,
+                after.Http.Port,
+                after.Etcd!.Managed!.Host,
+                after.Http.Address.ToString()
+            )
+        );
     }
 
     [Fact]
@@ -78,7 +134,10 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
 
         AssertSucceeded(await machine.DcrondAsync(mark));
 
-        Assert.True(DcronSettings.From((await machine.LoadAsync()).Hocon).RollbackFile!.Read() is { CatchUp: true, Paused: true });
+        Assert.True(
+            DcronSettings.From((await machine.LoadAsync()).Hocon).RollbackFile!.Read()
+                is { CatchUp: true, Paused: true }
+        );
     }
 
     public async ValueTask DisposeAsync()
@@ -98,9 +157,16 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     private async Task<string> TakeSnapshotAsync()
     {
         var settings = ManagedEtcdSettings.From((await machine.LoadAsync()).Storage);
-var cancel = TestContext.Current.CancellationToken;
+        var cancel = TestContext.Current.CancellationToken;
         using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
-        var elsewhere = new ManagedEtcdSettings(new StoreFolder(machine.Home), "etcd", settings.Host, settings.ClientPort, settings.PeerPort, Snapshots: 1);
+        var elsewhere = new ManagedEtcdSettings(
+            new StoreFolder(machine.Home),
+            "etcd",
+            settings.Host,
+            settings.ClientPort,
+            settings.PeerPort,
+            Snapshots: 1
+        );
         var upkeep = new EtcdMaintenance(elsewhere, quota: 0, admin, Serilog.Core.Logger.None);
         await upkeep.SnapshotAsync((await admin.ListMembersAsync(cancel))!, TimeProvider.System.GetUtcNow(), cancel);
         return Assert.Single(EtcdMaintenance.ListSnapshots(elsewhere.Folder));
@@ -115,6 +181,7 @@ var cancel = TestContext.Current.CancellationToken;
     private void Restore(params string[] kept)
     {
         Directory.CreateDirectory(machine.Data);
-        foreach (var name in kept) Directory.Move(Path.Combine(Backup, name), Path.Combine(machine.Data, name));
+        foreach (var name in kept)
+            Directory.Move(Path.Combine(Backup, name), Path.Combine(machine.Data, name));
     }
 }

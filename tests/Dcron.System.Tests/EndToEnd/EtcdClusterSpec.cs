@@ -1,11 +1,14 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Real nodes on a real etcd: whichever processes are killed, no due time runs twice or goes unrecorded.</summary>
+/// <summary>
+/// Real nodes on a real etcd: whichever processes are killed, no due time runs twice or goes unrecorded.
+/// </summary>
 [Collection(ClustersCollection.Name)]
 public sealed class EtcdClusterSpec : IAsyncDisposable
 {
     // The default of dcron.scheduler.arm-ahead is 15 s.
-    private static readonly TimeSpan WithinArmAhead = TimeSpan.FromSeconds(10), BeyondArmAhead = TimeSpan.FromSeconds(17);
+    private static readonly TimeSpan WithinArmAhead = TimeSpan.FromSeconds(10),
+        BeyondArmAhead = TimeSpan.FromSeconds(17);
 
     private EtcdServers etcd = null!;
     private ThreeNodes cluster = null!;
@@ -37,9 +40,15 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
     [Fact]
     public async Task With_a_lease_one_of_two_nodes_survives_losing_the_lowest_address_node()
     {
-        await StartAsync(members: 1, nodes: 2, "etcd-lease.conf", TestNode.DetectsPauses, ThreeNodes.ShortArmAheadSetting);
+        await StartAsync(
+            members: 1,
+            nodes: 2,
+            "etcd-lease.conf",
+            TestNode.DetectsPauses,
+            ThreeNodes.ShortArmAheadSetting
+        );
         var first = cluster.Nodes[0];
-var second = cluster.Nodes[1];
+        var second = cluster.Nodes[1];
         Assert.Equal(first.Name, (await cluster.GetActiveSchedulerAsync()).Name);
 
         await FailOverAsync(second, first.KillAsync);
@@ -51,8 +60,10 @@ var second = cluster.Nodes[1];
 
     public async ValueTask DisposeAsync()
     {
-        if (cluster is not null) await cluster.DisposeAsync();
-        if (etcd is not null) await etcd.DisposeAsync();
+        if (cluster is not null)
+            await cluster.DisposeAsync();
+        if (etcd is not null)
+            await etcd.DisposeAsync();
     }
 
     private async Task StartAsync(int members, int nodes, string config, params string[] settings)
@@ -65,10 +76,12 @@ var second = cluster.Nodes[1];
 
     private async Task ArmedWorkRunsWhileEtcdIsDownAsync()
     {
-        for (var member = 0; member < 3; member++) await etcd.KillAsync(member);
+        for (var member = 0; member < 3; member++)
+            await etcd.KillAsync(member);
         var killed = Now;
         await UntilRunAfterAsync(killed + WithinArmAhead);
-        for (var member = 0; member < 3; member++) etcd.Start(member);
+        for (var member = 0; member < 3; member++)
+            etcd.Start(member);
 
         await UntilRunAfterAsync(killed + BeyondArmAhead);
         var unrun = await Runs.FindMissingRunsAsync(cluster.Nodes[0], () => cluster.AllLogs);
@@ -79,7 +92,7 @@ var second = cluster.Nodes[1];
     private async Task KillTheSchedulerAndTheLeaderOfEtcdAsync()
     {
         var victim = await cluster.GetActiveSchedulerAsync();
-var leader = await etcd.WaitForLeaderAsync();
+        var leader = await etcd.WaitForLeaderAsync();
         var survivor = cluster.Nodes.First(node => node != victim);
 
         var killed = await FailOverAsync(survivor, () => Task.WhenAll(victim.KillAsync(), etcd.KillAsync(leader)));
@@ -102,7 +115,11 @@ var leader = await etcd.WaitForLeaderAsync();
         await FailOverAsync(survivor, () => Task.WhenAll(scheduler.KillAsync(), second.KillAsync()));
 
         // If the survivor is older than the second node, its term can begin before that node is removed.
-        var removed = await Until.SeenAsync("two more nodes are removed", () => GetDownedNodesAsync(survivor), nodes => nodes.Count >= expected.Count);
+        var removed = await Until.SeenAsync(
+            "two more nodes are removed",
+            () => GetDownedNodesAsync(survivor),
+            nodes => nodes.Count >= expected.Count
+        );
         Assert.Equal(expected.Order(), removed.Order());
         return (survivor, second, scheduler);
     }
@@ -113,11 +130,17 @@ var leader = await etcd.WaitForLeaderAsync();
         var term = await cluster.GetTermAsync(survivor);
         await kill();
         var killed = Now;
-        await Until.TrueAsync($"a term above {term}", async () => await cluster.GetTermAsync(survivor) > term, () => cluster.AllLogs);
+        await Until.TrueAsync(
+            $"a term above {term}",
+            async () => await cluster.GetTermAsync(survivor) > term,
+            () => cluster.AllLogs
+        );
         return killed;
     }
 
-    /// <summary>Asserts that every due time that did not run is recorded as lost, and returns the nodes that lost them.</summary>
+    /// <summary>
+    /// Asserts that every due time that did not run is recorded as lost, and returns the nodes that lost them.
+    /// </summary>
     private async Task<List<string?>> AssertMissingRunsAreLostAsync(TestNode asked)
     {
         var unrun = await Runs.FindMissingRunsAsync(asked, () => cluster.AllLogs);
@@ -126,13 +149,20 @@ var leader = await etcd.WaitForLeaderAsync();
     }
 
     private static async Task<List<string>> GetDownedNodesAsync(TestNode asked) =>
-    [
-        .. from change in (await asked.GetAsync("/api/cluster")).GetProperty("membership").GetProperty("changes").EnumerateArray()
-           where change.GetProperty("change").ValueEquals("taken-out")
-           from node in change.GetProperty("nodes").EnumerateArray()
-           select node.GetString()!,
-    ];
+        [
+            .. from change in (await asked.GetAsync("/api/cluster"))
+                .GetProperty("membership")
+                .GetProperty("changes")
+                .EnumerateArray()
+            where change.GetProperty("change").ValueEquals("taken-out")
+            from node in change.GetProperty("nodes").EnumerateArray()
+            select node.GetString()!,
+        ];
 
     private Task UntilRunAfterAsync(DateTimeOffset time) =>
-        Until.TrueAsync($"a run due after {time:T}", () => Runs.Read().Any(run => run.Due > time), () => cluster.AllLogs);
+        Until.TrueAsync(
+            $"a run due after {time:T}",
+            () => Runs.Read().Any(run => run.Due > time),
+            () => cluster.AllLogs
+        );
 }

@@ -2,7 +2,10 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>A node whose data directory is a small, full file system in a private mount namespace. One of its crontab lines frees the space.</summary>
+/// <summary>
+/// A node whose data directory is a small, full file system in a private mount namespace. One of its crontab lines
+/// frees the space.
+/// </summary>
 public sealed class FullDiskCrontabSpec : IAsyncDisposable
 {
     private const string MachineScript = """
@@ -25,18 +28,42 @@ public sealed class FullDiskCrontabSpec : IAsyncDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
         var ports = FreePorts.Next(2);
-        await File.WriteAllTextAsync($"{folder}/crontab", $"""
+        await File.WriteAllTextAsync(
+            $"{folder}/crontab",
+            $"""
             MAILTO=""
             @every 2s root cd {folder}; echo $DCRON_EXECUTION_ID >>runs; echo cleaning; if [ -e gate ]; then rm -f data/filler; fi
             # dcron: overlap=skip
             @every 2s root echo started >>{folder}/long; exec sleep 3600
 
-            """);
+            """
+        );
         await using var node = new Command(
-            "unshare", "--fork", "--pid", "--mount-proc", "--kill-child", "sh", "-c", MachineScript, "sh", "dotnet", TestNode.Program,
-            "--set", $"dcron.crontabs.system={folder}/crontab", "--set", $"dcron.data-dir={folder}/data", "--set", "dcron.executor.orphans=adopt",
-            "--set", $"dcron.http.port={ports[0]}", "--set", $"akka.remote.dot-netty.tcp.port={ports[1]}")
-        { Folder = folder }.Start();
+            "unshare",
+            "--fork",
+            "--pid",
+            "--mount-proc",
+            "--kill-child",
+            "sh",
+            "-c",
+            MachineScript,
+            "sh",
+            "dotnet",
+            TestNode.Program,
+            "--set",
+            $"dcron.crontabs.system={folder}/crontab",
+            "--set",
+            $"dcron.data-dir={folder}/data",
+            "--set",
+            "dcron.executor.orphans=adopt",
+            "--set",
+            $"dcron.http.port={ports[0]}",
+            "--set",
+            $"akka.remote.dot-netty.tcp.port={ports[1]}"
+        )
+        {
+            Folder = folder,
+        }.Start();
 
         await node.WaitForOutputAsync("Lines still run");
         await Until.TrueAsync("the line runs", () => Runs.Length >= 3, () => node.CombinedOutput);
@@ -45,10 +72,16 @@ public sealed class FullDiskCrontabSpec : IAsyncDisposable
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[0]}") };
         await Until.TrueAsync(
             "the first run is in the history",
-            async () => await http.GetStringAsync($"/api/executions/{Runs[0]}/output") == "cleaning\n", () => node.CombinedOutput);
+            async () => await http.GetStringAsync($"/api/executions/{Runs[0]}/output") == "cleaning\n",
+            () => node.CombinedOutput
+        );
 
         await File.WriteAllTextAsync($"{folder}/restart", "");
-        await Until.TrueAsync("the disk is read-only", () => File.Exists($"{folder}/read-only"), () => node.CombinedOutput);
+        await Until.TrueAsync(
+            "the disk is read-only",
+            () => File.Exists($"{folder}/read-only"),
+            () => node.CombinedOutput
+        );
         var before = Runs.Length;
         await Until.TrueAsync("the line runs again", () => Runs.Length >= before + 3, () => node.CombinedOutput);
 

@@ -3,7 +3,10 @@ using System.Net.Sockets;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>A node that cannot start explains why in one sentence, and exits with the code listed in <c>docs/operate/node-maintenance.md</c>.</summary>
+/// <summary>
+/// A node that cannot start explains why in one sentence, and exits with the code listed in
+/// <c>docs/operate/node-maintenance.md</c>.
+/// </summary>
 public sealed class NodeStartSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-start-").FullName;
@@ -15,7 +18,11 @@ public sealed class NodeStartSpec : IAsyncDisposable
     [InlineData("dcron.http.port=eighty", "dcron.http.port", "expected a port")]
     [InlineData("dcron.node.drain-timeout=soon", "dcron.node.drain-timeout", "expected a duration")]
     [InlineData("dcron.http.host=0.0.0.0", "dcron.http.host", "dcron.security.allow-insecure")]
-    [InlineData("akka.remote.dot-netty.tcp.hostname=0.0.0.0", "akka.remote.dot-netty.tcp.hostname", "dcron.security.allow-insecure")]
+    [InlineData(
+        "akka.remote.dot-netty.tcp.hostname=0.0.0.0",
+        "akka.remote.dot-netty.tcp.hostname",
+        "dcron.security.allow-insecure"
+    )]
     public async Task Reports_an_invalid_setting_with_its_remedy(string setting, string what, string remedy)
     {
         var run = await StartAsync(setting);
@@ -47,8 +54,11 @@ public sealed class NodeStartSpec : IAsyncDisposable
         var run = await StartAsync($"{key}={port}");
 
         Assert.Equal(75, run.ExitCode);
-        Assert.EndsWith($"dcrond cannot start: The {what} port 127.0.0.1:{port} is in use by another process. "
-            + $"Set {key} to a free port, or stop that process.", run.OutLines[^1]);
+        Assert.EndsWith(
+            $"dcrond cannot start: The {what} port 127.0.0.1:{port} is in use by another process. "
+                + $"Set {key} to a free port, or stop that process.",
+            run.OutLines[^1]
+        );
         Assert.DoesNotContain("   at ", run.Out + run.Error);
     }
 
@@ -68,7 +78,14 @@ public sealed class NodeStartSpec : IAsyncDisposable
 
     private Task<ProgramRun> StartAsync(params string[] settings)
     {
-        string[] all = [$"dcron.data-dir={Path.Combine(folder, "data")}", "dcron.http.port=0", "akka.remote.dot-netty.tcp.port=0", "dcron.log.format=text", .. settings];
+        string[] all =
+        [
+            $"dcron.data-dir={Path.Combine(folder, "data")}",
+            "dcron.http.port=0",
+            "akka.remote.dot-netty.tcp.port=0",
+            "dcron.log.format=text",
+            .. settings,
+        ];
         return ProgramRun.RunDcrondAsync([.. all.SelectMany(s => new[] { "--set", s })]);
     }
 }

@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>One real node with <c>single.conf</c> and its own data directory, and helpers that run the CLI against it.</summary>
+/// <summary>
+/// One real node with <c>single.conf</c> and its own data directory, and helpers that run the CLI against it.
+/// </summary>
 public sealed class OneNode : IAsyncLifetime
 {
     public const string Name = "only";
@@ -17,9 +19,7 @@ public sealed class OneNode : IAsyncLifetime
     private TestNode? process;
 
     public OneNode()
-        : this([])
-    {
-    }
+        : this([]) { }
 
     /// <param name="settings">Settings in <c>--set</c> syntax.</param>
     internal OneNode(params string[] settings) => this.settings = settings;
@@ -31,7 +31,10 @@ public sealed class OneNode : IAsyncLifetime
     /// <summary>Environment variables for the node, in addition to those that it inherits.</summary>
     internal Dictionary<string, string> Environment { get; } = [];
 
-    /// <summary>Runs <c>dcron</c> as a separate process, for specs of the executable. Running it in the test process is much cheaper.</summary>
+    /// <summary>
+    /// Runs <c>dcron</c> as a separate process, for specs of the executable. Running it in the test process is much
+    /// cheaper.
+    /// </summary>
     internal bool StartsCliProcess { get; set; }
 
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("dcron-one-").FullName;
@@ -42,7 +45,8 @@ public sealed class OneNode : IAsyncLifetime
 
     public static Task<OneNode> StartAsync(params string[] settings) => StartAsync(new OneNode(settings));
 
-    public static Task<OneNode> StartInProcessAsync(params string[] settings) => StartAsync(new OneNode(settings) { IsInProcess = true });
+    public static Task<OneNode> StartInProcessAsync(params string[] settings) =>
+        StartAsync(new OneNode(settings) { IsInProcess = true });
 
     private static async Task<OneNode> StartAsync(OneNode node)
     {
@@ -62,8 +66,15 @@ public sealed class OneNode : IAsyncLifetime
     {
         var ports = FreePorts.Next(2);
         process = TestNode.Start(
-            IsInProcess ? InProcessNode.FromCommand : TestNode.AsProcess, Name, ports[0], ports[1], Path.Combine(Directory, "data"), [LongTimeoutSetting, .. settings], Environment,
-            TestNode.ConfigPath(ConfigFile));
+            IsInProcess ? InProcessNode.FromCommand : TestNode.AsProcess,
+            Name,
+            ports[0],
+            ports[1],
+            Path.Combine(Directory, "data"),
+            [LongTimeoutSetting, .. settings],
+            Environment,
+            TestNode.ConfigPath(ConfigFile)
+        );
         await process.UntilReadyAsync();
     }
 
@@ -71,7 +82,10 @@ public sealed class OneNode : IAsyncLifetime
     public async Task<ProgramRun> DcronAsync(params string[] arguments)
     {
         var run = await TryDcronAsync(arguments);
-        Assert.True(run.ExitCode == 0, $"dcron {string.Join(' ', arguments)} ended with {run.ExitCode}: {run.Error}\n{Process.Log}");
+        Assert.True(
+            run.ExitCode == 0,
+            $"dcron {string.Join(' ', arguments)} ended with {run.ExitCode}: {run.Error}\n{Process.Log}"
+        );
         return run;
     }
 
@@ -80,8 +94,14 @@ public sealed class OneNode : IAsyncLifetime
     public async Task<ProgramRun> DcronWithInputAsync(string input, params string[] arguments)
     {
         var endpoint = Process.Http.BaseAddress!.ToString();
-        if (StartsCliProcess) return await ProgramRun.RunDcronAsync(endpoint, input, arguments);
-        var run = await CliRun.RunAsync(arguments, input, endpoint, terminal => terminal with { Clock = new UtcClock() });
+        if (StartsCliProcess)
+            return await ProgramRun.RunDcronAsync(endpoint, input, arguments);
+        var run = await CliRun.RunAsync(arguments, input, endpoint, terminal =>
+            terminal with
+            {
+                Clock = new UtcClock(),
+            }
+        );
         return new ProgramRun(run.ExitCode, run.Out, run.Error);
     }
 
@@ -92,7 +112,9 @@ public sealed class OneNode : IAsyncLifetime
         return await WaitForResultAsync(id);
     }
 
-    /// <summary>Waits until the execution has an outcome and its history is written, and returns it from the API.</summary>
+    /// <summary>
+    /// Waits until the execution has an outcome and its history is written, and returns it from the API.
+    /// </summary>
     public async Task<JsonElement> WaitForResultAsync(string execution)
     {
         JsonElement shown = default;
@@ -100,18 +122,23 @@ public sealed class OneNode : IAsyncLifetime
         {
             shown = await Process.GetAsync($"/api/executions/{execution}");
             return shown.GetProperty("outcome").ValueKind != JsonValueKind.Null
-                && shown.GetProperty("attempts").EnumerateArray().All(a => a.GetProperty("state").GetString() == "ended");
+                && shown
+                    .GetProperty("attempts")
+                    .EnumerateArray()
+                    .All(a => a.GetProperty("state").GetString() == "ended");
         });
         return shown;
     }
 
-    public Task UntilAsync(string phase, Func<Task<bool>> condition) => Until.TrueAsync(phase, condition, () => Process.Log);
+    public Task UntilAsync(string phase, Func<Task<bool>> condition) =>
+        Until.TrueAsync(phase, condition, () => Process.Log);
 
     public Task UntilAsync(string phase, Func<bool> condition) => Until.TrueAsync(phase, condition, () => Process.Log);
 
     public async ValueTask DisposeAsync()
     {
-        if (process is not null) await process.DisposeAsync();
+        if (process is not null)
+            await process.DisposeAsync();
         await Folders.DeleteAsync(Directory);
     }
 

@@ -19,7 +19,19 @@ public sealed partial class OneNodeSpec
     [Fact]
     public async Task A_run_that_succeeds_on_a_retry_exits_with_0()
     {
-        await node.DcronAsync("job", "create", "flaky", "--schedule", ManualSchedule, "--retries", "1", "--retry-delay", "1s", "--", "test $DCRON_ATTEMPT = $1");
+        await node.DcronAsync(
+            "job",
+            "create",
+            "flaky",
+            "--schedule",
+            ManualSchedule,
+            "--retries",
+            "1",
+            "--retry-delay",
+            "1s",
+            "--",
+            "test $DCRON_ATTEMPT = $1"
+        );
 
         Assert.Equal(0, (await node.TryDcronAsync("run", "flaky", "--wait", "--", "2")).ExitCode);
         Assert.Equal(1, (await node.TryDcronAsync("run", "flaky", "--wait", "--", "3")).ExitCode);
@@ -30,10 +42,23 @@ public sealed partial class OneNodeSpec
     public async Task Run_with_wait_survives_a_node_restart()
     {
         await using var own = await OneNode.StartInProcessAsync();
-        await own.DcronAsync("job", "create", "late", "--schedule", ManualSchedule, "--retries", "1", "--retry-delay", "5s", "--", "test $DCRON_ATTEMPT = 2");
+        await own.DcronAsync(
+            "job",
+            "create",
+            "late",
+            "--schedule",
+            ManualSchedule,
+            "--retries",
+            "1",
+            "--retry-delay",
+            "5s",
+            "--",
+            "test $DCRON_ATTEMPT = 2"
+        );
         var waiting = own.TryDcronAsync("run", "late", "--wait");
-        await own.UntilAsync(
-            "the first attempt has failed", async () => (await own.DcronAsync("job", "history", "late")).Out.Contains("Failed", StringComparison.Ordinal));
+        await own.UntilAsync("the first attempt has failed", async () =>
+            (await own.DcronAsync("job", "history", "late")).Out.Contains("Failed", StringComparison.Ordinal)
+        );
 
         await own.Process.TerminateAsync();
         own.Process.Restart();
@@ -49,7 +74,9 @@ public sealed partial class OneNodeSpec
         await node.DcronAsync("job", "create", "hung", "--schedule", ManualSchedule, "--", "echo started; sleep 600");
         var waiting = node.TryDcronAsync("run", "hung", "--wait");
         var following = node.DcronAsync("logs", "hung", "-f");
-        await node.UntilAsync("its output is readable", async () => (await node.DcronAsync("logs", "hung")).Out == "started\n");
+        await node.UntilAsync("its output is readable", async () =>
+            (await node.DcronAsync("logs", "hung")).Out == "started\n"
+        );
 
         Assert.Equal("killing 1 execution of hung\n", (await node.DcronAsync("job", "kill", "hung", "--yes")).Out);
 

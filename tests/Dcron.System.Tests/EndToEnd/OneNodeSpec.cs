@@ -16,7 +16,9 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     {
         var file = Path.Combine(node.Directory, "yaml-runs");
         var yaml = Path.Combine(node.Directory, "jobs.yaml");
-        await File.WriteAllTextAsync(yaml, $$"""
+        await File.WriteAllTextAsync(
+            yaml,
+            $$"""
             name: from-yaml
             schedule: "@every 1s"
             work: { kind: shell, command: "echo yaml >> {{file}}" }
@@ -24,14 +26,23 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
             name: from-yaml-2
             schedule: "{{ManualSchedule}}"
             work: { kind: noop }
-            """);
+            """
+        );
         var json = Path.Combine(node.Directory, "job.json");
-        await File.WriteAllTextAsync(json, $$$"""{"name": "from-json", "schedule": "* * * * * *", "work": {"kind": "shell", "command": "echo json >> {{{file}}}"}}""");
+        await File.WriteAllTextAsync(
+            json,
+            $$$"""{"name": "from-json", "schedule": "* * * * * *", "work": {"kind": "shell", "command": "echo json >> {{{file}}}"}}"""
+        );
 
-        Assert.Equal(["created from-yaml", "created from-yaml-2"], (await node.DcronAsync("job", "apply", "-f", yaml)).OutLines);
+        Assert.Equal(
+            ["created from-yaml", "created from-yaml-2"],
+            (await node.DcronAsync("job", "apply", "-f", yaml)).OutLines
+        );
         Assert.Equal(["created from-json"], (await node.DcronAsync("job", "apply", "-f", json)).OutLines);
 
-        await node.UntilAsync("both jobs have run", () => File.Exists(file) && File.ReadAllLines(file).Distinct().Order().SequenceEqual(["json", "yaml"]));
+        await node.UntilAsync("both jobs have run", () =>
+            File.Exists(file) && File.ReadAllLines(file).Distinct().Order().SequenceEqual(["json", "yaml"])
+        );
         Assert.Equal(["unchanged from-json"], (await node.DcronAsync("job", "apply", "-f", json)).OutLines);
         foreach (var name in new[] { "from-yaml", "from-yaml-2", "from-json" })
             Assert.Equal([$"deleted {name}"], (await node.DcronAsync("job", "delete", name)).OutLines);
@@ -41,44 +52,90 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [Fact]
     public async Task Lists_shows_pauses_and_resumes_a_job_and_prints_its_next_due_times()
     {
-        await ApplyAsync("yearly", new { schedule = "0 12 24 12 *", timezone = "Europe/Berlin", work = new { kind = "noop" } });
+        await ApplyAsync(
+            "yearly",
+            new
+            {
+                schedule = "0 12 24 12 *",
+                timezone = "Europe/Berlin",
+                work = new { kind = "noop" },
+            }
+        );
 
-        var row = Assert.Single((await node.DcronAsync("job", "list")).OutLines, l => l.StartsWith("yearly ", StringComparison.Ordinal));
+        var row = Assert.Single((await node.DcronAsync("job", "list")).OutLines, l =>
+            l.StartsWith("yearly ", StringComparison.Ordinal)
+        );
         Assert.Matches(@"^yearly +0 12 24 12 \* +Europe/Berlin +active +\d{4}-12-24T11:00:00Z +-$", row);
         Assert.Contains("timezone", (await node.DcronAsync("job", "show", "yearly")).Out);
         var next = (await node.DcronAsync("job", "next", "yearly", "--count", "3")).OutLines;
         Assert.Equal(3, next.Length);
         Assert.All(next, due => Assert.EndsWith("-12-24T11:00:00Z", due));
 
-        Assert.Equal(["paused yearly"], (await node.DcronAsync("job", "pause", "yearly", "--reason", "too far off")).OutLines);
+        Assert.Equal(
+            ["paused yearly"],
+            (await node.DcronAsync("job", "pause", "yearly", "--reason", "too far off")).OutLines
+        );
         var paused = (await node.DcronAsync("job", "show", "yearly", "-o", "json")).Json;
-        Assert.Equal(("paused", "too far off"), (GetString(paused, "state"), GetString(paused.GetProperty("paused"), "reason")));
+        Assert.Equal(
+            ("paused", "too far off"),
+            (GetString(paused, "state"), GetString(paused.GetProperty("paused"), "reason"))
+        );
         Assert.Equal(["resumed yearly"], (await node.DcronAsync("job", "resume", "yearly")).OutLines);
-        Assert.Equal(JsonValueKind.Null, (await node.DcronAsync("job", "show", "yearly", "-o", "json")).Json.GetProperty("paused").ValueKind);
+        Assert.Equal(
+            JsonValueKind.Null,
+            (await node.DcronAsync("job", "show", "yearly", "-o", "json")).Json.GetProperty("paused").ValueKind
+        );
     }
 
     [Fact]
     public async Task Explains_why_a_job_did_or_did_not_run()
     {
         await ApplyAsync("ticks", new { schedule = "* * * * * *", work = new { kind = "noop" } });
-        await ApplyAsync("gpu", new { schedule = "0 3 * * *", work = new { kind = "noop" }, target = new { tags = new { gpu = "yes" } } });
-        await node.UntilAsync("a due time is recorded", async () => (await node.DcronAsync("job", "why", "ticks")).OutLines.Any(l => l.Contains(" Succeeded ", StringComparison.Ordinal)));
+        await ApplyAsync(
+            "gpu",
+            new
+            {
+                schedule = "0 3 * * *",
+                work = new { kind = "noop" },
+                target = new { tags = new { gpu = "yes" } },
+            }
+        );
+        await node.UntilAsync("a due time is recorded", async () =>
+            (await node.DcronAsync("job", "why", "ticks")).OutLines.Any(l =>
+                l.Contains(" Succeeded ", StringComparison.Ordinal)
+            )
+        );
 
         var lines = (await node.DcronAsync("job", "why", "ticks")).OutLines;
         Assert.Contains("Nothing is blocking this job.", lines);
-        Assert.Contains(lines, l => l.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, "Succeeded", OneNode.Name, var late, OneNode.Name, "-"] && late.EndsWith('s'));
-        Assert.Contains("  No node can run the job: no node has the tag gpu=yes.", (await node.DcronAsync("job", "why", "gpu")).OutLines);
+        Assert.Contains(lines, l =>
+            l.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                is [_, "Succeeded", OneNode.Name, var late, OneNode.Name, "-"]
+            && late.EndsWith('s')
+        );
+        Assert.Contains(
+            "  No node can run the job: no node has the tag gpu=yes.",
+            (await node.DcronAsync("job", "why", "gpu")).OutLines
+        );
         await node.DcronAsync("job", "pause", "ticks", "--reason", "too loud", "--by", "ada");
-        Assert.Contains((await node.DcronAsync("job", "why", "ticks")).OutLines, l => l.Contains(
-            "by ada (too loud). To resume it, run 'dcron job resume ticks'.", StringComparison.Ordinal));
-        Assert.Contains("The job did not exist", (await node.DcronAsync("job", "why", "gpu", "2020-01-01T00:00:00Z")).Out);
-        foreach (var name in new[] { "ticks", "gpu" }) await node.DcronAsync("job", "delete", name);
+        Assert.Contains((await node.DcronAsync("job", "why", "ticks")).OutLines, l =>
+            l.Contains("by ada (too loud). To resume it, run 'dcron job resume ticks'.", StringComparison.Ordinal)
+        );
+        Assert.Contains(
+            "The job did not exist",
+            (await node.DcronAsync("job", "why", "gpu", "2020-01-01T00:00:00Z")).Out
+        );
+        foreach (var name in new[] { "ticks", "gpu" })
+            await node.DcronAsync("job", "delete", name);
     }
 
     [Fact]
     public async Task A_finished_run_shows_its_overridden_arguments_and_environment()
     {
-        await ApplyAsync("level", new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo $LEVEL $1" } });
+        await ApplyAsync(
+            "level",
+            new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo $LEVEL $1" } }
+        );
         var id = (await node.DcronAsync("job", "run", "level", "--env", "LEVEL=debug", "--", "--full")).Out.Trim();
         await node.WaitForResultAsync(id);
 
@@ -92,7 +149,10 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [Fact]
     public async Task A_manual_run_is_in_the_history_with_its_output()
     {
-        await ApplyAsync("greet", new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo hello; echo trouble >&2" } });
+        await ApplyAsync(
+            "greet",
+            new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo hello; echo trouble >&2" } }
+        );
 
         var id = GetString(await node.RunJobAsync("greet"), "id");
 
@@ -103,18 +163,36 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
         Assert.Equal(["hello", "trouble"], (await node.DcronAsync("execution", "output", id)).OutLines.Order());
         var history = (await node.DcronAsync("job", "history", "greet")).OutLines;
         Assert.Matches($@"^{id} +Succeeded +{OneNode.Name} +1 ", Assert.Single(history[1..]));
-        Assert.Equal(0, (await node.DcronAsync("execution", "show", id, "-o", "json")).Json.GetProperty("attempts")[0].GetProperty("exitCode").GetInt32());
+        Assert.Equal(
+            0,
+            (await node.DcronAsync("execution", "show", id, "-o", "json"))
+                .Json.GetProperty("attempts")[0]
+                .GetProperty("exitCode")
+                .GetInt32()
+        );
     }
 
     [Fact]
     public async Task The_node_and_the_cluster_are_shown()
     {
         var nodes = (await node.DcronAsync("node", "list", "-o", "json")).Json;
-        Assert.Equal((OneNode.Name, "up"), (GetString(Assert.Single(nodes.EnumerateArray()), "name"), GetString(nodes[0], "status")));
-        Assert.Matches($@"(?m)^{OneNode.Name} +127\.0\.0\.1:{node.Process.Port} +up +api,executor,scheduler ", (await node.DcronAsync("node", "list")).Out);
+        Assert.Equal(
+            (OneNode.Name, "up"),
+            (GetString(Assert.Single(nodes.EnumerateArray()), "name"), GetString(nodes[0], "status"))
+        );
+        Assert.Matches(
+            $@"(?m)^{OneNode.Name} +127\.0\.0\.1:{node.Process.Port} +up +api,executor,scheduler ",
+            (await node.DcronAsync("node", "list")).Out
+        );
 
         var cluster = (await node.DcronAsync("cluster", "show", "-o", "json")).Json;
-        Assert.Equal((OneNode.Name, 1), (GetString(cluster.GetProperty("scheduler"), "node"), cluster.GetProperty("scheduler").GetProperty("term").GetInt64()));
+        Assert.Equal(
+            (OneNode.Name, 1),
+            (
+                GetString(cluster.GetProperty("scheduler"), "node"),
+                cluster.GetProperty("scheduler").GetProperty("term").GetInt64()
+            )
+        );
         Assert.Matches($@"(?m)^scheduler +{OneNode.Name} ", (await node.DcronAsync("cluster", "show")).Out);
     }
 
@@ -142,11 +220,22 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     public async Task Exits_with_1_if_rejected_2_on_usage_errors_and_3_if_unreachable()
     {
         var refused = await node.TryDcronAsync("job", "show", "there-is-none");
-        Assert.Equal((1, "", "dcron: Job 'there-is-none' does not exist (404)"), (refused.ExitCode, refused.Out, Assert.Single(refused.ErrorLines)));
+        Assert.Equal(
+            (1, "", "dcron: Job 'there-is-none' does not exist (404)"),
+            (refused.ExitCode, refused.Out, Assert.Single(refused.ErrorLines))
+        );
 
-        var invalid = await node.DcronWithInputAsync("name: bad\nschedule: every tuesday\nwork: { kind: shell, comand: x }\ncolour: red\n", "job", "apply", "-f", "-");
+        var invalid = await node.DcronWithInputAsync(
+            "name: bad\nschedule: every tuesday\nwork: { kind: shell, comand: x }\ncolour: red\n",
+            "job",
+            "apply",
+            "-f",
+            "-"
+        );
         Assert.Equal(1, invalid.ExitCode);
-        Assert.All(new[] { "schedule", "work.comand", "colour" }, field => Assert.Contains(invalid.ErrorLines, l => l.Contains(field, StringComparison.Ordinal)));
+        Assert.All(new[] { "schedule", "work.comand", "colour" }, field =>
+            Assert.Contains(invalid.ErrorLines, l => l.Contains(field, StringComparison.Ordinal))
+        );
         Assert.Equal(1, (await node.TryDcronAsync("job", "show", "bad")).ExitCode);
 
         var wrong = await node.TryDcronAsync("job", "lits");

@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>
-/// Three real nodes on PostgreSQL, with a job that is due every second. Whatever happens to the active scheduler, no due time runs twice and
-/// none disappears. To test a feature across a failover, add a step here.
+/// Three real nodes on PostgreSQL, with a job that is due every second. Whatever happens to the active scheduler, no
+/// due time runs twice and none disappears. To test a feature across a failover, add a step here.
 /// </summary>
 [Collection(ClustersCollection.Name)]
 public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifetime
@@ -17,7 +17,12 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
 
     public async ValueTask InitializeAsync()
     {
-        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), ThreeNodes.ShortArmAheadSetting, [2, 1, 0], UntilJoiningAsync);
+        cluster = await ThreeNodes.StartAsync(
+            await postgres.CreateDatabaseAsync(),
+            ThreeNodes.ShortArmAheadSetting,
+            [2, 1, 0],
+            UntilJoiningAsync
+        );
         runs = new RunFile(Path.Combine(cluster.Directory, "runs"));
     }
 
@@ -43,7 +48,9 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
         {
             var view = await node.GetAsync("/api/cluster");
             var scheduler = view.GetProperty("scheduler");
-            views.Add($"{scheduler.GetProperty("node")} of term {scheduler.GetProperty("term")}, {view.GetProperty("members").GetArrayLength()} members");
+            views.Add(
+                $"{scheduler.GetProperty("node")} of term {scheduler.GetProperty("term")}, {view.GetProperty("members").GetArrayLength()} members"
+            );
         }
 
         Assert.Matches("^n[123] of term 1, 3 members$", Assert.Single(views.Distinct()));
@@ -65,7 +72,9 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
     {
         var (active, standby, term) = await GetRolesAsync();
 
-        Assert.True((await PostAsync(standby, $"/api/nodes/{active.Name}/drain?wait=60s")).GetProperty("empty").GetBoolean());
+        Assert.True(
+            (await PostAsync(standby, $"/api/nodes/{active.Name}/drain?wait=60s")).GetProperty("empty").GetBoolean()
+        );
         var drained = runs.Read().Count;
         await UntilMoreRunsAsync();
 
@@ -78,7 +87,10 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
         await UntilMoreRunsAsync();
         Assert.DoesNotContain(runs.Read().Skip(drained), run => run.Node == active.Name);
 
-        Assert.Equal("deleted", (await PostAsync(standby, $"/api/nodes/{active.Name}/undrain")).GetProperty("change").GetString());
+        Assert.Equal(
+            "deleted",
+            (await PostAsync(standby, $"/api/nodes/{active.Name}/undrain")).GetProperty("change").GetString()
+        );
         await UntilAsync("the node works again", () => runs.Read().Skip(drained).Any(run => run.Node == active.Name));
         Assert.Empty(await runs.FindMissingRunsAsync(standby, () => cluster.AllLogs));
     }
@@ -95,22 +107,38 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
         await active.KillAsync();
         await UntilFailoverAsync(standby, term);
         Assert.Contains($"Node {active.Name} was downed: it has crashed", cluster.AllLogs);
-        Assert.All(
-            await runs.FindMissingRunsAsync(standby, () => cluster.AllLogs),
-            unrun => Assert.Equal(("Lost", active.Name), (unrun.GetProperty("outcome").GetString(), unrun.GetProperty("node").GetString())));
+        Assert.All(await runs.FindMissingRunsAsync(standby, () => cluster.AllLogs), unrun =>
+            Assert.Equal(
+                ("Lost", active.Name),
+                (unrun.GetProperty("outcome").GetString(), unrun.GetProperty("node").GetString())
+            )
+        );
 
-        await standby.UntilResponseContainsAsync("/api/jobs/extract/executions", "marked as succeeded by ada: loaded manually");
+        await standby.UntilResponseContainsAsync(
+            "/api/jobs/extract/executions",
+            "marked as succeeded by ada: loaded manually"
+        );
         Assert.False(await MarkSucceededAsync());
         await PostAsync(standby, "/api/jobs/load/resume");
         await standby.UntilResponseContainsAsync("/api/jobs/load", """recent":["Succeeded","Skipped"]""");
         await Until.SeenAsync(
-            "the alerts of the marked run are resolved", () => standby.GetAsync("/api/alerts/status"),
-            status => $"{status.GetProperty("open")}" is var open && !open.Contains("extract") && !open.Contains("\"load"));
+            "the alerts of the marked run are resolved",
+            () => standby.GetAsync("/api/alerts/status"),
+            status =>
+                $"{status.GetProperty("open")}" is var open && !open.Contains("extract") && !open.Contains("\"load")
+        );
         await RestartAsStandbyAsync(active);
 
         async Task<bool> MarkSucceededAsync() =>
-            (await PostAsync(standby, $"/api/executions/{failed}/mark-succeeded", new { reason = "loaded manually", by = "ada" }))
-            .GetProperty("changed").GetBoolean();
+            (
+                await PostAsync(
+                    standby,
+                    $"/api/executions/{failed}/mark-succeeded",
+                    new { reason = "loaded manually", by = "ada" }
+                )
+            )
+                .GetProperty("changed")
+                .GetBoolean();
     }
 
     private async Task A_node_that_is_stopped_during_a_handover_exits()
@@ -128,7 +156,11 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
 
     private async Task UntilFailoverAsync(TestNode asked, long term)
     {
-        await Until.TrueAsync($"a term above {term}", async () => await cluster.GetTermAsync(asked) > term, () => cluster.AllLogs);
+        await Until.TrueAsync(
+            $"a term above {term}",
+            async () => await cluster.GetTermAsync(asked) > term,
+            () => cluster.AllLogs
+        );
         var planned = Now + ThreeNodes.BeyondArmAhead;
         await UntilAsync("a run that the new scheduler planned", () => runs.Read().Any(run => run.Due > planned));
     }
@@ -147,15 +179,23 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
         return UntilAsync("three more runs", () => runs.Read().Count >= before + 3);
     }
 
-    private Task UntilAsync(string what, Func<bool> condition) => Until.TrueAsync(what, condition, () => cluster.AllLogs);
+    private Task UntilAsync(string what, Func<bool> condition) =>
+        Until.TrueAsync(what, condition, () => cluster.AllLogs);
 
-    private static Task UntilJoiningAsync(TestNode node) => Until.TrueAsync(
-        $"{node.Name} joins", () => node.Log.Contains("Forming a new cluster") || node.Log.Contains("Joining the existing cluster at"), () => node.Log);
+    private static Task UntilJoiningAsync(TestNode node) =>
+        Until.TrueAsync(
+            $"{node.Name} joins",
+            () => node.Log.Contains("Forming a new cluster") || node.Log.Contains("Joining the existing cluster at"),
+            () => node.Log
+        );
 
     private static async Task<JsonElement> PostAsync(TestNode node, string path, object? body = null)
     {
         using var answer = await node.Http.PostAsync(path, body is null ? null : JsonContent.Create(body));
-        Assert.True(answer.IsSuccessStatusCode, $"POST {path}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}\n{node.Log}");
+        Assert.True(
+            answer.IsSuccessStatusCode,
+            $"POST {path}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}\n{node.Log}"
+        );
         return await answer.Content.ReadFromJsonAsync<JsonElement>();
     }
 }

@@ -14,24 +14,42 @@ public sealed record ProgramRun(int ExitCode, string Out, string Error)
 
     /// <summary>Runs the <c>dcron</c> in the test output directory.</summary>
     public static Task<ProgramRun> RunDcronAsync(string endpoint, string input, params string[] arguments) =>
-        RunDotnetAsync(Path.Combine(AppContext.BaseDirectory, "dcron.dll"), input, new() { ["DCRON_ENDPOINT"] = endpoint, ["TZ"] = "UTC" }, arguments);
+        RunDotnetAsync(
+            Path.Combine(AppContext.BaseDirectory, "dcron.dll"),
+            input,
+            new() { ["DCRON_ENDPOINT"] = endpoint, ["TZ"] = "UTC" },
+            arguments
+        );
 
     /// <summary>Runs a <c>dcrond</c> that is expected to exit by itself.</summary>
-    public static Task<ProgramRun> RunDcrondAsync(params string[] arguments) => RunDotnetAsync(TestNode.Program, "", [], arguments);
+    public static Task<ProgramRun> RunDcrondAsync(params string[] arguments) =>
+        RunDotnetAsync(TestNode.Program, "", [], arguments);
 
     /// <summary>Runs any program, given with its arguments.</summary>
     public static Task<ProgramRun> RunAsync(string[] command) => RunAsync(command, "", []);
 
-    private static Task<ProgramRun> RunDotnetAsync(string program, string input, Dictionary<string, string> environment, string[] arguments) =>
-        RunAsync(["dotnet", program, .. arguments], input, environment);
+    private static Task<ProgramRun> RunDotnetAsync(
+        string program,
+        string input,
+        Dictionary<string, string> environment,
+        string[] arguments
+    ) => RunAsync(["dotnet", program, .. arguments], input, environment);
 
-    private static async Task<ProgramRun> RunAsync(string[] command, string input, Dictionary<string, string> environment)
+    private static async Task<ProgramRun> RunAsync(
+        string[] command,
+        string input,
+        Dictionary<string, string> environment
+    )
     {
         var start = new ProcessStartInfo(command[0], command[1..])
         {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            UseShellExecute = false,
         };
-        foreach (var (name, value) in environment) start.Environment[name] = value;
+        foreach (var (name, value) in environment)
+            start.Environment[name] = value;
         using var process = Process.Start(start)!;
         try
         {
@@ -44,7 +62,8 @@ public sealed record ProgramRun(int ExitCode, string Out, string Error)
         }
         finally
         {
-            if (!process.HasExited) process.Kill();
+            if (!process.HasExited)
+                process.Kill();
         }
     }
 }

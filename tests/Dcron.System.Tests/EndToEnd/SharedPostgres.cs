@@ -12,7 +12,8 @@ public sealed class SharedPostgres : IAsyncDisposable
     private int databases;
 
     /// <summary>Creates an empty database and returns its connection string.</summary>
-    public async Task<string> CreateDatabaseAsync() => await (await GetServerAsync()).CreateDatabaseAsync($"dcron_{Interlocked.Increment(ref databases)}");
+    public async Task<string> CreateDatabaseAsync() =>
+        await (await GetServerAsync()).CreateDatabaseAsync($"dcron_{Interlocked.Increment(ref databases)}");
 
     /// <summary>Returns the shared server, which the caller must not stop.</summary>
     public async Task<PostgresServer> GetServerAsync()
@@ -30,7 +31,8 @@ public sealed class SharedPostgres : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (server is not null) await server.DisposeAsync();
+        if (server is not null)
+            await server.DisposeAsync();
         starting.Dispose();
     }
 }

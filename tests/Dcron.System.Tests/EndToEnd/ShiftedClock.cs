@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Shifts the wall clock of a running process, but not its monotonic clocks. Needs libfaketime (<c>./build.sh deps</c>).</summary>
+/// <summary>
+/// Shifts the wall clock of a running process, but not its monotonic clocks. Needs libfaketime (<c>./build.sh
+/// deps</c>).
+/// </summary>
 internal sealed class ShiftedClock
 {
     private readonly string file;
@@ -13,18 +16,22 @@ internal sealed class ShiftedClock
         SetOffset(TimeSpan.Zero);
     }
 
-    public IReadOnlyDictionary<string, string> Environment => new Dictionary<string, string>
-    {
-        ["LD_PRELOAD"] = Library,
-        ["FAKETIME_TIMESTAMP_FILE"] = file,
-        ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
-        // Otherwise every wait in the runtime returns immediately, and the process spins.
-        ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
-        ["FAKETIME_CACHE_DURATION"] = "1",
-    };
+    public IReadOnlyDictionary<string, string> Environment =>
+        new Dictionary<string, string>
+        {
+            ["LD_PRELOAD"] = Library,
+            ["FAKETIME_TIMESTAMP_FILE"] = file,
+            ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
+            // Otherwise every wait in the runtime returns immediately, and the process spins.
+            ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
+            ["FAKETIME_CACHE_DURATION"] = "1",
+        };
 
     private static string Library =>
-        Directory.GetDirectories("/usr/lib", "*-linux-gnu").Select(d => Path.Combine(d, "faketime", "libfaketimeMT.so.1")).FirstOrDefault(File.Exists)
+        Directory
+            .GetDirectories("/usr/lib", "*-linux-gnu")
+            .Select(d => Path.Combine(d, "faketime", "libfaketimeMT.so.1"))
+            .FirstOrDefault(File.Exists)
         ?? throw new InvalidOperationException("libfaketime is not installed: run ./build.sh deps.");
 
     /// <summary>Sets the offset from real time, and returns the current time as the process sees it.</summary>

@@ -4,10 +4,14 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary><c>dcrond --crontab</c> as a restricted container runs it: as process 1, with a uid that has no account, in a read-only directory.</summary>
+/// <summary>
+/// <c>dcrond --crontab</c> as a restricted container runs it: as process 1, with a uid that has no account, in a
+/// read-only directory.
+/// </summary>
 public sealed class StandaloneCrontabSpec : IAsyncDisposable
 {
-    // The bind mount lets the container's uid read the program, wherever the checkout is. An unpublished build would look for UI files in root's home.
+    // The bind mount lets the container's uid read the program, wherever the checkout is. An unpublished build would
+    // look for UI files in root's home.
     private const string ContainerScript = """
         chmod 755 . && mkdir -m 1777 tmp program && mount --bind "$1" program && shift && export ASPNETCORE_STATICWEBASSETS=none &&
         exec setpriv --reuid 54321 --regid 54321 --clear-groups --pdeathsig KILL dotnet program/dcrond.dll "$@"
@@ -22,15 +26,37 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
         var file = Path.Combine(folder, "crontab");
-var ports = FreePorts.Next(3);
+        var ports = FreePorts.Next(3);
         await File.WriteAllTextAsync(file, "broken\n@reboot echo $GREETING from $(id -u)");
         await using var node = new Command(
-            "unshare", "--fork", "--pid", "--mount-proc", "--kill-child", "sh", "-c", ContainerScript, "sh", Path.GetDirectoryName(TestNode.Program)!,
-            "--crontab", "crontab", "--set", $"dcron.http.port={ports[0]}", "--set", $"akka.remote.dot-netty.tcp.port={ports[1]}",
-            "--set", $"dcron.probes.port={ports[2]}")
+            "unshare",
+            "--fork",
+            "--pid",
+            "--mount-proc",
+            "--kill-child",
+            "sh",
+            "-c",
+            ContainerScript,
+            "sh",
+            Path.GetDirectoryName(TestNode.Program)!,
+            "--crontab",
+            "crontab",
+            "--set",
+            $"dcron.http.port={ports[0]}",
+            "--set",
+            $"akka.remote.dot-netty.tcp.port={ports[1]}",
+            "--set",
+            $"dcron.probes.port={ports[2]}"
+        )
         {
             Folder = folder,
-            Variables = new() { ["TZ"] = "Asia/Tokyo", ["GREETING"] = "hello", ["HOME"] = "/", ["TMPDIR"] = Path.Combine(folder, "tmp") },
+            Variables = new()
+            {
+                ["TZ"] = "Asia/Tokyo",
+                ["GREETING"] = "hello",
+                ["HOME"] = "/",
+                ["TMPDIR"] = Path.Combine(folder, "tmp"),
+            },
         }.Start();
 
         await node.WaitForOutputAsync("hello from 54321");
@@ -41,11 +67,22 @@ var ports = FreePorts.Next(3);
         var ended = Assert.Single(Records().Where(record => $"{record["Outcome"]}" == "Failed").Take(1));
         Assert.Equal($"3 {file} 2", $"{ended["ExitCode"]} {ended["File"]} {ended["Line"]}");
         Assert.Equal(
-            [$"{ended["Job"]} started ({file}:2)", $"{ended["Job"]}: no line end", $"{ended["Job"]} ended as Failed (exit code 3)"],
-            Records().Where(record => $"{record["Execution"]}" == $"{ended["Execution"]}").Select(record => $"{record["@m"]}"));
+            [
+                $"{ended["Job"]} started ({file}:2)",
+                $"{ended["Job"]}: no line end",
+                $"{ended["Job"]} ended as Failed (exit code 3)",
+            ],
+            Records()
+                .Where(record => $"{record["Execution"]}" == $"{ended["Execution"]}")
+                .Select(record => $"{record["@m"]}")
+        );
         await node.WaitForOutputAsync("dcron is ready");
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[0]}") };
-        await Until.SeenAsync("the job has the zone", () => http.GetStringAsync("/api/jobs"), jobs => jobs.Contains("Asia/Tokyo", StringComparison.Ordinal));
+        await Until.SeenAsync(
+            "the job has the zone",
+            () => http.GetStringAsync("/api/jobs"),
+            jobs => jobs.Contains("Asia/Tokyo", StringComparison.Ordinal)
+        );
 
         await File.WriteAllTextAsync(file, "0 30 2 * * * * true\n");
         await node.WaitForOutputAsync("the file has no valid line");
@@ -55,11 +92,14 @@ var ports = FreePorts.Next(3);
 
         await File.WriteAllTextAsync(file, "# dcron: name=worker overlap=skip\n@every 1s echo at work; sleep 600\n");
         await node.WaitForOutputAsync(": at work");
-        await Until.TrueAsync("it is ready again", async () => (await http.GetAsync("/health/ready")).IsSuccessStatusCode);
+        await Until.TrueAsync("it is ready again", async () =>
+            (await http.GetAsync("/health/ready")).IsSuccessStatusCode
+        );
         await Until.TrueAsync("the probe port is ready", async () => (await http.GetAsync(probe)).IsSuccessStatusCode);
         await new Command("sh", "-c", $"kill $(cat /proc/{node.Id}/task/{node.Id}/children)").OutputAsync();
         await node.WaitForOutputAsync($"is still running ({file}:2)");
 
-        IEnumerable<JsonNode> Records() => node.Out.Split('\n').Where(line => line is ['{', .., '}']).Select(line => JsonNode.Parse(line)!);
+        IEnumerable<JsonNode> Records() =>
+            node.Out.Split('\n').Where(line => line is ['{', .., '}']).Select(line => JsonNode.Parse(line)!);
     }
 }

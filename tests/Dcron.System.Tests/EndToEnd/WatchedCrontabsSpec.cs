@@ -6,7 +6,10 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>A scheduler process and a linked executor process, each with a watched crontab. It is one test, because startup is slow.</summary>
+/// <summary>
+/// A scheduler process and a linked executor process, each with a watched crontab. It is one test, because startup is
+/// slow.
+/// </summary>
 [Collection(ClustersCollection.Name)]
 public sealed class WatchedCrontabsSpec : IAsyncDisposable
 {
@@ -25,15 +28,23 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         occupant.Start();
         systemd.Bind(new UnixDomainSocketEndPoint(Path.Combine(folder, "a.notify")));
         StartNode("a", ports[0], ports[1], "single.conf");
-        var x = StartNode("x", ports[2], ports[3], "executor.conf", $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{ports[0]}");
-        await UntilAsync("plain lines run offline", () => ReadRuns("plain", "a").Count > 0 && ReadRuns("plain", "x").Count > 0 && ReadRuns("boot", "x").Count > 0);
+        var x = StartNode(
+            "x",
+            ports[2],
+            ports[3],
+            "executor.conf",
+            $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{ports[0]}"
+        );
+        await UntilAsync("plain lines run offline", () =>
+            ReadRuns("plain", "a").Count > 0 && ReadRuns("plain", "x").Count > 0 && ReadRuns("boot", "x").Count > 0
+        );
         Assert.Empty(ReadRuns("shared"));
         await UntilAsync("the boot can go on without the cluster", () => systemd.Available > 0);
 
         occupant.Stop();
         await Scheduler.UntilReadyAsync();
         var first = ReadRuns("plain", "x")[0];
-var boot = ReadRuns("boot", "x")[0];
+        var boot = ReadRuns("boot", "x")[0];
         await UntilOutputAsync(first, "v1\n");
         await UntilOutputAsync(boot, "begun\n");
         await UntilAsync("the once line runs", () => ReadRuns("shared").Count > 0);
@@ -45,11 +56,15 @@ var boot = ReadRuns("boot", "x")[0];
         await UntilAsync("the edited line runs", () => ReadRuns("plain", "x v2").Count > 0);
         var plain = first.Split('.')[0];
         Assert.StartsWith($"{plain}.", ReadRuns("plain", "x v2")[0]);
-        await UntilAsync("doctor names the line", async () => $"{await RunCliAsync("doctor")}".Contains($"{GetCrontabPath("x")}:8", StringComparison.Ordinal));
+        await UntilAsync("doctor names the line", async () =>
+            $"{await RunCliAsync("doctor")}".Contains($"{GetCrontabPath("x")}:8", StringComparison.Ordinal)
+        );
         await File.WriteAllTextAsync(Path.Combine(folder, "gate"), "");
         await UntilOutputAsync(boot, "begun\nended\n");
-        await UntilAsync("it succeeds",
-            async () => $"{JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/executions/{boot}"))!["outcome"]}" == "Succeeded");
+        await UntilAsync("it succeeds", async () =>
+            $"{JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/executions/{boot}"))!["outcome"]}"
+            == "Succeeded"
+        );
         Assert.Contains(plain, (await RunCliAsync("job pause plain")).Error, StringComparison.Ordinal);
         Assert.Contains("shared-", (await RunCliAsync("job history shared")).Out, StringComparison.Ordinal);
         await AssertDataIsPrivateAsync();
@@ -62,12 +77,22 @@ var boot = ReadRuns("boot", "x")[0];
         await UntilAsync("the linked executor runs the once line", () => ReadRuns("shared", "x v2").Count > 0);
 
         // The watched jobs already exist in the cluster, and the restore applies their pauses from the backup.
-        foreach (var command in new[] { $"job pause {plain}", $"backup create {folder}/backup", $"job resume {plain}", $"backup restore {folder}/backup" })
+        foreach (
+            var command in new[]
+            {
+                $"job pause {plain}",
+                $"backup create {folder}/backup",
+                $"job resume {plain}",
+                $"backup restore {folder}/backup",
+            }
+        )
             TestMachine.AssertSucceeded(await RunCliAsync(command));
         Assert.NotNull(JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/jobs/{plain}"))!["paused"]);
 
-        foreach (var node in new[] { x, Scheduler }) Assert.Equal(0, await node.TerminateAsync());
-        // The cluster's host also stops when the node retries its startup. Reporting that would make systemd stop the service.
+        foreach (var node in new[] { x, Scheduler })
+            Assert.Equal(0, await node.TerminateAsync());
+        // The cluster's host also stops when the node retries its startup. Reporting that would make systemd stop the
+        // service.
         Assert.Equal(["READY=1"], ReadSystemdNotifications().Distinct());
         Assert.Single(ReadRuns("boot", "x"));
         Assert.Distinct(ReadRuns(""));
@@ -75,30 +100,56 @@ var boot = ReadRuns("boot", "x")[0];
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in nodes) await node.DisposeAsync();
+        foreach (var node in nodes)
+            await node.DisposeAsync();
         systemd.Dispose();
         await Folders.DeleteAsync(folder);
     }
 
     private async Task AssertDataIsPrivateAsync()
     {
-        var open = await new Command("find", Path.Combine(folder, "a"), Path.Combine(folder, "x"), "-perm", "/077", "!", "-type", "s").RunAsync();
+        var open = await new Command(
+            "find",
+            Path.Combine(folder, "a"),
+            Path.Combine(folder, "x"),
+            "-perm",
+            "/077",
+            "!",
+            "-type",
+            "s"
+        ).RunAsync();
         Assert.True(open.CombinedOutput.Length == 0, $"Other users can open:\n{open.CombinedOutput}");
-        if (Environment.IsPrivilegedProcess) Assert.All([Scheduler.Log, (await RunCliAsync("doctor")).Out], text => Assert.Contains("'dcrond init'", text));
+        if (Environment.IsPrivilegedProcess)
+            Assert.All([Scheduler.Log, (await RunCliAsync("doctor")).Out], text =>
+                Assert.Contains("'dcrond init'", text)
+            );
     }
 
     private IEnumerable<string> ReadSystemdNotifications()
     {
         var buffer = new byte[256];
-        while (systemd.Available > 0) yield return Encoding.UTF8.GetString(buffer, 0, systemd.Receive(buffer));
+        while (systemd.Available > 0)
+            yield return Encoding.UTF8.GetString(buffer, 0, systemd.Receive(buffer));
     }
 
     private TestNode StartNode(string name, int port, int httpPort, string conf, params string[] settings)
     {
         DeployCrontab(name, "v1");
         string[] all = [$"dcron.crontabs.system={GetCrontabPath(name)}", "dcron.executor.orphans=adopt", .. settings];
-        Dictionary<string, string> variables = nodes.Count > 0 ? [] : new() { ["NOTIFY_SOCKET"] = Path.Combine(folder, "a.notify") };
-        nodes.Add(TestNode.Start(TestNode.AsProcess, name, port, httpPort, Path.Combine(folder, name), all, variables, TestNode.ConfigPath(conf)));
+        Dictionary<string, string> variables =
+            nodes.Count > 0 ? [] : new() { ["NOTIFY_SOCKET"] = Path.Combine(folder, "a.notify") };
+        nodes.Add(
+            TestNode.Start(
+                TestNode.AsProcess,
+                name,
+                port,
+                httpPort,
+                Path.Combine(folder, name),
+                all,
+                variables,
+                TestNode.ConfigPath(conf)
+            )
+        );
         return nodes[^1];
     }
 
@@ -108,7 +159,9 @@ var boot = ReadRuns("boot", "x")[0];
     {
         var recordRun = $"{Environment.UserName} echo $DCRON_EXECUTION_ID $DCRON_NODE {version} >>{folder}/runs";
         var next = Path.Combine(folder, "next");
-        File.WriteAllText(next, $"""
+        File.WriteAllText(
+            next,
+            $"""
             MAILTO=""
             # dcron: name=plain
             @every 4s {recordRun}; echo {version}
@@ -117,8 +170,10 @@ var boot = ReadRuns("boot", "x")[0];
             # dcron: name=boot
             @reboot {recordRun}; echo begun; until [ -e {folder}/gate ]; do sleep 1; done; echo ended
             {more}
-            """);
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(next, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            """
+        );
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(next, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         Directory.CreateDirectory(Path.Combine(folder, $"{node}.d"));
         File.Move(next, GetCrontabPath(node), overwrite: true);
     }
@@ -126,20 +181,30 @@ var boot = ReadRuns("boot", "x")[0];
     /// <summary>The IDs of the executions that have started.</summary>
     /// <param name="detail">A node, a version, or both.</param>
     private List<string> ReadRuns(string job, string detail = "") =>
-    [
-        .. from line in File.Exists($"{folder}/runs") ? File.ReadAllLines($"{folder}/runs") : []
-           where line.StartsWith(job, StringComparison.Ordinal) && line.Contains($" {detail}", StringComparison.Ordinal)
-           select line.Split(' ')[0],
-    ];
+        [
+            .. from line in File.Exists($"{folder}/runs") ? File.ReadAllLines($"{folder}/runs") : []
+            where
+                line.StartsWith(job, StringComparison.Ordinal) && line.Contains($" {detail}", StringComparison.Ordinal)
+            select line.Split(' ')[0],
+        ];
 
-    private Task<CliRun> RunCliAsync(string line) => CliRun.RunAsync(
-        line.Split(' '), endpointVariable: Scheduler.Http.BaseAddress!.ToString(), change: terminal => terminal with { Clock = TimeProvider.System });
+    private Task<CliRun> RunCliAsync(string line) =>
+        CliRun.RunAsync(line.Split(' '), endpointVariable: Scheduler.Http.BaseAddress!.ToString(), change: terminal =>
+            terminal with
+            {
+                Clock = TimeProvider.System,
+            }
+        );
 
     private Task UntilOutputAsync(string execution, string output) =>
-        UntilAsync($"{execution} has printed '{output}'", async () => await Scheduler.Http.GetStringAsync($"/api/executions/{execution}/output") == output);
+        UntilAsync($"{execution} has printed '{output}'", async () =>
+            await Scheduler.Http.GetStringAsync($"/api/executions/{execution}/output") == output
+        );
 
     private Task UntilAsync(string what, Func<bool> condition) => UntilAsync(what, () => Task.FromResult(condition()));
 
     private Task UntilAsync(string what, Func<Task<bool>> condition) =>
-        Until.TrueAsync(what, condition, () => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}")));
+        Until.TrueAsync(what, condition, () =>
+            string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}"))
+        );
 }

@@ -3,7 +3,10 @@ using static Dcron.SystemTests.Manual.Transcript;
 
 namespace Dcron.SystemTests.Manual;
 
-/// <summary>Runs the commands of the Start pages unmodified, with the real programs, and compares their output with what the pages show.</summary>
+/// <summary>
+/// Runs the commands of the Start pages unmodified, with the real programs, and compares their output with what the
+/// pages show.
+/// </summary>
 public sealed class StartPagesSpec
 {
     private const string FirstJob = "docs/start/first-job.md";
@@ -39,9 +42,13 @@ public sealed class StartPagesSpec
         """;
 
     // Published programs are precompiled, so they start faster.
-    private static string Cli => Path.Combine(
-        Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published ? Path.Combine(published, "dcron") : AppContext.BaseDirectory,
-        "dcron.dll");
+    private static string Cli =>
+        Path.Combine(
+            Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published
+                ? Path.Combine(published, "dcron")
+                : AppContext.BaseDirectory,
+            "dcron.dll"
+        );
 
     [Fact]
     public void Every_code_block_is_run_or_marked_as_untestable()
@@ -49,7 +56,10 @@ public sealed class StartPagesSpec
         string[] tutorials = [FirstJob, FirstCluster, FromCron, FromDkron];
         string[] pages = [.. tutorials, Installation, "docs/start/concepts.md"];
 
-        Assert.Equal(pages.Order(StringComparer.Ordinal), Page.Files("docs/start", "*.md").Order(StringComparer.Ordinal));
+        Assert.Equal(
+            pages.Order(StringComparer.Ordinal),
+            Page.Files("docs/start", "*.md").Order(StringComparer.Ordinal)
+        );
         Assert.All(tutorials, page => Assert.NotEmpty(ReadSteps(page)));
     }
 
@@ -58,12 +68,17 @@ public sealed class StartPagesSpec
     [InlineData("```bash\ndcron job list\n```\n")]
     [InlineData("```console\ndcron job list\n```\n")]
     [InlineData("1. List the jobs:\n\n   ```sh\n   dcron job list\n   ```\n")]
-    public void A_block_that_would_not_be_run_is_rejected(string text) => Assert.NotNull(Record.Exception(() => ParseSteps(new Page("page.md", text))));
+    public void A_block_that_would_not_be_run_is_rejected(string text) =>
+        Assert.NotNull(Record.Exception(() => ParseSteps(new Page("page.md", text))));
 
     [Fact]
     public void Output_comparison_ignores_times_and_standby_names_but_not_words()
     {
-        var step = new Step("page.md", "dcron cluster status", ["scheduler  n2, term 2 since 2026-12-26T12:00:21.146Z"]);
+        var step = new Step(
+            "page.md",
+            "dcron cluster status",
+            ["scheduler  n2, term 2 since 2026-12-26T12:00:21.146Z"]
+        );
 
         Assert.Empty(step.MissingFrom("nodes 2 of 2 up\nscheduler n3, term 3 since 2027-01-02T03:04:05Z\n"));
         Assert.Equal(step.Shown, step.MissingFrom("scheduler  n1, term 2 since 2026-12-26T12:00:21.146Z\n"));
@@ -74,19 +89,28 @@ public sealed class StartPagesSpec
     public Task The_first_job_and_both_migrations_work_as_shown()
     {
         var readme = Page.Load("README.md");
-        var ofReadme = readme.Blocks.Where(block => block.Language == "console").SelectMany(block => ParseSteps(readme, block.Language, block.Text)).ToList();
+        var ofReadme = readme
+            .Blocks.Where(block => block.Language == "console")
+            .SelectMany(block => ParseSteps(readme, block.Language, block.Text))
+            .ToList();
         Assert.NotEmpty(ofReadme);
 
-        return RunAsync(
-        [
-            Setup(StartDkron), .. ReadSteps(FirstJob), .. ofReadme,
-            Setup(CreateCrontab), .. ReadSteps(FromCron), Setup("cmp ~/crontab crontab.saved"),
-            Setup(CreateDkronJobs), .. ReadSteps(FromDkron), Setup("""curl -fsS http://dkron:8080/v1/jobs/backup | grep '"disabled":true'"""),
+        return RunAsync([
+            Setup(StartDkron),
+            .. ReadSteps(FirstJob),
+            .. ofReadme,
+            Setup(CreateCrontab),
+            .. ReadSteps(FromCron),
+            Setup("cmp ~/crontab crontab.saved"),
+            Setup(CreateDkronJobs),
+            .. ReadSteps(FromDkron),
+            Setup("""curl -fsS http://dkron:8080/v1/jobs/backup | grep '"disabled":true'"""),
         ]);
     }
 
     [Fact]
-    public Task The_first_cluster_fails_over_as_shown() => RunAsync([Setup("etcd --version"), .. ReadSteps(FirstCluster)]);
+    public Task The_first_cluster_fails_over_as_shown() =>
+        RunAsync([Setup("etcd --version"), .. ReadSteps(FirstCluster)]);
 
     private static IReadOnlyList<Step> ReadSteps(string page) => ParseSteps(Page.Load(page));
 
@@ -94,24 +118,34 @@ public sealed class StartPagesSpec
 
     private static async Task RunAsync(IReadOnlyList<Step> steps)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "The pages run in namespaces, which needs root on Linux.");
+        Assert.SkipUnless(
+            OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess,
+            "The pages run in namespaces, which needs root on Linux."
+        );
         var home = Directory.CreateTempSubdirectory("dcron-start-").FullName;
         try
         {
             // "bash -e" alone would miss a failure on the left of "&&".
             var script = Path.Combine(home, "steps.sh");
-            await File.WriteAllLinesAsync(script, steps.Select(step => $"{step.Commands}\ntest $? = 0\necho '{StepSeparator}'"));
+            await File.WriteAllLinesAsync(
+                script,
+                steps.Select(step => $"{step.Commands}\ntest $? = 0\necho '{StepSeparator}'")
+            );
             var machine = Repository.PathOf("tests/Dcron.System.Tests/Manual/tutorial-machine.sh");
             var ended = await new Command("bash", machine, TestNode.Program, Cli, script) { Folder = home }.RunAsync();
 
             var outputs = ended.CombinedOutput.Split(StepSeparator + "\n");
             var session = string.Concat(steps.Zip(outputs, (step, output) => $"$ {step.Commands}\n{output}"));
             TestContext.Current.TestOutputHelper?.WriteLine(session);
-            Assert.True(ended.ExitCode == 0 && outputs.Length == steps.Count + 1, $"The last of these steps ended with {ended.ExitCode}:\n{session}");
+            Assert.True(
+                ended.ExitCode == 0 && outputs.Length == steps.Count + 1,
+                $"The last of these steps ended with {ended.ExitCode}:\n{session}"
+            );
             Page.AssertNone(
                 from each in steps.Zip(outputs, (step, output) => (Step: step, Output: output))
                 from line in each.Step.MissingFrom(each.Output)
-                select $"{each.Step.Page} shows '{line}', but '{each.Step.Commands}' printed:\n{each.Output}");
+                select $"{each.Step.Page} shows '{line}', but '{each.Step.Commands}' printed:\n{each.Output}"
+            );
         }
         catch
         {

@@ -4,7 +4,10 @@ using Dcron.Core.Documents;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>Generates seeded job documents of nearly 1 MiB, the request size limit. Every text field is at its limit. The collections cannot all be full at once, so each job fills them in a different order.</summary>
+/// <summary>
+/// Generates seeded job documents of nearly 1 MiB, the request size limit. Every text field is at its limit. The
+/// collections cannot all be full at once, so each job fills them in a different order.
+/// </summary>
 /// <param name="url">The address that HTTP jobs call.</param>
 internal sealed class LargeJobs(int seed, Uri url)
 {
@@ -26,16 +29,18 @@ internal sealed class LargeJobs(int seed, Uri url)
         return prefix + new string(letter, count) + new string('x', rest);
     }
 
-    public static string ToJson(JsonNode document) => document.ToJsonString(new() { Encoder = JobDocument.WriterOptions.Encoder });
+    public static string ToJson(JsonNode document) =>
+        document.ToJsonString(new() { Encoder = JobDocument.WriterOptions.Encoder });
 
-    private static string[] GetCollectionNames(string kind) => kind switch
-    {
-        "shell" => ["labels", "foreign", "inputs", "environment"],
-        "arguments" => ["labels", "arguments", "inputs"],
-        "http" => ["labels", "headers"],
-        "foreign" => ["labels", "config"],
-        _ => ["labels", "foreign"],
-    };
+    private static string[] GetCollectionNames(string kind) =>
+        kind switch
+        {
+            "shell" => ["labels", "foreign", "inputs", "environment"],
+            "arguments" => ["labels", "arguments", "inputs"],
+            "http" => ["labels", "headers"],
+            "foreign" => ["labels", "config"],
+            _ => ["labels", "foreign"],
+        };
 
     private JsonObject CreateDocument(string kind, string first)
     {
@@ -56,38 +61,63 @@ internal sealed class LargeJobs(int seed, Uri url)
             foreach (var (key, value) in CreateItems(name))
             {
                 var bytes = GetJsonSize(value) + Encoding.UTF8.GetByteCount(key ?? "") + 4;
-                if (bytes > room) break;
+                if (bytes > room)
+                    break;
                 room -= bytes;
-                if (key is null) (parent[name] ??= new JsonArray()).AsArray().Add(value);
-                else (parent[name] ??= new JsonObject())[key] = value;
+                if (key is null)
+                    (parent[name] ??= new JsonArray()).AsArray().Add(value);
+                else
+                    (parent[name] ??= new JsonObject())[key] = value;
             }
         }
 
         return document;
     }
 
-    private JsonObject CreateWork(string kind) => kind switch
-    {
-        "shell" => new() { ["kind"] = kind, ["command"] = CreateText(64 * 1024, "true #"), ["stdin"] = CreateText(256 * 1024) },
-        "arguments" => new() { ["kind"] = "shell", ["arguments"] = new JsonArray("true") },
-        "http" => new() { ["kind"] = kind, ["method"] = "POST", ["url"] = $"{url}none".PadRight(8192, 'x'), ["body"] = CreateText(256 * 1024) },
-        "foreign" => new() { ["kind"] = kind, ["executor"] = CreateText(64), ["reason"] = CreateText(64 * 1024) },
-        _ => new() { ["kind"] = kind },
-    };
+    private JsonObject CreateWork(string kind) =>
+        kind switch
+        {
+            "shell" => new()
+            {
+                ["kind"] = kind,
+                ["command"] = CreateText(64 * 1024, "true #"),
+                ["stdin"] = CreateText(256 * 1024),
+            },
+            "arguments" => new() { ["kind"] = "shell", ["arguments"] = new JsonArray("true") },
+            "http" => new()
+            {
+                ["kind"] = kind,
+                ["method"] = "POST",
+                ["url"] = $"{url}none".PadRight(8192, 'x'),
+                ["body"] = CreateText(256 * 1024),
+            },
+            "foreign" => new()
+            {
+                ["kind"] = kind,
+                ["executor"] = CreateText(64),
+                ["reason"] = CreateText(64 * 1024),
+            },
+            _ => new() { ["kind"] = kind },
+        };
 
-    private IEnumerable<(string? Key, JsonNode Value)> CreateItems(string collection) => collection switch
-    {
-        "labels" => CreateMembers(200, 128, 16 * 1024),
-        "foreign" => CreateMembers(20, 128, 512 * 1024),
-        "environment" => CreateMembers(200, 256, 32 * 1024),
-        "config" => CreateMembers(200, 256, 256 * 1024),
-        "headers" => Enumerable.Range(0, 100).Select(i => ((string?)$"h{i}".PadRight(128, 'x'), (JsonNode)new string('x', 8192))),
-        "arguments" => Enumerable.Range(0, 999).Select(_ => ((string?)null, (JsonNode)CreateText(64 * 1024))),
-        _ => Enumerable.Range(0, 20).Select(i => ((string?)null, CreateInput(i))),
-    };
+    private IEnumerable<(string? Key, JsonNode Value)> CreateItems(string collection) =>
+        collection switch
+        {
+            "labels" => CreateMembers(200, 128, 16 * 1024),
+            "foreign" => CreateMembers(20, 128, 512 * 1024),
+            "environment" => CreateMembers(200, 256, 32 * 1024),
+            "config" => CreateMembers(200, 256, 256 * 1024),
+            "headers" => Enumerable
+                .Range(0, 100)
+                .Select(i => ((string?)$"h{i}".PadRight(128, 'x'), (JsonNode)new string('x', 8192))),
+            "arguments" => Enumerable.Range(0, 999).Select(_ => ((string?)null, (JsonNode)CreateText(64 * 1024))),
+            _ => Enumerable.Range(0, 20).Select(i => ((string?)null, CreateInput(i))),
+        };
 
     private IEnumerable<(string? Key, JsonNode Value)> CreateMembers(int count, int keyBytes, int valueBytes) =>
-        Enumerable.Range(0, count).Select(i => ((string?)$"k{i}".PadRight(keyBytes, 'x'), (JsonNode)CreateText(valueBytes)));
+        Enumerable
+            .Range(0, count)
+            .Select(i => ((string?)$"k{i}".PadRight(keyBytes, 'x'), (JsonNode)CreateText(valueBytes)));
 
     private JsonNode CreateInput(int number)
     {

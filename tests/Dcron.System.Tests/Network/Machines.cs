@@ -12,10 +12,14 @@ internal sealed record Machine(string Name, string Address, string NetworkNamesp
     public string DataDir => Path.Combine(Home, "data");
 
     /// <summary>The command prefix that runs a program on this machine.</summary>
-    public string[] CommandPrefix => ["ip", "netns", "exec", NetworkNamespace, "env", $"HOME={Home}", $"XDG_CONFIG_HOME={Home}"];
+    public string[] CommandPrefix =>
+        ["ip", "netns", "exec", NetworkNamespace, "env", $"HOME={Home}", $"XDG_CONFIG_HOME={Home}"];
 }
 
-/// <summary>Simulated machines on one network bridge. Needs root. The bridge has its own namespace, because Chromium aborts the requests of concurrent UI tests whenever an address of the host changes.</summary>
+/// <summary>
+/// Simulated machines on one network bridge. Needs root. The bridge has its own namespace, because Chromium aborts the
+/// requests of concurrent UI tests whenever an address of the host changes.
+/// </summary>
 internal sealed partial class Machines : IAsyncDisposable
 {
     // Part of the range that is reserved for network tests.
@@ -28,14 +32,27 @@ internal sealed partial class Machines : IAsyncDisposable
 
     public async Task<Machine> AddAsync(string name)
     {
-        if (all.Count == 0) await IpAsync($"netns add {bridge}", $"-n {bridge} link add br0 up type bridge", $"-n {bridge} addr add {Subnet}.254/24 dev br0");
+        if (all.Count == 0)
+            await IpAsync(
+                $"netns add {bridge}",
+                $"-n {bridge} link add br0 up type bridge",
+                $"-n {bridge} addr add {Subnet}.254/24 dev br0"
+            );
         var space = $"{bridge}-{all.Count + 1}";
-        var machine = new Machine(name, $"{Subnet}.{all.Count + 1}", space, Directory.CreateDirectory(Path.Combine(Folder, name)).FullName);
+        var machine = new Machine(
+            name,
+            $"{Subnet}.{all.Count + 1}",
+            space,
+            Directory.CreateDirectory(Path.Combine(Folder, name)).FullName
+        );
         await IpAsync($"netns add {space}");
         all.Add(machine);
         await IpAsync(
             $"-n {bridge} link add {space} up master br0 type veth peer name eth0 netns {space}",
-            $"-n {space} addr add {machine.Address}/24 dev eth0", $"-n {space} link set eth0 up", $"-n {space} link set lo up");
+            $"-n {space} addr add {machine.Address}/24 dev eth0",
+            $"-n {space} link set eth0 up",
+            $"-n {space} link set lo up"
+        );
         return machine;
     }
 
@@ -43,7 +60,12 @@ internal sealed partial class Machines : IAsyncDisposable
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext request, CancellationToken cancel)
     {
         // A socket belongs to the namespace of the thread that creates it. A long-running task gets a dedicated thread.
-        var socket = await Task.Factory.StartNew(CreateSocket, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var socket = await Task.Factory.StartNew(
+            CreateSocket,
+            cancel,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
         try
         {
             await socket.ConnectAsync(IPAddress.Parse(request.DnsEndPoint.Host), request.DnsEndPoint.Port, cancel);
@@ -58,11 +80,12 @@ internal sealed partial class Machines : IAsyncDisposable
 
     /// <summary>Kills every process on the machine with SIGKILL.</summary>
     public static Task KillAsync(Machine machine) => Until.TrueAsync($"nothing runs on {machine.Name}", async () =>
-    {
-        var processes = (await ProgramRun.RunAsync(["ip", "netns", "pids", machine.NetworkNamespace])).OutLines;
-        if (processes.Length > 0) await ProgramRun.RunAsync(["kill", "-KILL", .. processes]);
-        return processes.Length == 0;
-    });
+        {
+            var processes = (await ProgramRun.RunAsync(["ip", "netns", "pids", machine.NetworkNamespace])).OutLines;
+            if (processes.Length > 0)
+                await ProgramRun.RunAsync(["kill", "-KILL", .. processes]);
+            return processes.Length == 0;
+        });
 
     public async ValueTask DisposeAsync()
     {
@@ -72,7 +95,8 @@ internal sealed partial class Machines : IAsyncDisposable
             await IpAsync($"netns del {machine.NetworkNamespace}");
         }
 
-        if (all.Count > 0) await IpAsync($"netns del {bridge}");
+        if (all.Count > 0)
+            await IpAsync($"netns del {bridge}");
         await Folders.DeleteAsync(Folder);
     }
 

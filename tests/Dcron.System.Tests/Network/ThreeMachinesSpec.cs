@@ -5,7 +5,9 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>Three machines that share only a network, and form a cluster on managed etcd through init, invite and join.</summary>
+/// <summary>
+/// Three machines that share only a network, and form a cluster on managed etcd through init, invite and join.
+/// </summary>
 [Trait("tier", "release")]
 public sealed class ThreeMachinesSpec : IAsyncDisposable
 {
@@ -34,7 +36,8 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in nodes.Values) await node.DisposeAsync();
+        foreach (var node in nodes.Values)
+            await node.DisposeAsync();
         await network.DisposeAsync();
     }
 
@@ -46,14 +49,23 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
         await StartNode(first).UntilReadyAsync();
         foreach (var next in all[1..])
         {
-            var line = await RunAsync(first, Path.Combine(AppContext.BaseDirectory, "dcron.dll"), "node", "invite", "--roles", "scheduler,executor,api");
+            var line = await RunAsync(
+                first,
+                Path.Combine(AppContext.BaseDirectory, "dcron.dll"),
+                "node",
+                "invite",
+                "--roles",
+                "scheduler,executor,api"
+            );
             await SetUpNodeAsync(next, [.. line.SkipWhile(word => word != "dcrond").Skip(1).Take(3)]);
             StartNode(next);
         }
 
         await UntilAllUpAsync();
         await nodes[all[2]].PutJobAsync(RunFile.Job, Runs.CreateJobDocument("* * * * * *"));
-        await UntilAsync("the store survives a loss", () => Logs().Contains("The store has 3 voting members", StringComparison.Ordinal));
+        await UntilAsync("the store survives a loss", () =>
+            Logs().Contains("The store has 3 voting members", StringComparison.Ordinal)
+        );
         await UntilAsync("three runs", () => Runs.Read().Count >= 3);
     }
 
@@ -63,12 +75,19 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
         await Machines.KillAsync(victim);
         var killed = Now;
 
-        await UntilAsync("a run that was not armed before the kill", () => Runs.Read().Any(run => run.Due > killed + ThreeNodes.BeyondArmAhead));
+        await UntilAsync("a run that was not armed before the kill", () =>
+            Runs.Read().Any(run => run.Due > killed + ThreeNodes.BeyondArmAhead)
+        );
         Assert.NotEqual(victim.Name, await GetSchedulerNameAsync(survivor));
 
         // Only attempts that the killed node may just have started do not run elsewhere. They are recorded as lost.
         var unrun = await Runs.FindMissingRunsAsync(nodes[survivor], Logs);
-        Assert.All(unrun, due => Assert.Equal(("Lost", victim.Name), (due.GetProperty("outcome").GetString(), due.GetProperty("node").GetString())));
+        Assert.All(unrun, due =>
+            Assert.Equal(
+                ("Lost", victim.Name),
+                (due.GetProperty("outcome").GetString(), due.GetProperty("node").GetString())
+            )
+        );
         Assert.DoesNotMatch(RejectionPattern, Logs());
     }
 
@@ -76,12 +95,14 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
     private async Task StartColdAsync(Machine[] all)
     {
         await Task.WhenAll(all.Select(Machines.KillAsync));
-        foreach (var node in nodes.Values) await node.DisposeAsync();
+        foreach (var node in nodes.Values)
+            await node.DisposeAsync();
         var clock = new ShiftedClock(Path.Combine(network.Folder, "clock"));
         clockOffset = LongDowntime;
         var back = clock.SetOffset(clockOffset);
 
-        foreach (var machine in all) StartNode(machine, clock.Environment.Select(variable => $"{variable.Key}={variable.Value}"));
+        foreach (var machine in all)
+            StartNode(machine, clock.Environment.Select(variable => $"{variable.Key}={variable.Value}"));
 
         await UntilAllUpAsync();
         await UntilAsync("the job runs again", () => Runs.Read().Count(run => run.Due > back) >= 2);
@@ -93,10 +114,16 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
     {
         // Validate with the nodes' clock, so that a certificate that was not renewed is rejected.
         var tls = new SocketsHttpHandler { UseProxy = false, ConnectCallback = network.ConnectAsync };
-        tls.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => Chains.ValidateByFingerprint((X509Certificate2)shown!, token!.Fingerprint!, [], Now) is null;
+        tls.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) =>
+            Chains.ValidateByFingerprint((X509Certificate2)shown!, token!.Fingerprint!, [], Now) is null;
         var http = new HttpClient(tls) { BaseAddress = new Uri($"https://{machine.Address}:8080") };
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token!.Text);
-        return nodes[machine] = TestNode.StartFromNodeConf(machine.Name, machine.DataDir, http, [.. machine.CommandPrefix, .. variables]);
+        return nodes[machine] = TestNode.StartFromNodeConf(
+            machine.Name,
+            machine.DataDir,
+            http,
+            [.. machine.CommandPrefix, .. variables]
+        );
     }
 
     private async Task UntilAllUpAsync()
@@ -104,20 +131,37 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
         foreach (var node in nodes.Values)
         {
             await node.UntilReadyAsync();
-            await Until.TrueAsync($"{node.Name} sees all three", async () =>
-                (await node.GetAsync("/api/cluster")).GetProperty("members").EnumerateArray().Count(m => m.GetProperty("status").ValueEquals("up")) == 3, Logs);
+            await Until.TrueAsync(
+                $"{node.Name} sees all three",
+                async () =>
+                    (await node.GetAsync("/api/cluster"))
+                        .GetProperty("members")
+                        .EnumerateArray()
+                        .Count(m => m.GetProperty("status").ValueEquals("up")) == 3,
+                Logs
+            );
         }
     }
 
     private async Task<string?> GetSchedulerNameAsync(Machine asked) =>
         (await nodes[asked].GetAsync("/api/cluster")).GetProperty("scheduler").GetProperty("node").GetString();
 
-    private Task<string[]> SetUpNodeAsync(Machine machine, params string[] verb) => RunAsync(
-        machine,
-        [
-            TestNode.Program, .. verb, "--data-dir", machine.DataDir,
-            "--set", $"dcron.node.name={machine.Name}", "--set", ThreeNodes.ShortArmAheadSetting, "--set", TestNode.ToleratesPauses,
-        ]);
+    private Task<string[]> SetUpNodeAsync(Machine machine, params string[] verb) =>
+        RunAsync(
+            machine,
+            [
+                TestNode.Program,
+                .. verb,
+                "--data-dir",
+                machine.DataDir,
+                "--set",
+                $"dcron.node.name={machine.Name}",
+                "--set",
+                ThreeNodes.ShortArmAheadSetting,
+                "--set",
+                TestNode.ToleratesPauses,
+            ]
+        );
 
     /// <summary>Runs a .NET program on the machine, and returns its output as words.</summary>
     private async Task<string[]> RunAsync(Machine machine, params string[] program)

@@ -16,15 +16,36 @@ internal sealed class Sandbox : IAsyncDisposable
     public Sandbox(string fill, string[] environment, params string[] program)
     {
         // These settings make short-lived programs cheaper: see tune_runtime in build.sh.
-        commandPrefix = ["chroot", ".", "/usr/bin/env", "-i", .. environment, "DOTNET_TieredPGO=0", "DOTNET_EnableWriteXorExecute=0"];
-        InitProcess = new Command("bash", [Repository.PathOf("tests/Dcron.System.Tests/Packages/sandbox.sh"), scratch.Folder, fill, .. commandPrefix, .. program]).Start();
+        commandPrefix =
+        [
+            "chroot",
+            ".",
+            "/usr/bin/env",
+            "-i",
+            .. environment,
+            "DOTNET_TieredPGO=0",
+            "DOTNET_EnableWriteXorExecute=0",
+        ];
+        InitProcess = new Command(
+            "bash",
+            [
+                Repository.PathOf("tests/Dcron.System.Tests/Packages/sandbox.sh"),
+                scratch.Folder,
+                fill,
+                .. commandPrefix,
+                .. program,
+            ]
+        ).Start();
     }
 
     /// <summary>The sandbox's process 1, with its output and exit code.</summary>
     public RunningCommand InitProcess { get; }
 
-    public static void SkipUnlessPossible() => Assert.SkipUnless(
-        Environment.IsPrivilegedProcess && File.Exists("/usr/bin/apt-get"), "Packages are installed in namespaces, which takes root on Debian or Ubuntu.");
+    public static void SkipUnlessPossible() =>
+        Assert.SkipUnless(
+            Environment.IsPrivilegedProcess && File.Exists("/usr/bin/apt-get"),
+            "Packages are installed in namespaces, which takes root on Debian or Ubuntu."
+        );
 
     /// <summary>Runs shell lines in the sandbox, and fails the test if one of them fails.</summary>
     /// <returns>Output and errors as a terminal would show them.</returns>
@@ -32,7 +53,10 @@ internal sealed class Sandbox : IAsyncDisposable
 
     public Task<string> RunFailingScriptAsync(string lines) => RunAsync(lines, succeeds: false);
 
-    public async Task UntilAsync(string lines) => await Until.SeenAsync($"'{lines}'", (await CreateShellCommandAsync(lines)).RunAsync, ended => ended.ExitCode == 0);
+    public async Task UntilAsync(string lines) =>
+        await Until.SeenAsync($"'{lines}'", (await CreateShellCommandAsync(lines)).RunAsync, ended =>
+            ended.ExitCode == 0
+        );
 
     public async Task<ProcessResult> StopAsync(string signal)
     {
@@ -42,7 +66,8 @@ internal sealed class Sandbox : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (!InitProcess.HasEnded) await StopAsync("KILL");
+        if (!InitProcess.HasEnded)
+            await StopAsync("KILL");
         await InitProcess.DisposeAsync();
         scratch.Dispose();
     }
@@ -56,15 +81,29 @@ internal sealed class Sandbox : IAsyncDisposable
     }
 
     // The host name check ensures that a script meant for the sandbox never runs on the test machine.
-    private async Task<Command> CreateShellCommandAsync(string lines) => new("nsenter",
-    [
-        "--target", await GetInitPidAsync(), "--mount", "--pid", "--net", "--uts", "--ipc", "/usr/sbin/chroot", .. commandPrefix[1..],
-        "bash", "-ec", $"exec 2>&1; grep -qx sandbox /etc/hostname\n{lines}",
-    ]);
+    private async Task<Command> CreateShellCommandAsync(string lines) =>
+        new(
+            "nsenter",
+            [
+                "--target",
+                await GetInitPidAsync(),
+                "--mount",
+                "--pid",
+                "--net",
+                "--uts",
+                "--ipc",
+                "/usr/sbin/chroot",
+                .. commandPrefix[1..],
+                "bash",
+                "-ec",
+                $"exec 2>&1; grep -qx sandbox /etc/hostname\n{lines}",
+            ]
+        );
 
     private async Task<string> GetInitPidAsync()
     {
-        if (initPid is not null) return initPid;
+        if (initPid is not null)
+            return initPid;
         await InitProcess.WaitForOutputAsync(StartedMarker);
         return initPid = InitProcess.CombinedOutput.Split(StartedMarker)[1].Split('\n')[0];
     }

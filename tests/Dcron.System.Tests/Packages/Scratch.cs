@@ -6,17 +6,20 @@ internal sealed class Scratch(bool inMemory = false) : IDisposable
 {
     private const string SharedMemoryPath = "/dev/shm";
 
-    public string Folder { get; } = inMemory && CanUseSharedMemory
-        ? Directory.CreateDirectory($"{SharedMemoryPath}/dcron-packages-{Guid.NewGuid():N}").FullName
-        : Directory.CreateTempSubdirectory("dcron-packages-").FullName;
+    public string Folder { get; } =
+        inMemory && CanUseSharedMemory
+            ? Directory.CreateDirectory($"{SharedMemoryPath}/dcron-packages-{Guid.NewGuid():N}").FullName
+            : Directory.CreateTempSubdirectory("dcron-packages-").FullName;
 
     private static bool CanUseSharedMemory
     {
         get
         {
-            if (!OperatingSystem.IsLinux()) return false;
+            if (!OperatingSystem.IsLinux())
+                return false;
             var mount = File.ReadLines("/proc/mounts").LastOrDefault(line => line.Split(' ')[1] == SharedMemoryPath);
-            if (mount is null || mount.Contains("noexec", StringComparison.Ordinal)) return false;
+            if (mount is null || mount.Contains("noexec", StringComparison.Ordinal))
+                return false;
             return new DriveInfo(SharedMemoryPath).AvailableFreeSpace > 8L << 30;
         }
     }

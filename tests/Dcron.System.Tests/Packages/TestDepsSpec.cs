@@ -3,7 +3,9 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages;
 
-/// <summary>Runs test-deps.sh with a PATH of stubs that only record their calls, so it cannot install or change anything.</summary>
+/// <summary>
+/// Runs test-deps.sh with a PATH of stubs that only record their calls, so it cannot install or change anything.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class TestDepsSpec : IDisposable
 {
@@ -12,7 +14,8 @@ public sealed class TestDepsSpec : IDisposable
     public void Dispose() => scratch.Dispose();
 
     [Fact]
-    public async Task Installs_nothing_for_a_project_that_needs_nothing() => Assert.Empty(await RecordCallsAsync("Core", installExitCode: 0));
+    public async Task Installs_nothing_for_a_project_that_needs_nothing() =>
+        Assert.Empty(await RecordCallsAsync("Core", installExitCode: 0));
 
     [Theory]
     [InlineData(0)]
@@ -25,20 +28,28 @@ public sealed class TestDepsSpec : IDisposable
         Assert.EndsWith("--no-install-recommends etcd-server etcd-client", install, StringComparison.Ordinal);
         Assert.Equal(
             ["sudo rm -f /etc/postgresql-common/createcluster.d/dcron-tests.conf", "sudo rm -f /usr/sbin/policy-rc.d"],
-            calls.SkipWhile(call => call != install).Skip(1));
+            calls.SkipWhile(call => call != install).Skip(1)
+        );
     }
 
     private async Task<string[]> RecordCallsAsync(string project, int installExitCode)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
         var bin = Directory.CreateDirectory(scratch.PathOf("bin")).FullName;
-var calls = scratch.PathOf("calls");
+        var calls = scratch.PathOf("calls");
         await File.WriteAllTextAsync(calls, "", TestContext.Current.CancellationToken);
-        var record = $"echo \"${{0##*/}} $*\" >>\"$CALLS\"; case \"$*\" in *'apt-get install'*) exit {installExitCode};; esac";
+        var record =
+            $"echo \"${{0##*/}} $*\" >>\"$CALLS\"; case \"$*\" in *'apt-get install'*) exit {installExitCode};; esac";
         // grep succeeds, as it does for the policy file that the script has written.
-        foreach (var (name, body) in new[] { ("id", "echo 1000"), ("grep", "exit 0"), ("sudo", record), ("apt-get", record) })
+        foreach (
+            var (name, body) in new[] { ("id", "echo 1000"), ("grep", "exit 0"), ("sudo", record), ("apt-get", record) }
+        )
         {
-            await File.WriteAllTextAsync(Path.Combine(bin, name), $"#!/bin/sh\n{body}\n", TestContext.Current.CancellationToken);
+            await File.WriteAllTextAsync(
+                Path.Combine(bin, name),
+                $"#!/bin/sh\n{body}\n",
+                TestContext.Current.CancellationToken
+            );
             File.SetUnixFileMode(Path.Combine(bin, name), UnixFileMode.UserRead | UnixFileMode.UserExecute);
         }
 

@@ -21,14 +21,22 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     public async Task Both_failed_branches_are_repaired_in_two_clicks_from_an_execution()
     {
         var due = (await RunFailingWorkflowAsync("sales", times: 1))[0];
-        await using var page = await ui.OpenAsync($"executions/sales-rates.{due}", width: 390, node: ui.Cluster.Nodes[1]);
+        await using var page = await ui.OpenAsync(
+            $"executions/sales-rates.{due}",
+            width: 390,
+            node: ui.Cluster.Nodes[1]
+        );
         var steps = page.Page.Locator(".chain-step");
         await Expect(page.Page.Locator(".cause h2")).ToHaveTextAsync("sales-rates failed: KeyError: 'CHF'");
-        await Expect(steps).ToContainTextAsync(["extract succeeded", "orders failed", "rates failed", "load did not run"]);
+        await Expect(steps)
+            .ToContainTextAsync(["extract succeeded", "orders failed", "rates failed", "load did not run"]);
         await Expect(steps.Last).ToContainTextAsync("depends on sales-orders and sales-rates");
         await Expect(page.Page.Locator(".flow li > svg path")).ToHaveCountAsync(4);
         var boxes = await Task.WhenAll((await steps.AllAsync()).Select(step => step.BoundingBoxAsync()));
-        Assert.True(boxes[0]!.Y < boxes[1]!.Y && boxes[1]!.Y == boxes[2]!.Y && boxes[2]!.Y < boxes[3]!.Y, "The branches are not side by side.");
+        Assert.True(
+            boxes[0]!.Y < boxes[1]!.Y && boxes[1]!.Y == boxes[2]!.Y && boxes[2]!.Y < boxes[3]!.Y,
+            "The branches are not side by side."
+        );
         await Expect(page.FindByRole(AriaRole.Button, "Rerun failed steps")).ToBeInViewportAsync();
         await page.AssertAllLayoutsAsync("execution-diamond");
 
@@ -38,16 +46,24 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         await Expect(page.Page.Locator(".chain-step.ok")).ToHaveCountAsync(4);
         await page.WaitForTextAsync("This run was already repaired.");
         await page.AssertAllLayoutsAsync("execution-repaired");
-        Assert.Equal(["load", "orders", "rates"], (await File.ReadAllLinesAsync(RunLogPath)).Select(line => line.Split(' ')[1]).Order());
+        Assert.Equal(
+            ["load", "orders", "rates"],
+            (await File.ReadAllLinesAsync(RunLogPath)).Select(line => line.Split(' ')[1]).Order()
+        );
 
         await page.FindByRole(AriaRole.Link, "Open the rerun").ClickAsync();
         await page.WaitForAddressAsync($"executions/sales-rates.{due}.r*");
-        await page.NavigateInAppAsync($"executions/sales-load.{due}", "Repaired by a rerun of sales-orders, sales-rates");
+        await page.NavigateInAppAsync(
+            $"executions/sales-load.{due}",
+            "Repaired by a rerun of sales-orders, sales-rates"
+        );
 
         await page.NavigateInAppAsync($"executions/sales-rates.{due}", "This run was already repaired.");
         await page.FindByRole(AriaRole.Button, "Run again").ClickAsync();
         await Expect(page.Page.GetByLabel("Use the original due time")).ToBeCheckedAsync();
-        await page.Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = "Run", Exact = true }).ClickAsync();
+        await page
+            .Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = "Run", Exact = true })
+            .ClickAsync();
         await page.WaitForAddressAsync($"executions/sales-rates.{due}.m*");
     }
 
@@ -56,7 +72,9 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     {
         await RunFailingWorkflowAsync("hint", times: 1);
         var report = await CliRun.RunAsync(["night", "1h", "--label", "team=hint"], "", $"{Node.Http.BaseAddress}");
-        var suggested = report.Out.Split('\n').Single(line => line.StartsWith("To rerun: dcron report ", StringComparison.Ordinal));
+        var suggested = report
+            .Out.Split('\n')
+            .Single(line => line.StartsWith("To rerun: dcron report ", StringComparison.Ordinal));
         await File.WriteAllTextAsync(FixMarkerPath, "");
 
         var options = suggested.Split(' ').SkipWhile(word => word != "--run-from");
@@ -72,7 +90,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         var due = (await RunFailingWorkflowAsync("fx", times: 1))[0];
         await using var page = await ui.OpenAsync($"executions/fx-rates.{due}", width: 390, node: ui.Cluster.Nodes[1]);
         var mark = page.FindByRole(AriaRole.Button, "Mark as succeeded");
-var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
+        var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
 
         await Expect(mark).ToBeInViewportAsync();
         await mark.ClickAsync();
@@ -83,7 +101,8 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
         await confirm.ClickAsync();
 
         await page.WaitForTextAsync("This run was marked as succeeded.");
-        await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["extract succeeded", "orders failed", "rates marked as", "load did not run"]);
+        await Expect(page.Page.Locator(".chain-step"))
+            .ToContainTextAsync(["extract succeeded", "orders failed", "rates marked as", "load did not run"]);
         await page.AssertAllLayoutsAsync("execution-marked");
 
         await page.NavigateInAppAsync("night?when=1h&label=team%3Dfx", "1 problem needs attention");
@@ -92,7 +111,8 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
         await confirm.ClickAsync();
 
         await page.WaitForTextAsync("Nothing needs attention");
-        await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync(["no orders today", "entered <b>CHF</b> manually"]);
+        await Expect(page.Page.Locator(".cause h2"))
+            .ToContainTextAsync(["no orders today", "entered <b>CHF</b> manually"]);
         await UntilReportedAsync("4 scheduled, 2 succeeded, 0 failed, 0 did not run, 2 marked as succeeded");
         await page.AssertAllLayoutsAsync("night-marked");
         Assert.Equal(["load"], (await File.ReadAllLinesAsync(RunLogPath)).Select(line => line.Split(' ')[1]));
@@ -109,7 +129,8 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
         var dueTimes = await RunFailingWorkflowAsync("stock", times: 3);
         await using (var page = await ui.OpenAsync("runs?job=stock-load"))
         {
-            await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["stock-extract", "stock-orders", "stock-rates", "stock-load"]);
+            await Expect(page.Page.Locator(".run-grid tbody th"))
+                .ToHaveTextAsync(["stock-extract", "stock-orders", "stock-rates", "stock-load"]);
             await Expect(page.Page.Locator(".run-grid td a")).ToHaveCountAsync(12);
             await page.AssertAllLayoutsAsync("run-grid");
             await page.Page.Locator(".run-grid a[aria-label^=stock-load][aria-label$='did not run']").Last.ClickAsync();
@@ -137,8 +158,17 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
     [Fact]
     public async Task A_phone_shows_the_causes_and_the_first_repair_on_the_first_screen()
     {
-        string[] causes = ["certificate has expired", "permission denied", "no route to host", "quota exceeded", "table is locked", "bad password"];
-        foreach (var (i, cause) in causes.Index()) await PutOneTimeJobAsync($"busy-{i}", $"echo 'ERROR: {cause}'; exit 1", "busy");
+        string[] causes =
+        [
+            "certificate has expired",
+            "permission denied",
+            "no route to host",
+            "quota exceeded",
+            "table is locked",
+            "bad password",
+        ];
+        foreach (var (i, cause) in causes.Index())
+            await PutOneTimeJobAsync($"busy-{i}", $"echo 'ERROR: {cause}'; exit 1", "busy");
         await RunFailingWorkflowAsync("busy", times: 1, failedBefore: causes.Length);
         await using var page = await ui.OpenAsync("night?when=1h&label=team%3Dbusy", width: 390);
         var lines = page.Page.Locator(".causes li");
@@ -164,14 +194,19 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
     {
         team = "shape";
         await PutJobAsync("shape-0", "exit 1", schedule: "@manually");
-        for (var i = 1; i < 7; i++) await PutJobAsync($"shape-{i}", "true", after: i == 3 ? ["shape-2", "shape-0"] : [$"shape-{i - 1}"]);
+        for (var i = 1; i < 7; i++)
+            await PutJobAsync($"shape-{i}", "true", after: i == 3 ? ["shape-2", "shape-0"] : [$"shape-{i - 1}"]);
         await PutJobAsync("shape-hub", "exit 1", schedule: "@manually");
-        for (var i = 0; i < 34; i++) await PutJobAsync($"shape-export-customer-{i}", "true", after: ["shape-hub"]);
+        for (var i = 0; i < 34; i++)
+            await PutJobAsync($"shape-export-customer-{i}", "true", after: ["shape-hub"]);
         await using var page = await ui.OpenAsync("not-found");
         foreach (var (job, steps) in new[] { ("shape-0", 7), ("shape-hub", 30) })
         {
             using var run = await Node.Http.PostAsync($"/api/jobs/{job}/run", null);
-            await page.NavigateInAppAsync("executions/" + run.Headers.Location!.ToString().Split('/')[^1], $"{job} failed");
+            await page.NavigateInAppAsync(
+                "executions/" + run.Headers.Location!.ToString().Split('/')[^1],
+                $"{job} failed"
+            );
             await Expect(page.Page.Locator(".chain-step.warn")).ToHaveCountAsync(steps - 1);
             await page.AssertAllLayoutsAsync("graph-" + job);
         }
@@ -184,7 +219,16 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
     {
         created.Add("homeless");
         var target = new { tags = new { gpu = "none" }, wait = "0s" };
-        await Node.PutJobAsync("homeless", new { schedule = "@every 1s", target, labels = new { team = "homeless" }, work = new { kind = "noop" } });
+        await Node.PutJobAsync(
+            "homeless",
+            new
+            {
+                schedule = "@every 1s",
+                target,
+                labels = new { team = "homeless" },
+                work = new { kind = "noop" },
+            }
+        );
         await using var page = await ui.OpenAsync("jobs/homeless?tab=grid");
         await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["homeless"]);
         await page.FindByRole(AriaRole.Link, "Older runs").WaitForAsync();
@@ -201,7 +245,8 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
     // Deletes the jobs, because other tests share the cluster and expect their own jobs on the first screen of a list.
     public async ValueTask DisposeAsync()
     {
-        foreach (var job in created.Distinct().Reverse()) (await Node.Http.DeleteAsync($"/api/jobs/{job}")).Dispose();
+        foreach (var job in created.Distinct().Reverse())
+            (await Node.Http.DeleteAsync($"/api/jobs/{job}")).Dispose();
     }
 
     /// <returns>The due times, formatted as in execution IDs.</returns>
@@ -209,9 +254,23 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
     {
         team = name;
         await PutJobAsync($"{team}-extract", "true", schedule: "@manually");
-        foreach (var (branch, error) in new[] { ("orders", "ERROR: relation orders does not exist"), ("rates", "KeyError: 'CHF'") })
-            await PutJobAsync($"{team}-{branch}", $"test -e '{FixMarkerPath}' || {{ echo \"{error}\"; exit 1; }}; {RecordRunCommand(branch)}", after: [$"{team}-extract"]);
-        await PutJobAsync($"{team}-load", $"while test -e '{FixMarkerPath}.hold'; do sleep 0.1; done; {RecordRunCommand("load")}", after: [$"{team}-orders", $"{team}-rates"]);
+        foreach (
+            var (branch, error) in new[]
+            {
+                ("orders", "ERROR: relation orders does not exist"),
+                ("rates", "KeyError: 'CHF'"),
+            }
+        )
+            await PutJobAsync(
+                $"{team}-{branch}",
+                $"test -e '{FixMarkerPath}' || {{ echo \"{error}\"; exit 1; }}; {RecordRunCommand(branch)}",
+                after: [$"{team}-extract"]
+            );
+        await PutJobAsync(
+            $"{team}-load",
+            $"while test -e '{FixMarkerPath}.hold'; do sleep 0.1; done; {RecordRunCommand("load")}",
+            after: [$"{team}-orders", $"{team}-rates"]
+        );
         var dueTimes = new List<string>();
         for (var i = 1; i <= times; i++)
         {
@@ -224,17 +283,21 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
         string RecordRunCommand(string step) => $"echo $DCRON_DUE_TIME {step} >> '{RunLogPath}'";
     }
 
-    private Task<string> PutOneTimeJobAsync(string name, string command, string label) => DueSoon.PutAsync(async schedule =>
-    {
-        team = label;
-        await PutJobAsync(name, command, schedule);
-        return await Node.GetAsync($"/api/jobs/{name}");
-    });
+    private Task<string> PutOneTimeJobAsync(string name, string command, string label) =>
+        DueSoon.PutAsync(async schedule =>
+        {
+            team = label;
+            await PutJobAsync(name, command, schedule);
+            return await Node.GetAsync($"/api/jobs/{name}");
+        });
 
     private Task UntilReportedAsync(string counts)
     {
         var report = "";
-        async Task<bool> ContainsCountsAsync() => (report = await Node.Http.GetStringAsync($"/api/night?when=1h&format=text&label=team%3D{team}")).Contains(counts);
+        async Task<bool> ContainsCountsAsync() =>
+            (report = await Node.Http.GetStringAsync($"/api/night?when=1h&format=text&label=team%3D{team}")).Contains(
+                counts
+            );
         return Until.TrueAsync(counts, ContainsCountsAsync, () => report);
     }
 
@@ -242,6 +305,14 @@ var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
     {
         created.Add(name);
         return Node.PutJobAsync(
-            name, new { schedule, after = after is null ? null : new { jobs = after }, labels = new { team }, work = new { kind = "shell", command } });
+            name,
+            new
+            {
+                schedule,
+                after = after is null ? null : new { jobs = after },
+                labels = new { team },
+                work = new { kind = "shell", command },
+            }
+        );
     }
 }

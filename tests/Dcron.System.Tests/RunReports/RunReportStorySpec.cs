@@ -32,11 +32,18 @@ public sealed class RunReportStorySpec(UiCluster ui)
         await PutTransformAsync("vat_rate", "n2");
         var due = await RunChainAsync("8 scheduled, 5 succeeded, 1 failed, 2 did not run");
 
-        var report = await CliRun.RunAsync(["night", "last", "hour", "--label", "team=warehouse"], endpointVariable: Node.Http.BaseAddress!.ToString());
+        var report = await CliRun.RunAsync(
+            ["night", "last", "hour", "--label", "team=warehouse"],
+            endpointVariable: Node.Http.BaseAddress!.ToString()
+        );
         const string Sentence =
             "`warehouse-transform` failed: column vat_rate does not exist. As a result, `warehouse-load` and `report-sales` did not run.";
         Assert.Contains(Sentence, report.Out, StringComparison.Ordinal);
-        Assert.Contains("3 of 4 failing", await Node.Http.GetStringAsync("/api/badge?" + Label), StringComparison.Ordinal);
+        Assert.Contains(
+            "3 of 4 failing",
+            await Node.Http.GetStringAsync("/api/badge?" + Label),
+            StringComparison.Ordinal
+        );
 
         await using var page = await ui.OpenAsync("wall?" + Label);
         await page.WaitForTextAsync("3 jobs are failing");
@@ -47,7 +54,8 @@ public sealed class RunReportStorySpec(UiCluster ui)
         await SearchAsync(page);
         await page.NavigateInAppAsync("night?when=1h&" + Label, "1 problem needs attention");
         var card = page.Page.Locator(".cause");
-        await Expect(card.Locator(".chain-step")).ToContainTextAsync(["extract succeeded", "transform failed", "load did not run", "sales did not run"]);
+        await Expect(card.Locator(".chain-step"))
+            .ToContainTextAsync(["extract succeeded", "transform failed", "load did not run", "sales did not run"]);
         await Expect(card.Locator("dd")).ToContainTextAsync(["n1 → n2", "1 → 2"]);
         await Expect(card.Locator("ins")).ToContainTextAsync(["transform.sh vat_rate"]);
         await Expect(card.Locator(".quoted div").First).ToHaveTextAsync("joining tax_rates on country");
@@ -59,7 +67,10 @@ public sealed class RunReportStorySpec(UiCluster ui)
         await Expect(card.Locator(".chain-step.ok")).ToHaveCountAsync(4);
         await Expect(card).ToBeFocusedAsync();
         await page.TakeScreenshotAsync("night-mended");
-        Assert.Equal([$"warehouse-extract {due}", $"warehouse-load {due}", $"report-sales {due}"], (await File.ReadAllLinesAsync(RunLogPath)).Skip(3));
+        Assert.Equal(
+            [$"warehouse-extract {due}", $"warehouse-load {due}", $"report-sales {due}"],
+            (await File.ReadAllLinesAsync(RunLogPath)).Skip(3)
+        );
         await page.NavigateInAppAsync("wall?" + Label, "No jobs are failing");
     }
 
@@ -88,20 +99,36 @@ public sealed class RunReportStorySpec(UiCluster ui)
             return await Node.GetAsync("/api/jobs/warehouse-extract");
         });
         var response = "";
-        async Task<bool> ContainsCountsAsync() => (response = await Node.Http.GetStringAsync("/api/night?when=1h&format=text&" + Label)).Contains(counts);
+        async Task<bool> ContainsCountsAsync() =>
+            (response = await Node.Http.GetStringAsync("/api/night?when=1h&format=text&" + Label)).Contains(counts);
         await Until.TrueAsync(counts, ContainsCountsAsync, () => response);
         return due;
     }
 
     private Task PutTransformAsync(string column, string node) =>
-        PutJobAsync("warehouse-transform", after: "warehouse-extract", command: $"cd '{ui.Cluster.Directory}'\nsh transform.sh {column}", node: node);
+        PutJobAsync(
+            "warehouse-transform",
+            after: "warehouse-extract",
+            command: $"cd '{ui.Cluster.Directory}'\nsh transform.sh {column}",
+            node: node
+        );
 
-    private Task PutJobAsync(string name, string? after = null, string? schedule = null, string? command = null, string node = "n3") => Node.PutJobAsync(name, new
-    {
-        schedule,
-        after = after is null ? null : new { jobs = new[] { after } },
-        labels = new { team = "warehouse" },
-        target = new { tags = new { node } },
-        work = new { kind = "shell", command = command ?? $"echo {name} $DCRON_DUE_TIME >> '{RunLogPath}'" },
-    });
+    private Task PutJobAsync(
+        string name,
+        string? after = null,
+        string? schedule = null,
+        string? command = null,
+        string node = "n3"
+    ) =>
+        Node.PutJobAsync(
+            name,
+            new
+            {
+                schedule,
+                after = after is null ? null : new { jobs = new[] { after } },
+                labels = new { team = "warehouse" },
+                target = new { tags = new { node } },
+                work = new { kind = "shell", command = command ?? $"echo {name} $DCRON_DUE_TIME >> '{RunLogPath}'" },
+            }
+        );
 }

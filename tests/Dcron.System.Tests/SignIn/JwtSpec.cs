@@ -33,7 +33,8 @@ public sealed class JwtSpec(ClosedCluster cluster)
     {
         var claims = ValidClaims();
         claims[claim] = value is int seconds ? (long)claims["iat"]! + seconds : (JsonNode?)(string?)value;
-        if (value is null) claims.Remove(claim);
+        if (value is null)
+            claims.Remove(claim);
 
         await AssertRejectedAsync(Sign(claims), why);
     }
@@ -51,13 +52,19 @@ public sealed class JwtSpec(ClosedCluster cluster)
     [Fact]
     public async Task A_token_not_signed_by_the_provider_is_rejected()
     {
-        var publicAsSecret = new SymmetricSecurityKey(cluster.Provider.Key.Rsa.ExportSubjectPublicKeyInfo()) { KeyId = cluster.Provider.Key.KeyId };
+        var publicAsSecret = new SymmetricSecurityKey(cluster.Provider.Key.Rsa.ExportSubjectPublicKeyInfo())
+        {
+            KeyId = cluster.Provider.Key.KeyId,
+        };
         var unsigned = Jwts.CreateToken(ValidClaims().ToJsonString());
         var parts = Sign([]).Split('.');
 
         await AssertRejectedAsync(unsigned, "not signed by this cluster");
         await AssertRejectedAsync($"{parts[0]}.{unsigned.Split('.')[1]}.{parts[2]}", "not signed by this cluster");
-        await AssertRejectedAsync(Jwts.CreateToken(ValidClaims().ToJsonString(), new SigningCredentials(publicAsSecret, "HS256")), "not signed by this cluster");
+        await AssertRejectedAsync(
+            Jwts.CreateToken(ValidClaims().ToJsonString(), new SigningCredentials(publicAsSecret, "HS256")),
+            "not signed by this cluster"
+        );
         await AssertRejectedAsync(Sign(ValidClaims())[..80], "cannot be read");
     }
 
@@ -67,11 +74,19 @@ public sealed class JwtSpec(ClosedCluster cluster)
         (await machine.GetAsync("/api/whoami")).AssertStatus(401, why);
     }
 
-    private string Sign(JsonObject claims) => Jwts.CreateToken(claims.ToJsonString(), new SigningCredentials(cluster.Provider.Key, "RS256"));
+    private string Sign(JsonObject claims) =>
+        Jwts.CreateToken(claims.ToJsonString(), new SigningCredentials(cluster.Provider.Key, "RS256"));
 
     private JsonObject ValidClaims()
     {
         var now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
-        return new() { ["iss"] = cluster.Provider.Issuer, ["aud"] = OpenIddictServer.Audience, ["sub"] = "pipeline", ["iat"] = now, ["exp"] = now + 600 };
+        return new()
+        {
+            ["iss"] = cluster.Provider.Issuer,
+            ["aud"] = OpenIddictServer.Audience,
+            ["sub"] = "pipeline",
+            ["iat"] = now,
+            ["exp"] = now + 600,
+        };
     }
 }

@@ -13,11 +13,16 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.SystemTests.SignIn;
 
-/// <summary>Key rotation, and the documented peculiarities of Entra ID, AD FS, Keycloak and Dex, against a scripted provider.</summary>
+/// <summary>
+/// Key rotation, and the documented peculiarities of Entra ID, AD FS, Keycloak and Dex, against a scripted provider.
+/// </summary>
 public sealed class OidcProvidersSpec : IAsyncLifetime
 {
-    private const string Client = "dcron", Audience = "dcron-api", CompleteClaims = """{"preferred_username": "ada", "groups": ["admins"]}""";
-    private const string GroupOverageClaims = """{"_claim_names": {"groups": "src1"}, "_claim_sources": {"src1": {"endpoint": "https://graph.example"}}}""";
+    private const string Client = "dcron",
+        Audience = "dcron-api",
+        CompleteClaims = """{"preferred_username": "ada", "groups": ["admins"]}""";
+    private const string GroupOverageClaims =
+        """{"_claim_names": {"groups": "src1"}, "_claim_sources": {"src1": {"endpoint": "https://graph.example"}}}""";
 
     private readonly ScriptedProvider provider = new();
     private readonly FakeTimeProvider clock = new(TimeProvider.System.GetUtcNow());
@@ -28,13 +33,22 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
         await provider.StartAsync();
         var roles = new RoleMap("roles", [new Grant("admins", Role.Administrator, [])]);
         var settings = new SignInSettings(
-            new Uri(provider.Issuer), new OidcSettings("SSO", Client, "secret", [], "preferred_username", "groups", roles),
-            new JwtSettings(Audience, TimeSpan.FromHours(2), "groups", roles), null);
+            new Uri(provider.Issuer),
+            new OidcSettings("SSO", Client, "secret", [], "preferred_username", "groups", roles),
+            new JwtSettings(Audience, TimeSpan.FromHours(2), "groups", roles),
+            null
+        );
         var tokens = new TokenCopy(clock);
         tokens.TryApply(new TokensUpdate(1, new TokenEntry([], []), [.. new byte[32]]));
-        services = new ServiceCollection().AddLogging().AddSingleton<TimeProvider>(clock).AddSingleton(ApiSettings.Loopback)
-            .AddSingleton<IDataProtectionProvider>(new EphemeralDataProtectionProvider()).AddSingleton(new Sessions(null!, tokens, null!))
-            .AddDcronSignIn(settings, "test").AddSingleton<JwtAuthenticator>().BuildServiceProvider();
+        services = new ServiceCollection()
+            .AddLogging()
+            .AddSingleton<TimeProvider>(clock)
+            .AddSingleton(ApiSettings.Loopback)
+            .AddSingleton<IDataProtectionProvider>(new EphemeralDataProtectionProvider())
+            .AddSingleton(new Sessions(null!, tokens, null!))
+            .AddDcronSignIn(settings, "test")
+            .AddSingleton<JwtAuthenticator>()
+            .BuildServiceProvider();
     }
 
     public async ValueTask DisposeAsync()
@@ -60,7 +74,10 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
         provider.RotateKey();
         var fresh = provider.Sign(CompleteClaims, Audience);
 
-        Assert.All(await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => AuthenticateAsync(fresh)))), name => Assert.Equal("u1", name));
+        Assert.All(
+            await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => AuthenticateAsync(fresh)))),
+            name => Assert.Equal("u1", name)
+        );
 
         Assert.Contains("not signed by this cluster", await AuthenticateAsync(old), StringComparison.Ordinal);
         Assert.Equal(2, provider.KeyRequests);
@@ -72,7 +89,8 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
         var old = provider.Sign(CompleteClaims, Audience);
         provider.RotateKey();
 
-        for (var call = 0; call < 5; call++) await AuthenticateAsync(old);
+        for (var call = 0; call < 5; call++)
+            await AuthenticateAsync(old);
         Assert.Equal(2, provider.KeyRequests);
         clock.Advance(OidcDiscovery.MinRefreshGap);
         await AuthenticateAsync(old);
@@ -84,7 +102,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     public async Task Cached_keys_serve_while_the_provider_hangs_or_fails()
     {
         var token = provider.Sign(CompleteClaims, Audience);
-var answer = new TaskCompletionSource<bool>();
+        var answer = new TaskCompletionSource<bool>();
         await AuthenticateAsync(token);
         provider.KeysAvailable = answer.Task;
         clock.Advance(OidcDiscovery.MaxAge);
@@ -109,7 +127,9 @@ var answer = new TaskCompletionSource<bool>();
 
         clock.Advance(OidcDiscovery.MaxAge);
 
-        await Until.TrueAsync("it is refused", async () => (await AuthenticateAsync(old)).Contains("not signed", StringComparison.Ordinal));
+        await Until.TrueAsync("it is refused", async () =>
+            (await AuthenticateAsync(old)).Contains("not signed", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -117,7 +137,11 @@ var answer = new TaskCompletionSource<bool>();
     {
         var refusal = await AuthenticateAsync(provider.Sign("""{"iss": "https://sts.example/tenant/"}""", Audience));
 
-        Assert.Contains($"the issuer 'https://sts.example/tenant/', but this cluster expects '{provider.Issuer}'", refusal, StringComparison.Ordinal);
+        Assert.Contains(
+            $"the issuer 'https://sts.example/tenant/', but this cluster expects '{provider.Issuer}'",
+            refusal,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -125,9 +149,24 @@ var answer = new TaskCompletionSource<bool>();
     [InlineData("""{"groups": ["admins"]}""", null, "u1", 1)]
     [InlineData("""{"groups": ["admins"]}""", """{"sub": "u1", "preferred_username": "ada"}""", "ada", 1)]
     [InlineData("""{"preferred_username": "ada"}""", """{"sub": "u1", "groups": ["admins"]}""", "ada", 1)]
-    [InlineData("""{"preferred_username": "ada"}""", """{"sub": "another", "groups": ["admins"]}""", "Sign-in with SSO failed", 1)]
-    [InlineData("""{"preferred_username": "ada"}""", null, "'ada' has no role in this cluster: the ID token lacks the claim 'groups', and the user info", 1)]
-    public async Task User_info_is_requested_only_for_a_missing_claim(string idToken, string? userInfo, string result, int requests)
+    [InlineData(
+        """{"preferred_username": "ada"}""",
+        """{"sub": "another", "groups": ["admins"]}""",
+        "Sign-in with SSO failed",
+        1
+    )]
+    [InlineData(
+        """{"preferred_username": "ada"}""",
+        null,
+        "'ada' has no role in this cluster: the ID token lacks the claim 'groups', and the user info",
+        1
+    )]
+    public async Task User_info_is_requested_only_for_a_missing_claim(
+        string idToken,
+        string? userInfo,
+        string result,
+        int requests
+    )
     {
         provider.UserInfo = userInfo;
 
@@ -137,23 +176,46 @@ var answer = new TaskCompletionSource<bool>();
 
     [Fact]
     public async Task An_ID_token_with_all_claims_still_needs_the_nonce_of_its_sign_in() =>
-        Assert.StartsWith("Sign-in with SSO failed", await SignInAsync(CompleteClaims.Replace("{", """{"nonce": "other", """)), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Sign-in with SSO failed",
+            await SignInAsync(CompleteClaims.Replace("{", """{"nonce": "other", """)),
+            StringComparison.Ordinal
+        );
 
     [Theory]
-    [InlineData("{}", CompleteClaims, "the claim 'groups' is only in the access token; have the provider add it to the ID token")]
+    [InlineData(
+        "{}",
+        CompleteClaims,
+        "the claim 'groups' is only in the access token; have the provider add it to the ID token"
+    )]
     [InlineData(GroupOverageClaims, "{}", "the provider sent a link in place of the claim 'groups'")]
     [InlineData("{}", "{}", "the claim 'groups' is missing or empty")]
     [InlineData("{}", null, "the claim 'groups' is missing or empty")]
-    public async Task A_missing_role_claim_is_explained_in_the_rejection(string idToken, string? accessToken, string why)
+    public async Task A_missing_role_claim_is_explained_in_the_rejection(
+        string idToken,
+        string? accessToken,
+        string why
+    )
     {
-        (provider.UserInfo, provider.AccessToken) = ("""{"sub": "u1"}""", accessToken is null ? "not.a.jwt" : provider.Sign(accessToken, "account"));
+        (provider.UserInfo, provider.AccessToken) = (
+            """{"sub": "u1"}""",
+            accessToken is null ? "not.a.jwt" : provider.Sign(accessToken, "account")
+        );
 
-        Assert.StartsWith($"'u1' has no role in this cluster: {why}", await SignInAsync(idToken), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"'u1' has no role in this cluster: {why}",
+            await SignInAsync(idToken),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task Reports_group_overage_in_a_machine_token() =>
-        Assert.Contains("sent a link in place of the claim 'groups'", await AuthenticateAsync(provider.Sign(GroupOverageClaims, Audience)), StringComparison.Ordinal);
+        Assert.Contains(
+            "sent a link in place of the claim 'groups'",
+            await AuthenticateAsync(provider.Sign(GroupOverageClaims, Audience)),
+            StringComparison.Ordinal
+        );
 
     /// <returns>The caller's name, or the rejection message.</returns>
     private async Task<string> AuthenticateAsync(string jwt)
@@ -174,11 +236,24 @@ var answer = new TaskCompletionSource<bool>();
 
         var callback = Request(OidcFlow.CallbackPath);
         callback.Request.QueryString = QueryString.Create("state", asked["state"]!).Add("code", "c");
-        callback.Request.Headers.Cookie = string.Join("; ", begin.Response.Headers.SetCookie.Select(cookie => cookie!.Split(';')[0]));
+        callback.Request.Headers.Cookie = string.Join(
+            "; ",
+            begin.Response.Headers.SetCookie.Select(cookie => cookie!.Split(';')[0])
+        );
         var answer = await OidcFlow.FinishAsync(callback);
         return answer.Refusal ?? Assert.Single(answer.Roles).Caller.Name;
     }
 
     private DefaultHttpContext Request(string path) =>
-        new() { RequestServices = services, Request = { Method = "GET", Scheme = "http", Host = new HostString("localhost"), Path = path } };
+        new()
+        {
+            RequestServices = services,
+            Request =
+            {
+                Method = "GET",
+                Scheme = "http",
+                Host = new HostString("localhost"),
+                Path = path,
+            },
+        };
 }

@@ -13,10 +13,16 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     public async Task A_sign_in_started_on_one_node_can_finish_on_another()
     {
         var asked = (await visitor.GetAsync("/sign-in/oidc?to=/nodes")).AssertStatus(302).Location;
-        Assert.Equal(("code", "S256"), (GetQueryValue(asked, "response_type"), GetQueryValue(asked, "code_challenge_method")));
+        Assert.Equal(
+            ("code", "S256"),
+            (GetQueryValue(asked, "response_type"), GetQueryValue(asked, "code_challenge_method"))
+        );
         var back = (await visitor.GetAsync(asked + "&person=ada")).AssertStatus(302).Location;
 
-        Assert.Equal("/cron/nodes", (await visitor.GetAsync(cluster.SecondUrl + new Uri(back).PathAndQuery)).AssertStatus(302).Location);
+        Assert.Equal(
+            "/cron/nodes",
+            (await visitor.GetAsync(cluster.SecondUrl + new Uri(back).PathAndQuery)).AssertStatus(302).Location
+        );
         Assert.Equal("person ada administrator", await visitor.WhoAmIAsync(cluster.SecondUrl + "/cron"));
     }
 
@@ -32,13 +38,18 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
         Assert.Equal("/cron", visitor.Cookies.GetAllCookies().Single().Path);
         (await visitor.GetAsync(back)).AssertStatus(403, "Sign in again");
         visitor.Origin = "https://proxy.example";
-        Assert.Equal("/cron/sign-in?session=left", (await visitor.PostAsync(cluster.SecondUrl + "/cron/sign-out")).Location);
+        Assert.Equal(
+            "/cron/sign-in?session=left",
+            (await visitor.PostAsync(cluster.SecondUrl + "/cron/sign-out")).Location
+        );
     }
 
     [Fact]
     public async Task A_user_with_several_roles_can_choose_only_one_of_their_own()
     {
-        (await visitor.GetAsync(await GetCallbackUrlAsync(visitor, "bo", "?group=cron-admins"))).AssertStatus(200, "Editor of jobs with team=web").AssertStatus(200, "Viewer");
+        (await visitor.GetAsync(await GetCallbackUrlAsync(visitor, "bo", "?group=cron-admins")))
+            .AssertStatus(200, "Editor of jobs with team=web")
+            .AssertStatus(200, "Viewer");
         (await visitor.GetAsync("/api/whoami")).AssertStatus(401);
 
         await visitor.GetAsync(await GetCallbackUrlAsync(visitor, "bo", "?group=/teams/web"));
@@ -67,12 +78,15 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     {
         using var other = cluster.CreateVisitor();
         var mine = await GetCallbackUrlAsync(visitor, "di");
-var theirs = await GetCallbackUrlAsync(other, "ada");
+        var theirs = await GetCallbackUrlAsync(other, "ada");
 
         (await visitor.GetAsync(theirs)).AssertStatus(403, "started in another browser");
         (await visitor.GetAsync("/sign-in/callback")).AssertStatus(403);
         (await visitor.GetAsync(mine.Replace("state=", "state=AAAA"))).AssertStatus(403);
-        (await visitor.GetAsync(mine.Replace(GetQueryValue(mine, "code"), GetQueryValue(theirs, "code")))).AssertStatus(403, "Sign-in with Example SSO failed");
+        (await visitor.GetAsync(mine.Replace(GetQueryValue(mine, "code"), GetQueryValue(theirs, "code")))).AssertStatus(
+            403,
+            "Sign-in with Example SSO failed"
+        );
         (await visitor.GetAsync("/api/whoami")).AssertStatus(401);
     }
 
@@ -84,13 +98,24 @@ var theirs = await GetCallbackUrlAsync(other, "ada");
         var address = new Uri(issuer.Replace("PORT", $"{new Uri(cluster.Provider.Issuer).Port}"));
         using var provider = new OidcProvider(address, TimeProvider.System, NullLogger<OidcProvider>.Instance);
 
-        Assert.Contains(why, await provider.WhyUnavailableAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        Assert.Contains(
+            why,
+            await provider.WhyUnavailableAsync(TestContext.Current.CancellationToken),
+            StringComparison.Ordinal
+        );
     }
 
     public void Dispose() => visitor.Dispose();
 
-    private static string GetQueryValue(string address, string name) => HttpUtility.ParseQueryString(new Uri(address).Query)[name]!;
+    private static string GetQueryValue(string address, string name) =>
+        HttpUtility.ParseQueryString(new Uri(address).Query)[name]!;
 
     private static async Task<string> GetCallbackUrlAsync(Visitor browser, string person, string query = "") =>
-        (await browser.GetAsync($"{(await browser.GetAsync("/sign-in/oidc" + query)).AssertStatus(302).Location}&person={person}")).AssertStatus(302).Location;
+        (
+            await browser.GetAsync(
+                $"{(await browser.GetAsync("/sign-in/oidc" + query)).AssertStatus(302).Location}&person={person}"
+            )
+        )
+            .AssertStatus(302)
+            .Location;
 }

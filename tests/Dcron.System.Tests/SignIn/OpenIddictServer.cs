@@ -16,7 +16,9 @@ using static OpenIddict.Server.OpenIddictServerEvents;
 
 namespace Dcron.SystemTests.SignIn;
 
-/// <summary>An OpenID Connect provider that requires PKCE and the client secret. Its clients and users are hard-coded.</summary>
+/// <summary>
+/// An OpenID Connect provider that requires PKCE and the client secret. Its clients and users are hard-coded.
+/// </summary>
 public sealed class OpenIddictServer(int port) : IAsyncDisposable
 {
     public const string Client = "dcron";
@@ -54,7 +56,11 @@ public sealed class OpenIddictServer(int port) : IAsyncDisposable
     public async Task<string> AccessTokenAsync(string client)
     {
         using var http = new HttpClient();
-        using var form = new FormUrlEncodedContent([new("grant_type", "client_credentials"), new("client_id", client), new("client_secret", Secret)]);
+        using var form = new FormUrlEncodedContent([
+            new("grant_type", "client_credentials"),
+            new("client_id", client),
+            new("client_secret", Secret),
+        ]);
         using var answer = await http.PostAsync(Issuer + "token", form);
         return (await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("access_token").GetString()!;
     }
@@ -63,43 +69,77 @@ public sealed class OpenIddictServer(int port) : IAsyncDisposable
 
     private void Configure(OpenIddictServerBuilder server)
     {
-        server.EnableDegradedMode().SetIssuer(Issuer).SetAuthorizationEndpointUris("authorize").SetTokenEndpointUris("token").SetUserInfoEndpointUris("user");
-        server.AllowAuthorizationCodeFlow().RequireProofKeyForCodeExchange().AllowClientCredentialsFlow().RegisterScopes(Scopes.Profile, Scopes.Email);
-        server.AddSigningKey(Key).AddEncryptionKey(new SymmetricSecurityKey(RandomNumberGenerator.GetBytes(32))).DisableAccessTokenEncryption();
+        server
+            .EnableDegradedMode()
+            .SetIssuer(Issuer)
+            .SetAuthorizationEndpointUris("authorize")
+            .SetTokenEndpointUris("token")
+            .SetUserInfoEndpointUris("user");
+        server
+            .AllowAuthorizationCodeFlow()
+            .RequireProofKeyForCodeExchange()
+            .AllowClientCredentialsFlow()
+            .RegisterScopes(Scopes.Profile, Scopes.Email);
+        server
+            .AddSigningKey(Key)
+            .AddEncryptionKey(new SymmetricSecurityKey(RandomNumberGenerator.GetBytes(32)))
+            .DisableAccessTokenEncryption();
         server.UseAspNetCore().EnableAuthorizationEndpointPassthrough().DisableTransportSecurityRequirement();
         On<ValidateAuthorizationRequestContext>(asked =>
         {
-            if (asked.ClientId != Client || !asked.RedirectUri!.EndsWith("/sign-in/callback", StringComparison.Ordinal)) asked.Reject(Errors.InvalidClient);
+            if (asked.ClientId != Client || !asked.RedirectUri!.EndsWith("/sign-in/callback", StringComparison.Ordinal))
+                asked.Reject(Errors.InvalidClient);
         });
         On<ValidateTokenRequestContext>(asked =>
         {
-            if (asked.Request.ClientSecret != Secret) asked.Reject(Errors.InvalidClient);
+            if (asked.Request.ClientSecret != Secret)
+                asked.Reject(Errors.InvalidClient);
         });
         On<HandleTokenRequestContext>(asked =>
         {
-            if (asked.Request.IsClientCredentialsGrantType()) asked.SignIn(CreatePrincipal(asked.Request.ClientId!).SetResources(Audience));
+            if (asked.Request.IsClientCredentialsGrantType())
+                asked.SignIn(CreatePrincipal(asked.Request.ClientId!).SetResources(Audience));
         });
         On<HandleUserInfoRequestContext>(asked =>
         {
-            if (asked.Subject == "id-di") asked.Claims["groups"] = "staff";
+            if (asked.Subject == "id-di")
+                asked.Claims["groups"] = "staff";
         });
 
-        void On<T>(Action<T> act) where T : BaseContext => server.AddEventHandler<T>(handler => handler.SetOrder(int.MaxValue).UseInlineHandler(asked =>
-        {
-            act(asked);
-            return default;
-        }));
+        void On<T>(Action<T> act)
+            where T : BaseContext =>
+            server.AddEventHandler<T>(handler =>
+                handler
+                    .SetOrder(int.MaxValue)
+                    .UseInlineHandler(asked =>
+                    {
+                        act(asked);
+                        return default;
+                    })
+            );
     }
 
     private static IResult Authorize(HttpContext http, string? person)
     {
         if (person is null)
-            return Results.Content(string.Join(' ', Groups.Keys.Select(one => $"<a href='{http.Request.QueryString}&person={one}'>{one}</a>")), "text/html");
-        if (!Groups.TryGetValue(person, out var groups)) return Results.Forbid(authenticationSchemes: [AuthenticationScheme]);
-        var known = CreatePrincipal("id-" + person).SetClaim(Claims.PreferredUsername, person).SetClaims("groups", [.. groups]);
-        known.SetScopes(http.GetOpenIddictServerRequest()!.GetScopes()).SetDestinations(_ => [Destinations.IdentityToken]);
+            return Results.Content(
+                string.Join(
+                    ' ',
+                    Groups.Keys.Select(one => $"<a href='{http.Request.QueryString}&person={one}'>{one}</a>")
+                ),
+                "text/html"
+            );
+        if (!Groups.TryGetValue(person, out var groups))
+            return Results.Forbid(authenticationSchemes: [AuthenticationScheme]);
+        var known = CreatePrincipal("id-" + person)
+            .SetClaim(Claims.PreferredUsername, person)
+            .SetClaims("groups", [.. groups]);
+        known
+            .SetScopes(http.GetOpenIddictServerRequest()!.GetScopes())
+            .SetDestinations(_ => [Destinations.IdentityToken]);
         return Results.SignIn(known, authenticationScheme: AuthenticationScheme);
     }
 
-    private static ClaimsPrincipal CreatePrincipal(string subject) => new(new ClaimsIdentity([new Claim(Claims.Subject, subject)], "test"));
+    private static ClaimsPrincipal CreatePrincipal(string subject) =>
+        new(new ClaimsIdentity([new Claim(Claims.Subject, subject)], "test"));
 }

@@ -5,7 +5,10 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.SignIn;
 
-/// <summary>An HTTP client that keeps cookies and follows no redirects. Each has its own loopback address, because sign-in failures are counted per address.</summary>
+/// <summary>
+/// An HTTP client that keeps cookies and follows no redirects. Each has its own loopback address, because sign-in
+/// failures are counted per address.
+/// </summary>
 public sealed class Visitor : IDisposable
 {
     private static int count = 1;
@@ -15,7 +18,13 @@ public sealed class Visitor : IDisposable
 
     public Visitor(string node, X509Certificate2 authority, X509Certificate2? own)
     {
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, CookieContainer = Cookies, ConnectCallback = ConnectAsync };
+        var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseProxy = false,
+            CookieContainer = Cookies,
+            ConnectCallback = ConnectAsync,
+        };
         handler.Expect100ContinueTimeout = Patience;
         handler.SslOptions.ClientCertificates = own is null ? null : [own];
         handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
@@ -25,7 +34,7 @@ public sealed class Visitor : IDisposable
             CustomTrustStore = { authority },
         };
         http = new HttpClient(handler) { BaseAddress = new Uri(node) };
-Origin = node;
+        Origin = node;
     }
 
     public CookieContainer Cookies { get; } = new();
@@ -46,21 +55,34 @@ Origin = node;
     public async Task<string> WhoAmIAsync(string node = "")
     {
         var answer = await GetAsync(node + "/api/whoami");
-        if (answer.Status != 200) return $"{answer.Status} {answer["detail"]}";
-        var labels = answer.Json.GetProperty("labels").EnumerateObject().Select(label => $" {label.Name}={label.Value}");
+        if (answer.Status != 200)
+            return $"{answer.Status} {answer["detail"]}";
+        var labels = answer
+            .Json.GetProperty("labels")
+            .EnumerateObject()
+            .Select(label => $" {label.Name}={label.Value}");
         return $"{answer["kind"]} {answer["name"]} {answer["role"]}{string.Concat(labels)}";
     }
 
     public async Task<Response> SendAsync(HttpMethod method, string path, HttpContent? body = null)
     {
         using var request = new HttpRequestMessage(method, path) { Content = body };
-        // The node closes the connection when it rejects a large body, so a client that is still sending would miss the response.
-        if (body?.Headers.ContentLength > 16 * 1024) request.Headers.ExpectContinue = true;
-        if (method != HttpMethod.Get && Origin is not null) request.Headers.Add("Origin", Origin);
-        if (Bearer is not null) request.Headers.Add("Authorization", "Bearer " + Bearer);
+        // The node closes the connection when it rejects a large body, so a client that is still sending would miss the
+        // response.
+        if (body?.Headers.ContentLength > 16 * 1024)
+            request.Headers.ExpectContinue = true;
+        if (method != HttpMethod.Get && Origin is not null)
+            request.Headers.Add("Origin", Origin);
+        if (Bearer is not null)
+            request.Headers.Add("Authorization", "Bearer " + Bearer);
         using var answer = await http.SendAsync(request);
         var text = WebUtility.HtmlDecode(await answer.Content.ReadAsStringAsync());
-        return new Response((int)answer.StatusCode, answer.Headers.Location?.OriginalString ?? "", answer.Headers.ToString(), text);
+        return new Response(
+            (int)answer.StatusCode,
+            answer.Headers.Location?.OriginalString ?? "",
+            answer.Headers.ToString(),
+            text
+        );
     }
 
     public void Dispose() => http.Dispose();
@@ -81,7 +103,10 @@ Origin = node;
 
         public Response AssertStatus(int status, string expectedText = "")
         {
-            Assert.True(Status == status && Text.Contains(expectedText, StringComparison.Ordinal), $"Not {status} '{expectedText}', but {Status} {Location}\n{Text}");
+            Assert.True(
+                Status == status && Text.Contains(expectedText, StringComparison.Ordinal),
+                $"Not {status} '{expectedText}', but {Status} {Location}\n{Text}"
+            );
             return this;
         }
     }

@@ -16,13 +16,19 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
         var database = await postgres.CreateDatabaseAsync();
         var config = LoadStorageOptions(database);
         var ofPlugin = config.Hocon.GetString($"{Journal}.connection-string");
-var ofHistory = config.History!.ConnectionString;
-        await using NpgsqlConnection person = new(database), dead = new(ofPlugin), slow = new(ofPlugin), next = new(ofHistory), patient = new(ofHistory);
+        var ofHistory = config.History!.ConnectionString;
+        await using NpgsqlConnection person = new(database),
+            dead = new(ofPlugin),
+            slow = new(ofPlugin),
+            next = new(ofHistory),
+            patient = new(ofHistory);
         await RunAsync(person, "CREATE TABLE entries (number int PRIMARY KEY)");
-        foreach (var (number, session) in new[] { person, dead, slow }.Index()) await RunAsync(session, $"BEGIN; INSERT INTO entries VALUES ({number})");
+        foreach (var (number, session) in new[] { person, dead, slow }.Index())
+            await RunAsync(session, $"BEGIN; INSERT INTO entries VALUES ({number})");
         var behindPerson = RunAsync(patient, "INSERT INTO entries VALUES (0)");
 
-        await using (new AbandonedTransactions(config, Logger.None, idleTimeout: TimeSpan.Zero)) await RunAsync(next, "INSERT INTO entries VALUES (1)");
+        await using (new AbandonedTransactions(config, Logger.None, idleTimeout: TimeSpan.Zero))
+            await RunAsync(next, "INSERT INTO entries VALUES (1)");
 
         await Assert.ThrowsAnyAsync<NpgsqlException>(() => RunAsync(dead, "COMMIT"));
         await RunAsync(slow, "COMMIT");
@@ -38,7 +44,9 @@ var ofHistory = config.History!.ConnectionString;
         await using var person = new NpgsqlConnection(database);
         await RunAsync(person, "CREATE TABLE journal (number int)");
 
-        var told = (await PostgreSqlStart.SkipExistingTableCreationAsync(LoadStorageOptions(database), CancellationToken.None)).Hocon;
+        var told = (
+            await PostgreSqlStart.SkipExistingTableCreationAsync(LoadStorageOptions(database), CancellationToken.None)
+        ).Hocon;
 
         Assert.False(told.GetBoolean($"{Journal}.auto-initialize"));
         Assert.True(told.GetBoolean("akka.persistence.snapshot-store.sql.auto-initialize"));
@@ -57,12 +65,15 @@ var ofHistory = config.History!.ConnectionString;
     private static StorageOptions LoadStorageOptions(string database)
     {
         using var loading = new TestConfigLoader();
-        return PostgreSqlStart.WithNamedSessions(loading.WithConfig("postgresql.conf").Set($"dcron.postgresql.connection-string={database}").Load().Storage);
+        return PostgreSqlStart.WithNamedSessions(
+            loading.WithConfig("postgresql.conf").Set($"dcron.postgresql.connection-string={database}").Load().Storage
+        );
     }
 
     private static async Task RunAsync(NpgsqlConnection session, string sql)
     {
-        if (session.State == System.Data.ConnectionState.Closed) await session.OpenAsync();
+        if (session.State == System.Data.ConnectionState.Closed)
+            await session.OpenAsync();
         await using var command = new NpgsqlCommand(sql, session) { CommandTimeout = 120 };
         await command.ExecuteNonQueryAsync();
     }

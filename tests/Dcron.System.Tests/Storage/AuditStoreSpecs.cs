@@ -16,11 +16,17 @@ public sealed class PostgreSqlAuditStoreSpec(SharedPostgres postgres) : AuditSto
     }
 }
 
-public sealed class EtcdAuditStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared) : AuditStoreSpec, IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>
+public sealed class EtcdAuditStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared)
+    : AuditStoreSpec,
+        IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>
 {
     protected override Task<Func<IAuditStore>> CreateStoreAsync()
     {
-        var config = ConfigurationFactory.ParseString($"{shared.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"{Guid.NewGuid():n}/\"");
-        return Task.FromResult<Func<IAuditStore>>(() => new EtcdAuditStore(EtcdStore.Read(config), TimeProvider.System));
+        var config = ConfigurationFactory.ParseString(
+            $"{shared.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"{Guid.NewGuid():n}/\""
+        );
+        return Task.FromResult<Func<IAuditStore>>(() =>
+            new EtcdAuditStore(EtcdStore.Read(config), TimeProvider.System)
+        );
     }
 }

@@ -12,7 +12,9 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.SystemTests.Storage;
 
-public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared) : ExecutionStoreSpec, IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>
+public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared)
+    : ExecutionStoreSpec,
+        IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>
 {
     private static readonly CancellationToken Cancel = CancellationToken.None;
     private static int prefixCount;
@@ -31,7 +33,11 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
         var found = await store.FindAsync(written.Id.Execution, Cancel);
         Assert.Equal([output, "small"], found!.Attempts.Select(a => a.Output));
 
-        var shorter = written with { Output = "shorter", Result = written.Result with { FinishedAt = Noon.AddHours(1) } };
+        var shorter = written with
+        {
+            Output = "shorter",
+            Result = written.Result with { FinishedAt = Noon.AddHours(1) },
+        };
         await store.WriteAsync([shorter], [], Cancel);
         Assert.Equal("shorter", (await store.FindAsync(written.Id.Execution, Cancel))!.Attempts[0].Output);
 
@@ -43,13 +49,17 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
     public async Task Evicts_the_oldest_executions_to_stay_within_the_size_limit()
     {
         await using var store = CreateStore(maxBytes: 20_000);
-        for (var i = 0; i < 100; i++) await store.WriteAsync([Attempt(Noon.AddMinutes(i), output: new string('x', 500))], [], Cancel);
+        for (var i = 0; i < 100; i++)
+            await store.WriteAsync([Attempt(Noon.AddMinutes(i), output: new string('x', 500))], [], Cancel);
 
         var kept = (await store.ListAsync(Backup, null, 200, Cancel)).Items;
         Assert.InRange(kept.Length, 10, 20);
         Assert.Equal(Noon.AddMinutes(99), kept[0].Id.Due);
         Assert.Equal(kept.Length - 1, (int)(kept[0].Id.Due - kept[^1].Id.Due).TotalMinutes);
-        Assert.Equal(kept[^1].Id.Due.AddMinutes(-1), (await store.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), Cancel)).TrimmedThrough);
+        Assert.Equal(
+            kept[^1].Id.Due.AddMinutes(-1),
+            (await store.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), Cancel)).TrimmedThrough
+        );
     }
 
     [Fact]
@@ -72,8 +82,12 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
         await store.WriteAsync([monthly], [], Cancel);
         Assert.Null(store.LastEviction);
 
-        var chatty = Enumerable.Range(0, 40).Select(i => Attempt(Noon.AddSeconds(i), output: new string('x', 80_000))).ToList();
-        foreach (var attempt in chatty) await store.WriteAsync([attempt], [], Cancel);
+        var chatty = Enumerable
+            .Range(0, 40)
+            .Select(i => Attempt(Noon.AddSeconds(i), output: new string('x', 80_000)))
+            .ToList();
+        foreach (var attempt in chatty)
+            await store.WriteAsync([attempt], [], Cancel);
 
         Assert.Equal(monthly.Output, (await FindAsync(monthly))?.Output);
         Assert.Equal(chatty.Count, (await store.ListAsync(Backup, null, 100, Cancel)).Items.Length);
@@ -82,14 +96,16 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
         Assert.Equal(chatty[^6] with { Output = removed, OutputCut = 80_000 }, await FindAsync(chatty[^6]));
         Assert.Equal("older output or runs of backup", store.LastEviction?.What);
 
-        async Task<AttemptRecord?> FindAsync(AttemptRecord written) => (await store.FindAsync(written.Id.Execution, Cancel))?.Attempts[0];
+        async Task<AttemptRecord?> FindAsync(AttemptRecord written) =>
+            (await store.FindAsync(written.Id.Execution, Cancel))?.Attempts[0];
     }
 
     [Fact]
     public async Task Stays_within_the_size_limit_when_records_are_large_without_output()
     {
         await using var store = CreateStore(maxBytes: 100_000);
-        for (var i = 0; i < 30; i++) await store.WriteAsync([Attempt(Noon.AddMinutes(i), reason: new string('r', 10_000))], [], Cancel);
+        for (var i = 0; i < 30; i++)
+            await store.WriteAsync([Attempt(Noon.AddMinutes(i), reason: new string('r', 10_000))], [], Cancel);
 
         Assert.InRange((await store.ListAsync(Backup, null, 100, Cancel)).Items.Length, 5, 10);
     }
@@ -105,7 +121,8 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
             await store.WriteAsync([Attempt(Noon, output: "kept")], [], Cancel);
             var refusal = await Assert.ThrowsAsync<StoreUnavailableException>(async () =>
             {
-                for (var i = 1; i < 100; i++) await store.WriteAsync([Attempt(Noon.AddMinutes(i), output: new string('x', 400_000))], [], Cancel);
+                for (var i = 1; i < 100; i++)
+                    await store.WriteAsync([Attempt(Noon.AddMinutes(i), output: new string('x', 400_000))], [], Cancel);
             });
             Assert.Contains("quota", refusal.Message, StringComparison.Ordinal);
         }
@@ -120,7 +137,11 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
     {
         var settings = CreateSettings();
         using var connection = new EtcdConnection(settings, TimeProvider.System);
-        var put = new Etcdserverpb.PutRequest { Key = ByteString.CopyFromUtf8(settings.KeyPrefix + "h/version"), Value = ByteString.CopyFromUtf8("999") };
+        var put = new Etcdserverpb.PutRequest
+        {
+            Key = ByteString.CopyFromUtf8(settings.KeyPrefix + "h/version"),
+            Value = ByteString.CopyFromUtf8("999"),
+        };
         await connection.CallAsync("Put", (e, o) => e.Kv.PutAsync(put, o), Cancel);
         await using var store = new EtcdExecutionStore(settings, 1_000_000, TimeProvider.System);
         var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(Cancel));
@@ -130,17 +151,26 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
     [Fact]
     public async Task Reports_an_unreachable_etcd()
     {
-        await using var store = new EtcdExecutionStore(CreateSettings("http://127.0.0.1:1", "deadline = 500ms, attempt-timeout = 400ms"), 1_000_000, TimeProvider.System);
+        await using var store = new EtcdExecutionStore(
+            CreateSettings("http://127.0.0.1:1", "deadline = 500ms, attempt-timeout = 400ms"),
+            1_000_000,
+            TimeProvider.System
+        );
         var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(Cancel));
         Assert.Contains("Cannot access the history in etcd: ", error.Message, StringComparison.Ordinal);
         Assert.Contains("http://127.0.0.1:1", error.Message, StringComparison.Ordinal);
         Assert.Contains("akka.persistence.etcd.endpoints", error.Message, StringComparison.Ordinal);
     }
 
-    private EtcdExecutionStore CreateStore(long maxBytes = 100_000_000) => new(CreateSettings(), maxBytes, TimeProvider.System);
+    private EtcdExecutionStore CreateStore(long maxBytes = 100_000_000) =>
+        new(CreateSettings(), maxBytes, TimeProvider.System);
 
-    private EtcdSettings CreateSettings(string? endpoint = null, string more = "") => EtcdStore.Read(ConfigurationFactory.ParseString(
-        $$"""akka.persistence.etcd { endpoints = ["{{endpoint ?? shared.Server.Endpoint}}"], key-prefix = "history-{{Interlocked.Increment(ref prefixCount)}}/", {{more}} }"""));
+    private EtcdSettings CreateSettings(string? endpoint = null, string more = "") =>
+        EtcdStore.Read(
+            ConfigurationFactory.ParseString(
+                $$"""akka.persistence.etcd { endpoints = ["{{endpoint ?? shared.Server.Endpoint}}"], key-prefix = "history-{{Interlocked.Increment(ref prefixCount)}}/", {{more}} }"""
+            )
+        );
 
     public sealed class EtcdFixture : IAsyncLifetime
     {

@@ -14,8 +14,16 @@ namespace Dcron.SystemTests.Storage;
 public abstract class MemberStoreSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly ListedNode A = new(new Incarnation(-1), "a", "10.0.0.1:4053"), B = new(new Incarnation(2), "zoë", "[::1]:4053");
-    private static readonly MemberList Founded = MemberList.CreateInitial("c1", "payroll", Change("1", ListChangeKind.Founded, A) with { Free = true });
+    private static readonly ListedNode A = new(new Incarnation(-1), "a", "10.0.0.1:4053"),
+        B = new(new Incarnation(2), "zoë", "[::1]:4053");
+    private static readonly MemberList Founded = MemberList.CreateInitial(
+        "c1",
+        "payroll",
+        Change("1", ListChangeKind.Founded, A) with
+        {
+            Free = true,
+        }
+    );
     private static readonly MemberList WithB = Founded.With(Change("2", ListChangeKind.Joined, B));
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -24,7 +32,12 @@ public abstract class MemberStoreSpec
     public async Task Returns_the_last_written_table()
     {
         await using var store = await OpenAsync();
-        Assert.Equal((null, true, 0), await store.HeartbeatAndReadAsync(null, Cancel) is var first ? (first.List, first.IsNew, first.Beats.Length) : default);
+        Assert.Equal(
+            (null, true, 0),
+            await store.HeartbeatAndReadAsync(null, Cancel) is var first
+                ? (first.List, first.IsNew, first.Beats.Length)
+                : default
+        );
 
         Assert.True(await store.TryReplaceAsync(Founded, [], Cancel));
         await store.HeartbeatAndReadAsync(null, Cancel);
@@ -42,13 +55,23 @@ public abstract class MemberStoreSpec
         await using var store = await OpenAsync();
         await store.HeartbeatAndReadAsync(null, Cancel);
         Assert.True(await store.TryReplaceAsync(Founded, [], Cancel));
-        await using var others = new OpenStores([.. await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => ReopenAsync()))]);
-        foreach (var other in others.Stores) await other.HeartbeatAndReadAsync(null, Cancel);
+        await using var others = new OpenStores([
+            .. await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => ReopenAsync())),
+        ]);
+        foreach (var other in others.Stores)
+            await other.HeartbeatAndReadAsync(null, Cancel);
 
-        var taken = await Task.WhenAll(others.Stores.Select((s, i) => s.TryReplaceAsync(Founded.With(Change($"by {i}", ListChangeKind.Joined, B)), [], Cancel)));
+        var taken = await Task.WhenAll(
+            others.Stores.Select(
+                (s, i) => s.TryReplaceAsync(Founded.With(Change($"by {i}", ListChangeKind.Joined, B)), [], Cancel)
+            )
+        );
 
         Assert.Single(taken, t => t);
-        Assert.Equal($"by {Array.IndexOf(taken, true)}", (await store.HeartbeatAndReadAsync(null, Cancel)).List!.Changes[^1].Id);
+        Assert.Equal(
+            $"by {Array.IndexOf(taken, true)}",
+            (await store.HeartbeatAndReadAsync(null, Cancel)).List!.Changes[^1].Id
+        );
         Assert.False(await store.TryReplaceAsync(Founded, [], Cancel));
     }
 
@@ -60,7 +83,10 @@ public abstract class MemberStoreSpec
         await store.HeartbeatAndReadAsync(new StoreHeartbeat(B, 7, IsInCluster: true), Cancel);
 
         var seen = await store.HeartbeatAndReadAsync(new StoreHeartbeat(A, 2, IsInCluster: true), Cancel);
-        Assert.Equal([new StoreHeartbeat(A, 2, true), new StoreHeartbeat(B, 7, true)], seen.Beats.OrderBy(b => b.Node.Name, StringComparer.Ordinal));
+        Assert.Equal(
+            [new StoreHeartbeat(A, 2, true), new StoreHeartbeat(B, 7, true)],
+            seen.Beats.OrderBy(b => b.Node.Name, StringComparer.Ordinal)
+        );
         Assert.Equal(2, seen.OwnBeats);
 
         Assert.True(await store.TryReplaceAsync(Founded, [B.Name], Cancel));
@@ -73,18 +99,22 @@ public abstract class MemberStoreSpec
     /// <summary>Opens the most recent store again, as another node would.</summary>
     protected abstract Task<IMemberStore> ReopenAsync();
 
-    private static ListChange Change(string id, ListChangeKind kind, params ImmutableArray<ListedNode> nodes) => new(id, kind, "a", "it is \"new\"", Noon, nodes);
+    private static ListChange Change(string id, ListChangeKind kind, params ImmutableArray<ListedNode> nodes) =>
+        new(id, kind, "a", "it is \"new\"", Noon, nodes);
 
     private sealed record OpenStores(ImmutableArray<IMemberStore> Stores) : IAsyncDisposable
     {
         public async ValueTask DisposeAsync()
         {
-            foreach (var store in Stores) await store.DisposeAsync();
+            foreach (var store in Stores)
+                await store.DisposeAsync();
         }
     }
 }
 
-public sealed class EtcdMemberStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared) : MemberStoreSpec, IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>
+public sealed class EtcdMemberStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared)
+    : MemberStoreSpec,
+        IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>
 {
     private static int prefixCount;
 
@@ -98,7 +128,11 @@ public sealed class EtcdMemberStoreSpec(EtcdExecutionStoreSpec.EtcdFixture share
 
     protected override Task<IMemberStore> ReopenAsync()
     {
-        var settings = EtcdStore.Read(ConfigurationFactory.ParseString($"{shared.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"members{prefix}/\""));
+        var settings = EtcdStore.Read(
+            ConfigurationFactory.ParseString(
+                $"{shared.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"members{prefix}/\""
+            )
+        );
         return Task.FromResult<IMemberStore>(new EtcdMemberStore(settings, TimeProvider.System));
     }
 }
@@ -111,7 +145,7 @@ public sealed class PostgreSqlMemberStoreSpec(SharedPostgres postgres) : MemberS
     public async Task Migrates_a_heartbeat_table_that_lacks_the_counter_column()
     {
         var own = new StoreHeartbeat(new ListedNode(new Incarnation(1), "a", "a:4053"), 1, IsInCluster: true);
-var cancel = TestContext.Current.CancellationToken;
+        var cancel = TestContext.Current.CancellationToken;
         await using var store = await OpenAsync();
         await store.HeartbeatAndReadAsync(own, cancel);
         await using var source = Npgsql.NpgsqlDataSource.Create(database);
@@ -127,5 +161,6 @@ var cancel = TestContext.Current.CancellationToken;
         return await ReopenAsync();
     }
 
-    protected override Task<IMemberStore> ReopenAsync() => Task.FromResult<IMemberStore>(new PostgreSqlMemberStore(database));
+    protected override Task<IMemberStore> ReopenAsync() =>
+        Task.FromResult<IMemberStore>(new PostgreSqlMemberStore(database));
 }

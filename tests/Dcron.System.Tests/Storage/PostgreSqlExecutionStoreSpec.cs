@@ -7,7 +7,8 @@ namespace Dcron.SystemTests.Storage;
 
 public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : ExecutionStoreSpec
 {
-    protected override async Task<IExecutionStore> OpenAsync() => SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync());
+    protected override async Task<IExecutionStore> OpenAsync() =>
+        SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync());
 
     [Fact]
     public async Task Nodes_that_start_at_once_create_the_tables_once()
@@ -15,7 +16,8 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
         var database = await postgres.CreateDatabaseAsync();
         var stores = Enumerable.Range(0, 5).Select(_ => SqlExecutionStore.OnPostgreSql(database)).ToList();
         await Task.WhenAll(stores.Select(s => s.InitializeAsync(CancellationToken.None)));
-        foreach (var store in stores) await store.DisposeAsync();
+        foreach (var store in stores)
+            await store.DisposeAsync();
     }
 
     [Fact]
@@ -23,7 +25,11 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     {
         var server = await postgres.GetServerAsync();
         var error = await AssertInitializeFailsAsync(server.ConnectionString(password: "hunter2"));
-        Assert.Contains($"PostgreSQL at 127.0.0.1:{server.Port}, database postgres rejected user 'dcron'", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"PostgreSQL at 127.0.0.1:{server.Port}, database postgres rejected user 'dcron'",
+            error.Message,
+            StringComparison.Ordinal
+        );
         Assert.Contains("dcron.postgresql.connection-string", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
     }
@@ -32,14 +38,24 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     public async Task Reports_a_missing_database()
     {
         var error = await AssertInitializeFailsAsync((await postgres.GetServerAsync()).ConnectionString("nowhere"));
-        Assert.Contains("database nowhere cannot be opened: the database does not exist. Create it (createdb nowhere)", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "database nowhere cannot be opened: the database does not exist. Create it (createdb nowhere)",
+            error.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task Reports_an_unreachable_server()
     {
-        var error = await AssertInitializeFailsAsync("Host=127.0.0.1;Port=1;Username=dcron;Password=hunter2;Database=dcron");
-        Assert.Contains("PostgreSQL at 127.0.0.1:1, database dcron cannot be reached", error.Message, StringComparison.Ordinal);
+        var error = await AssertInitializeFailsAsync(
+            "Host=127.0.0.1;Port=1;Username=dcron;Password=hunter2;Database=dcron"
+        );
+        Assert.Contains(
+            "PostgreSQL at 127.0.0.1:1, database dcron cannot be reached",
+            error.Message,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
     }
 
@@ -52,7 +68,11 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     public void Reports_an_invalid_connection_string_without_revealing_it(string text)
     {
         var error = Assert.Throws<StoreUnavailableException>(() => SqlExecutionStore.OnPostgreSql(text));
-        Assert.Contains("dcron.postgresql.connection-string is not a valid PostgreSQL connection string", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "dcron.postgresql.connection-string is not a valid PostgreSQL connection string",
+            error.Message,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain("hunter", error.ToString(), StringComparison.Ordinal);
     }
 

@@ -16,7 +16,11 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
     private const string RemovedNotice = "[output removed: the history reached dcron.history.sql.max-size]\n";
 
-    private static readonly AttemptRecord Monthly = Attempt(Noon.AddDays(-20), JobId.Of("monthly"), output: new string('m', 5_000));
+    private static readonly AttemptRecord Monthly = Attempt(
+        Noon.AddDays(-20),
+        JobId.Of("monthly"),
+        output: new string('m', 5_000)
+    );
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-limit-").FullName;
     private string? connection;
@@ -41,9 +45,15 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         await store.RunMaintenanceAsync(Cancel);
 
         Assert.Equal(Monthly, await FindAsync(store, Monthly));
-        foreach (var run in noisy[^3..]) Assert.Equal(run, await FindAsync(store, run));
-        foreach (var run in noisy[..^3]) Assert.Equal(run with { Output = RemovedNotice, OutputCut = 80_007 }, await FindAsync(store, run));
-        Assert.Contains("dcron.history.sql.max-size, and older output or runs of backup were", store.LastEviction?.Warning, StringComparison.Ordinal);
+        foreach (var run in noisy[^3..])
+            Assert.Equal(run, await FindAsync(store, run));
+        foreach (var run in noisy[..^3])
+            Assert.Equal(run with { Output = RemovedNotice, OutputCut = 80_007 }, await FindAsync(store, run));
+        Assert.Contains(
+            "dcron.history.sql.max-size, and older output or runs of backup were",
+            store.LastEviction?.Warning,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -52,19 +62,27 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     {
         await using var store = await OpenAsync(kind, 1_000_000);
         var runs = CreateRuns(25_000, "");
-var skipper = JobId.Of("skipper");
+        var skipper = JobId.Of("skipper");
         var lastRun = Attempt(Noon.AddSeconds(11_990), skipper, suffix: "m1");
-        var skips = Enumerable.Range(0, 12_000).Select(s => Skip(Noon.AddSeconds(s - 1), Noon.AddSeconds(s), job: skipper));
+        var skips = Enumerable
+            .Range(0, 12_000)
+            .Select(s => Skip(Noon.AddSeconds(s - 1), Noon.AddSeconds(s), job: skipper));
         await store.WriteAsync([Monthly, lastRun, .. runs], [.. skips], Cancel);
 
         await store.RunMaintenanceAsync(Cancel);
 
         Assert.InRange(await MeasureSizeAsync(), 850_000, 950_000);
         var kept = await store.ReadRangeAsync(Backup, Noon.AddDays(-1), Noon.AddDays(1), Cancel);
-        Assert.Equal(runs[^kept.Executions.Length..].Select(run => run.Id.Execution), kept.Executions.Select(execution => execution.Id));
+        Assert.Equal(
+            runs[^kept.Executions.Length..].Select(run => run.Id.Execution),
+            kept.Executions.Select(execution => execution.Id)
+        );
         Assert.Equal(kept.Executions[0].Id.Due.AddSeconds(-1), kept.TrimmedThrough);
         var skipped = await store.ReadRangeAsync(skipper, Noon.AddDays(-1), Noon.AddDays(1), Cancel);
-        Assert.Equal((Noon.AddSeconds(11_999), skipped.Skips[0].After), (skipped.Skips[^1].Through, skipped.TrimmedThrough));
+        Assert.Equal(
+            (Noon.AddSeconds(11_999), skipped.Skips[0].After),
+            (skipped.Skips[^1].Through, skipped.TrimmedThrough)
+        );
         Assert.InRange(skipped.Skips.Length, kept.Executions.Length * 0.8, kept.Executions.Length * 1.2);
         Assert.Equal((Monthly, lastRun), (await FindAsync(store, Monthly), await FindAsync(store, lastRun)));
     }
@@ -95,7 +113,11 @@ var skipper = JobId.Of("skipper");
     {
         await using var store = await OpenAsync(kind, 0);
         var broadcast = Enumerable.Range(0, 10_500).Select(node => Attempt(Noon.AddSeconds(5), node: $"node-{node}"));
-        await store.WriteAsync([Monthly, .. CreateRuns(10, "é"), .. broadcast], [Skip(Noon.AddHours(-1), Noon)], Cancel);
+        await store.WriteAsync(
+            [Monthly, .. CreateRuns(10, "é"), .. broadcast],
+            [Skip(Noon.AddHours(-1), Noon)],
+            Cancel
+        );
 
         await using var database = OpenDatabase();
         var jobs = await SqlHistorySizes.MeasureAsync(database, HistoryLimit.ForSql(1), Cancel);
@@ -108,7 +130,10 @@ var skipper = JobId.Of("skipper");
     {
         await using var first = await OpenAsync("postgresql", 2_000_000);
         await using var second = await OpenAsync("postgresql", 2_000_000);
-        var runs = Enumerable.Range(0, 1_200).Select(s => Attempt(Noon.AddSeconds(s), JobId.Of($"job-{s % 3}"), output: new string('x', 20_000))).ToList();
+        var runs = Enumerable
+            .Range(0, 1_200)
+            .Select(s => Attempt(Noon.AddSeconds(s), JobId.Of($"job-{s % 3}"), output: new string('x', 20_000)))
+            .ToList();
         await first.WriteAsync([Monthly], [], Cancel);
 
         foreach (var round in runs.Chunk(200))
@@ -119,7 +144,8 @@ var skipper = JobId.Of("skipper");
         }
 
         Assert.Equal(Monthly, await FindAsync(second, Monthly));
-        foreach (var run in runs[..1_000]) Assert.Equal(run with { Output = RemovedNotice, OutputCut = 20_000 }, await FindAsync(second, run));
+        foreach (var run in runs[..1_000])
+            Assert.Equal(run with { Output = RemovedNotice, OutputCut = 20_000 }, await FindAsync(second, run));
     }
 
     [Theory]
@@ -132,12 +158,17 @@ var skipper = JobId.Of("skipper");
         Assert.Null(history.LastEviction);
 
         history.Rule = new PackingRule(0, () => Task.FromResult(true), TimeProvider.System);
-        var frequent = Enumerable.Range(0, 20_000).Select(s => Attempt(Noon.AddSeconds(s), JobId.Of("frequent"), output: "")).ToList();
+        var frequent = Enumerable
+            .Range(0, 20_000)
+            .Select(s => Attempt(Noon.AddSeconds(s), JobId.Of("frequent"), output: ""))
+            .ToList();
         await history.WriteAsync(frequent, [], Cancel);
         await history.RunMaintenanceAsync(Cancel);
 
         await using var database = OpenDatabase();
-        var packed = (await database.QueryAsync("SELECT sum(octet_length(data)) FROM dcron_packs", r => r.GetInt64(0), Cancel))[0];
+        var packed = (
+            await database.QueryAsync("SELECT sum(octet_length(data)) FROM dcron_packs", r => r.GetInt64(0), Cancel)
+        )[0];
         Assert.InRange(packed, 20_000, 100_000);
         Assert.InRange(packed + await MeasureSizeAsync(), 150_000, 200_000);
         Assert.Equal("older output or runs of backup", history.LastEviction?.What);
@@ -183,22 +214,29 @@ var skipper = JobId.Of("skipper");
 
     private async Task<SqlExecutionStore> OpenAsync(string kind, long maxBytes)
     {
-        if (kind == "postgresql") connection ??= await postgres.CreateDatabaseAsync();
-        var store = connection is null ? SqlExecutionStore.OnSqlite(folder, maxBytes) : SqlExecutionStore.OnPostgreSql(connection, maxBytes);
+        if (kind == "postgresql")
+            connection ??= await postgres.CreateDatabaseAsync();
+        var store = connection is null
+            ? SqlExecutionStore.OnSqlite(folder, maxBytes)
+            : SqlExecutionStore.OnPostgreSql(connection, maxBytes);
         await store.InitializeAsync(Cancel);
         return store;
     }
 
-    private HistoryDatabase OpenDatabase() => connection is null ? new SqliteHistory(folder) : new PostgreSqlHistory(connection);
+    private HistoryDatabase OpenDatabase() =>
+        connection is null ? new SqliteHistory(folder) : new PostgreSqlHistory(connection);
 
     // Sums the row sizes as writes count them, which also cross-checks the measuring query.
     private async Task<long> MeasureSizeAsync()
     {
         await using var database = OpenDatabase();
         return await database.ReadAsync(
-            db => Task.FromResult(
-                LinqToDB.DataExtensions.GetTable<AttemptRow>(db).AsEnumerable().Sum(SqlHistorySizes.Estimate)
-                + LinqToDB.DataExtensions.GetTable<SkipRow>(db).AsEnumerable().Sum(SqlHistorySizes.Estimate)),
-            Cancel);
+            db =>
+                Task.FromResult(
+                    LinqToDB.DataExtensions.GetTable<AttemptRow>(db).AsEnumerable().Sum(SqlHistorySizes.Estimate)
+                        + LinqToDB.DataExtensions.GetTable<SkipRow>(db).AsEnumerable().Sum(SqlHistorySizes.Estimate)
+                ),
+            Cancel
+        );
     }
 }

@@ -42,20 +42,45 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
     public async Task A_node_migrated_to_a_managed_etcd_returns_the_same_responses()
     {
         var ports = FreePorts.Next(4);
-        string[] store = ["dcron.store.etcd.run=on", $"dcron.store.etcd.client-port={ports[2]}", $"dcron.store.etcd.peer-port={ports[3]}"];
-        Assert.Contains("dcron store copy", Assert.Throws<StartException>(() => SqliteFolder.CheckStart(LoadConfig(source, store).Storage)).Message,
-            StringComparison.Ordinal);
+        string[] store =
+        [
+            "dcron.store.etcd.run=on",
+            $"dcron.store.etcd.client-port={ports[2]}",
+            $"dcron.store.etcd.peer-port={ports[3]}",
+        ];
+        Assert.Contains(
+            "dcron store copy",
+            Assert.Throws<StartException>(() => SqliteFolder.CheckStart(LoadConfig(source, store).Storage)).Message,
+            StringComparison.Ordinal
+        );
 
-        var copy = await CliRun.RunAsync(
-            ["store", "copy", "--data-dir", source.DataDir, $"--set=dcron.node.name={StoredJobs.Node}", .. store.Select(s => $"--set={s}")]);
+        var copy = await CliRun.RunAsync([
+            "store",
+            "copy",
+            "--data-dir",
+            source.DataDir,
+            $"--set=dcron.node.name={StoredJobs.Node}",
+            .. store.Select(s => $"--set={s}"),
+        ]);
 
         Assert.True(copy.ExitCode == 0, copy.Error);
         Assert.Contains($"was migrated to etcd at https://127.0.0.1:{ports[2]}", copy.Out, StringComparison.Ordinal);
-        await using var node = TestNode.Start(StoredJobs.Node, ports[0], ports[1], source.DataDir, [.. StoredJobs.Settings, .. store], TestNode.ConfigPath("single.conf"));
+        await using var node = TestNode.Start(
+            StoredJobs.Node,
+            ports[0],
+            ports[1],
+            source.DataDir,
+            [.. StoredJobs.Settings, .. store],
+            TestNode.ConfigPath("single.conf")
+        );
         await node.UntilReadyAsync();
         var stored = await StoredAnswers.ReadAsync(source.ResponsesFile);
         Assert.Empty(stored.FindChanges(await StoredAnswers.FetchAsync(node, stored.Paths)));
-        Assert.Contains("cannot tolerate a failure yet", $"{await node.GetAsync("/health/ready")}", StringComparison.Ordinal);
+        Assert.Contains(
+            "cannot tolerate a failure yet",
+            $"{await node.GetAsync("/health/ready")}",
+            StringComparison.Ordinal
+        );
         await AssertFailsAsync("Stop the node", () => CopyAsync(LoadConfig(source, store)));
 
         await node.SignalAsync("KILL");
@@ -73,19 +98,32 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         await AddEdgeCasesAsync();
 
         using var interrupt = new CancellationTokenSource();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => new StoreCopy(to.Storage, new TriggerWriter("Verified the journal", interrupt.Cancel)).RunAsync(interrupt.Token));
-        await AssertFailsAsync("Run 'dcron store copy' on that node again", () => StoreCheck.RunAsync(to.Storage, default));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            new StoreCopy(to.Storage, new TriggerWriter("Verified the journal", interrupt.Cancel)).RunAsync(
+                interrupt.Token
+            )
+        );
+        await AssertFailsAsync("Run 'dcron store copy' on that node again", () =>
+            StoreCheck.RunAsync(to.Storage, default)
+        );
         await AssertFailsAsync("contains an incomplete copy of", () => CopyAsync(to with { Name = "other" }));
         SqliteFolder.CheckStart(LoadConfig(source).Storage);
 
-        var differs = new TriggerWriter("Verified the journal", () => ExecuteSql("history.db", "UPDATE dcron_attempts SET output = output || '!' WHERE job = 'moved'"));
-        await AssertFailsAsync("Verification failed: the execution moved", () => new StoreCopy(to.Storage, differs).RunAsync(default));
+        var differs = new TriggerWriter("Verified the journal", () =>
+            ExecuteSql("history.db", "UPDATE dcron_attempts SET output = output || '!' WHERE job = 'moved'")
+        );
+        await AssertFailsAsync("Verification failed: the execution moved", () =>
+            new StoreCopy(to.Storage, differs).RunAsync(default)
+        );
 
         Assert.Contains("starting over", await CopyAsync(to), StringComparison.Ordinal);
         await StoreCheck.RunAsync(to.Storage, default);
         await AssertEdgeCasesCopiedAsync(to);
-        Assert.Contains("would run twice", Assert.Throws<StartException>(() => SqliteFolder.CheckStart(LoadConfig(source).Storage)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "would run twice",
+            Assert.Throws<StartException>(() => SqliteFolder.CheckStart(LoadConfig(source).Storage)).Message,
+            StringComparison.Ordinal
+        );
         Assert.StartsWith($"{StoredJobs.Node} was migrated", await CopyAsync(to), StringComparison.Ordinal);
 
         File.Delete(new SqliteFolder(source.DataDir).MovedMarker);
@@ -96,12 +134,18 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
     [Fact]
     public async Task Reports_failed_preconditions_before_touching_a_store()
     {
-        var to = LoadConfig(source, "dcron.store.etcd.run=on", "dcron.history.etcd.max-size=1MiB", $"dcron.store.etcd.program={source.Folder}/none");
+        var to = LoadConfig(
+            source,
+            "dcron.store.etcd.run=on",
+            "dcron.history.etcd.max-size=1MiB",
+            $"dcron.store.etcd.program={source.Folder}/none"
+        );
         await AddEdgeCasesAsync();
 
         await AssertFailsAsync("do not specify a target store", () => CopyAsync(LoadConfig(source)));
         await AssertFailsAsync("--data-dir", () => CopyAsync(to with { DataDir = source.Folder }));
-        using (SqliteFolder.HoldJournalOpen(LoadConfig(source).Storage)) await AssertFailsAsync("Stop the node", () => CopyAsync(to));
+        using (SqliteFolder.HoldJournalOpen(LoadConfig(source).Storage))
+            await AssertFailsAsync("Stop the node", () => CopyAsync(to));
         await AssertFailsAsync("Raise dcron.history.etcd.max-size", () => CopyAsync(to));
         Assert.False(Directory.Exists(new StoreFolder(source.DataDir).Root));
 
@@ -117,7 +161,8 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         return said.ToString();
     }
 
-    private static AttemptRecord PackedAttempt(int second) => Records.Attempt(Records.Noon.AddSeconds(second), JobId.Of("packed"), output: "");
+    private static AttemptRecord PackedAttempt(int second) =>
+        Records.Attempt(Records.Noon.AddSeconds(second), JobId.Of("packed"), output: "");
 
     private static async Task AssertFailsAsync(string words, Func<Task> act)
     {
@@ -133,16 +178,31 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         Assert.All(events, e => Assert.True(new RawPayload("unknown", [0, 255]).IsSameAs(e.Payload)));
         (events, highest) = await journal.ReadAsync("emptied", 0, long.MaxValue, default);
         Assert.Equal((0, 7), (events.Count, highest));
-        Assert.True(new RawPayload("large", new byte[2_000_000]).IsSameAs((await journal.LoadAsync("emptied", 7, default))?.Snapshot));
+        Assert.True(
+            new RawPayload("large", new byte[2_000_000]).IsSameAs(
+                (await journal.LoadAsync("emptied", 7, default))?.Snapshot
+            )
+        );
 
         var history = HistoryStore.Create(to.Storage);
         await using var opened = (IAsyncDisposable)history;
-        Assert.Equal(LongOutput + "!", (await history.FindAsync(Records.Attempt(Records.Noon, MovedJob).Id.Execution, default))?.Attempts[0].Output);
-        var packed = await history.ReadRangeAsync(JobId.Of("packed"), Records.Noon.AddDays(-1), Records.Noon.AddDays(1), default);
+        Assert.Equal(
+            LongOutput + "!",
+            (await history.FindAsync(Records.Attempt(Records.Noon, MovedJob).Id.Execution, default))?.Attempts[0].Output
+        );
+        var packed = await history.ReadRangeAsync(
+            JobId.Of("packed"),
+            Records.Noon.AddDays(-1),
+            Records.Noon.AddDays(1),
+            default
+        );
         Assert.Equal([PackedAttempt(1), PackedAttempt(2)], packed.Executions.SelectMany(e => e.Attempts));
         Assert.Equal(Records.Noon, packed.TrimmedThrough);
         var range = await history.ReadRangeAsync(MovedJob, Records.Noon, Records.Noon.AddDays(1), default);
-        Assert.Equal(("paused", 1000L), (Assert.Single(range.Skips).Reason, range.TrimmedThrough!.Value.ToUnixTimeMilliseconds()));
+        Assert.Equal(
+            ("paused", 1000L),
+            (Assert.Single(range.Skips).Reason, range.TrimmedThrough!.Value.ToUnixTimeMilliseconds())
+        );
 
         await using var audit = AuditStore.Create(to.Storage);
         Assert.Equal(60, (await audit.ReadAsync("job/moved", null, 100, default)).Count);
@@ -151,7 +211,9 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
     // Replaces the bulk data, which another test copies, with records that are hard to copy.
     private async Task AddEdgeCasesAsync()
     {
-        ExecuteSql("journal.db", """
+        ExecuteSql(
+            "journal.db",
+            """
             DELETE FROM journal WHERE persistence_id LIKE 'partition-%';
             DELETE FROM snapshot WHERE persistence_id LIKE 'partition-%';
             WITH RECURSIVE numbers(n) AS (SELECT 50 UNION SELECT n + 1 FROM numbers WHERE n < 500)
@@ -159,21 +221,39 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
             SELECT 1, n = 50, 'of/a later release', n, x'00ff', 'unknown', 4707, 'writer' || (n % 2) FROM numbers
             UNION SELECT 1, 1, 'emptied', 7, x'', 'unknown', 4707, 'writer';
             INSERT INTO snapshot VALUES ('emptied', 7, 638844534137181711, zeroblob(2000000), 'large', 4707)
-            """);
+            """
+        );
         await using var history = SqlExecutionStore.OnSqlite(source.DataDir);
         await history.InitializeAsync(default);
         var skip = Records.Skip(Records.Noon, Records.Noon.AddHours(1), job: MovedJob);
         await history.WriteAsync([Records.Attempt(Records.Noon, MovedJob, output: LongOutput)], [skip], default);
-        var packing = new PackedHistory(history, TimeProvider.System) { Rule = new(0, () => Task.FromResult(true), TimeProvider.System) };
+        var packing = new PackedHistory(history, TimeProvider.System)
+        {
+            Rule = new(0, () => Task.FromResult(true), TimeProvider.System),
+        };
         await packing.WriteAsync([PackedAttempt(0), PackedAttempt(1)], [], default);
         await packing.RunMaintenanceAsync(default);
         await packing.WriteAsync([PackedAttempt(2)], [], default);
-        await packing.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [JobId.Of("packed")] = new(2, null) }, Records.Noon, 1, default);
-        ExecuteSql("history.db", "INSERT INTO dcron_trimmed VALUES ('moved', 1000); DELETE FROM dcron_attempts WHERE job <> 'moved'");
+        await packing.TrimAsync(
+            new Dictionary<JobId, HistoryPolicy> { [JobId.Of("packed")] = new(2, null) },
+            Records.Noon,
+            1,
+            default
+        );
+        ExecuteSql(
+            "history.db",
+            "INSERT INTO dcron_trimmed VALUES ('moved', 1000); DELETE FROM dcron_attempts WHERE job <> 'moved'"
+        );
 
         await using var audit = AuditStore.Create(LoadConfig(source).Storage);
-        var entry = new AuditEntry(new AuditCaller("token", "admin", "", "", "api"), "job.put", "job/moved") { At = Records.Noon }.AsDone();
-        await audit.WriteAsync([.. Enumerable.Range(10, 60).Select(n => entry with { Id = $"{AuditEntry.GetIdPrefix(entry.At)}-{n}" })], default);
+        var entry = new AuditEntry(new AuditCaller("token", "admin", "", "", "api"), "job.put", "job/moved")
+        {
+            At = Records.Noon,
+        }.AsDone();
+        await audit.WriteAsync(
+            [.. Enumerable.Range(10, 60).Select(n => entry with { Id = $"{AuditEntry.GetIdPrefix(entry.At)}-{n}" })],
+            default
+        );
     }
 
     private void ExecuteSql(string file, string sql)
@@ -184,15 +264,20 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         command.ExecuteNonQuery();
     }
 
-    private NodeConfig LoadConfig(ArchivedStore store, params string[] more) => NodeConfig.Load(
-        ["single.conf", .. store.Configs], [$"dcron.node.name={StoredJobs.Node}", $"dcron.data-dir={source.DataDir}", .. store.Settings, .. more], new Hashtable());
+    private NodeConfig LoadConfig(ArchivedStore store, params string[] more) =>
+        NodeConfig.Load(
+            ["single.conf", .. store.Configs],
+            [$"dcron.node.name={StoredJobs.Node}", $"dcron.data-dir={source.DataDir}", .. store.Settings, .. more],
+            new Hashtable()
+        );
 
     /// <summary>Runs the action when the copy prints a line with this prefix.</summary>
     private sealed class TriggerWriter(string prefix, Action act) : StringWriter
     {
         public override void WriteLine(string? value)
         {
-            if (value!.StartsWith(prefix, StringComparison.Ordinal)) act();
+            if (value!.StartsWith(prefix, StringComparison.Ordinal))
+                act();
         }
     }
 }

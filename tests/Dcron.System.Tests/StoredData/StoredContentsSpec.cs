@@ -17,10 +17,15 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>Checks that the archived stores from format 2 on contain the data that <see cref="StoredDataSpec"/> claims to read.</summary>
+/// <summary>
+/// Checks that the archived stores from format 2 on contain the data that <see cref="StoredDataSpec"/> claims to read.
+/// </summary>
 public sealed class StoredContentsSpec(SharedPostgres postgres)
 {
-    private static readonly string[] Partitions = [.. Enumerable.Range(0, StoredFeatures.Partitions).Select(index => $"partition-{index}")];
+    private static readonly string[] Partitions =
+    [
+        .. Enumerable.Range(0, StoredFeatures.Partitions).Select(index => $"partition-{index}"),
+    ];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -35,7 +40,11 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
     {
         await using var store = await ArchivedStore.StartAsync(kind, postgres);
         await store.UnpackAsync(StoredDataMaker.PathOf($"{format:D}", kind + ".zip"));
-        var config = NodeConfig.Load(["single.conf", .. store.Configs], [$"dcron.data-dir={store.DataDir}", .. store.Settings], new Hashtable());
+        var config = NodeConfig.Load(
+            ["single.conf", .. store.Configs],
+            [$"dcron.data-dir={store.DataDir}", .. store.Settings],
+            new Hashtable()
+        );
         var answers = JsonElement.Parse(await File.ReadAllTextAsync(store.ResponsesFile, Cancel));
 
         foreach (var path in (string[])["/api/jobs:deleted", "/api/jobs/revised/audit", "/api/alerts?job=fails"])
@@ -57,7 +66,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
         await using var history = HistoryStore.Create(config.Storage);
         var packed = JobId.Of(StoredFeatures.PackedJob);
         var all = await history.ListAsync(packed, null, 100, Cancel);
-var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
+        var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
         Assert.Equal(format, await history.Rows.ReadFormatAsync(Cancel));
         var onlyInPacks = all.Items.Select(e => e.Id).Except(inRows.Items.Select(e => e.Id));
         Assert.Contains(onlyInPacks, id => answers.TryGetProperty($"/api/executions/{id}", out _));
@@ -86,12 +95,18 @@ var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
         foreach (var (name, document) in StoredFormat3.Definitions)
         {
             var answer = answers.GetProperty($"/api/jobs/{name}");
-            Assert.All(JsonElement.Parse(document).EnumerateObject(), field => Assert.Equal(Compact(field.Value), Compact(answer.GetProperty(field.Name))));
+            Assert.All(JsonElement.Parse(document).EnumerateObject(), field =>
+                Assert.Equal(Compact(field.Value), Compact(answer.GetProperty(field.Name)))
+            );
         }
 
         var all = answers.EnumerateObject().Select(answer => answer.Value).ToList();
         Assert.Equal(2, answers.GetProperty("/api/silences").GetProperty("items").GetArrayLength());
-        Assert.Equal(["ok", "ok"], all.Where(answer => answer.TryGetProperty("credentials", out _)).Select(channel => $"{channel.GetProperty("status")}"));
+        Assert.Equal(
+            ["ok", "ok"],
+            all.Where(answer => answer.TryGetProperty("credentials", out _))
+                .Select(channel => $"{channel.GetProperty("status")}")
+        );
         Assert.Contains(all, answer => answer.TryGetProperty("marked", out var marked) && marked.GetBoolean());
 
         static string Compact(JsonElement value) => JsonSerializer.Serialize(value);
@@ -101,7 +116,9 @@ var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
     {
         var alerts = await ReadDecodedAsync<AlertEntry>(journal, "alerts");
         Assert.Equal(2, alerts.SelectMany(entry => entry.Silences).DistinctBy(silence => silence.Id).Count());
-        Assert.Contains(alerts.SelectMany(entry => entry.Watches).SelectMany(watch => watch.Open), alert => alert.Acknowledged is not null);
+        Assert.Contains(alerts.SelectMany(entry => entry.Watches).SelectMany(watch => watch.Open), alert =>
+            alert.Acknowledged is not null
+        );
         var changes = (await ReadDecodedAsync<ChangeEntry>(journal, "changes")).SelectMany(entry => entry.Updates);
         Assert.Contains(changes, change => change.Header.By == StoredFormat3.Editor && !change.Steps.IsEmpty);
 
@@ -110,7 +127,9 @@ var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
         Assert.Empty(StoredFormat3.Names.Except(jobs.Select(job => job.Name.Value)));
         Assert.Contains(jobs, job => job.Definition.Crontab is { IsLocal: true } && job.Pause is not null);
         Assert.Contains(jobs, job => job.Definition.Crontab is { IsLocal: false });
-        Assert.Contains(snapshots.SelectMany(snapshot => snapshot.Adopting), process => process.Node == StoredJobs.Node);
+        Assert.Contains(snapshots.SelectMany(snapshot => snapshot.Adopting), process =>
+            process.Node == StoredJobs.Node
+        );
         var events = (await ReadDecodedAsync<PartitionEvents>(journal, Partitions)).SelectMany(entry => entry.Events);
         Assert.Equal(StoredFormat3.MarkedJob, Assert.Single(events.OfType<JobEvent.MarkedSucceeded>()).Job.Value);
     }
@@ -118,12 +137,27 @@ var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
     // The stored key decrypts the credentials, both in the journal and in the node's cache.
     private static async Task AssertChannelsAsync(TargetJournal journal, ArchivedStore store)
     {
-        var key = new ChannelKey((await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(Path.Combine(store.DataDir, ArchivedStore.KeyFolder))))).Trim());
-        var cache = (ChannelEntry)Decode(new RawPayload("che", await File.ReadAllBytesAsync(Path.Combine(store.DataDir, "channels.cache"))));
-        foreach (var entries in (List<ChannelEntry>[])[await ReadDecodedAsync<ChannelEntry>(journal, "channels"), [cache]])
+        var key = new ChannelKey(
+            (
+                await File.ReadAllTextAsync(
+                    Assert.Single(Directory.GetFiles(Path.Combine(store.DataDir, ArchivedStore.KeyFolder)))
+                )
+            ).Trim()
+        );
+        var cache = (ChannelEntry)Decode(
+            new RawPayload("che", await File.ReadAllBytesAsync(Path.Combine(store.DataDir, "channels.cache")))
+        );
+        foreach (
+            var entries in (List<ChannelEntry>[])[await ReadDecodedAsync<ChannelEntry>(journal, "channels"), [cache]]
+        )
         {
-            var credentials = entries.SelectMany(entry => entry.Saved).ToDictionary(channel => channel.Name, channel => ChannelKey.Open(channel, [key]));
-            Assert.Equal((StoredFormat3.ChannelSecret, StoredFormat3.SmtpPassword), (credentials["hook"]?["secret"], credentials["mail"]?["smtp.password"]));
+            var credentials = entries
+                .SelectMany(entry => entry.Saved)
+                .ToDictionary(channel => channel.Name, channel => ChannelKey.Open(channel, [key]));
+            Assert.Equal(
+                (StoredFormat3.ChannelSecret, StoredFormat3.SmtpPassword),
+                (credentials["hook"]?["secret"], credentials["mail"]?["smtp.password"])
+            );
         }
     }
 
@@ -131,22 +165,39 @@ var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
     {
         var folder = Path.Combine(store.DataDir, StoredCrontabs.Folder);
         Assert.Contains("not now", File.ReadAllText(Path.Combine(folder, "state")), StringComparison.Ordinal);
-        Assert.NotEmpty(JsonElement.Parse(File.ReadAllText(Path.Combine(folder, "files.json"))).GetProperty("files").EnumerateObject());
-        Assert.Contains(StoredCrontabs.ReadOutbox(store), entry => entry.Contains("offline result", StringComparison.Ordinal));
+        Assert.NotEmpty(
+            JsonElement
+                .Parse(File.ReadAllText(Path.Combine(folder, "files.json")))
+                .GetProperty("files")
+                .EnumerateObject()
+        );
+        Assert.Contains(StoredCrontabs.ReadOutbox(store), entry =>
+            entry.Contains("offline result", StringComparison.Ordinal)
+        );
 
         // Each of the two executors has a command in its start ledger, and the socket of the shim that ran it.
-        Assert.Contains("\nP\thangs-", File.ReadAllText(Path.Combine(folder, "local.starts")), StringComparison.Ordinal);
-        Assert.Contains("\nP\tlost.", File.ReadAllText(Path.Combine(store.DataDir, "golden.starts")), StringComparison.Ordinal);
+        Assert.Contains(
+            "\nP\thangs-",
+            File.ReadAllText(Path.Combine(folder, "local.starts")),
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "\nP\tlost.",
+            File.ReadAllText(Path.Combine(store.DataDir, "golden.starts")),
+            StringComparison.Ordinal
+        );
         var shims = store.ShimSockets.Select(socket => Path.GetFileName(Path.GetDirectoryName(socket)));
         Assert.Equal(["golden.shims", "local.shims"], shims.Distinct().Order(StringComparer.Ordinal));
     }
 
-    private static object Decode(RawPayload entry) => new DcronSerializer(null!).FromBinary(entry.Bytes, entry.Manifest);
+    private static object Decode(RawPayload entry) =>
+        new DcronSerializer(null!).FromBinary(entry.Bytes, entry.Manifest);
 
     private static async Task<List<T>> ReadDecodedAsync<T>(TargetJournal journal, params string[] streams)
     {
         var entries = new List<T>();
-        foreach (var stream in streams) entries.AddRange((await ReplayAsync(journal, stream)).Select(Decode).OfType<T>());
+        foreach (var stream in streams)
+            entries.AddRange((await ReplayAsync(journal, stream)).Select(Decode).OfType<T>());
         return entries;
     }
 
@@ -154,7 +205,12 @@ var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
     private static async Task<List<RawPayload>> ReplayAsync(TargetJournal journal, string stream)
     {
         var snapshot = await journal.LoadAsync(stream, long.MaxValue, Cancel);
-        var (events, _) = await journal.ReadAsync(stream, (snapshot?.Metadata.SequenceNr ?? 0) + 1, long.MaxValue, Cancel);
+        var (events, _) = await journal.ReadAsync(
+            stream,
+            (snapshot?.Metadata.SequenceNr ?? 0) + 1,
+            long.MaxValue,
+            Cancel
+        );
         return [.. events.Select(e => e.Payload).Prepend(snapshot?.Snapshot).OfType<RawPayload>()];
     }
 }

@@ -6,17 +6,21 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>A watched crontab, from format 3 on: the jobs of its lines in the store, and the node's own files in <see cref="Folder"/>.</summary>
+/// <summary>
+/// A watched crontab, from format 3 on: the jobs of its lines in the store, and the node's own files in
+/// <see cref="Folder"/>.
+/// </summary>
 internal static class StoredCrontabs
 {
     public const string Folder = StoredJobs.Node + ".crontabs";
 
-    /// <summary>Job names are hashes of this path and the user, so neither can change. All tests write the same content.</summary>
+    /// <summary>
+    /// Job names are hashes of this path and the user, so neither can change. All tests write the same content.
+    /// </summary>
     private const string Crontab = "/tmp/dcron-stored-data.crontab";
 
     // The writer runs offline on 2 June at 10:00, and the reader runs on 4 June.
-    private const string Lines =
-        """
+    private const string Lines = """
         MAILTO=""
         CRON_TZ=UTC
         # dcron: name=running
@@ -37,34 +41,59 @@ internal static class StoredCrontabs
 
     public static string[] Settings => [$"dcron.crontabs.system={Crontab}", "dcron.executor.orphans=adopt"];
 
-    /// <param name="lastWord">The argument of the unnamed line. After an edit, only <c>files.json</c> knows the name of its job.</param>
+    /// <param name="lastWord">The argument of the unnamed line. After an edit, only <c>files.json</c> knows the name of
+    /// its job.</param>
     public static void Deploy(string lastWord = "edited")
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "The crontab lines of the stored data run as root on Linux.");
+        Assert.SkipUnless(
+            OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess,
+            "The crontab lines of the stored data run as root on Linux."
+        );
         var next = Path.Combine(Path.GetDirectoryName(Crontab)!, $"dcron-{Guid.NewGuid():n}");
         File.WriteAllText(next, Lines.Replace("edited", lastWord, StringComparison.Ordinal));
-        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(next, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        if (OperatingSystem.IsLinux())
+            File.SetUnixFileMode(next, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         File.Move(next, Crontab, overwrite: true);
     }
 
     /// <summary>The names of the jobs that come from crontab lines.</summary>
     public static IReadOnlyList<string> GetJobNames(IEnumerable<JsonElement> jobs) =>
-        [.. jobs.Where(job => job.TryGetProperty("crontab", out _)).Select(job => job.GetProperty("name").GetString()!)];
+        [
+            .. jobs.Where(job => job.TryGetProperty("crontab", out _))
+                .Select(job => job.GetProperty("name").GetString()!),
+        ];
 
     /// <summary>Edits the unnamed line, pauses one line and runs another. Returns the names of the jobs.</summary>
     public static async Task<IReadOnlyList<string>> DefineAsync(TestNode node)
     {
-        var names = await Until.SeenAsync("all lines have jobs", async () => GetJobNames(await GetItemsAsync(node, "/api/jobs?limit=1000")), seen => seen.Count == 7);
+        var names = await Until.SeenAsync(
+            "all lines have jobs",
+            async () => GetJobNames(await GetItemsAsync(node, "/api/jobs?limit=1000")),
+            seen => seen.Count == 7
+        );
         Deploy();
         await UntilAsync(node, "the edited line has kept its job", async () =>
-            (await node.GetAsync($"/api/jobs/{FindJobName(names, "echo")}")).GetProperty("work").GetProperty("command").GetString() == "echo edited");
-        await SendAsync(node, HttpMethod.Post, $"/api/jobs/{FindJobName(names, "held")}/pause", """{"reason":"not now","by":"ada"}""");
+            (await node.GetAsync($"/api/jobs/{FindJobName(names, "echo")}"))
+                .GetProperty("work")
+                .GetProperty("command")
+                .GetString() == "echo edited"
+        );
+        await SendAsync(
+            node,
+            HttpMethod.Post,
+            $"/api/jobs/{FindJobName(names, "held")}/pause",
+            """{"reason":"not now","by":"ada"}"""
+        );
         await SendAsync(node, HttpMethod.Post, $"/api/jobs/{FindJobName(names, "shared")}/run", "{}");
-        foreach (var line in (string[])["shared", "boot"]) await UntilEndedAsync(node, FindJobName(names, line), "Succeeded");
+        foreach (var line in (string[])["shared", "boot"])
+            await UntilEndedAsync(node, FindJobName(names, line), "Succeeded");
         return names;
     }
 
-    /// <summary>Restarts the killed node with its cluster port taken, and kills it again when one result is in its outbox and one line is running.</summary>
+    /// <summary>
+    /// Restarts the killed node with its cluster port taken, and kills it again when one result is in its outbox and
+    /// one line is running.
+    /// </summary>
     public static async Task RunOfflineAsync(TestNode node, ArchivedStore store, ShiftedClock clock)
     {
         using var occupant = new TcpListener(IPAddress.Loopback, node.Port);
@@ -73,12 +102,15 @@ internal static class StoredCrontabs
         node.Restart();
         await UntilAsync(node, "one line has ended, and one runs", async () =>
             await File.ReadAllTextAsync(Path.Combine(store.DataDir, Folder, "local.starts")) is var ledger
-            && ledger.Contains("\nE\toffline-", StringComparison.Ordinal) && ledger.Contains("\nP\thangs-", StringComparison.Ordinal)
-            && ReadOutbox(store).Any(entry => entry.Contains("offline result", StringComparison.Ordinal)));
+            && ledger.Contains("\nE\toffline-", StringComparison.Ordinal)
+            && ledger.Contains("\nP\thangs-", StringComparison.Ordinal)
+            && ReadOutbox(store).Any(entry => entry.Contains("offline result", StringComparison.Ordinal))
+        );
         await node.KillAsync();
     }
 
-    public static IEnumerable<string> ReadOutbox(ArchivedStore store) => Directory.GetFiles(Path.Combine(store.DataDir, Folder, "outbox")).Select(File.ReadAllText);
+    public static IEnumerable<string> ReadOutbox(ArchivedStore store) =>
+        Directory.GetFiles(Path.Combine(store.DataDir, Folder, "outbox")).Select(File.ReadAllText);
 
     /// <summary>Each assertion fails if the node ignores one of its files.</summary>
     public static async Task AssertKeptAsync(TestNode node, ArchivedStore store, IReadOnlyList<string> names)
@@ -86,9 +118,12 @@ internal static class StoredCrontabs
         // The outbox has the result that no scheduler had recorded.
         var offline = await UntilEndedAsync(node, FindJobName(names, "offline"), "Succeeded");
         await UntilAsync(node, "the output is recorded", async () =>
-            $"{(await node.GetAsync($"/api/executions/{offline}")).GetProperty("attempts")[0].GetProperty("output")}" == "offline result\n");
+            $"{(await node.GetAsync($"/api/executions/{offline}")).GetProperty("attempts")[0].GetProperty("output")}"
+            == "offline result\n"
+        );
 
-        // The state file has the running execution, the time of the last round, and the pause that applies before the scheduler is up.
+        // The state file has the running execution, the time of the last round, and the pause that applies before the
+        // scheduler is up.
         await UntilEndedAsync(node, FindJobName(names, "hangs"), "Lost");
         await UntilEndedAsync(node, FindJobName(names, "running"), "Succeeded");
         await StoredFormat3.UntilSkippedAsync(node, FindJobName(names, "running"), "its node was not running");
@@ -96,19 +131,25 @@ internal static class StoredCrontabs
 
         // The file files.json has the boot in which @reboot lines ran, and the identity of the edited line.
         Assert.Single(await GetItemsAsync(node, $"/api/executions?job={FindJobName(names, "boot")}"));
-        Assert.Equal(names.Order(StringComparer.Ordinal), GetJobNames(await GetItemsAsync(node, "/api/jobs?limit=1000")).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            names.Order(StringComparer.Ordinal),
+            GetJobNames(await GetItemsAsync(node, "/api/jobs?limit=1000")).Order(StringComparer.Ordinal)
+        );
 
         // The node recognizes the sockets of both executors' shims, finds the shims dead, and removes them.
         Assert.DoesNotContain(store.ShimSockets, File.Exists);
         Assert.DoesNotMatch("Cannot (read|attach)|is corrupt|was unreadable", node.Log);
     }
 
-    private static string FindJobName(IEnumerable<string> names, string line) => names.Single(name => name.StartsWith(line + "-", StringComparison.Ordinal));
+    private static string FindJobName(IEnumerable<string> names, string line) =>
+        names.Single(name => name.StartsWith(line + "-", StringComparison.Ordinal));
 
     private static async Task<string> UntilEndedAsync(TestNode node, string job, string outcome)
     {
         var path = $"/api/executions?job={job}&outcome={outcome}";
-        await UntilAsync(node, $"{job} has the outcome {outcome}", async () => (await GetItemsAsync(node, path)).Count > 0);
+        await UntilAsync(node, $"{job} has the outcome {outcome}", async () =>
+            (await GetItemsAsync(node, path)).Count > 0
+        );
         return (await GetItemsAsync(node, path))[0].GetProperty("id").GetString()!;
     }
 }

@@ -5,11 +5,17 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>Fills a store of each kind using a released node, kills the node while it is working, and archives the data. Run by <c>make.sh</c>.</summary>
+/// <summary>
+/// Fills a store of each kind using a released node, kills the node while it is working, and archives the data. Run by
+/// <c>make.sh</c>.
+/// </summary>
 [Collection(nameof(StoredDataMaker))]
 public sealed class StoredDataMaker(SharedPostgres postgres)
 {
-    /// <summary>Outside the tests' port range, because the archive records the writer's ports and the reading node connects to them.</summary>
+    /// <summary>
+    /// Outside the tests' port range, because the archive records the writer's ports and the reading node connects to
+    /// them.
+    /// </summary>
     public const int FirstPort = 7931;
 
     private const int BurstSize = 60;
@@ -17,7 +23,9 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
     // A fixed time in the past, so that the store is always old when it is read.
     internal static readonly DateTimeOffset WrittenAt = new(2025, 6, 2, 9, 30, 0, TimeSpan.Zero);
 
-    internal static string Format => Environment.GetEnvironmentVariable("DCRON_STORED_FORMAT") ?? throw new InvalidOperationException("Run make.sh.");
+    internal static string Format =>
+        Environment.GetEnvironmentVariable("DCRON_STORED_FORMAT")
+        ?? throw new InvalidOperationException("Run make.sh.");
 
     [Theory(Explicit = true)]
     [InlineData("sqlite")]
@@ -34,12 +42,23 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
         int[] ports = [FirstPort, FirstPort + 1];
         string[] settings =
         [
-            .. StoredJobs.Settings, .. StoredFeatures.Settings(alerts), .. StoredCrontabs.Settings, .. store.Settings,
+            .. StoredJobs.Settings,
+            .. StoredFeatures.Settings(alerts),
+            .. StoredCrontabs.Settings,
+            .. store.Settings,
             $"dcron.scheduler.snapshot-after-events={StoredFeatures.SnapshotAfterEvents}",
         ];
         StoredCrontabs.Deploy(lastWord: "original");
         await using var node = TestNode.Start(
-            TestNode.AsProcess, StoredJobs.Node, ports[0], ports[1], store.DataDir, settings, clock.Environment, [TestNode.ConfigPath("single.conf"), .. store.Configs]);
+            TestNode.AsProcess,
+            StoredJobs.Node,
+            ports[0],
+            ports[1],
+            store.DataDir,
+            settings,
+            clock.Environment,
+            [TestNode.ConfigPath("single.conf"), .. store.Configs]
+        );
         await node.UntilReadyAsync();
 
         await DefineAsync(node);
@@ -51,11 +70,17 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
         await DrainAsync(node, other);
         await StoredFeatures.WriteFinalEntriesAsync(node);
         await StoredFormat3.WriteFinalEntriesAsync(node);
-        await (await StoredAnswers.FetchAsync(node, await GetPathsToRecordAsync(node, lines))).WriteAsync(store.ResponsesFile);
+        await (await StoredAnswers.FetchAsync(node, await GetPathsToRecordAsync(node, lines))).WriteAsync(
+            store.ResponsesFile
+        );
         if (kind == "sqlite")
         {
             var backup = await SendAsync(node, HttpMethod.Post, "/api/backup:create", "");
-            await File.WriteAllTextAsync(Path.Combine(folder, "backup.json"), backup, TestContext.Current.CancellationToken);
+            await File.WriteAllTextAsync(
+                Path.Combine(folder, "backup.json"),
+                backup,
+                TestContext.Current.CancellationToken
+            );
         }
 
         await StartPendingWorkAsync(node);
@@ -71,71 +96,155 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
 
     private static async Task DefineAsync(TestNode node)
     {
-        foreach (var (name, document) in StoredJobs.Calendars) await SendAsync(node, HttpMethod.Put, "/api/calendars/" + name, document);
-        foreach (var (name, document) in StoredJobs.Settled.Concat(StoredJobs.Pending)) await SendAsync(node, HttpMethod.Put, "/api/jobs/" + name, document);
-        foreach (var (_, document) in StoredJobs.DkronJobs) await SendAsync(node, HttpMethod.Post, "/v1/jobs", document);
+        foreach (var (name, document) in StoredJobs.Calendars)
+            await SendAsync(node, HttpMethod.Put, "/api/calendars/" + name, document);
+        foreach (var (name, document) in StoredJobs.Settled.Concat(StoredJobs.Pending))
+            await SendAsync(node, HttpMethod.Put, "/api/jobs/" + name, document);
+        foreach (var (_, document) in StoredJobs.DkronJobs)
+            await SendAsync(node, HttpMethod.Post, "/v1/jobs", document);
         foreach (var word in new[] { "second", "third" })
-            await SendAsync(node, HttpMethod.Put, "/api/jobs/revised", StoredJobs.Settled["revised"].Replace("first", word, StringComparison.Ordinal));
-        await SendAsync(node, HttpMethod.Post, "/api/jobs/paused/pause", """{"reason":"Platte wird getauscht","by":"ada","until":"2099-01-01T00:00:00Z"}""");
+            await SendAsync(
+                node,
+                HttpMethod.Put,
+                "/api/jobs/revised",
+                StoredJobs.Settled["revised"].Replace("first", word, StringComparison.Ordinal)
+            );
+        await SendAsync(
+            node,
+            HttpMethod.Post,
+            "/api/jobs/paused/pause",
+            """{"reason":"Platte wird getauscht","by":"ada","until":"2099-01-01T00:00:00Z"}"""
+        );
         await SendAsync(node, HttpMethod.Post, "/api/jobs/backfill-held/pause", """{"reason":"held","by":"ada"}""");
-        await SendAsync(node, HttpMethod.Post, "/api/pauses", """{"label":"pool=moving","reason":"the database moves","by":"ada"}""");
+        await SendAsync(
+            node,
+            HttpMethod.Post,
+            "/api/pauses",
+            """{"label":"pool=moving","reason":"the database moves","by":"ada"}"""
+        );
     }
 
     private static async Task RunJobsToCompletionAsync(TestNode node)
     {
         foreach (var job in new[] { "backfilled", "backfill-held" })
-            await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/backfill", """{"from":"2021-01-01T00:00:00Z","to":"2025-02-01T00:00:00Z","maxParallel":2}""");
-        await SendAsync(node, HttpMethod.Post, "/api/jobs/revised/run", """{"arguments":["--full","ü x"],"by":"ada"}""");
-        await SendAsync(node, HttpMethod.Post, "/api/jobs/copies/run", """{"environment":{"API_TOKEN":"s3cret","LEVEL":"debug"}}""");
-        foreach (var job in new[] { "fails", "times-out", "web", "foreign", "killed" }) await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
-        await UntilAsync(node, "the one to kill runs", async () => (await GetItemsAsync(node, "/api/executions?job=killed")).Any(e => e.GetProperty("attempts")[0].GetProperty("state").GetString() == "running"));
+            await SendAsync(
+                node,
+                HttpMethod.Post,
+                $"/api/jobs/{job}/backfill",
+                """{"from":"2021-01-01T00:00:00Z","to":"2025-02-01T00:00:00Z","maxParallel":2}"""
+            );
+        await SendAsync(
+            node,
+            HttpMethod.Post,
+            "/api/jobs/revised/run",
+            """{"arguments":["--full","ü x"],"by":"ada"}"""
+        );
+        await SendAsync(
+            node,
+            HttpMethod.Post,
+            "/api/jobs/copies/run",
+            """{"environment":{"API_TOKEN":"s3cret","LEVEL":"debug"}}"""
+        );
+        foreach (var job in new[] { "fails", "times-out", "web", "foreign", "killed" })
+            await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
+        await UntilAsync(node, "the one to kill runs", async () =>
+            (await GetItemsAsync(node, "/api/executions?job=killed")).Any(e =>
+                e.GetProperty("attempts")[0].GetProperty("state").GetString() == "running"
+            )
+        );
         var killed = (await GetItemsAsync(node, "/api/executions?job=killed")).Single().GetProperty("id").GetString();
-        await SendAsync(node, HttpMethod.Post, $"/api/executions/{killed}/kill", """{"reason":"it hangs","by":"ada"}""");
-        await UntilAsync(node, "due times are skipped", async () => (await GetItemsAsync(node, "/api/executions?job=skips&outcome=Skipped")).Count >= 2);
+        await SendAsync(
+            node,
+            HttpMethod.Post,
+            $"/api/executions/{killed}/kill",
+            """{"reason":"it hangs","by":"ada"}"""
+        );
+        await UntilAsync(node, "due times are skipped", async () =>
+            (await GetItemsAsync(node, "/api/executions?job=skips&outcome=Skipped")).Count >= 2
+        );
         await SendAsync(node, HttpMethod.Post, "/api/jobs/skips/pause", """{"reason":"it has skipped enough"}""");
-        await UntilAsync(node, "all has ended", async () => (await GetItemsAsync(node, "/api/executions?state=open&limit=1000")).Count == 0);
+        await UntilAsync(node, "all has ended", async () =>
+            (await GetItemsAsync(node, "/api/executions?state=open&limit=1000")).Count == 0
+        );
     }
 
     private static TestNode StartExecutor(TestNode node, string data, ShiftedClock clock)
     {
-        string[] settings = [$"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{node.Port}\"]", .. StoredJobs.Settings];
+        string[] settings =
+        [
+            $"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{node.Port}\"]",
+            .. StoredJobs.Settings,
+        ];
         return TestNode.Start(
-            TestNode.AsProcess, StoredJobs.OtherNode, FirstPort + 2, FirstPort + 3, data, settings, clock.Environment, TestNode.ConfigPath("executor.conf"));
+            TestNode.AsProcess,
+            StoredJobs.OtherNode,
+            FirstPort + 2,
+            FirstPort + 3,
+            data,
+            settings,
+            clock.Environment,
+            TestNode.ConfigPath("executor.conf")
+        );
     }
 
-    // The executor stays linked until the end, so the executor registry contains it. A node stays drained while it is offline.
+    // The executor stays linked until the end, so the executor registry contains it. A node stays drained while it is
+    // offline.
     private static async Task DrainAsync(TestNode node, TestNode other)
     {
         await UntilAsync(node, "the other node is there", async () =>
-            (await GetItemsAsync(node, "/api/nodes")).Any(n => n.GetProperty("name").GetString() == other.Name && n.GetProperty("status").GetString() == "up"));
-        await SendAsync(node, HttpMethod.Post, $"/api/nodes/{other.Name}/drain", """{"reason":"kept for later","by":"ada"}""");
+            (await GetItemsAsync(node, "/api/nodes")).Any(n =>
+                n.GetProperty("name").GetString() == other.Name && n.GetProperty("status").GetString() == "up"
+            )
+        );
+        await SendAsync(
+            node,
+            HttpMethod.Post,
+            $"/api/nodes/{other.Name}/drain",
+            """{"reason":"kept for later","by":"ada"}"""
+        );
     }
 
     private static async Task<IReadOnlyList<string>> GetPathsToRecordAsync(TestNode node, IEnumerable<string> lines)
     {
-        var ended = (await GetItemsAsync(node, "/api/executions?state=ended&limit=1000")).Select(e => e.GetProperty("id").GetString()!).Order(StringComparer.Ordinal);
+        var ended = (await GetItemsAsync(node, "/api/executions?state=ended&limit=1000"))
+            .Select(e => e.GetProperty("id").GetString()!)
+            .Order(StringComparer.Ordinal);
         return
         [
             .. StoredJobs.Names.Concat(lines).Select(name => "/api/jobs/" + name),
             .. StoredJobs.DkronJobs.Keys.Append("full").Select(name => "/v1/jobs/" + name),
             .. StoredJobs.Calendars.Keys.Select(name => "/api/calendars/" + name),
             .. ended.Select(id => "/api/executions/" + id),
-            .. StoredFeatures.Paths, .. StoredFormat3.Paths,
-            "/api/jobs/revised/revisions", "/api/jobs/backfilled/backfill", "/api/jobs/backfill-held/backfill", "/api/pauses",
+            .. StoredFeatures.Paths,
+            .. StoredFormat3.Paths,
+            "/api/jobs/revised/revisions",
+            "/api/jobs/backfilled/backfill",
+            "/api/jobs/backfill-held/backfill",
+            "/api/pauses",
         ];
     }
 
-    // The burst is triggered just before the kill, so some runs have just ended and their dependent job has not been notified.
+    // The burst is triggered just before the kill, so some runs have just ended and their dependent job has not been
+    // notified.
     private static async Task StartPendingWorkAsync(TestNode node)
     {
-        foreach (var job in new[] { "retries", "lost", "reruns" }) await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
+        foreach (var job in new[] { "retries", "lost", "reruns" })
+            await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
         await UntilAsync(node, "one has failed, and two run", async () =>
-            (await GetItemsAsync(node, "/api/executions?state=open&limit=1000")).SelectMany(e => e.GetProperty("attempts").EnumerateArray()).Count(a => a.GetProperty("state").GetString() is "running" or "ended") >= 3);
-        foreach (var job in new[] { "waits", "waits", "root" }) await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
+            (await GetItemsAsync(node, "/api/executions?state=open&limit=1000"))
+                .SelectMany(e => e.GetProperty("attempts").EnumerateArray())
+                .Count(a => a.GetProperty("state").GetString() is "running" or "ended") >= 3
+        );
+        foreach (var job in new[] { "waits", "waits", "root" })
+            await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
         await UntilAsync(node, "one side of the join has ended, the other one waits", async () =>
-            (await GetItemsAsync(node, "/api/executions?job=extract&state=ended")).Count == 1 && (await GetItemsAsync(node, "/api/executions?job=stock&state=open")).Count == 1);
+            (await GetItemsAsync(node, "/api/executions?job=extract&state=ended")).Count == 1
+            && (await GetItemsAsync(node, "/api/executions?job=stock&state=open")).Count == 1
+        );
         await StoredFormat3.StartPendingRunAsync(node);
-        await Task.WhenAll(Enumerable.Range(0, BurstSize).Select(_ => SendAsync(node, HttpMethod.Post, "/api/jobs/burst/run", "{}")));
+        await Task.WhenAll(
+            Enumerable.Range(0, BurstSize).Select(_ => SendAsync(node, HttpMethod.Post, "/api/jobs/burst/run", "{}"))
+        );
     }
 
     internal static async Task<IReadOnlyList<JsonElement>> GetItemsAsync(TestNode node, string path) =>
@@ -147,9 +256,15 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
     internal static async Task<string> SendAsync(TestNode node, HttpMethod method, string path, string body)
     {
         var text = body.Replace("<node>", node.Http.BaseAddress!.ToString().TrimEnd('/'), StringComparison.Ordinal);
-        using var request = new HttpRequestMessage(method, new Uri(path, UriKind.Relative)) { Content = new StringContent(text, Encoding.UTF8, "application/json") };
+        using var request = new HttpRequestMessage(method, new Uri(path, UriKind.Relative))
+        {
+            Content = new StringContent(text, Encoding.UTF8, "application/json"),
+        };
         using var answer = await node.Http.SendAsync(request);
-        Assert.True(answer.IsSuccessStatusCode, $"{method} {path}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}");
+        Assert.True(
+            answer.IsSuccessStatusCode,
+            $"{method} {path}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}"
+        );
         return await answer.Content.ReadAsStringAsync();
     }
 

@@ -9,7 +9,9 @@ internal static class StoredFeatures
 {
     public const int Partitions = 2;
 
-    /// <summary>The pauses in <see cref="DefineAsync"/> make each partition reach this many events exactly once.</summary>
+    /// <summary>
+    /// The pauses in <see cref="DefineAsync"/> make each partition reach this many events exactly once.
+    /// </summary>
     public const int SnapshotAfterEvents = 1700;
 
     /// <summary>The job whose runs are stored in packs.</summary>
@@ -22,9 +24,9 @@ internal static class StoredFeatures
 
     private static readonly Dictionary<string, string> Jobs = new()
     {
-        [PackedJob] = """{"schedule":"* * * * * *","history":{"maxAge":"none"},"misfire":{"policy":"skip"},"work":{"kind":"noop"}}""",
-        ["asks"] =
-            """
+        [PackedJob] =
+            """{"schedule":"* * * * * *","history":{"maxAge":"none"},"misfire":{"policy":"skip"},"work":{"kind":"noop"}}""",
+        ["asks"] = """
             {"schedule":"@manually","history":{"maxAge":"none"},"inputs":[{"name":"day","kind":"date"},{"name":"region","choices":["eu","us"],"default":"eu"}],
              "expect":{"startsWithin":"1h","runsAtMost":"usual"},"work":{"kind":"shell","command":"echo \"$DCRON_INPUT_DAY\" >&2","markStderr":true}}
             """,
@@ -38,51 +40,83 @@ internal static class StoredFeatures
         ["expired"] = """{"name":"expired","role":"viewer","for":"1d"}""",
     };
 
-    public static IEnumerable<string> Names => Jobs.Keys.Concat(Enumerable.Range(0, IdleJobCount).Select(i => $"idle-{i}"));
+    public static IEnumerable<string> Names =>
+        Jobs.Keys.Concat(Enumerable.Range(0, IdleJobCount).Select(i => $"idle-{i}"));
 
     public static IEnumerable<string> Paths =>
-    [
-        .. Jobs.Keys.Append("idle-0").Append($"idle-{IdleJobCount - 1}").Select(name => "/api/jobs/" + name),
-        "/api/jobs:deleted", "/api/jobs/revised/audit", "/api/alerts?job=fails",
-    ];
+        [
+            .. Jobs.Keys.Append("idle-0").Append($"idle-{IdleJobCount - 1}").Select(name => "/api/jobs/" + name),
+            "/api/jobs:deleted",
+            "/api/jobs/revised/audit",
+            "/api/alerts?job=fails",
+        ];
 
     /// <summary>Settings under which nothing expires, however late the store is read.</summary>
     public static string[] Settings(WebhookReceiver alerts) =>
-    [
-        "dcron.audit.mode=on", "dcron.audit.max-age=0s", "dcron.trash.max-age=36500d", "dcron.history.pack-above=0", $"dcron.scheduler.partitions={Partitions}",
-        $"dcron.alerts.webhook.url={alerts.Address}", "dcron.alerts.group-wait=1s", "dcron.alerts.per-hour=3600",
-    ];
+        [
+            "dcron.audit.mode=on",
+            "dcron.audit.max-age=0s",
+            "dcron.trash.max-age=36500d",
+            "dcron.history.pack-above=0",
+            $"dcron.scheduler.partitions={Partitions}",
+            $"dcron.alerts.webhook.url={alerts.Address}",
+            "dcron.alerts.group-wait=1s",
+            "dcron.alerts.per-hour=3600",
+        ];
 
     public static async Task DefineAsync(TestNode node, ArchivedStore store)
     {
-        foreach (var (name, document) in Jobs) await SendAsync(node, HttpMethod.Put, "/api/jobs/" + name, document);
+        foreach (var (name, document) in Jobs)
+            await SendAsync(node, HttpMethod.Put, "/api/jobs/" + name, document);
         await SendAsync(node, HttpMethod.Post, "/api/jobs/asks/run", """{"inputs":{"day":"2025-01-31"}}""");
-        await SendAsync(node, HttpMethod.Put, "/api/jobs/trashed", """{"schedule":"@daily","description":"Gelöscht","work":{"kind":"noop"}}""");
+        await SendAsync(
+            node,
+            HttpMethod.Put,
+            "/api/jobs/trashed",
+            """{"schedule":"@daily","description":"Gelöscht","work":{"kind":"noop"}}"""
+        );
         await SendAsync(node, HttpMethod.Delete, "/api/jobs/trashed", "");
 
         var tokens = new Dictionary<string, JsonElement>();
-        foreach (var (name, wish) in Tokens) tokens[name] = JsonElement.Parse(await SendAsync(node, HttpMethod.Post, "/api/tokens", wish));
+        foreach (var (name, wish) in Tokens)
+            tokens[name] = JsonElement.Parse(await SendAsync(node, HttpMethod.Post, "/api/tokens", wish));
         await SendAsync(node, HttpMethod.Delete, $"/api/tokens/{tokens["revoked"].GetProperty("id")}", "");
-        await File.WriteAllTextAsync(TokensFile(store), JsonSerializer.Serialize(tokens.ToDictionary(t => t.Key, t => t.Value.GetProperty("token"))));
+        await File.WriteAllTextAsync(
+            TokensFile(store),
+            JsonSerializer.Serialize(tokens.ToDictionary(t => t.Key, t => t.Value.GetProperty("token")))
+        );
 
-        var idle = Names.Skip(Jobs.Count).Select(name => $$$"""{"name":"{{{name}}}","labels":{"kind":"idle"},"schedule":"@manually","work":{"kind":"noop"}}""");
+        var idle = Names
+            .Skip(Jobs.Count)
+            .Select(name =>
+                $$$"""{"name":"{{{name}}}","labels":{"kind":"idle"},"schedule":"@manually","work":{"kind":"noop"}}"""
+            );
         await SendAsync(node, HttpMethod.Post, "/api/jobs:apply", $"[{string.Join(',', idle)}]");
         for (var round = 0; round < 3; round++)
         {
             await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdleRequest);
-            var pause = (await GetItemsAsync(node, "/api/pauses")).Single(p => p.GetProperty("reason").GetString() == "not needed");
+            var pause = (await GetItemsAsync(node, "/api/pauses")).Single(p =>
+                p.GetProperty("reason").GetString() == "not needed"
+            );
             await SendAsync(node, HttpMethod.Delete, $"/api/pauses/{pause.GetProperty("id")}", "");
         }
 
-        await UntilAsync(node, "runs are packed", async () => (await GetItemsAsync(node, $"/api/executions?job={PackedJob}&state=ended")).Count >= 5);
+        await UntilAsync(node, "runs are packed", async () =>
+            (await GetItemsAsync(node, $"/api/executions?job={PackedJob}&state=ended")).Count >= 5
+        );
         await SendAsync(node, HttpMethod.Post, $"/api/jobs/{PackedJob}/pause", """{"reason":"enough"}""");
     }
 
     /// <summary>Runs last, so that no snapshot covers the compressed entries.</summary>
     public static async Task WriteFinalEntriesAsync(TestNode node)
     {
-        await UntilAsync(node, "the failure is reported", async () => await GetItemsAsync(node, "/api/alerts?job=fails") is [var alert]
-            && alert.GetProperty("deliveries").EnumerateArray().Any(delivery => delivery.GetProperty("state").GetString() == "delivered"));
+        await UntilAsync(node, "the failure is reported", async () =>
+            await GetItemsAsync(node, "/api/alerts?job=fails") is [var alert]
+            && alert
+                .GetProperty("deliveries")
+                .EnumerateArray()
+                .Any(delivery => delivery.GetProperty("state").GetString() == "delivered")
+        );
         await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdleRequest);
     }
 
@@ -102,9 +136,13 @@ internal static class StoredFeatures
 
     private static async Task<string?> WhoIsAsync(TestNode node, string token)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, "/api/whoami") { Headers = { Authorization = new("Bearer", token) } };
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/api/whoami")
+        {
+            Headers = { Authorization = new("Bearer", token) },
+        };
         using var answer = await node.Http.SendAsync(request);
-        if (answer.StatusCode == HttpStatusCode.Unauthorized) return null;
+        if (answer.StatusCode == HttpStatusCode.Unauthorized)
+            return null;
         var who = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         return $"{who.GetProperty("name")} {who.GetProperty("role")} {who.GetProperty("labels")}";
     }

@@ -15,10 +15,19 @@ namespace Dcron.SystemTests.Trust;
 public sealed class OwnCertificatesSpec : IAsyncDisposable
 {
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
-    private static readonly X509Certificate2 Root = CreateCertificate("Root", null, X509BasicConstraintsExtension.CreateForCertificateAuthority());
-    private static readonly X509Certificate2 Intermediate = CreateCertificate("Between", Root, X509BasicConstraintsExtension.CreateForCertificateAuthority());
+    private static readonly X509Certificate2 Root = CreateCertificate(
+        "Root",
+        null,
+        X509BasicConstraintsExtension.CreateForCertificateAuthority()
+    );
+    private static readonly X509Certificate2 Intermediate = CreateCertificate(
+        "Between",
+        Root,
+        X509BasicConstraintsExtension.CreateForCertificateAuthority()
+    );
 
-    private readonly TestMachine cron = new("cron"), web = new("web-1");
+    private readonly TestMachine cron = new("cron"),
+        web = new("web-1");
 
     [Fact]
     public async Task Nodes_form_a_cluster_from_settings_and_renew_and_revoke_certificates_online()
@@ -26,22 +35,41 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         InstallCertificate(cron, "cron");
         var first = InstallCertificate(web, "web-1");
         await cron.StartAsync(BuildArguments(cron));
-        await web.StartAsync(BuildArguments(web, "akka.cluster.roles=executor", $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{cron.RemotingPort}"));
+        await web.StartAsync(
+            BuildArguments(
+                web,
+                "akka.cluster.roles=executor",
+                $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{cron.RemotingPort}"
+            )
+        );
         var token = ExtractToken(await cron.DcrondAsync(["admin-token", .. BuildArguments(cron)]));
         AssertSucceeded(await cron.DcronAsync($"context add ours https://{cron.Address} --token-file -", token));
         var trustRoot = ("DCRON_CA_FILE", PathIn(cron, "root.pem"));
-        Assert.Matches("does not trust its certificate authority.*DCRON_CA_FILE", (await cron.DcronAsync("node list")).Error);
+        Assert.Matches(
+            "does not trust its certificate authority.*DCRON_CA_FILE",
+            (await cron.DcronAsync("node list")).Error
+        );
         Assert.Matches("no built-in CA", (await cron.DcronAsync("node invite", "", trustRoot)).Error);
 
         var second = InstallCertificate(web, "web-1");
         await cron.UntilAsync("lists the renewed certificate", async () =>
-            (await cron.DcronAsync("node certificates -o json", "", trustRoot)).Out.Contains(second.SerialNumber, StringComparison.Ordinal));
+            (await cron.DcronAsync("node certificates -o json", "", trustRoot)).Out.Contains(
+                second.SerialNumber,
+                StringComparison.Ordinal
+            )
+        );
 
-        Assert.Contains("web-1", AssertSucceeded(await cron.DcronAsync("node list --status linked", "", trustRoot)), StringComparison.Ordinal);
+        Assert.Contains(
+            "web-1",
+            AssertSucceeded(await cron.DcronAsync("node list --status linked", "", trustRoot)),
+            StringComparison.Ordinal
+        );
         AssertSucceeded(await cron.DcronAsync("node revoke web-1", "", trustRoot));
         await cron.UntilLoggedAsync("Node web-1 was downed");
         await web.UntilLoggedAsync("This node is no longer in the cluster: terminating its 0 running attempts");
-        await cron.UntilAsync("refuses both", () => Task.FromResult(new[] { first, second }.All(c => cron.Config.Trust!.Check(c).Identity is null)));
+        await cron.UntilAsync("refuses both", () =>
+            Task.FromResult(new[] { first, second }.All(c => cron.Config.Trust!.Check(c).Identity is null))
+        );
     }
 
     [Fact]
@@ -56,10 +84,19 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         InstallCertificate(cron, "cron", new X509EnhancedKeyUsageExtension([Chains.ServerAuthOid], critical: false));
         Assert.Matches("both server and client", await GetConfigErrorAsync());
         var own = InstallCertificate(cron, "cron");
-        Assert.Matches("is not valid for 127.0.0.2", await GetConfigErrorAsync("akka.remote.dot-netty.tcp.hostname=127.0.0.2"));
-        Assert.Matches("does not contain the unencrypted PEM private key", await GetConfigErrorAsync("dcron.trust.key="));
+        Assert.Matches(
+            "is not valid for 127.0.0.2",
+            await GetConfigErrorAsync("akka.remote.dot-netty.tcp.hostname=127.0.0.2")
+        );
+        Assert.Matches(
+            "does not contain the unencrypted PEM private key",
+            await GetConfigErrorAsync("dcron.trust.key=")
+        );
         Assert.Matches("provide no protection", await GetConfigErrorAsync("dcron.trust.certificate="));
-        Assert.Matches("add their root", await GetConfigErrorAsync($"dcron.trust.authorities={PathIn(cron, "chain.pem")}"));
+        Assert.Matches(
+            "add their root",
+            await GetConfigErrorAsync($"dcron.trust.authorities={PathIn(cron, "chain.pem")}")
+        );
         await File.WriteAllTextAsync(PathIn(cron, "chain.pem"), Pem.Export([own]));
         Assert.Matches(@"an untrusted CA \(Between\)", await GetConfigErrorAsync());
     }
@@ -68,9 +105,16 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
     public async Task HTTPS_reloads_a_renewed_certificate_and_key_but_joins_use_the_node_certificate()
     {
         var first = InstallCertificate(cron, "first");
-var second = InstallCertificate(web, "second");
-var clock = new FakeTimeProvider();
-        AssertSucceeded(await cron.InitAsync("--set", $"dcron.http.tls.certificate={PathIn(cron, "chain.pem")}", "--set", $"dcron.http.tls.key={PathIn(cron, "key.pem")}"));
+        var second = InstallCertificate(web, "second");
+        var clock = new FakeTimeProvider();
+        AssertSucceeded(
+            await cron.InitAsync(
+                "--set",
+                $"dcron.http.tls.certificate={PathIn(cron, "chain.pem")}",
+                "--set",
+                $"dcron.http.tls.key={PathIn(cron, "key.pem")}"
+            )
+        );
         var config = await cron.LoadAsync();
         var listener = new HttpsListener(config.Trust, config.HttpsFiles, clock, NullLogger<HttpsListener>.Instance);
         Assert.Equal([Intermediate], listener.CertificateFor("localhost").IntermediateCertificates);
@@ -90,13 +134,26 @@ var clock = new FakeTimeProvider();
     {
         var own = InstallCertificate(cron, "cron.example.org");
         await cron.StartAsync([
-            .. cron.IsolationOptions, "--set", "dcron.cluster.alone=on",
-            "--set", $"dcron.http.tls.certificate={PathIn(cron, "chain.pem")}", "--set", $"dcron.http.tls.key={PathIn(cron, "key.pem")}"]);
+            .. cron.IsolationOptions,
+            "--set",
+            "dcron.cluster.alone=on",
+            "--set",
+            $"dcron.http.tls.certificate={PathIn(cron, "chain.pem")}",
+            "--set",
+            $"dcron.http.tls.key={PathIn(cron, "key.pem")}",
+        ]);
         using var handler = new SocketsHttpHandler { UseProxy = false };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => own.Equals(shown);
         using var http = new HttpClient(handler);
 
-        foreach (var (host, isRefused) in new[] { ("localhost", false), ("cron.example.org", false), ("rebound.example", true) })
+        foreach (
+            var (host, isRefused) in new[]
+            {
+                ("localhost", false),
+                ("cron.example.org", false),
+                ("rebound.example", true),
+            }
+        )
         {
             http.DefaultRequestHeaders.Host = host;
             using var answer = await http.GetAsync(new Uri($"https://{cron.Address}/api/nodes"));
@@ -119,17 +176,25 @@ var clock = new FakeTimeProvider();
     {
         string[] settings =
         [
-            $"dcron.trust.certificate={PathIn(machine, "chain.pem")}", $"dcron.trust.key={PathIn(machine, "key.pem")}",
-            $"dcron.trust.authorities={PathIn(machine, "root.pem")}", "dcron.trust.nodes.cron=scheduler,executor,api", "dcron.trust.nodes.\"web-*\"=[executor]",
+            $"dcron.trust.certificate={PathIn(machine, "chain.pem")}",
+            $"dcron.trust.key={PathIn(machine, "key.pem")}",
+            $"dcron.trust.authorities={PathIn(machine, "root.pem")}",
+            "dcron.trust.nodes.cron=scheduler,executor,api",
+            "dcron.trust.nodes.\"web-*\"=[executor]",
         ];
-        return [.. machine.IsolationOptions, .. settings.Concat(more).SelectMany(setting => new[] { "--set", setting })];
+        return
+        [
+            .. machine.IsolationOptions,
+            .. settings.Concat(more).SelectMany(setting => new[] { "--set", setting }),
+        ];
     }
 
     private static X509Certificate2 InstallCertificate(TestMachine machine, string name, params X509Extension[] more)
     {
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
-        if (name.Contains('.')) names.AddDnsName(name);
+        if (name.Contains('.'))
+            names.AddDnsName(name);
         var own = CreateCertificate(name, Intermediate, [names.Build(), .. more]);
         // With a byte order mark and CRLF, as Windows writes it.
         File.WriteAllText(PathIn(machine, "root.pem"), "\uFEFF" + Pem.Export([Root]).ReplaceLineEndings("\r\n"));
@@ -138,14 +203,20 @@ var clock = new FakeTimeProvider();
         return own;
     }
 
-    private static X509Certificate2 CreateCertificate(string name, X509Certificate2? issuer, params X509Extension[] extensions)
+    private static X509Certificate2 CreateCertificate(
+        string name,
+        X509Certificate2? issuer,
+        params X509Extension[] extensions
+    )
     {
         using var key = CertificateAuthority.NewKey();
         var request = new CertificateRequest(name.Length > 0 ? $"CN={name}" : "", key, HashAlgorithmName.SHA256);
-        foreach (var extension in extensions) request.CertificateExtensions.Add(extension);
+        foreach (var extension in extensions)
+            request.CertificateExtensions.Add(extension);
         var from = Now.AddHours(-1);
-var until = Now.AddDays(1);
-        if (issuer is null) return request.CreateSelfSigned(from, until);
+        var until = Now.AddDays(1);
+        if (issuer is null)
+            return request.CreateSelfSigned(from, until);
         return request.Create(issuer, from, until, RandomNumberGenerator.GetBytes(8)).CopyWithPrivateKey(key);
     }
 }

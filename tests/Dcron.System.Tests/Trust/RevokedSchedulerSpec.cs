@@ -7,24 +7,43 @@ namespace Dcron.SystemTests.Trust;
 /// <summary>A scheduler node that was revoked while offline, so its trust files are stale.</summary>
 public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDisposable
 {
-    private readonly TestMachine good = new("good"), revoked = new("revoked");
+    private readonly TestMachine good = new("good"),
+        revoked = new("revoked");
 
     [Fact]
     public async Task It_exits_instead_of_founding_or_joining_a_cluster()
     {
-        AssertSucceeded(await good.InitAsync("--store", "postgresql", "--set", $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"));
+        AssertSucceeded(
+            await good.InitAsync(
+                "--store",
+                "postgresql",
+                "--set",
+                $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"
+            )
+        );
         await good.StartAsync();
         AssertSucceeded(await revoked.JoinAsync(good.Address, await good.InviteAsync()));
-        var staleTrust = await File.ReadAllTextAsync(revoked.TrustFile("cluster.json"), TestContext.Current.CancellationToken);
+        var staleTrust = await File.ReadAllTextAsync(
+            revoked.TrustFile("cluster.json"),
+            TestContext.Current.CancellationToken
+        );
         AssertSucceeded(await good.DcronAsync("node revoke revoked --timeout 2m"));
         await good.UntilLoggedAsync("has a new certificate authority");
 
         await good.StopAsync();
         await AssertExitsAsRevokedAsync();
-        Assert.Contains("was revoked", (await Assert.ThrowsAsync<InvalidOperationException>(() => revoked.StartAsync())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "was revoked",
+            (await Assert.ThrowsAsync<InvalidOperationException>(() => revoked.StartAsync())).Message,
+            StringComparison.Ordinal
+        );
 
         await good.StartAsync();
-        await File.WriteAllTextAsync(revoked.TrustFile("cluster.json"), staleTrust, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            revoked.TrustFile("cluster.json"),
+            staleTrust,
+            TestContext.Current.CancellationToken
+        );
         await AssertExitsAsRevokedAsync();
     }
 

@@ -10,8 +10,11 @@ public sealed class CrontabImportSpec(UiCluster ui)
     {
         const string Line = "0 3 29 2 * /bin/bash -l -c 'rake db:clean'";
         var node = ui.Cluster.Nodes[0];
-var former = Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].FormerName!.Value.Value;
-        await node.PutJobAsync(former, new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } });
+        var former = Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].FormerName!.Value.Value;
+        await node.PutJobAsync(
+            former,
+            new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } }
+        );
         await using var page = await ui.OpenAsync($"jobs/{former}");
         await page.WaitForTextAsync("0 3 29 2 *");
         await page.LoadAsync("import");
@@ -26,7 +29,10 @@ var former = Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].FormerN
     public async Task Import_does_not_apply_the_browser_time_zone_to_an_existing_job()
     {
         var node = ui.Cluster.Nodes[0];
-        await node.PutJobAsync("zone-kept", new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } });
+        await node.PutJobAsync(
+            "zone-kept",
+            new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } }
+        );
         await using var page = await ui.OpenAsync("jobs/zone-kept");
         await page.WaitForTextAsync("0 3 29 2 *");
         await page.LoadAsync("import");

@@ -12,11 +12,16 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>A fictional shop's jobs, for the browser tests and the manual's screenshots: six teams, a week of seeded history and one incident. The incident runs live: the order database refuses connections, which fails two jobs and blocks a workflow.</summary>
+/// <summary>
+/// A fictional shop's jobs, for the browser tests and the manual's screenshots: six teams, a week of seeded history and
+/// one incident. The incident runs live: the order database refuses connections, which fails two jobs and blocks a
+/// workflow.
+/// </summary>
 internal sealed class DemoData(string directory, DateTimeOffset now)
 {
     private const int MaxRunsPerJob = 170;
-    private const string ConnectionError = """psql: error: connection to server at "orders-db" failed: FATAL: remaining connection slots are reserved""";
+    private const string ConnectionError =
+        """psql: error: connection to server at "orders-db" failed: FATAL: remaining connection slots are reserved""";
 
     // Name, schedule or upstream jobs, usual seconds, description. An upstream job comes before its dependent jobs.
     private const string Table = """
@@ -98,25 +103,42 @@ internal sealed class DemoData(string directory, DateTimeOffset now)
     /// <param name="directory">Receives the jobs' scripts.</param>
     public static async Task RestoreAsync(TestNode node, string connectionString, string directory)
     {
-        var estate = new DemoData(directory, DateTimeOffset.FromUnixTimeSeconds(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds()));
+        var estate = new DemoData(
+            directory,
+            DateTimeOffset.FromUnixTimeSeconds(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds())
+        );
         var team = "";
         foreach (var cells in Table.Split('\n').Select(line => line.Split(" | ")))
         {
-            if (cells is [var name, var schedule, var seconds, var description]) estate.Add(team, name, schedule, int.Parse(seconds, null), description);
-            else team = cells[0];
+            if (cells is [var name, var schedule, var seconds, var description])
+                estate.Add(team, name, schedule, int.Parse(seconds, null), description);
+            else
+                team = cells[0];
         }
 
         await using (var store = SqlExecutionStore.OnPostgreSql(connectionString))
         {
             await store.InitializeAsync(CancellationToken.None);
-            foreach (var some in estate.history.Chunk(1000)) await store.WriteAsync(some, [], CancellationToken.None);
+            foreach (var some in estate.history.Chunk(1000))
+                await store.WriteAsync(some, [], CancellationToken.None);
         }
 
         var page = new BackupPage { Jobs = [.. estate.jobs] };
-        var backup = BackupFile.Create(estate.jobs[0].Cursor, new BackupContents().AddPage(page), [BackupFile.Compress(page)]);
-        using var restored = await node.Http.PostAsJsonAsync("/api/backup:restore?catchUp=true", backup, BackupFile.Json);
+        var backup = BackupFile.Create(
+            estate.jobs[0].Cursor,
+            new BackupContents().AddPage(page),
+            [BackupFile.Compress(page)]
+        );
+        using var restored = await node.Http.PostAsJsonAsync(
+            "/api/backup:restore?catchUp=true",
+            backup,
+            BackupFile.Json
+        );
         Assert.True(restored.IsSuccessStatusCode, await restored.Content.ReadAsStringAsync());
-        using var paused = await node.Http.PostAsJsonAsync("/api/jobs/clean-up/pause", new { reason = "The disk is being replaced", by = "Ada" });
+        using var paused = await node.Http.PostAsJsonAsync(
+            "/api/jobs/clean-up/pause",
+            new { reason = "The disk is being replaced", by = "Ada" }
+        );
         paused.EnsureSuccessStatusCode();
     }
 
@@ -124,45 +146,81 @@ internal sealed class DemoData(string directory, DateTimeOffset now)
     {
         var fails = FailingJobs.Contains(name);
         var script = Path.Combine(directory, name + ".sh");
-        File.WriteAllText(script, fails ? $"echo 'Connecting to orders-db'\necho '{ConnectionError}' >&2\nexit 2\n" : $"echo '{description}: done'\n");
+        File.WriteAllText(
+            script,
+            fails
+                ? $"echo 'Connecting to orders-db'\necho '{ConnectionError}' >&2\nexit 2\n"
+                : $"echo '{description}: done'\n"
+        );
         var document = new Dictionary<string, object>
         {
             ["description"] = description,
             ["labels"] = new { team },
-            ["owner"] = new { name = $"{char.ToUpperInvariant(team[0])}{team[1..]} team", email = $"{team}@example.org" },
-            ["work"] = new { kind = "shell", command = $"sh {name}.sh", workingDirectory = directory },
+            ["owner"] = new
+            {
+                name = $"{char.ToUpperInvariant(team[0])}{team[1..]} team",
+                email = $"{team}@example.org",
+            },
+            ["work"] = new
+            {
+                kind = "shell",
+                command = $"sh {name}.sh",
+                workingDirectory = directory,
+            },
         };
-        if (schedule.Split(' ') is ["after", .. var upstream]) document["after"] = new { jobs = upstream };
-        else document["schedule"] = schedule;
-        if (name == "recommendations") document["target"] = new { tags = new { gpu = "a100" } };
+        if (schedule.Split(' ') is ["after", .. var upstream])
+            document["after"] = new { jobs = upstream };
+        else
+            document["schedule"] = schedule;
+        if (name == "recommendations")
+            document["target"] = new { tags = new { gpu = "a100" } };
         var json = JsonSerializer.SerializeToElement(document);
-        Assert.True(JobDocument.TryRead(json, JobId.Of(name), out var job, out var problems), string.Join(", ", problems));
+        Assert.True(
+            JobDocument.TryRead(json, JobId.Of(name), out var job, out var problems),
+            string.Join(", ", problems)
+        );
 
         // The scheduler catches up the latest due time of the jobs in the incident.
         var starts = GetPastStarts(job).TakeLast(MaxRunsPerJob).ToList();
         var cursor = fails ? starts[^1].Due.AddSeconds(-1) : now;
-        var runs = starts.Where(one => one.Due <= cursor).Select((one, i) => CreateRun(job, one.Due, one.At, seconds, runsLeft: starts.Count - i)).ToList();
+        var runs = starts
+            .Where(one => one.Due <= cursor)
+            .Select((one, i) => CreateRun(job, one.Due, one.At, seconds, runsLeft: starts.Count - i))
+            .ToList();
         history.AddRange(runs);
         var created = (starts.Count < MaxRunsPerJob ? now.AddDays(-7) : starts[0].Due).AddSeconds(-1);
-        var latest = runs.Select(run => new LastOutcome(run.Id.Execution, run.Result.Outcome, run.Result.Reason, run.Result.FinishedAt)).Reverse().ToList();
-        jobs.Add(new JobState
-        {
-            Definition = job,
-            Revision = 1,
-            CreatedAt = created,
-            UpdatedAt = created,
-            Cursor = cursor,
-            Last = [.. latest.Take(JobState.MaxLastOutcomes)],
-            Recent = RecentOutcomes.FromOutcomes(latest.Select(last => last.Outcome)),
-        });
+        var latest = runs.Select(run => new LastOutcome(
+                run.Id.Execution,
+                run.Result.Outcome,
+                run.Result.Reason,
+                run.Result.FinishedAt
+            ))
+            .Reverse()
+            .ToList();
+        jobs.Add(
+            new JobState
+            {
+                Definition = job,
+                Revision = 1,
+                CreatedAt = created,
+                UpdatedAt = created,
+                Cursor = cursor,
+                Last = [.. latest.Take(JobState.MaxLastOutcomes)],
+                Recent = RecentOutcomes.FromOutcomes(latest.Select(last => last.Outcome)),
+            }
+        );
     }
 
     private IEnumerable<(DateTimeOffset Due, DateTimeOffset At)> GetPastStarts(JobDefinition job)
     {
         if (job.Schedule is AfterSchedule after)
-            return history.Where(run => run.Id.Execution.Job == after.Jobs[0]).Select(run => (run.Id.Execution.Due, run.Result.FinishedAt)).ToList();
+            return history
+                .Where(run => run.Id.Execution.Job == after.Jobs[0])
+                .Select(run => (run.Id.Execution.Due, run.Result.FinishedAt))
+                .ToList();
         var starts = new List<(DateTimeOffset, DateTimeOffset)>();
-        for (var due = job.NextDue(now.AddDays(-7)); due <= now; due = job.NextDue(due.Value)) starts.Add((due.Value, due.Value));
+        for (var due = job.NextDue(now.AddDays(-7)); due <= now; due = job.NextDue(due.Value))
+            starts.Add((due.Value, due.Value));
         return starts;
     }
 
@@ -178,9 +236,18 @@ internal sealed class DemoData(string directory, DateTimeOffset now)
             _ => null,
         };
         var result = new AttemptResult(
-            error is null ? Outcome.Succeeded : Outcome.Failed, error is null ? 0 : 1, error is null ? "" : "exit code 1", start, end < now ? end : now);
+            error is null ? Outcome.Succeeded : Outcome.Failed,
+            error is null ? 0 : 1,
+            error is null ? "" : "exit code 1",
+            start,
+            end < now ? end : now
+        );
         var id = new AttemptId(ExecutionId.Scheduled(job.Name, due), $"n{random.Next(1, 4)}", 1);
         var trigger = job.Schedule is AfterSchedule ? Trigger.After : Trigger.Schedule;
-        return new AttemptRecord(id, trigger, 1, result, $"{error ?? job.Description + ": done"}\n", 0, job.History) { ToStartAt = at, PlannedAt = due };
+        return new AttemptRecord(id, trigger, 1, result, $"{error ?? job.Description + ": done"}\n", 0, job.History)
+        {
+            ToStartAt = at,
+            PlannedAt = due,
+        };
     }
 }

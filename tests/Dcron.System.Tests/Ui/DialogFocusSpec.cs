@@ -3,7 +3,10 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>Simulates a slow connection: the browser's messages are held back from the moment a dialog appears until the test has used it.</summary>
+/// <summary>
+/// Simulates a slow connection: the browser's messages are held back from the moment a dialog appears until the test
+/// has used it.
+/// </summary>
 [Collection(UiCollection.Name)]
 public sealed class DialogFocusSpec(UiCluster ui)
 {
@@ -47,7 +50,10 @@ public sealed class DialogFocusSpec(UiCluster ui)
 
         await page.Page.Keyboard.TypeAsync("team=billing");
 
-        Assert.Equal("team=billing", await page.Page.GetByRole(AriaRole.Dialog).GetByLabel(field).First.InputValueAsync());
+        Assert.Equal(
+            "team=billing",
+            await page.Page.GetByRole(AriaRole.Dialog).GetByLabel(field).First.InputValueAsync()
+        );
     }
 
     [Fact]
@@ -64,10 +70,12 @@ public sealed class DialogFocusSpec(UiCluster ui)
         await Expect(page.FindByRole(AriaRole.Button, "Cancel")).ToBeFocusedAsync();
     }
 
-    // Waits for the dialog's setup with theme changes. Each is a round trip that leaves the focus alone, and the setup takes fewer than six.
+    // Waits for the dialog's setup with theme changes. Each is a round trip that leaves the focus alone, and the setup
+    // takes fewer than six.
     private static async Task ReleaseHeldMessagesAsync(UiPage page)
     {
         await page.Page.EvaluateAsync("release()");
-        for (var trip = 0; trip < 6; trip++) await page.UseThemeAsync(dark: trip % 2 == 0);
+        for (var trip = 0; trip < 6; trip++)
+            await page.UseThemeAsync(dark: trip % 2 == 0);
     }
 }

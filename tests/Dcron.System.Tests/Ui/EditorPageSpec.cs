@@ -12,7 +12,9 @@ public sealed class EditorPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("new");
 
-        await Assertions.Expect(page.Page.Locator(".editor")).ToBeInViewportAsync(new LocatorAssertionsToBeInViewportOptions { Ratio = 1 });
+        await Assertions
+            .Expect(page.Page.Locator(".editor"))
+            .ToBeInViewportAsync(new LocatorAssertionsToBeInViewportOptions { Ratio = 1 });
         await page.OpenSectionsAsync();
         await page.FindByRole(AriaRole.Button, "Create job").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Job not saved")).ToBeVisibleAsync();
@@ -22,8 +24,11 @@ public sealed class EditorPageSpec(UiCluster ui)
         await Field(page, "Command").FillAsync("echo <b>\"hello\"</b> & goodbye");
         await Field(page, "Labels").FillAsync("team=ops\ncost=low");
         await Field(page, "Max attempts").FillAsync("3");
-        await Assertions.Expect(Yaml(page)).ToHaveValueAsync(
-            "name: by-form\nlabels:\n  team: ops\n  cost: low\nschedule: 30 2 * * 1-5\ntimezone: Europe/Berlin\nwork:\n  kind: shell\n  command: echo <b>\"hello\"</b> & goodbye\nretry:\n  attempts: 3\n");
+        await Assertions
+            .Expect(Yaml(page))
+            .ToHaveValueAsync(
+                "name: by-form\nlabels:\n  team: ops\n  cost: low\nschedule: 30 2 * * 1-5\ntimezone: Europe/Berlin\nwork:\n  kind: shell\n  command: echo <b>\"hello\"</b> & goodbye\nretry:\n  attempts: 3\n"
+            );
         await Assertions.Expect(page.Page.GetByText("One of these 3 nodes:")).ToBeVisibleAsync();
         await page.TakeScreenshotAsync("editor-filled");
         await page.FindByRole(AriaRole.Button, "Create job").ClickAsync();
@@ -39,13 +44,21 @@ public sealed class EditorPageSpec(UiCluster ui)
     {
         (string Label, string Text)[] fields =
         [
-            ("Name", "on-call"), ("Schedule", "@manually"), ("Command", "rsync -a /srv/ backup:/srv/"), ("Owner", "Ops"), ("Owner email", "ops@example.org"),
-            ("Success exit codes", "23, 24"), ("No-retry exit codes", "1"), ("Pause after failures", "2"), ("Keep firing for", "10m"),
+            ("Name", "on-call"),
+            ("Schedule", "@manually"),
+            ("Command", "rsync -a /srv/ backup:/srv/"),
+            ("Owner", "Ops"),
+            ("Owner email", "ops@example.org"),
+            ("Success exit codes", "23, 24"),
+            ("No-retry exit codes", "1"),
+            ("Pause after failures", "2"),
+            ("Keep firing for", "10m"),
             ("Runbook URL", "https://wiki.example.org/mirror"),
         ];
         await using var page = await ui.OpenAsync("new");
         await page.OpenSectionsAsync();
-        foreach (var (label, text) in fields) await Field(page, label).FillAsync(text);
+        foreach (var (label, text) in fields)
+            await Field(page, label).FillAsync(text);
 
         await Field(page, "Labels").FillAsync("team ops");
         await Field(page, "Alert after failures").FillAsync("3");
@@ -66,8 +79,11 @@ public sealed class EditorPageSpec(UiCluster ui)
         Assert.Equal("""{"afterFailures":2,"keepFiringFor":"10m"}""", job.GetProperty("alerts").GetRawText());
         Assert.Equal("[23,24]", job.GetProperty("work").GetProperty("successExitCodes").GetRawText());
         await page.LoadAsync("jobs/on-call/edit");
-        await Assertions.Expect(page.Page.Locator("details[open] summary b")).ToHaveTextAsync(["About", "Failure handling", "Alerts"]);
-        foreach (var (label, text) in fields) await Assertions.Expect(Field(page, label)).ToHaveValueAsync(text);
+        await Assertions
+            .Expect(page.Page.Locator("details[open] summary b"))
+            .ToHaveTextAsync(["About", "Failure handling", "Alerts"]);
+        foreach (var (label, text) in fields)
+            await Assertions.Expect(Field(page, label)).ToHaveValueAsync(text);
     }
 
     [Fact]
@@ -75,7 +91,10 @@ public sealed class EditorPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("new");
 
-        await Yaml(page).FillAsync("name: by-yaml\nschedule: '@every 90s'\npriority: 7\nwork: {kind: http, url: 'http://127.0.0.1:1/'}\n");
+        await Yaml(page)
+            .FillAsync(
+                "name: by-yaml\nschedule: '@every 90s'\npriority: 7\nwork: {kind: http, url: 'http://127.0.0.1:1/'}\n"
+            );
         await Assertions.Expect(Field(page, "URL")).ToHaveValueAsync("http://127.0.0.1:1/");
         await page.OpenSectionsAsync();
         await Field(page, "Description").FillAsync("Written as YAML");
@@ -104,9 +123,13 @@ public sealed class EditorPageSpec(UiCluster ui)
     public async Task Warns_when_a_restored_draft_is_based_on_an_outdated_revision()
     {
         foreach (var command in (string[])["echo 1", "echo 2"])
-            await ui.Cluster.Nodes[0].PutJobAsync("half-edited", new { schedule = "@manually", work = new { kind = "shell", command } });
+            await ui
+                .Cluster.Nodes[0]
+                .PutJobAsync("half-edited", new { schedule = "@manually", work = new { kind = "shell", command } });
         await using var page = await ui.OpenAsync("jobs/half-edited/edit");
-        await page.Page.EvaluateAsync("() => sessionStorage.setItem('dcron-draft' + location.pathname, JSON.stringify({ revision: 1, text: 'name: half-edited\\nschedule: \\'@manually\\'\\nwork: {kind: shell, command: echo 1}\\npriority: 5\\n' }))");
+        await page.Page.EvaluateAsync(
+            "() => sessionStorage.setItem('dcron-draft' + location.pathname, JSON.stringify({ revision: 1, text: 'name: half-edited\\nschedule: \\'@manually\\'\\nwork: {kind: shell, command: echo 1}\\npriority: 5\\n' }))"
+        );
 
         await page.LoadAsync("jobs/half-edited/edit");
 
@@ -119,7 +142,9 @@ public sealed class EditorPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("new");
 
-        await page.Page.GetByLabel("Paste a crontab line").FillAsync("1 1 * * * /usr/bin/one\n2 2 * * * /usr/bin/two\n");
+        await page
+            .Page.GetByLabel("Paste a crontab line")
+            .FillAsync("1 1 * * * /usr/bin/one\n2 2 * * * /usr/bin/two\n");
         await page.FindByRole(AriaRole.Button, "import them").ClickAsync();
         var crontab = page.FindByRole(AriaRole.Textbox, "Crontab (output of crontab -l)");
         await Assertions.Expect(crontab).ToHaveValueAsync("1 1 * * * /usr/bin/one\n2 2 * * * /usr/bin/two\n");
@@ -135,7 +160,10 @@ public sealed class EditorPageSpec(UiCluster ui)
         await page.FindByRole(AriaRole.Button, "Go to jobs").ClickAsync();
         await page.WaitForAddressAsync("jobs");
 
-        Assert.Equal("/usr/bin/true --once", (await GetJobAsync("by-crontab")).GetProperty("work").GetProperty("command").GetString());
+        Assert.Equal(
+            "/usr/bin/true --once",
+            (await GetJobAsync("by-crontab")).GetProperty("work").GetProperty("command").GetString()
+        );
     }
 
     [Fact]
@@ -169,27 +197,38 @@ public sealed class EditorPageSpec(UiCluster ui)
         await page.WaitForAddressAsync("jobs/by-two");
 
         var job = await GetJobAsync("by-two");
-        Assert.Equal(("Mine", "0 5 * * *"), (job.GetProperty("description").GetString(), job.GetProperty("schedule").GetString()));
+        Assert.Equal(
+            ("Mine", "0 5 * * *"),
+            (job.GetProperty("description").GetString(), job.GetProperty("schedule").GetString())
+        );
     }
 
-    private static ILocator Field(UiPage page, string label) => page.Page.GetByLabel(label, new PageGetByLabelOptions { Exact = true });
+    private static ILocator Field(UiPage page, string label) =>
+        page.Page.GetByLabel(label, new PageGetByLabelOptions { Exact = true });
 
     private static ILocator Yaml(UiPage page) => Field(page, "The job as YAML");
 
-    private Task PutAsync(string schedule) => ui.Cluster.Nodes[0].PutJobAsync("by-two", new { schedule, work = new { kind = "noop" } });
+    private Task PutAsync(string schedule) =>
+        ui.Cluster.Nodes[0].PutJobAsync("by-two", new { schedule, work = new { kind = "noop" } });
 
-    // Retries until the scheduler itself responds. If it is slow, the node serves its read model and marks the response as stale.
+    // Retries until the scheduler itself responds. If it is slow, the node serves its read model and marks the response
+    // as stale.
     private async Task<JsonElement> GetJobAsync(string name)
     {
         JsonElement job = default;
-        await Until.TrueAsync($"the scheduler shows {name}", async () =>
-        {
-            using var answer = await ui.Cluster.Nodes[0].Http.GetAsync("/api/jobs/" + name);
-            if (answer.Headers.Contains("X-Dcron-Stale-Seconds")) return false;
-            answer.EnsureSuccessStatusCode();
-            job = await answer.Content.ReadFromJsonAsync<JsonElement>();
-            return true;
-        }, () => ui.Cluster.AllLogs);
+        await Until.TrueAsync(
+            $"the scheduler shows {name}",
+            async () =>
+            {
+                using var answer = await ui.Cluster.Nodes[0].Http.GetAsync("/api/jobs/" + name);
+                if (answer.Headers.Contains("X-Dcron-Stale-Seconds"))
+                    return false;
+                answer.EnsureSuccessStatusCode();
+                job = await answer.Content.ReadFromJsonAsync<JsonElement>();
+                return true;
+            },
+            () => ui.Cluster.AllLogs
+        );
         return job;
     }
 }

@@ -3,22 +3,25 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>Checks that every page renders without errors and is accessible, in both themes and at desktop and phone sizes.</summary>
+/// <summary>
+/// Checks that every page renders without errors and is accessible, in both themes and at desktop and phone sizes.
+/// </summary>
 [Collection(UiCollection.Name)]
 public sealed class EveryPageSpec(UiCluster ui)
 {
     /// <summary>Each page's address and screenshot name.</summary>
-    public static TheoryData<string, string> Pages => new()
-    {
-        { "", "overview" },
-        { "timeline", "timeline" },
-        { "jobs", "jobs" },
-        { "new", "editor" },
-        { "runs", "runs" },
-        { "jobs/orders-extract", "job" },
-        { "jobs/import-orders?tab=why", "why" },
-        { "nodes", "nodes" },
-    };
+    public static TheoryData<string, string> Pages =>
+        new()
+        {
+            { "", "overview" },
+            { "timeline", "timeline" },
+            { "jobs", "jobs" },
+            { "new", "editor" },
+            { "runs", "runs" },
+            { "jobs/orders-extract", "job" },
+            { "jobs/import-orders?tab=why", "why" },
+            { "nodes", "nodes" },
+        };
 
     [Theory, MemberData(nameof(Pages))]
     public async Task Renders_and_is_accessible(string address, string name)
@@ -37,15 +40,25 @@ public sealed class EveryPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("nodes");
         await page.Page.SetViewportSizeAsync(720, 450);
         var seen = Pages.Select(row => "/" + row.Data.Item1.Split('?')[0]);
-        foreach (var route in PageRights.Rows.Keys.Where(route => !route.Contains('{')).Except([.. seen, "/cluster", "/pauses"]))
+        foreach (
+            var route in PageRights
+                .Rows.Keys.Where(route => !route.Contains('{'))
+                .Except([.. seen, "/cluster", "/pauses"])
+        )
         {
-            await page.Page.EvaluateAsync("route => { document.querySelector('h1').dataset.left = ''; Blazor.navigateTo(route); }", route);
+            await page.Page.EvaluateAsync(
+                "route => { document.querySelector('h1').dataset.left = ''; Blazor.navigateTo(route); }",
+                route
+            );
             await Assertions.Expect(page.Page.Locator("h1:not([data-left])")).ToBeVisibleAsync();
             await page.TakeScreenshotAsync("zoomed" + route.Replace('/', '-'));
             await page.AssertAccessibleAsync();
             await page.AssertFocusIsVisibleAsync();
             await page.AssertKeyboardReachableAsync();
-            Assert.True(await page.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), $"{route} is wider than the window.");
+            Assert.True(
+                await page.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"),
+                $"{route} is wider than the window."
+            );
         }
     }
 
@@ -59,7 +72,9 @@ public sealed class EveryPageSpec(UiCluster ui)
 
     [Fact]
     public void Navigation_links_lead_to_existing_pages_and_require_their_rights() =>
-        Assert.All(SidebarSection.All.SelectMany(place => place.Pages), link => Assert.True(link.Needs >= PageRights.Rows["/" + link.Address.Split('?')[0]]));
+        Assert.All(SidebarSection.All.SelectMany(place => place.Pages), link =>
+            Assert.True(link.Needs >= PageRights.Rows["/" + link.Address.Split('?')[0]])
+        );
 
     [Fact]
     public async Task Addresses_of_merged_pages_redirect_and_search_opens_pages()
@@ -67,7 +82,9 @@ public sealed class EveryPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("cluster");
         await page.WaitForAddressAsync("nodes");
         await page.WaitForTextAsync("Term history");
-        await Assertions.Expect(page.Page.Locator(".rail a > span")).ToHaveTextAsync(["Overview", "Jobs", "Runs", "Alerts", "System"]);
+        await Assertions
+            .Expect(page.Page.Locator(".rail a > span"))
+            .ToHaveTextAsync(["Overview", "Jobs", "Runs", "Alerts", "System"]);
         await page.NavigateInAppAsync("pauses", "The disk is being replaced");
         await page.WaitForAddressAsync("jobs?state=paused");
         await page.LoadAsync("runs?job=sales-facts");
@@ -78,6 +95,8 @@ public sealed class EveryPageSpec(UiCluster ui)
         await page.FindByRole(AriaRole.Option, "Channels").ClickAsync();
         await page.WaitForAddressAsync("alerts/channels");
         await page.NavigateInAppAsync("new?label=team%3Dops", "Create job");
-        await Assertions.Expect(page.Page.GetByLabel("Labels", new PageGetByLabelOptions { Exact = true })).ToHaveValueAsync("team=ops");
+        await Assertions
+            .Expect(page.Page.GetByLabel("Labels", new PageGetByLabelOptions { Exact = true }))
+            .ToHaveValueAsync("team=ops");
     }
 }

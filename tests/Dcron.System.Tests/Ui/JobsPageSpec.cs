@@ -13,7 +13,8 @@ public sealed class JobsPageSpec(UiCluster ui)
         var rows = page.Page.Locator("tr.job");
         await Assertions.Expect(rows).ToHaveCountAsync(4);
 
-        foreach (var name in new[] { "many-one", "many-two", "many-three" }) await page.Page.GetByLabel("Select " + name, new PageGetByLabelOptions { Exact = true }).CheckAsync();
+        foreach (var name in new[] { "many-one", "many-two", "many-three" })
+            await page.Page.GetByLabel("Select " + name, new PageGetByLabelOptions { Exact = true }).CheckAsync();
         await Assertions.Expect(page.Page.GetByText("3 selected")).ToBeVisibleAsync();
         await page.FindByRole(AriaRole.Button, "Pause").ClickAsync();
         await page.Page.GetByLabel("Reason").FillAsync("The tape is full");
@@ -22,7 +23,9 @@ public sealed class JobsPageSpec(UiCluster ui)
         await Assertions.Expect(page.Page.GetByText("3 jobs done")).ToBeVisibleAsync();
         await page.FindByRole(AriaRole.Button, "Done").ClickAsync();
 
-        await Assertions.Expect(rows.Filter(new LocatorFilterOptions { HasText = "The tape is full" })).ToHaveCountAsync(3);
+        await Assertions
+            .Expect(rows.Filter(new LocatorFilterOptions { HasText = "The tape is full" }))
+            .ToHaveCountAsync(3);
         await Assertions.Expect(page.Page.GetByText("3 selected")).ToBeHiddenAsync();
     }
 
@@ -45,7 +48,15 @@ public sealed class JobsPageSpec(UiCluster ui)
 
         await Assertions.Expect(rows).ToHaveTextAsync(["kept-two", "kept-three"]);
         await page.ChooseLabelAsync("");
-        await Assertions.Expect(page.Page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex(@"jobs\?q=kept-t&order=desc$", System.Text.RegularExpressions.RegexOptions.None, TimeSpan.FromSeconds(1)));
+        await Assertions
+            .Expect(page.Page)
+            .ToHaveURLAsync(
+                new System.Text.RegularExpressions.Regex(
+                    @"jobs\?q=kept-t&order=desc$",
+                    System.Text.RegularExpressions.RegexOptions.None,
+                    TimeSpan.FromSeconds(1)
+                )
+            );
     }
 
     [Fact]
@@ -53,7 +64,10 @@ public sealed class JobsPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("jobs");
         await page.Page.SetViewportSizeAsync(1440, 300);
-        var link = page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "bank-statements", Exact = true });
+        var link = page.Page.GetByRole(
+            AriaRole.Link,
+            new PageGetByRoleOptions { Name = "bank-statements", Exact = true }
+        );
         await link.HoverAsync();
         var place = await page.Page.EvaluateAsync<int>("scrollY");
         Assert.True(place > 0, "The job is to be seen without going down.");
@@ -62,7 +76,10 @@ public sealed class JobsPageSpec(UiCluster ui)
         await Assertions.Expect(page.FindByRole(AriaRole.Heading, "bank-statements")).ToBeFocusedAsync();
         await page.Page.GoBackAsync();
 
-        await page.Page.WaitForFunctionAsync("place => document.querySelector('tr.job') && Math.abs(scrollY - place) < 2", place);
+        await page.Page.WaitForFunctionAsync(
+            "place => document.querySelector('tr.job') && Math.abs(scrollY - place) < 2",
+            place
+        );
     }
 
     [Theory]
@@ -74,7 +91,12 @@ public sealed class JobsPageSpec(UiCluster ui)
         var reason = page.Page.Locator("tr.job .reason");
 
         await Assertions.Expect(reason).ToContainTextAsync("none of");
-        Assert.True(await reason.EvaluateAsync<bool>("e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight + 1"), "The reason is cut off.");
+        Assert.True(
+            await reason.EvaluateAsync<bool>(
+                "e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight + 1"
+            ),
+            "The reason is cut off."
+        );
         Assert.Equal(32, (await page.Page.Locator("tr.job").BoundingBoxAsync())!.Height, tolerance: 0.5);
     }
 
@@ -88,12 +110,24 @@ public sealed class JobsPageSpec(UiCluster ui)
         await Assertions.Expect(names).ToHaveTextAsync(["import-orders"]);
 
         await page.NavigateInAppAsync("jobs", "ad-spend");
-        await Assertions.Expect(names.Nth(19)).ToBeInViewportAsync(new LocatorAssertionsToBeInViewportOptions { Ratio = 1 });
+        await Assertions
+            .Expect(names.Nth(19))
+            .ToBeInViewportAsync(new LocatorAssertionsToBeInViewportOptions { Ratio = 1 });
     }
 
     private async Task PutAsync(params string[] names)
     {
         foreach (var name in names)
-            await ui.Cluster.Nodes[0].PutJobAsync(name, new { schedule = "0 3 * * *", work = new { kind = "noop" }, labels = new { team = "night" } });
+            await ui
+                .Cluster.Nodes[0]
+                .PutJobAsync(
+                    name,
+                    new
+                    {
+                        schedule = "0 3 * * *",
+                        work = new { kind = "noop" },
+                        labels = new { team = "night" },
+                    }
+                );
     }
 }

@@ -30,7 +30,10 @@ public sealed class NodesPageSpec(UiCluster ui)
         await Assertions.Expect(row).ToContainTextAsync("new disk");
 
         await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain" }).ClickAsync();
-        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain node" }).ClickAsync();
+        await page
+            .Page.GetByRole(AriaRole.Dialog)
+            .GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain node" })
+            .ClickAsync();
         await Assertions.Expect(row).Not.ToContainTextAsync("new disk");
     }
 }

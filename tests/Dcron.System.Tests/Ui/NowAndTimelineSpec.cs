@@ -11,19 +11,44 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
     public async Task Each_task_of_an_incident_takes_two_clicks_from_the_overview()
     {
         var node = ui.Cluster.Nodes[0];
-var labels = new { team = "now" };
-var repaired = Path.Combine(ui.Cluster.Directory, "now-repaired");
+        var labels = new { team = "now" };
+        var repaired = Path.Combine(ui.Cluster.Directory, "now-repaired");
         var command = $"test -e {repaired} || {{ echo 'ERROR: the disk is full'; exit 7; }}";
-        await node.PutJobAsync("now-slow", new { schedule = "@manually", labels, work = new { kind = "shell", command = "sleep 600" } });
-        await node.PutJobAsync("now-broken", new { schedule = "@manually", labels, work = new { kind = "shell", command } });
-        await node.PutJobAsync("now-behind", new { after = new { jobs = new[] { "now-broken" } }, labels, work = new { kind = "noop" } });
+        await node.PutJobAsync(
+            "now-slow",
+            new
+            {
+                schedule = "@manually",
+                labels,
+                work = new { kind = "shell", command = "sleep 600" },
+            }
+        );
+        await node.PutJobAsync(
+            "now-broken",
+            new
+            {
+                schedule = "@manually",
+                labels,
+                work = new { kind = "shell", command },
+            }
+        );
+        await node.PutJobAsync(
+            "now-behind",
+            new
+            {
+                after = new { jobs = new[] { "now-broken" } },
+                labels,
+                work = new { kind = "noop" },
+            }
+        );
         await using var page = await ui.OpenAsync("jobs?q=now-behind");
         await page.WaitForTextAsync("team=now");
         await page.NavigateInAppAsync("", "Next runs");
         await UntilOverviewHasFocusAsync();
         await page.ChooseLabelAsync("team=now");
         await page.WaitForTextAsync("No jobs are failing");
-        foreach (var job in new[] { "now-slow", "now-broken" }) (await node.Http.PostAsync($"/api/jobs/{job}/run", null)).EnsureSuccessStatusCode().Dispose();
+        foreach (var job in new[] { "now-slow", "now-broken" })
+            (await node.Http.PostAsync($"/api/jobs/{job}/run", null)).EnsureSuccessStatusCode().Dispose();
 
         var problem = page.Page.Locator(".inbox > li");
         await Assertions.Expect(problem).ToContainTextAsync(["Blocks 1 job: now-behind"]);
@@ -52,18 +77,24 @@ var repaired = Path.Combine(ui.Cluster.Directory, "now-repaired");
 
         await page.FindByRole(AriaRole.Link, "Runs").ClickAsync();
         await Assertions.Expect(page.Page.Locator(".run-table b")).ToHaveCountAsync(4);
-        await Assertions.Expect(page.Page.Locator(".run-table tr", new PageLocatorOptions { HasText = "now-behind" }).First).ToContainTextAsync("Succeeded");
+        await Assertions
+            .Expect(page.Page.Locator(".run-table tr", new PageLocatorOptions { HasText = "now-behind" }).First)
+            .ToContainTextAsync("Succeeded");
         foreach (var silence in (await node.GetAsync("/api/silences")).GetProperty("items").EnumerateArray())
             (await node.Http.DeleteAsync($"/api/silences/{silence.GetProperty("id")}")).Dispose();
 
-        // A navigation focuses the heading a moment after the page appears, which would take the key press from a button.
-        Task UntilOverviewHasFocusAsync() => Assertions.Expect(page.Page.Locator("h1:focus")).ToHaveTextAsync("Overview");
+        // A navigation focuses the heading a moment after the page appears, which would take the key press from a
+        // button.
+        Task UntilOverviewHasFocusAsync() =>
+            Assertions.Expect(page.Page.Locator("h1:focus")).ToHaveTextAsync("Overview");
 
         async Task PressAndConfirmAsync(string first, string second)
         {
             await page.FindByRole(AriaRole.Button, first).PressAsync("Enter");
             var dialog = page.Page.GetByRole(AriaRole.Dialog);
-            await dialog.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = second, Exact = true }).PressAsync("Enter");
+            await dialog
+                .GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = second, Exact = true })
+                .PressAsync("Enter");
             await Assertions.Expect(dialog).ToHaveCountAsync(0);
         }
     }
@@ -71,8 +102,20 @@ var repaired = Path.Combine(ui.Cluster.Directory, "now-repaired");
     [Fact]
     public async Task Resumes_a_label_pause()
     {
-        await ui.Cluster.Nodes[0].PutJobAsync("now-held", new { schedule = "0 3 * * *", work = new { kind = "noop" }, labels = new { pool = "tape" } });
-        using var pause = await ui.Cluster.Nodes[0].Http.PostAsJsonAsync("/api/pauses", new { label = "pool=tape", reason = "The tape is full" });
+        await ui
+            .Cluster.Nodes[0]
+            .PutJobAsync(
+                "now-held",
+                new
+                {
+                    schedule = "0 3 * * *",
+                    work = new { kind = "noop" },
+                    labels = new { pool = "tape" },
+                }
+            );
+        using var pause = await ui
+            .Cluster.Nodes[0]
+            .Http.PostAsJsonAsync("/api/pauses", new { label = "pool=tape", reason = "The tape is full" });
         pause.EnsureSuccessStatusCode();
         await using var page = await ui.OpenAsync("");
         var notice = page.Page.GetByText("All jobs with label pool=tape are paused: The tape is full");
@@ -83,25 +126,34 @@ var repaired = Path.Combine(ui.Cluster.Directory, "now-repaired");
         await page.FindByRole(AriaRole.Button, "Resume").ClickAsync();
 
         await Assertions.Expect(notice).ToBeHiddenAsync();
-        await Assertions.Expect(page.Page.GetByText("Scheduled", new PageGetByTextOptions { Exact = true })).ToBeVisibleAsync();
+        await Assertions
+            .Expect(page.Page.GetByText("Scheduled", new PageGetByTextOptions { Exact = true }))
+            .ToBeVisibleAsync();
     }
 
     [Fact]
     public async Task Timeline_drills_down_from_a_day_to_the_jobs_due_in_a_minute()
     {
-        await ui.Cluster.Nodes[0].PutJobAsync("timeline-yearly", new { schedule = "7 14 31 12 *", work = new { kind = "noop" } });
+        await ui
+            .Cluster.Nodes[0]
+            .PutJobAsync("timeline-yearly", new { schedule = "7 14 31 12 *", work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("timeline?day=2030-12-31");
         await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync();
 
         // 14:07 UTC is 15:07 in the browser's time zone, Europe/Berlin.
         await page.FindByRole(AriaRole.Link, "15:00").ClickAsync();
-        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync();
-        var wide = await page.FindByRole(AriaRole.Region, "Due").EvaluateAsync<bool>("list => list.getBoundingClientRect().width > innerWidth / 2");
+        await Assertions
+            .Expect(page.FindByRole(AriaRole.Region, "Due").GetByText("timeline-yearly"))
+            .ToBeVisibleAsync();
+        var wide = await page.FindByRole(AriaRole.Region, "Due")
+            .EvaluateAsync<bool>("list => list.getBoundingClientRect().width > innerWidth / 2");
         Assert.True(wide, "The list stands in the narrow column.");
         await page.TakeScreenshotAsync("timeline-hour");
 
         await page.LoadAsync("timeline?minute=2030-12-31T14:07Z");
-        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync();
+        await Assertions
+            .Expect(page.FindByRole(AriaRole.Region, "Due").GetByText("timeline-yearly"))
+            .ToBeVisibleAsync();
         await page.Page.GetByText("Full hour").ClickAsync();
         await page.Page.GetByText("Full day").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync();

@@ -8,7 +8,12 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
 {
     private static readonly string[] Arguments =
     [
-        "--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run",
+        "--disable-gpu",
+        "--disable-quic",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-sync",
+        "--no-first-run",
         "--process-per-site",
         // A page lives for seconds, so optimizing its scripts costs more than it saves.
         "--js-flags=--max-lazy --no-opt --no-maglev",
@@ -35,7 +40,9 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
         var context = idleContexts.TryPop(out var used) ? used : await NewContextAsync(node);
         var page = await context.NewPageAsync();
         await page.SetViewportSizeAsync(width, width < 600 ? 844 : 900);
-        await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light });
+        await page.EmulateMediaAsync(
+            new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light }
+        );
         return new UiPage(page, new Uri(node), log, () => ReleaseAsync(context));
     }
 
@@ -58,13 +65,19 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
 
     private async Task ReleaseAsync(IBrowserContext context)
     {
-        foreach (var page in context.Pages.Skip(1).ToList()) await page.CloseAsync();
+        foreach (var page in context.Pages.Skip(1).ToList())
+            await page.CloseAsync();
         await context.ClearCookiesAsync();
         idleContexts.Push(context);
     }
 
     private static string FindChromium() =>
-        ExecutableNames.SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(each => Path.Combine(each, name)))
+        ExecutableNames
+            .SelectMany(name =>
+                (Environment.GetEnvironmentVariable("PATH") ?? "")
+                    .Split(Path.PathSeparator)
+                    .Select(each => Path.Combine(each, name))
+            )
             .FirstOrDefault(File.Exists)
         ?? throw new InvalidOperationException("There is no chromium on the PATH; ./build.sh deps installs it.");
 }

@@ -22,10 +22,19 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         string[] settings =
-            [Mail.Settings, AlertsPageSpec.Settings, """dcron.limits.labels { "pool=warehouse" = 1 }""", $"dcron.crontabs.system = [\"{Crontabs}\"]"];
+        [
+            Mail.Settings,
+            AlertsPageSpec.Settings,
+            """dcron.limits.labels { "pool=warehouse" = 1 }""",
+            $"dcron.crontabs.system = [\"{Crontabs}\"]",
+        ];
         var database = await postgres.CreateDatabaseAsync();
         cluster = await ThreeNodes.StartAsync(database, string.Join('\n', settings), processes: 0);
-        await DemoData.RestoreAsync(cluster.Nodes[0], database, Directory.CreateDirectory(Path.Combine(cluster.Directory, "jobs")).FullName);
+        await DemoData.RestoreAsync(
+            cluster.Nodes[0],
+            database,
+            Directory.CreateDirectory(Path.Combine(cluster.Directory, "jobs")).FullName
+        );
         browser = await UiBrowser.StartAsync();
     }
 
@@ -42,8 +51,10 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        if (browser is not null) await browser.DisposeAsync();
-        if (cluster is not null) await cluster.DisposeAsync();
+        if (browser is not null)
+            await browser.DisposeAsync();
+        if (cluster is not null)
+            await cluster.DisposeAsync();
         await Mail.DisposeAsync();
         Directory.Delete(Crontabs, recursive: true);
     }

@@ -9,17 +9,23 @@ namespace Dcron.SystemTests.Ui;
 /// <summary>An open browser page. Disposing it fails the test if the browser console logged errors.</summary>
 public sealed class UiPage : IAsyncDisposable
 {
-    // Blazor logs this harmless error when an event such as blur arrives after a click has removed its element. It happens occasionally on a busy machine.
+    // Blazor logs this harmless error when an event such as blur arrives after a click has removed its element. It
+    // happens occasionally on a busy machine.
     private const string StaleEventError = "There is no event handler associated with this event";
 
-    /// <summary>Records mouse events, to diagnose a click that was lost because the page changed between press and release.</summary>
+    /// <summary>
+    /// Records mouse events, to diagnose a click that was lost because the page changed between press and release.
+    /// </summary>
     internal const string RecordMouseEvents = """
         window.mouseEvents = [];
         for (const type of ['mousedown', 'mouseup', 'click'])
           addEventListener(type, e => mouseEvents.push(`${type} on ${e.target.tagName} ${e.target.textContent.slice(0, 40)}`), true);
         """;
 
-    /// <summary>Without this, axe would measure contrast while colours are still changing, and each click would wait for an animation.</summary>
+    /// <summary>
+    /// Without this, axe would measure contrast while colours are still changing, and each click would wait for an
+    /// animation.
+    /// </summary>
     internal const string DisableTransitions = """
         const still = new CSSStyleSheet();
         still.replaceSync('*, ::before, ::after { transition: none !important; animation-duration: 0s !important; animation-delay: 0s !important; }');
@@ -37,12 +43,13 @@ public sealed class UiPage : IAsyncDisposable
     internal UiPage(IPage page, Uri node, Func<string> log, Func<Task> close)
     {
         Page = page;
-this.node = node;
-this.log = log;
-this.close = close;
+        this.node = node;
+        this.log = log;
+        this.close = close;
         page.Console += (_, message) =>
         {
-            if (message.Type == "error") AddConsoleError(message.Text);
+            if (message.Type == "error")
+                AddConsoleError(message.Text);
         };
         page.PageError += (_, error) => AddConsoleError(error);
     }
@@ -56,11 +63,14 @@ this.close = close;
     public ConcurrentQueue<string> RecordWebSocketFrames()
     {
         var sent = new ConcurrentQueue<string>();
-        Page.WebSocket += (_, socket) => socket.FrameReceived += (_, frame) => sent.Enqueue(frame.Text ?? Encoding.UTF8.GetString(frame.Binary!));
+        Page.WebSocket += (_, socket) =>
+            socket.FrameReceived += (_, frame) => sent.Enqueue(frame.Text ?? Encoding.UTF8.GetString(frame.Binary!));
         return sent;
     }
 
-    /// <summary>Navigates within the circuit, as a link does, and waits for text that the previous page did not contain.</summary>
+    /// <summary>
+    /// Navigates within the circuit, as a link does, and waits for text that the previous page did not contain.
+    /// </summary>
     public async Task NavigateInAppAsync(string address, string text)
     {
         await Page.EvaluateAsync("address => Blazor.navigateTo(address)", address);
@@ -82,7 +92,8 @@ this.close = close;
     {
         try
         {
-            await Page.Locator("html[data-live]").WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Attached });
+            await Page.Locator("html[data-live]")
+                .WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Attached });
         }
         catch (TimeoutException)
         {
@@ -92,17 +103,31 @@ this.close = close;
         }
     }
 
-    /// <summary>Waits for the URL, and reports the page's text on failure. Playwright's WaitForURLAsync can miss a navigation that happens as the wait begins.</summary>
+    /// <summary>
+    /// Waits for the URL, and reports the page's text on failure. Playwright's WaitForURLAsync can miss a navigation
+    /// that happens as the wait begins.
+    /// </summary>
     /// <param name="address">Relative to the node's URL, without a leading slash. <c>*</c> matches any text.</param>
     public async Task WaitForAddressAsync(string address)
     {
         try
         {
-            await Assertions.Expect(Page).ToHaveURLAsync(new Regex($"/{Regex.Escape(address).Replace("\\*", ".*", StringComparison.Ordinal)}$", RegexOptions.None, TimeSpan.FromSeconds(1)));
+            await Assertions
+                .Expect(Page)
+                .ToHaveURLAsync(
+                    new Regex(
+                        $"/{Regex.Escape(address).Replace("\\*", ".*", StringComparison.Ordinal)}$",
+                        RegexOptions.None,
+                        TimeSpan.FromSeconds(1)
+                    )
+                );
         }
         catch (PlaywrightException e)
         {
-            throw new TimeoutException($"The page is at {Page.Url} and not at {address}. It says:\n{await Page.InnerTextAsync("body")}", e);
+            throw new TimeoutException(
+                $"The page is at {Page.Url} and not at {address}. It says:\n{await Page.InnerTextAsync("body")}",
+                e
+            );
         }
     }
 
@@ -114,7 +139,8 @@ this.close = close;
     }
 
     /// <summary>The first element with this ARIA role and accessible name.</summary>
-    public ILocator FindByRole(AriaRole role, string name) => Page.GetByRole(role, new PageGetByRoleOptions { Name = name }).First;
+    public ILocator FindByRole(AriaRole role, string name) =>
+        Page.GetByRole(role, new PageGetByRoleOptions { Name = name }).First;
 
     /// <summary>Selects the label filter in the header. An empty label selects all jobs.</summary>
     public async Task ChooseLabelAsync(string label)
@@ -126,7 +152,8 @@ this.close = close;
     }
 
     /// <summary>Opens every collapsed section of the job form.</summary>
-    public Task OpenSectionsAsync() => Page.EvaluateAsync("document.querySelectorAll('details.section').forEach(section => section.open = true)");
+    public Task OpenSectionsAsync() =>
+        Page.EvaluateAsync("document.querySelectorAll('details.section').forEach(section => section.open = true)");
 
     /// <summary>Fills the last field with this label and presses Enter.</summary>
     public async Task FillAndSubmitAsync(string label, string text)
@@ -135,56 +162,89 @@ this.close = close;
         await Page.GetByLabel(label).Last.PressAsync("Enter");
     }
 
-    /// <summary>Asserts that Tab reaches every clickable element. Exempt are charts, whose data is also shown elsewhere, and the year view, which uses the arrow keys.</summary>
-    public async Task AssertKeyboardReachableAsync() => Assert.Empty(await Page.EvaluateAsync<string[]>("""
-        () => {
-          const invites = e => e.matches('a[href], button, input, select, textarea') || getComputedStyle(e).cursor === 'pointer';
-          const stops = [...document.querySelectorAll('body *')].filter(e => e.tabIndex >= 0);
-          return [...document.querySelectorAll('body *')]
-            .filter(e => invites(e) && e.checkVisibility() && !invites(e.parentElement))
-            .filter(e => !e.closest('[aria-hidden=true], .year, .mud-overlay, [id^=popover-], :disabled'))
-            .filter(e => !stops.some(stop => (e.closest('.mud-input-control') ?? e).contains(stop)))
-            .map(e => e.outerHTML.slice(0, 200));
-        }
-        """));
+    /// <summary>
+    /// Asserts that Tab reaches every clickable element. Exempt are charts, whose data is also shown elsewhere, and the
+    /// year view, which uses the arrow keys.
+    /// </summary>
+    public async Task AssertKeyboardReachableAsync() =>
+        Assert.Empty(
+            await Page.EvaluateAsync<string[]>(
+                """
+                () => {
+                  const invites = e => e.matches('a[href], button, input, select, textarea') || getComputedStyle(e).cursor === 'pointer';
+                  const stops = [...document.querySelectorAll('body *')].filter(e => e.tabIndex >= 0);
+                  return [...document.querySelectorAll('body *')]
+                    .filter(e => invites(e) && e.checkVisibility() && !invites(e.parentElement))
+                    .filter(e => !e.closest('[aria-hidden=true], .year, .mud-overlay, [id^=popover-], :disabled'))
+                    .filter(e => !stops.some(stop => (e.closest('.mud-input-control') ?? e).contains(stop)))
+                    .map(e => e.outerHTML.slice(0, 200));
+                }
+                """
+            )
+        );
 
     /// <summary>Changes the system's color scheme, and waits until the node has redrawn the page in it.</summary>
     public async Task UseThemeAsync(bool dark)
     {
-        await Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light });
-        await Page.WaitForFunctionAsync("dark => (getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128) === dark", dark);
+        await Page.EmulateMediaAsync(
+            new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light }
+        );
+        await Page.WaitForFunctionAsync(
+            "dark => (getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128) === dark",
+            dark
+        );
     }
 
-    public Task TakeScreenshotAsync(string name, bool fullPage = false) => TakesScreenshots
-        ? Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, name + ".png"), FullPage = fullPage })
-        : Task.CompletedTask;
+    public Task TakeScreenshotAsync(string name, bool fullPage = false) =>
+        TakesScreenshots
+            ? Page.ScreenshotAsync(
+                new PageScreenshotOptions
+                {
+                    Path = Path.Combine(UiCluster.Screenshots, name + ".png"),
+                    FullPage = fullPage,
+                }
+            )
+            : Task.CompletedTask;
 
-    /// <summary>Takes screenshots in both themes at desktop and phone sizes. Asserts that axe finds no violations, that focus is visible, and that the page does not scroll horizontally, even at 200 % zoom.</summary>
-    /// <param name="isMainPage">If false, CI runs axe only in the light theme on a desktop, because each run takes a second.</param>
+    /// <summary>
+    /// Takes screenshots in both themes at desktop and phone sizes. Asserts that axe finds no violations, that focus is
+    /// visible, and that the page does not scroll horizontally, even at 200 % zoom.
+    /// </summary>
+    /// <param name="isMainPage">If false, CI runs axe only in the light theme on a desktop, because each run takes a
+    /// second.</param>
     public async Task AssertAllLayoutsAsync(string name, bool isMainPage = false)
     {
         var checksDark = isMainPage || TakesScreenshots;
         foreach (var (width, dark) in new[] { (390, false), (390, true), (720, true), (1440, true), (1440, false) })
         {
             // The theme does not change the layout, so the other two combinations are only for screenshots.
-            if ((width, dark) is (390, false) or (1440, true) && !TakesScreenshots) continue;
+            if ((width, dark) is (390, false) or (1440, true) && !TakesScreenshots)
+                continue;
             await Page.SetViewportSizeAsync(width, width == 720 ? 450 : 900);
             await UseThemeAsync(dark && checksDark);
-            if (width != 720) await TakeScreenshotAsync($"{name}-{width}-{(dark ? "dark" : "light")}", fullPage: true);
-            var overflow = await Page.EvaluateAsync<int>("document.documentElement.scrollWidth - document.documentElement.clientWidth");
+            if (width != 720)
+                await TakeScreenshotAsync($"{name}-{width}-{(dark ? "dark" : "light")}", fullPage: true);
+            var overflow = await Page.EvaluateAsync<int>(
+                "document.documentElement.scrollWidth - document.documentElement.clientWidth"
+            );
             Assert.True(overflow <= 0, $"{Page.Url} is {overflow} px wider than a window of {width}.");
-            if ((width, dark) is (1440, false) || ((width, dark) is (390, true) && checksDark)) await AssertAccessibleAsync();
+            if ((width, dark) is (1440, false) || ((width, dark) is (390, true) && checksDark))
+                await AssertAccessibleAsync();
         }
 
         await AssertFocusIsVisibleAsync();
     }
 
-    /// <summary>Asserts that axe finds nothing. It checks only visible elements, so the error banners are shown first.</summary>
+    /// <summary>
+    /// Asserts that axe finds nothing. It checks only visible elements, so the error banners are shown first.
+    /// </summary>
     public async Task AssertAccessibleAsync()
     {
         // For speed, load axe once per document and request details only for violations.
-        if (await Page.EvaluateAsync<bool>("!window.axe")) await Page.EvaluateAsync($"() => {{ {new BundledAxeScriptProvider().GetScript()}\n}}");
-        var serious = await Page.EvaluateAsync<string[]>("""
+        if (await Page.EvaluateAsync<bool>("!window.axe"))
+            await Page.EvaluateAsync($"() => {{ {new BundledAxeScriptProvider().GetScript()}\n}}");
+        var serious = await Page.EvaluateAsync<string[]>(
+            """
             async () => {
               const notes = document.querySelectorAll('#away, #blazor-error-ui');
               for (const note of notes) note.style.display = 'block';
@@ -193,19 +253,26 @@ this.close = close;
               return found.violations
                 .map(v => [`${v.id} (${v.impact}): ${v.help}`, ...v.nodes.slice(0, 5).map(node => node.html)].join('\n  '));
             }
-            """);
+            """
+        );
         Assert.True(serious.Length == 0, $"{Page.Url}\n{string.Join("\n", serious)}");
     }
 
-    /// <summary>Asserts that keyboard focus is visible: an outline on each link and button, and a border on each field.</summary>
+    /// <summary>
+    /// Asserts that keyboard focus is visible: an outline on each link and button, and a border on each field.
+    /// </summary>
     public async Task AssertFocusIsVisibleAsync()
     {
-        // Suppress the dialog's focus trap. The node would move the focus back later, possibly while the test types into another field.
-        await Page.EvaluateAsync("""
+        // Suppress the dialog's focus trap. The node would move the focus back later, possibly while the test types
+        // into another field.
+        await Page.EvaluateAsync(
+            """
             () => addEventListener('focus', window.keepFocus = e => e.target.matches?.('.mud-dialog-container div') && e.stopPropagation(), true)
-            """);
+            """
+        );
         await Page.Keyboard.PressAsync("Tab");
-        var unseen = await Page.EvaluateAsync<string[]>("""
+        var unseen = await Page.EvaluateAsync<string[]>(
+            """
             () => {
               const line = element => { const s = getComputedStyle(element); return s.outlineStyle === 'none' ? '' : s.outlineWidth + s.outlineColor; };
               const frame = element => { const s = getComputedStyle(element); return line(element) + s.borderTopWidth + s.borderTopColor; };
@@ -223,7 +290,8 @@ this.close = close;
                 })
                 .map(e => e.outerHTML.slice(0, 200));
             }
-            """);
+            """
+        );
         await Page.EvaluateAsync("() => removeEventListener('focus', window.keepFocus, true)");
         Assert.True(unseen.Length == 0, $"{Page.Url}\n{string.Join("\n", unseen)}");
     }
@@ -233,18 +301,31 @@ this.close = close;
         await WriteDiagnosticsAsync();
         await close();
         string[] said;
-        lock (consoleErrors) said = [.. consoleErrors.Where(complaint => !complaint.Contains(StaleEventError, StringComparison.Ordinal))];
-        Assert.True(AllowsConsoleErrors || said.Length == 0, $"The browser's console: {string.Join("\n", said)}\n{log()}");
+        lock (consoleErrors)
+            said =
+            [
+                .. consoleErrors.Where(complaint => !complaint.Contains(StaleEventError, StringComparison.Ordinal)),
+            ];
+        Assert.True(
+            AllowsConsoleErrors || said.Length == 0,
+            $"The browser's console: {string.Join("\n", said)}\n{log()}"
+        );
     }
 
     // Playwright reports only what it waited for. The runner shows this output when the test fails.
     private async Task WriteDiagnosticsAsync()
     {
-        if (TestContext.Current.TestOutputHelper is not { } output) return;
-        lock (consoleErrors) output.WriteLine($"Console: {string.Join("\n", consoleErrors)}");
+        if (TestContext.Current.TestOutputHelper is not { } output)
+            return;
+        lock (consoleErrors)
+            output.WriteLine($"Console: {string.Join("\n", consoleErrors)}");
         try
         {
-            output.WriteLine(await Page.EvaluateAsync<string>("`${location.href}\\n${mouseEvents.join('\\n')}\\n${document.body.innerText.slice(0, 2000)}`"));
+            output.WriteLine(
+                await Page.EvaluateAsync<string>(
+                    "`${location.href}\\n${mouseEvents.join('\\n')}\\n${document.body.innerText.slice(0, 2000)}`"
+                )
+            );
         }
         catch (PlaywrightException e)
         {
@@ -254,6 +335,7 @@ this.close = close;
 
     private void AddConsoleError(string error)
     {
-        lock (consoleErrors) consoleErrors.Add(error);
+        lock (consoleErrors)
+            consoleErrors.Add(error);
     }
 }

@@ -11,14 +11,21 @@ public sealed class WatchedCrontabPagesSpec(UiCluster ui) : IDisposable
     public async Task Groups_a_line_of_three_nodes_runs_and_pauses_it_and_shows_a_broken_line()
     {
         var cancel = TestContext.Current.CancellationToken;
-        await File.WriteAllTextAsync(file, $"MAILTO=\"\"\n#Ansible: sweep sessions\n0 3 29 2 * {Environment.UserName} echo swept; false\n", cancel);
+        await File.WriteAllTextAsync(
+            file,
+            $"MAILTO=\"\"\n#Ansible: sweep sessions\n0 3 29 2 * {Environment.UserName} echo swept; false\n",
+            cancel
+        );
         await using var page = await ui.OpenAsync("jobs?q=sweep-sessions");
         var group = page.Page.Locator("tr.group");
         await Assertions.Expect(group).ToContainTextAsync("3 nodes");
         await File.AppendAllTextAsync(file, $"<b> * * * * {Environment.UserName} true\n", cancel);
 
         await group.GetByRole(AriaRole.Button).ClickAsync();
-        await page.Page.Locator("tr.member").GetByRole(AriaRole.Link, new LocatorGetByRoleOptions { Name = "n2", Exact = true }).ClickAsync();
+        await page
+            .Page.Locator("tr.member")
+            .GetByRole(AriaRole.Link, new LocatorGetByRoleOptions { Name = "n2", Exact = true })
+            .ClickAsync();
         await page.WaitForTextAsync($"Defined by {file}:3 on n2");
         await Assertions.Expect(page.Page.Locator("a[href$='/edit']")).ToHaveCountAsync(0);
         var job = page.Page.Url;
@@ -46,5 +53,8 @@ public sealed class WatchedCrontabPagesSpec(UiCluster ui) : IDisposable
     public void Dispose() => File.Delete(file);
 
     private static Task ConfirmAsync(UiPage page, string button) =>
-        page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = button }).Last.ClickAsync();
+        page
+            .Page.GetByRole(AriaRole.Dialog)
+            .GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = button })
+            .Last.ClickAsync();
 }

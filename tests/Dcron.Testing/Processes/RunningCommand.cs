@@ -14,9 +14,12 @@ public sealed class RunningCommand : INodeRun
     public RunningCommand(Command command, Process process)
     {
         this.command = command;
-this.process = process;
+        this.process = process;
         process.StandardInput.Close();
-        outputReaders = Task.WhenAll(ReadAsync(process.StandardOutput, isError: false), ReadAsync(process.StandardError, isError: true));
+        outputReaders = Task.WhenAll(
+            ReadAsync(process.StandardOutput, isError: false),
+            ReadAsync(process.StandardError, isError: true)
+        );
     }
 
     public int Id => process.Id;
@@ -34,7 +37,11 @@ this.process = process;
     /// <summary>Waits until the process prints the text, and fails as soon as its output ends without it.</summary>
     public async Task WaitForOutputAsync(string text)
     {
-        await Until.SeenAsync($"'{text}' from {command}", () => Task.FromResult(CombinedOutput), said => outputReaders.IsCompleted || Has(said));
+        await Until.SeenAsync(
+            $"'{text}' from {command}",
+            () => Task.FromResult(CombinedOutput),
+            said => outputReaders.IsCompleted || Has(said)
+        );
         Assert.True(Has(CombinedOutput), $"{command} ended before it said '{text}':\n{CombinedOutput}");
 
         bool Has(string said) => said.Contains(text, StringComparison.Ordinal);
@@ -57,12 +64,15 @@ this.process = process;
         return WaitForExitAsync();
     }
 
-    /// <summary>Waits for the exit and for the end of the output, which a leftover child process may hold open.</summary>
+    /// <summary>
+    /// Waits for the exit and for the end of the output, which a leftover child process may hold open.
+    /// </summary>
     public async Task<ProcessResult> WaitForExitAsync(TimeSpan? within = null)
     {
         try
         {
-            await Task.WhenAll(process.WaitForExitAsync(), outputReaders).WaitAsync(within ?? command.ExitTimeout, TimeProvider.System);
+            await Task.WhenAll(process.WaitForExitAsync(), outputReaders)
+                .WaitAsync(within ?? command.ExitTimeout, TimeProvider.System);
         }
         catch (TimeoutException e)
         {
@@ -73,15 +83,18 @@ this.process = process;
 
     public async ValueTask DisposeAsync()
     {
-        if (!process.HasExited) process.Kill(entireProcessTree: true);
+        if (!process.HasExited)
+            process.Kill(entireProcessTree: true);
         await process.WaitForExitAsync();
         process.Dispose();
     }
 
-    private string GetText(bool isError) => string.Concat(lines.Where(line => line.IsError == isError).Select(line => line.Text));
+    private string GetText(bool isError) =>
+        string.Concat(lines.Where(line => line.IsError == isError).Select(line => line.Text));
 
     private async Task ReadAsync(StreamReader stream, bool isError)
     {
-        while (await stream.ReadLineAsync() is { } line) lines.Enqueue((isError, line + "\n"));
+        while (await stream.ReadLineAsync() is { } line)
+            lines.Enqueue((isError, line + "\n"));
     }
 }

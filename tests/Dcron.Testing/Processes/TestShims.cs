@@ -2,7 +2,10 @@ using System.Diagnostics;
 
 namespace Dcron.Testing.Processes;
 
-/// <summary>Tracks the shims of one test's nodes, on Linux only. A shim that outlives its killed node is no longer the test's descendant, so it is identified by an inherited variable. Disposing kills the shims and their commands.</summary>
+/// <summary>
+/// Tracks the shims of one test's nodes, on Linux only. A shim that outlives its killed node is no longer the test's
+/// descendant, so it is identified by an inherited variable. Disposing kills the shims and their commands.
+/// </summary>
 public sealed class TestShims : IAsyncDisposable
 {
     public const string Variable = "TEST_SHIM_OWNER";
@@ -12,10 +15,13 @@ public sealed class TestShims : IAsyncDisposable
     /// <summary>The process IDs of the running shims.</summary>
     public IReadOnlyList<int> Running => ForEachShim(_ => { });
 
-    public Task UntilNoneAsync() => Until.SeenAsync("no shim remains", () => Task.FromResult(string.Join(' ', Running)), ids => ids.Length == 0);
+    public Task UntilNoneAsync() =>
+        Until.SeenAsync("no shim remains", () => Task.FromResult(string.Join(' ', Running)), ids => ids.Length == 0);
 
     public async ValueTask DisposeAsync() =>
-        await Until.TrueAsync("all shims are killed", () => ForEachShim(shim => shim.Kill(entireProcessTree: true)).Count == 0);
+        await Until.TrueAsync("all shims are killed", () =>
+            ForEachShim(shim => shim.Kill(entireProcessTree: true)).Count == 0
+        );
 
     private List<int> ForEachShim(Action<Process> action)
     {
@@ -23,7 +29,8 @@ public sealed class TestShims : IAsyncDisposable
         foreach (var shim in OperatingSystem.IsLinux() ? Process.GetProcessesByName("dcron-shim") : [])
         {
             using var disposing = shim;
-            if (!IsOurs(shim.Id)) continue;
+            if (!IsOurs(shim.Id))
+                continue;
             found.Add(shim.Id);
             action(shim);
         }

@@ -4,7 +4,9 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Testing.Servers;
 
-/// <summary>One etcd process on loopback, with its data in a temporary directory. It can be killed, frozen and restarted.</summary>
+/// <summary>
+/// One etcd process on loopback, with its data in a temporary directory. It can be killed, frozen and restarted.
+/// </summary>
 public sealed partial class EtcdServer : IAsyncDisposable
 {
     private const int SigKill = 9;
@@ -43,18 +45,40 @@ public sealed partial class EtcdServer : IAsyncDisposable
     /// <summary>Starts the process, keeping any data from a previous run.</summary>
     public void Launch(string cluster)
     {
-        var start = new ProcessStartInfo("etcd") { RedirectStandardError = true, RedirectStandardOutput = true, UseShellExecute = false };
+        var start = new ProcessStartInfo("etcd")
+        {
+            RedirectStandardError = true,
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
         string[] arguments =
         [
-            "--name", Name, "--data-dir", Path.Combine(folder.FullName, "data"),
-            "--listen-client-urls", Endpoint, "--advertise-client-urls", Endpoint,
-            "--listen-peer-urls", $"http://127.0.0.1:{peerPort}", "--initial-advertise-peer-urls", $"http://127.0.0.1:{peerPort}",
-            "--initial-cluster", cluster, "--initial-cluster-state", "new", "--initial-cluster-token", "test",
+            "--name",
+            Name,
+            "--data-dir",
+            Path.Combine(folder.FullName, "data"),
+            "--listen-client-urls",
+            Endpoint,
+            "--advertise-client-urls",
+            Endpoint,
+            "--listen-peer-urls",
+            $"http://127.0.0.1:{peerPort}",
+            "--initial-advertise-peer-urls",
+            $"http://127.0.0.1:{peerPort}",
+            "--initial-cluster",
+            cluster,
+            "--initial-cluster-state",
+            "new",
+            "--initial-cluster-token",
+            "test",
             .. options.QuotaBytes is { } quota ? [$"--quota-backend-bytes={quota}"] : (string[])[],
-            .. options.Tls is { } tls ? ["--cert-file", tls.ServerCertificate, "--key-file", tls.ServerKey] : (string[])[],
+            .. options.Tls is { } tls
+                ? ["--cert-file", tls.ServerCertificate, "--key-file", tls.ServerKey]
+                : (string[])[],
             .. options.Arguments,
         ];
-        foreach (var argument in arguments) start.ArgumentList.Add(argument);
+        foreach (var argument in arguments)
+            start.ArgumentList.Add(argument);
         process = Process.Start(start) ?? throw new InvalidOperationException("etcd did not start.");
         process.OutputDataReceived += (_, line) => log.Add(line.Data);
         process.ErrorDataReceived += (_, line) => log.Add(line.Data);
@@ -69,7 +93,8 @@ public sealed partial class EtcdServer : IAsyncDisposable
         using var timeout = new CancellationTokenSource(Until.Patience, TimeProvider.System);
         while (!await probe.IsServingAsync(timeout.Token))
         {
-            if (process!.HasExited || timeout.IsCancellationRequested) throw new InvalidOperationException($"etcd {Name} does not serve:\n{log}");
+            if (process!.HasExited || timeout.IsCancellationRequested)
+                throw new InvalidOperationException($"etcd {Name} does not serve:\n{log}");
         }
     }
 
@@ -93,7 +118,8 @@ public sealed partial class EtcdServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (process is { HasExited: false }) await KillAsync();
+        if (process is { HasExited: false })
+            await KillAsync();
         process?.Dispose();
         folder.Delete(recursive: true);
     }
@@ -103,7 +129,9 @@ public sealed partial class EtcdServer : IAsyncDisposable
     {
         try
         {
-            return Directory.GetDirectories($"/proc/{process!.Id}/task").All(thread => File.ReadAllText(Path.Combine(thread, "stat")).Split(") ")[^1][0] == 'T');
+            return Directory
+                .GetDirectories($"/proc/{process!.Id}/task")
+                .All(thread => File.ReadAllText(Path.Combine(thread, "stat")).Split(") ")[^1][0] == 'T');
         }
         catch (IOException)
         {
@@ -113,7 +141,8 @@ public sealed partial class EtcdServer : IAsyncDisposable
 
     private void Signal(int signal)
     {
-        if (Kill(process!.Id, signal) != 0) throw new Win32Exception();
+        if (Kill(process!.Id, signal) != 0)
+            throw new Win32Exception();
     }
 
     [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]

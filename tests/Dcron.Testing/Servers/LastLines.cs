@@ -7,16 +7,19 @@ public sealed class LastLines(int keep)
 
     public void Add(string? line)
     {
-        if (line is null) return;
+        if (line is null)
+            return;
         lock (lines)
         {
             lines.Enqueue(line);
-            if (lines.Count > keep) lines.Dequeue();
+            if (lines.Count > keep)
+                lines.Dequeue();
         }
     }
 
     public override string ToString()
     {
-        lock (lines) return string.Join('\n', lines);
+        lock (lines)
+            return string.Join('\n', lines);
     }
 }

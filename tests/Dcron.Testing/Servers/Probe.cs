@@ -17,10 +17,17 @@ public sealed class Probe : IDisposable
         var handler = new SocketsHttpHandler();
         if (tls is not null)
         {
-            handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+            handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
             handler.SslOptions.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(tls.Ca);
         }
-        channel = GrpcChannel.ForAddress(endpoint, new GrpcChannelOptions { HttpHandler = handler, MaxReceiveMessageSize = null });
+        channel = GrpcChannel.ForAddress(
+            endpoint,
+            new GrpcChannelOptions { HttpHandler = handler, MaxReceiveMessageSize = null }
+        );
     }
 
     public KV.KVClient Kv => new(channel);
@@ -42,7 +49,11 @@ public sealed class Probe : IDisposable
         try
         {
             var until = TimeProvider.System.GetUtcNow().UtcDateTime.AddSeconds(2);
-            await Kv.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("ready") }, deadline: until, cancellationToken: stop);
+            await Kv.RangeAsync(
+                new RangeRequest { Key = ByteString.CopyFromUtf8("ready") },
+                deadline: until,
+                cancellationToken: stop
+            );
             return true;
         }
         // An authentication error also proves that the server is up.
@@ -52,7 +63,8 @@ public sealed class Probe : IDisposable
         }
         catch (RpcException)
         {
-            await Task.Delay(RetryDelay, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RetryDelay, TimeProvider.System, stop)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return false;
         }
     }

@@ -12,25 +12,34 @@ public sealed class CalendarDraftSpec
 
     public CalendarDraftSpec()
     {
-        var document = JsonElement.Parse("""
+        var document = JsonElement.Parse(
+            """
             {"name": "all", "description": "Of each kind", "timezone": "Europe/Berlin", "dates": ["02-29", "2028-03-01"], "weekly": ["sun"],
              "windows": [{"start": "0 22 * * FRI", "duration": "2h"}, {"start": "0 22 * * MON", "duration": "2h", "timezone": "UTC"}],
              "blackout": true, "appliesTo": {"labels": {"team": "a=b"}}}
-            """);
+            """
+        );
         Assert.True(CalendarDocument.TryRead(document, null, out var read, out _));
         fullCalendar = read;
     }
 
     [Fact]
     public void Round_trips_a_calendar_through_browser_storage() =>
-        Assert.Equal(fullCalendar, JsonSerializer.Deserialize<CalendarDraft>(JsonSerializer.Serialize(CalendarDraft.From(fullCalendar)))!.ToDefinition(fullCalendar.Name, out _));
+        Assert.Equal(
+            fullCalendar,
+            JsonSerializer
+                .Deserialize<CalendarDraft>(JsonSerializer.Serialize(CalendarDraft.From(fullCalendar)))!
+                .ToDefinition(fullCalendar.Name, out _)
+        );
 
     [Theory]
     [InlineData("billing")]
     [InlineData("team=a\nteam=b")]
     public void Rejects_a_blackout_with_malformed_or_duplicate_labels(string labels)
     {
-        Assert.Null(new CalendarDraft { IsBlackout = true, Labels = labels }.ToDefinition(fullCalendar.Name, out var problems));
+        Assert.Null(
+            new CalendarDraft { IsBlackout = true, Labels = labels }.ToDefinition(fullCalendar.Name, out var problems)
+        );
         Assert.Equal("appliesTo", Assert.Single(problems).Field);
     }
 
@@ -41,6 +50,12 @@ public sealed class CalendarDraftSpec
 
         Assert.Equal(
             "recurring single - partly - recurring partly partly",
-            string.Join(' ', week.Select(day => YearView.DescribeDay(fullCalendar, day, TimeZones.Find("Europe/Berlin")!).Kind ?? "-")));
+            string.Join(
+                ' ',
+                week.Select(day =>
+                    YearView.DescribeDay(fullCalendar, day, TimeZones.Find("Europe/Berlin")!).Kind ?? "-"
+                )
+            )
+        );
     }
 }

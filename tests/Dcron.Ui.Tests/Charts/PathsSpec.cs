@@ -15,7 +15,8 @@ public sealed class PathsSpec
     [InlineData(3, "-296 0 320 60")]
     [InlineData(40, "0 0 320 60")]
     [InlineData(50, "0 0 400 60")]
-    public void Bars_keep_their_width_and_align_right_with_few_runs(int runs, string viewBox) => Assert.Equal(viewBox, LengthChart.ViewBox(runs));
+    public void Bars_keep_their_width_and_align_right_with_few_runs(int runs, string viewBox) =>
+        Assert.Equal(viewBox, LengthChart.ViewBox(runs));
 
     [Fact]
     public void Bars_are_stacked_and_a_single_failure_stays_visible()
@@ -25,7 +26,8 @@ public sealed class PathsSpec
         Assert.Equal(1_000, BarPaths.Max(steps));
         Assert.Equal(
             [("bad", "M1.12 0h.76v0.6h-.76z"), ("ok", "M1.12 0.6h.76v99.4h-.76z")],
-            BarPaths.Build(steps, 1_000).Take(2));
+            BarPaths.Build(steps, 1_000).Take(2)
+        );
     }
 
     [Fact]
@@ -37,12 +39,15 @@ public sealed class PathsSpec
     [InlineData(100, 1000, 4)]
     [InlineData(1000, 1000, 5)]
     [InlineData(1, 4, 3)]
-    public void Cell_shading_is_logarithmic(int count, int most, int depth) => Assert.Equal(depth, HeatPaths.GetShade(count, most));
+    public void Cell_shading_is_logarithmic(int count, int most, int depth) =>
+        Assert.Equal(depth, HeatPaths.GetShade(count, most));
 
     [Fact]
     public void Cells_are_red_in_proportion_to_failed_runs()
     {
-        var paths = HeatPaths.Build([Step(0, 0, (Outcome.Succeeded, 3), (Outcome.Failed, 1)), Step(1, 0, (Outcome.Lost, 1))]).ToDictionary(p => p.Kind, p => p.Path);
+        var paths = HeatPaths
+            .Build([Step(0, 0, (Outcome.Succeeded, 3), (Outcome.Failed, 1)), Step(1, 0, (Outcome.Lost, 1))])
+            .ToDictionary(p => p.Kind, p => p.Path);
 
         Assert.Equal("M0.06 0.08h.88v0.63h-.88z", paths["ran d5"]);
         Assert.Equal("M0.06 0.71h.88v0.21h-.88zM1.06 0.08h.88v0.84h-.88z", paths["bad"]);
@@ -52,7 +57,12 @@ public sealed class PathsSpec
     public void Merged_steps_sum_their_counts_and_keep_the_worst_lateness()
     {
         var late = new ChartLateness(TimeSpan.Zero, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2));
-        var steps = new[] { Step(0, 1, (Outcome.Succeeded, 2)), Step(1, 2, (Outcome.Succeeded, 3), (Outcome.Lost, 1)), Step(2, 4) };
+        var steps = new[]
+        {
+            Step(0, 1, (Outcome.Succeeded, 2)),
+            Step(1, 2, (Outcome.Succeeded, 3), (Outcome.Lost, 1)),
+            Step(2, 4),
+        };
         steps[1] = steps[1] with { Past = steps[1].Past with { Lateness = late } };
 
         var joined = steps.MergeEvery(2);
@@ -63,5 +73,12 @@ public sealed class PathsSpec
     }
 
     private static TimelineStep Step(int minute, int planned, params (Outcome Outcome, int Count)[] outcomes) =>
-        new(new ChartStep(Noon.AddMinutes(minute), outcomes.ToImmutableSortedDictionary(o => o.Outcome, o => o.Count), null), planned);
+        new(
+            new ChartStep(
+                Noon.AddMinutes(minute),
+                outcomes.ToImmutableSortedDictionary(o => o.Outcome, o => o.Count),
+                null
+            ),
+            planned
+        );
 }

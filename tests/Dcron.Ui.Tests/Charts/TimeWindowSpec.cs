@@ -30,7 +30,8 @@ public sealed class TimeWindowSpec
     [InlineData("2026-03-29", 23)]
     [InlineData("2026-10-25", 25)]
     [InlineData("2026-10-26", 24)]
-    public void Day_length_follows_DST_changes(string day, int hours) => Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Parse(day, null, null, Now, Berlin)!.Length);
+    public void Day_length_follows_DST_changes(string day, int hours) =>
+        Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Parse(day, null, null, Now, Berlin)!.Length);
 
     [Fact]
     public void A_day_starts_at_one_when_DST_skips_midnight()
@@ -49,12 +50,25 @@ public sealed class TimeWindowSpec
         Assert.Equal(("timeline?day=2026-11-23", "timeline?day=2026-11-25"), (day.PreviousAddress, day.NextAddress));
 
         var hour = TimeWindow.Parse(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
-        Assert.Equal(("timeline?hour=2026-11-24T13:00Z", "timeline?hour=2026-11-24T15:00Z", "timeline?day=2026-11-24"), (hour.PreviousAddress, hour.NextAddress, hour.ZoomOutAddress(Berlin)));
-        Assert.Equal("timeline?minute=2026-11-24T14:05Z", TimeWindow.StepAddress(hour.From.AddMinutes(5), hour.Step, Berlin));
+        Assert.Equal(
+            ("timeline?hour=2026-11-24T13:00Z", "timeline?hour=2026-11-24T15:00Z", "timeline?day=2026-11-24"),
+            (hour.PreviousAddress, hour.NextAddress, hour.ZoomOutAddress(Berlin))
+        );
+        Assert.Equal(
+            "timeline?minute=2026-11-24T14:05Z",
+            TimeWindow.StepAddress(hour.From.AddMinutes(5), hour.Step, Berlin)
+        );
         Assert.Equal("Tue 24 Nov 2026, 15:00 to 16:00", hour.Title(Berlin));
 
         var minute = TimeWindow.Parse(null, null, "2026-11-24T14:05Z", Now, Berlin)!;
-        Assert.Equal(("timeline?minute=2026-11-24T14:04Z", "timeline?hour=2026-11-24T14:00Z", minute.Address), (minute.PreviousAddress, minute.ZoomOutAddress(Berlin), TimeWindow.StepAddress(minute.From.AddSeconds(7), minute.Step, Berlin)));
+        Assert.Equal(
+            ("timeline?minute=2026-11-24T14:04Z", "timeline?hour=2026-11-24T14:00Z", minute.Address),
+            (
+                minute.PreviousAddress,
+                minute.ZoomOutAddress(Berlin),
+                TimeWindow.StepAddress(minute.From.AddSeconds(7), minute.Step, Berlin)
+            )
+        );
     }
 
     [Fact]
@@ -63,8 +77,14 @@ public sealed class TimeWindowSpec
         var kolkata = Berlin with { Zone = "Asia/Kolkata" };
         var day = TimeWindow.Parse("2026-11-24", null, null, Now, kolkata)!;
 
-        Assert.Equal("timeline?hour=2026-11-24T08:30Z", TimeWindow.StepAddress(day.From.AddHours(14).AddMinutes(45), TimeSpan.FromMinutes(15), kolkata));
-        Assert.Equal("timeline?hour=2026-11-24T08:30Z", TimeWindow.Parse(null, null, "2026-11-24T09:05Z", Now, kolkata)!.ZoomOutAddress(kolkata));
+        Assert.Equal(
+            "timeline?hour=2026-11-24T08:30Z",
+            TimeWindow.StepAddress(day.From.AddHours(14).AddMinutes(45), TimeSpan.FromMinutes(15), kolkata)
+        );
+        Assert.Equal(
+            "timeline?hour=2026-11-24T08:30Z",
+            TimeWindow.Parse(null, null, "2026-11-24T09:05Z", Now, kolkata)!.ZoomOutAddress(kolkata)
+        );
     }
 
     [Fact]
@@ -73,19 +93,47 @@ public sealed class TimeWindowSpec
         var hour = TimeWindow.Parse(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
         var readModel = JobReadModel.Create(
             [Running("before", -1), Running("first", 0), Running("last", 3599), Running("after", 3600)],
-            1, complete: true, staleSince: null, Running("deleted", 60).Open);
+            1,
+            complete: true,
+            staleSince: null,
+            Running("deleted", 60).Open
+        );
 
-        Assert.Equal(["last", "deleted", "first"], hour.GetRunningExecutions(readModel, null).Select(r => r.Id.Job.Value));
-        foreach (var job in (string[])["first", "deleted"]) Assert.Equal([job], hour.GetRunningExecutions(readModel, JobId.Of(job)).Select(r => r.Id.Job.Value));
+        Assert.Equal(
+            ["last", "deleted", "first"],
+            hour.GetRunningExecutions(readModel, null).Select(r => r.Id.Job.Value)
+        );
+        foreach (var job in (string[])["first", "deleted"])
+            Assert.Equal([job], hour.GetRunningExecutions(readModel, JobId.Of(job)).Select(r => r.Id.Job.Value));
 
         JobView Running(string name, int second)
         {
             var job = JobId.Of(name);
-var due = hour.From.AddSeconds(second);
+            var due = hour.From.AddSeconds(second);
             var id = ExecutionId.Scheduled(job, due);
             return new JobView(
-                new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@manually", null, job), Work = new NoopWork() }, 1, due, due, null, due, [],
-                [new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, "n1", 1), AttemptState.Running, due, due, null)])], []);
+                new JobDefinition
+                {
+                    Name = job,
+                    Schedule = ScheduleParser.Parse("@manually", null, job),
+                    Work = new NoopWork(),
+                },
+                1,
+                due,
+                due,
+                null,
+                due,
+                [],
+                [
+                    new ExecutionView(
+                        id,
+                        Trigger.Schedule,
+                        1,
+                        [new AttemptView(new AttemptId(id, "n1", 1), AttemptState.Running, due, due, null)]
+                    ),
+                ],
+                []
+            );
         }
     }
 
@@ -95,5 +143,6 @@ var due = hour.From.AddSeconds(second);
     [InlineData("0001-01-01", null, null)]
     [InlineData(null, "2026-11-24T14:00", null)]
     [InlineData(null, null, "")]
-    public void Rejects_an_invalid_date_or_time(string? day, string? hour, string? minute) => Assert.Null(TimeWindow.Parse(day, hour, minute, Now, Berlin));
+    public void Rejects_an_invalid_date_or_time(string? day, string? hour, string? minute) =>
+        Assert.Null(TimeWindow.Parse(day, hour, minute, Now, Berlin));
 }

@@ -17,21 +17,33 @@ public sealed class DraftFieldSpec
     [InlineData("blur")]
     public async Task A_render_does_not_discard_pending_input(string then)
     {
-        var draft = await TypeAsync<DraftField>((field, text) => field.HandleInput(text), "10m", then, new() { ["Path"] = "timeout", ["Label"] = "Timeout" });
+        var draft = await TypeAsync<DraftField>(
+            (field, text) => field.HandleInput(text),
+            "10m",
+            then,
+            new() { ["Path"] = "timeout", ["Label"] = "Timeout" }
+        );
         Assert.Equal("10m", draft.Text("timeout"));
 
         draft = await TypeAsync<CrontabLine>((field, text) => field.HandleInput(text), "5 4 * * * backup", then, []);
         Assert.Equal("5 4 * * *", draft.Text("schedule"));
     }
 
-    private static async Task<JobDraft> TypeAsync<TField>(Action<TField, string> type, string text, string then, Dictionary<string, object?> given)
+    private static async Task<JobDraft> TypeAsync<TField>(
+        Action<TField, string> type,
+        string text,
+        string then,
+        Dictionary<string, object?> given
+    )
         where TField : IComponent, new()
     {
         var draft = new JobDraft(new JsonObject(), null);
-var components = new StubActivator(new TField());
+        var components = new StubActivator(new TField());
         given["Draft"] = draft;
-        await using var services = new ServiceCollection().AddSingleton<IComponentActivator>(components)
-            .AddSingleton<NavigationManager, NoNavigation>().BuildServiceProvider();
+        await using var services = new ServiceCollection()
+            .AddSingleton<IComponentActivator>(components)
+            .AddSingleton<NavigationManager, NoNavigation>()
+            .BuildServiceProvider();
         await using var renderer = new HtmlRenderer(services, NullLoggerFactory.Instance);
         var parameters = ParameterView.FromDictionary(given);
 
@@ -44,9 +56,12 @@ var components = new StubActivator(new TField());
             await components.Field.SetParametersAsync(parameters);
 
             // MudTextField has reset its text: it raises no ValueChanged, and reports an empty text.
-            if (then == "save") draft.FlushPendingWrites();
-            else if (then == "debounce") await input.Get<EventCallback<string>>("OnDebounceIntervalElapsed").InvokeAsync("");
-            else await input.Get<EventCallback<FocusEventArgs>>("OnBlur").InvokeAsync(new FocusEventArgs());
+            if (then == "save")
+                draft.FlushPendingWrites();
+            else if (then == "debounce")
+                await input.Get<EventCallback<string>>("OnDebounceIntervalElapsed").InvokeAsync("");
+            else
+                await input.Get<EventCallback<FocusEventArgs>>("OnBlur").InvokeAsync(new FocusEventArgs());
         });
 
         return draft;
@@ -72,9 +87,7 @@ var components = new StubActivator(new TField());
 
         public T Get<T>(string name) => (T)given[name]!;
 
-        public void Attach(RenderHandle renderHandle)
-        {
-        }
+        public void Attach(RenderHandle renderHandle) { }
 
         public Task SetParametersAsync(ParameterView parameters)
         {

@@ -53,7 +53,10 @@ public sealed class JobDraftSpec
         draft.SetNumber("retry.attempts", "");
         draft.Set("description", "Nightly");
 
-        Assert.Equal("name: backup\ndescription: Nightly\nschedule: 0 3 * * *\nwork:\n  kind: shell\n  command: backup.sh\nretry:\n  jitter: 0.5\nsomething: new\n", draft.Yaml);
+        Assert.Equal(
+            "name: backup\ndescription: Nightly\nschedule: 0 3 * * *\nwork:\n  kind: shell\n  command: backup.sh\nretry:\n  jitter: 0.5\nsomething: new\n",
+            draft.Yaml
+        );
         Assert.Contains("is not a known field", draft.FindProblem("something")!.Message, StringComparison.Ordinal);
     }
 
@@ -134,7 +137,8 @@ public sealed class JobDraftSpec
 
         Assert.Equal("mine", draft.Text("name"));
 
-        static JobDefinition Line(string name) => CrontabReader.Read($"# dcron:name={name}\n0 3 * * * backup\n", new CrontabOptions()).Jobs[0].Definition;
+        static JobDefinition Line(string name) =>
+            CrontabReader.Read($"# dcron:name={name}\n0 3 * * * backup\n", new CrontabOptions()).Jobs[0].Definition;
     }
 
     [Theory]
@@ -178,7 +182,11 @@ public sealed class JobDraftSpec
 
         edited.SetYaml(Backup.Replace("backup\n", "restore\n", StringComparison.Ordinal));
 
-        Assert.Contains("does not match the name in the URL", edited.FindProblem("name")!.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "does not match the name in the URL",
+            edited.FindProblem("name")!.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]

@@ -9,12 +9,20 @@ public sealed class PastedLineSpec
     [InlineData("0 3 * * * root /srv/run.sh", "root", "/srv/run.sh", "Runs as root, the user named in the line")]
     [InlineData("0 3 * * * /srv/run.sh -x", null, "/srv/run.sh -x", "Runs as the node's user")]
     [InlineData("SHELL=/bin/bash\n0 3 * * * bash -c date", null, "bash -c date", "Runs as the node's user")]
-    public void Detects_and_reports_the_user_that_runs_the_command(string line, string? user, string command, string note)
+    public void Detects_and_reports_the_user_that_runs_the_command(
+        string line,
+        string? user,
+        string command,
+        string note
+    )
     {
         var pasted = PastedLine.Read(line, "Europe/Berlin");
 
         var work = Assert.IsType<ShellWork>(pasted.Job?.Work);
-        Assert.Equal((user, command, note, null, "Europe/Berlin"), (work.User, work.Command, pasted.Note, pasted.AmbiguousWord, pasted.Job.Schedule.TimeZone));
+        Assert.Equal(
+            (user, command, note, null, "Europe/Berlin"),
+            (work.User, work.Command, pasted.Note, pasted.AmbiguousWord, pasted.Job.Schedule.TimeZone)
+        );
     }
 
     [Fact]
@@ -23,12 +31,17 @@ public sealed class PastedLineSpec
         const string line = "0 3 * * * joe /srv/run.sh";
         var asking = PastedLine.Read(line, "UTC");
 
-        Assert.Equal(("joe", "0 3 * * *", new ShellWork()), (asking.AmbiguousWord, asking.Job?.Schedule.Text, asking.Job?.Work));
+        Assert.Equal(
+            ("joe", "0 3 * * *", new ShellWork()),
+            (asking.AmbiguousWord, asking.Job?.Schedule.Text, asking.Job?.Work)
+        );
         Assert.Equal(("joe", "/srv/run.sh"), Answered(true));
         Assert.Equal((null, "joe /srv/run.sh"), Answered(false));
 
         static (string? User, string? Command) Answered(bool namesAccount) =>
-            PastedLine.Read(line, "UTC", namesAccount) is { AmbiguousWord: null, Job.Work: ShellWork work } ? (work.User, work.Command) : default;
+            PastedLine.Read(line, "UTC", namesAccount) is { AmbiguousWord: null, Job.Work: ShellWork work }
+                ? (work.User, work.Command)
+                : default;
     }
 
     [Theory]
@@ -47,5 +60,6 @@ public sealed class PastedLineSpec
     [Theory]
     [InlineData("0 3 * * * joe /srv/run.sh\n61 * * * * x")]
     [InlineData("@daily a\n@daily b\n")]
-    public void Counts_multiple_lines_instead_of_creating_a_job(string text) => Assert.Equal(new PastedLine(null, 2, null), PastedLine.Read(text, "UTC"));
+    public void Counts_multiple_lines_instead_of_creating_a_job(string text) =>
+        Assert.Equal(new PastedLine(null, 2, null), PastedLine.Read(text, "UTC"));
 }

@@ -12,5 +12,11 @@ public sealed class ScheduleAheadSpec
     [InlineData("2026-03-29T23:30:00Z", null)]
     [InlineData("2026-10-25T03:00:00Z", "DST: clocks go back that day")]
     public void Marks_days_with_a_DST_change(string at, string? mark) =>
-        Assert.Equal(mark, ScheduleAhead.ClockChange(DateTimeOffset.Parse(at, System.Globalization.CultureInfo.InvariantCulture), "Europe/Berlin"));
+        Assert.Equal(
+            mark,
+            ScheduleAhead.ClockChange(
+                DateTimeOffset.Parse(at, System.Globalization.CultureInfo.InvariantCulture),
+                "Europe/Berlin"
+            )
+        );
 }

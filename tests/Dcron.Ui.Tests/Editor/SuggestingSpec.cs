@@ -11,9 +11,18 @@ public sealed class SuggestingSpec
     [InlineData("dc=mars\ng", "dc=mars\ngpu=a100")]
     [InlineData("dc=mars\ngpu=none", "")]
     public void Completes_the_last_pair_or_adds_one_with_a_new_key(string typed, string texts) =>
-        Assert.Equal(texts, string.Join('|', FieldSuggestions.For(typed, FieldKind.Pairs, ["dc=eu", "dc=us", "gpu=a100"]).Select(one => one.Text)));
+        Assert.Equal(
+            texts,
+            string.Join(
+                '|',
+                FieldSuggestions.For(typed, FieldKind.Pairs, ["dc=eu", "dc=us", "gpu=a100"]).Select(one => one.Text)
+            )
+        );
 
     [Fact]
     public void Appends_a_suggestion_instead_of_replacing_a_complete_name() =>
-        Assert.Equal([("holidays-us", "holidays, holidays-us")], FieldSuggestions.For("holidays", FieldKind.Items, ["holidays", "holidays-us"]));
+        Assert.Equal(
+            [("holidays-us", "holidays, holidays-us")],
+            FieldSuggestions.For("holidays", FieldKind.Items, ["holidays", "holidays-us"])
+        );
 }

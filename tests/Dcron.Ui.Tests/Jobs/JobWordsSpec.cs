@@ -22,11 +22,27 @@ public sealed class JobWordsSpec
     {
         var name = JobId.Of("a");
         var job = new JobView(
-            new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [Noon.AddDays(1)], [],
-            [new LastOutcome(ExecutionId.Scheduled(name, Noon), last, "overlap: a@1 was still open", Noon)]);
+            new JobDefinition
+            {
+                Name = name,
+                Schedule = ScheduleParser.Parse("@daily", null, name),
+                Work = new NoopWork(),
+            },
+            1,
+            Noon,
+            Noon,
+            null,
+            Noon,
+            [Noon.AddDays(1)],
+            [],
+            [new LastOutcome(ExecutionId.Scheduled(name, Noon), last, "overlap: a@1 was still open", Noon)]
+        );
 
         Assert.Equal(kind, JobWords.Status(job).Kind);
-        Assert.Equal(last == Outcome.Cancelled ? "killed; listed until a run succeeds" : "", JobWords.DescribeActivity(job, Noon));
+        Assert.Equal(
+            last == Outcome.Cancelled ? "killed; listed until a run succeeds" : "",
+            JobWords.DescribeActivity(job, Noon)
+        );
     }
 
     [Theory]
@@ -35,18 +51,53 @@ public sealed class JobWordsSpec
     [InlineData("fsfsf", false)]
     [InlineData("sffffff", false)]
     [InlineData("s-s-s-s-", false)]
-    public void A_job_flaps_when_it_has_recovered_three_times(string latestFirst, bool flaps) => Assert.Equal(
-        flaps, RecentOutcomes.FromOutcomes(latestFirst.Select(c => c switch { 's' => Outcome.Succeeded, 'f' => Outcome.Failed, _ => Outcome.Skipped })).IsFlapping());
+    public void A_job_flaps_when_it_has_recovered_three_times(string latestFirst, bool flaps) =>
+        Assert.Equal(
+            flaps,
+            RecentOutcomes
+                .FromOutcomes(
+                    latestFirst.Select(c =>
+                        c switch
+                        {
+                            's' => Outcome.Succeeded,
+                            'f' => Outcome.Failed,
+                            _ => Outcome.Skipped,
+                        }
+                    )
+                )
+                .IsFlapping()
+        );
 
     [Fact]
     public void A_job_that_cannot_run_is_not_shown_as_healthy()
     {
         var name = JobId.Of("a");
-        var job = new JobView(new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [Noon.AddDays(1)], [], []);
+        var job = new JobView(
+            new JobDefinition
+            {
+                Name = name,
+                Schedule = ScheduleParser.Parse("@daily", null, name),
+                Work = new NoopWork(),
+            },
+            1,
+            Noon,
+            Noon,
+            null,
+            Noon,
+            [Noon.AddDays(1)],
+            [],
+            []
+        );
 
-        Assert.Equal(("warn", "Cannot run"), JobWords.Status(job, new JobProblem(MissReason.NoNode, "none of 3 executors has gpu=a100")));
+        Assert.Equal(
+            ("warn", "Cannot run"),
+            JobWords.Status(job, new JobProblem(MissReason.NoNode, "none of 3 executors has gpu=a100"))
+        );
         Assert.Equal(("ok", "Scheduled"), JobWords.Status(job));
         Assert.Equal(("stopped", "Upstream job paused"), JobWords.Status(job, isUpstreamPaused: true));
-        Assert.Equal(("bad", "Missed deadline"), JobWords.Status(job with { Alerts = [new JobAlert("overdue", Noon, "")] }));
+        Assert.Equal(
+            ("bad", "Missed deadline"),
+            JobWords.Status(job with { Alerts = [new JobAlert("overdue", Noon, "")] })
+        );
     }
 }

@@ -18,7 +18,15 @@ public sealed class JobsAddressSpec
     [Fact]
     public void Round_trips_every_query_field()
     {
-        var query = new JobQuery("back up", new JobLabel("team", "ops"), "running", "timedout", "n1", JobSort.Last, Descending: true);
+        var query = new JobQuery(
+            "back up",
+            new JobLabel("team", "ops"),
+            "running",
+            "timedout",
+            "n1",
+            JobSort.Last,
+            Descending: true
+        );
 
         Assert.Equal(query, JobsAddress.Parse("http://localhost/" + JobsAddress.FromQuery(query)));
     }

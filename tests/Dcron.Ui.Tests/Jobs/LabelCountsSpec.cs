@@ -10,7 +10,12 @@ namespace Dcron.Ui.Tests.Jobs;
 
 public sealed class LabelCountsSpec
 {
-    private static readonly LabelCounts Counts = LabelCounts.FromJobs([Job("a", "team=ops", "rare=1"), Job("b", "team=ops", "customer=42"), Job("c", "team=billing", "customer=42"), Job("d", "team=ops")]);
+    private static readonly LabelCounts Counts = LabelCounts.FromJobs([
+        Job("a", "team=ops", "rare=1"),
+        Job("b", "team=ops", "customer=42"),
+        Job("c", "team=billing", "customer=42"),
+        Job("d", "team=ops"),
+    ]);
 
     [Theory]
     [InlineData("", 2, "customer=42 2, team=ops 3")]
@@ -27,7 +32,13 @@ public sealed class LabelCountsSpec
     private static JobView Job(string name, params string[] labels)
     {
         var job = JobId.Of(name);
-        var definition = new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@daily", null, job), Work = new NoopWork(), Labels = labels.Select(l => l.Split('=')).ToImmutableSortedDictionary(l => l[0], l => l[1]) };
+        var definition = new JobDefinition
+        {
+            Name = job,
+            Schedule = ScheduleParser.Parse("@daily", null, job),
+            Work = new NoopWork(),
+            Labels = labels.Select(l => l.Split('=')).ToImmutableSortedDictionary(l => l[0], l => l[1]),
+        };
         return new JobView(definition, 1, default, default, null, default, [], [], []);
     }
 }

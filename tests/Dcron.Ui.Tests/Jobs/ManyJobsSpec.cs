@@ -23,20 +23,28 @@ public sealed class ManyJobsSpec
 
         Assert.True(commands.Completion.IsCompleted);
         Assert.Equal((3, 0), (commands.Answered, commands.Refused.Count));
-        foreach (var job in jobs) Assert.Equal("maintenance", (await FindAsync(job))!.Pause!.Reason);
+        foreach (var job in jobs)
+            Assert.Equal("maintenance", (await FindAsync(job))!.Pause!.Reason);
     }
 
     [Fact]
     public async Task Reports_each_job_that_was_not_deleted_with_the_reason()
     {
         var jobs = await PutAsync("a", "b", "c");
-        await client.SendAsync(new JobCommand.Put(jobs[1].Definition with { Description = "edited" }), CancellationToken.None);
+        await client.SendAsync(
+            new JobCommand.Put(jobs[1].Definition with { Description = "edited" }),
+            CancellationToken.None
+        );
         client.RemoveJob(jobs[2].Definition.Name);
 
         var commands = await ApplyAsync(Proposal.Delete(jobs));
 
         Assert.Equal(["b", "c"], commands.Refused.Select(r => r.Thing));
-        Assert.Contains("was changed by someone else in the meantime", commands.Refused[0].Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "was changed by someone else in the meantime",
+            commands.Refused[0].Text,
+            StringComparison.Ordinal
+        );
         Assert.Equal("it has been deleted", commands.Refused[1].Text);
         Assert.Null(await FindAsync(jobs[0]));
         Assert.NotNull(await FindAsync(jobs[1]));
@@ -50,13 +58,21 @@ public sealed class ManyJobsSpec
         await ApplyAsync(Proposal.Edit(jobs, new EditForm { ["labels"] = "team=ops, -old" }.Edit!));
 
         var job = (await FindAsync(jobs[0]))!.Definition;
-        Assert.Equal(jobs[0].Definition with { Labels = jobs[0].Definition.Labels.Remove("old").Add("team", "ops") }, job);
+        Assert.Equal(
+            jobs[0].Definition with
+            {
+                Labels = jobs[0].Definition.Labels.Remove("old").Add("team", "ops"),
+            },
+            job
+        );
     }
 
     [Fact]
     public async Task Runs_each_job_once_with_a_shared_execution_suffix()
     {
-        await new JobService(client.CreateGuardedClient(), client.AnonymousCaller()).RunAll([.. (await PutAsync("a", "b")).Select(job => job.Definition.Name)], "").Completion;
+        await new JobService(client.CreateGuardedClient(), client.AnonymousCaller())
+            .RunAll([.. (await PutAsync("a", "b")).Select(job => job.Definition.Name)], "")
+            .Completion;
 
         var runs = client.Commands.OfType<JobCommand.Run>().ToList();
         Assert.Equal(["a", "b"], runs.Select(r => r.Job.Value).Order());
@@ -71,7 +87,10 @@ public sealed class ManyJobsSpec
 
         var commands = await ApplyAsync(Proposal.Resume(jobs));
 
-        Assert.Equal("no response, so the change may or may not have been applied: no scheduler within 10 s", Assert.Single(commands.Refused).Text);
+        Assert.Equal(
+            "no response, so the change may or may not have been applied: no scheduler within 10 s",
+            Assert.Single(commands.Refused).Text
+        );
     }
 
     [Fact]
@@ -86,7 +105,9 @@ public sealed class ManyJobsSpec
 
     private async Task<ChangeRun> ApplyAsync(Proposal proposal)
     {
-        var run = new ChangeRun(proposal.Steps, step => new StepExecutor(client.CreateGuardedClient(), TimeProvider.System, isUndo: false).ExecuteAsync(step));
+        var run = new ChangeRun(proposal.Steps, step =>
+            new StepExecutor(client.CreateGuardedClient(), TimeProvider.System, isUndo: false).ExecuteAsync(step)
+        );
         await run.Completion;
         return run;
     }

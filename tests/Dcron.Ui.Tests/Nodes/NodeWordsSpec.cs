@@ -19,5 +19,15 @@ public sealed class NodeWordsSpec
     }
 
     private static NodeView Node(string name) =>
-        new(name, "127.0.0.1:1", [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty, "up", Armed: 0, Running: 0, Queued: 0, ClockOffset: null);
+        new(
+            name,
+            "127.0.0.1:1",
+            [NodeRoles.Executor],
+            ImmutableSortedDictionary<string, string>.Empty,
+            "up",
+            Armed: 0,
+            Running: 0,
+            Queued: 0,
+            ClockOffset: null
+        );
 }

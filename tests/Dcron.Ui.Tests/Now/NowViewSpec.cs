@@ -22,7 +22,8 @@ public sealed class NowViewSpec
         var view = View(
             Job("a", [], Attempt("a", AttemptState.Running, 5), Attempt("a", AttemptState.Armed, -10)),
             Job("b", [], Attempt("b", AttemptState.Running, 60)),
-            Job("c", [], Attempt("c", AttemptState.Unplaced, 30, "no node has the tag dc=eu")));
+            Job("c", [], Attempt("c", AttemptState.Unplaced, 30, "no node has the tag dc=eu"))
+        );
 
         Assert.Equal(["b", "a"], view.Running.Select(r => r.Execution.Job.Value));
         Assert.Equal("no node has the tag dc=eu", Assert.Single(view.Waiting).Reason);
@@ -33,8 +34,13 @@ public sealed class NowViewSpec
     public void Lists_each_job_once_by_next_due_time_and_counts_the_next_hour()
     {
         var view = View(
-            Job("a", [-1, 2, 4]), Job("b", [2, 3]), Job("late", [61]), Job("never", []),
-            Job("c", [2]), Job("d", [2]));
+            Job("a", [-1, 2, 4]),
+            Job("b", [2, 3]),
+            Job("late", [61]),
+            Job("never", []),
+            Job("c", [2]),
+            Job("d", [2])
+        );
 
         var next = view.Next[0];
         Assert.Equal("late", Assert.Single(view.Next[^1].Jobs).Value);
@@ -46,16 +52,28 @@ public sealed class NowViewSpec
     [Fact]
     public void Limits_long_lists_but_reports_their_totals()
     {
-        var view = View([.. Enumerable.Range(0, 100).Select(i => Job("job-" + i, [i % 50 + 1], Attempt("job-" + i, AttemptState.Running, i)))]);
+        var view = View([
+            .. Enumerable
+                .Range(0, 100)
+                .Select(i => Job("job-" + i, [i % 50 + 1], Attempt("job-" + i, AttemptState.Running, i))),
+        ]);
 
-        Assert.Equal((NowView.MaxShown, 100, NowView.MaxShown, 100), (view.Running.Length, view.RunningTotal, view.Next.Length, view.NextTotal));
+        Assert.Equal(
+            (NowView.MaxShown, 100, NowView.MaxShown, 100),
+            (view.Running.Length, view.RunningTotal, view.Next.Length, view.NextTotal)
+        );
     }
 
     [Fact]
     public void Shows_running_executions_of_deleted_jobs()
     {
-        var readModel = JobReadModel.Create([Job("a", [], Attempt("a", AttemptState.Running, 5))], 1, complete: true, staleSince: null,
-            [Attempt("deleted", AttemptState.Running, 60)]);
+        var readModel = JobReadModel.Create(
+            [Job("a", [], Attempt("a", AttemptState.Running, 5))],
+            1,
+            complete: true,
+            staleSince: null,
+            [Attempt("deleted", AttemptState.Running, 60)]
+        );
 
         var view = NowView.Create(readModel.Jobs, readModel.OpenOfDeletedJobs, Noon);
 
@@ -67,22 +85,34 @@ public sealed class NowViewSpec
     {
         FailingJob[] failing =
         [
-            Failing("alone", "failed", "exit code 1"), Failing("also-alone", "failed", "exit code 1"),
-            Failing("a", "failed", "exit code 1: no route"), Failing("b", "failed", "exit code 1: no route"),
-            Failing("root", "failed", "exit code 1: disk full"), Failing("child", "upstream", "", after: "root"),
+            Failing("alone", "failed", "exit code 1"),
+            Failing("also-alone", "failed", "exit code 1"),
+            Failing("a", "failed", "exit code 1: no route"),
+            Failing("b", "failed", "exit code 1: no route"),
+            Failing("root", "failed", "exit code 1: disk full"),
+            Failing("child", "upstream", "", after: "root"),
             Failing("grandchild", "upstream", "", after: "child"),
-            Failing("stopped", "quarantined", "unreadable") with { Finding = new Finding("work", "quarantined", Severity.Critical, "unreadable", "") },
+            Failing("stopped", "quarantined", "unreadable") with
+            {
+                Finding = new Finding("work", "quarantined", Severity.Critical, "unreadable", ""),
+            },
         ];
 
-        var groups = ProblemGroup.GroupByCause(failing).Select(group =>
-            $"{string.Join('+', group.Jobs.Select(one => one.Job.Definition.Name))}>{string.Join('+', group.Blocked.Select(job => job.Definition.Name))}");
+        var groups = ProblemGroup
+            .GroupByCause(failing)
+            .Select(group =>
+                $"{string.Join('+', group.Jobs.Select(one => one.Job.Definition.Name))}>{string.Join('+', group.Blocked.Select(job => job.Definition.Name))}"
+            );
 
         Assert.Equal(["stopped>", "root>child+grandchild", "a+b>", "alone>", "also-alone>"], groups);
     }
 
     private static FailingJob Failing(string name, string code, string cause, string? after = null)
     {
-        var job = Job(name, []) with { Last = [new LastOutcome(ExecutionId.Scheduled(JobId.Of(name), Noon), Outcome.Failed, "exit code 1", Noon)] };
+        var job = Job(name, []) with
+        {
+            Last = [new LastOutcome(ExecutionId.Scheduled(JobId.Of(name), Noon), Outcome.Failed, "exit code 1", Noon)],
+        };
         if (after is not null)
         {
             var draft = JobDraft.New();
@@ -90,7 +120,11 @@ public sealed class NowViewSpec
             job = job with { Definition = draft.Definition! };
         }
 
-        return new FailingJob(job, code, new Finding("jobs", after is null ? code : MissReason.Upstream.Code(), Severity.Warning, cause, ""));
+        return new FailingJob(
+            job,
+            code,
+            new Finding("jobs", after is null ? code : MissReason.Upstream.Code(), Severity.Warning, cause, "")
+        );
     }
 
     private static NowView View(params JobView[] jobs) => NowView.Create(jobs, [], Noon);
@@ -99,14 +133,37 @@ public sealed class NowViewSpec
     {
         var job = JobId.Of(name);
         return new JobView(
-            new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@manually", null, job), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [.. next.Select(m => Noon.AddMinutes(m))], [.. open], []);
+            new JobDefinition
+            {
+                Name = job,
+                Schedule = ScheduleParser.Parse("@manually", null, job),
+                Work = new NoopWork(),
+            },
+            1,
+            Noon,
+            Noon,
+            null,
+            Noon,
+            [.. next.Select(m => Noon.AddMinutes(m))],
+            [.. open],
+            []
+        );
     }
 
     private static ExecutionView Attempt(string job, AttemptState state, int secondsAgo, string reason = "")
     {
         var since = Noon.AddSeconds(-secondsAgo);
         var id = ExecutionId.Scheduled(JobId.Of(job), since);
-        var attempt = new AttemptView(new AttemptId(id, "n1", 1), state, since, state == AttemptState.Running ? since : null, null) { Reason = reason };
+        var attempt = new AttemptView(
+            new AttemptId(id, "n1", 1),
+            state,
+            since,
+            state == AttemptState.Running ? since : null,
+            null
+        )
+        {
+            Reason = reason,
+        };
         return new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
     }
 }

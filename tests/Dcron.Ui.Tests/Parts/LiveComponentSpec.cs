@@ -20,10 +20,13 @@ public sealed class LiveComponentSpec
     public async Task Unsubscribes_when_a_refresh_fails_or_the_host_stops(string happens, int ticks)
     {
         var clock = new FakeTimeProvider();
-var host = new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance);
+        var host = new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance);
         var created = new List<Page>();
         await using var services = new ServiceCollection()
-            .AddSingleton<IHostApplicationLifetime>(host).AddSingleton(new Ticker(clock)).AddSingleton(created).BuildServiceProvider();
+            .AddSingleton<IHostApplicationLifetime>(host)
+            .AddSingleton(new Ticker(clock))
+            .AddSingleton(created)
+            .BuildServiceProvider();
         await using var renderer = new HtmlRenderer(services, NullLoggerFactory.Instance);
         await renderer.Dispatcher.InvokeAsync(() => renderer.RenderComponentAsync<Page>());
         var page = Assert.Single(created);
@@ -31,7 +34,8 @@ var host = new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance);
         await AdvanceClockAsync(seconds: 1);
 
         page.Fails = happens == "a refresh fails";
-        if (happens == "the host stops") host.NotifyStopped();
+        if (happens == "the host stops")
+            host.NotifyStopped();
         await AdvanceClockAsync(seconds: 5);
 
         Assert.Equal(ticks, page.Ticks);
@@ -60,12 +64,14 @@ var host = new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance);
 
         protected override void OnInitialized() => Created.Add(this);
 
-        protected override IDisposable Subscribe() => Ticker.Watch(() =>
-        {
-            Ticks++;
-            return RerenderAsync();
-        });
+        protected override IDisposable Subscribe() =>
+            Ticker.Watch(() =>
+            {
+                Ticks++;
+                return RerenderAsync();
+            });
 
-        protected override Task RefreshAsync() => Fails ? throw new InvalidOperationException("The refresh has failed.") : Task.CompletedTask;
+        protected override Task RefreshAsync() =>
+            Fails ? throw new InvalidOperationException("The refresh has failed.") : Task.CompletedTask;
     }
 }

@@ -17,9 +17,13 @@ public sealed class InputFieldSpec
     {
         await using var services = new ServiceCollection().BuildServiceProvider();
         await using var renderer = new HtmlRenderer(services, NullLoggerFactory.Instance);
-        var parameters = ParameterView.FromDictionary(new Dictionary<string, object?> { [nameof(InputField.Input)] = new JobInput(name, kind) });
+        var parameters = ParameterView.FromDictionary(
+            new Dictionary<string, object?> { [nameof(InputField.Input)] = new JobInput(name, kind) }
+        );
 
-        var html = await renderer.Dispatcher.InvokeAsync(async () => (await renderer.RenderComponentAsync<InputField>(parameters)).ToHtmlString());
+        var html = await renderer.Dispatcher.InvokeAsync(async () =>
+            (await renderer.RenderComponentAsync<InputField>(parameters)).ToHtmlString()
+        );
 
         Assert.Contains($"<input type=\"{type}\"", html, StringComparison.Ordinal);
     }

@@ -24,7 +24,11 @@ public sealed class OutputTextSpec
     [Fact]
     public void Estimates_the_line_count_when_the_middle_is_truncated()
     {
-        var lines = Enumerable.Range(1, 20_000).Select(i => $"line {i:00000} of many\n").Append("fatal: no space left\n").ToList();
+        var lines = Enumerable
+            .Range(1, 20_000)
+            .Select(i => $"line {i:00000} of many\n")
+            .Append("fatal: no space left\n")
+            .ToList();
         Write(string.Concat(lines.Take(1500)));
         Write(string.Concat(lines.TakeLast(1500)), skipped: lines[1500..^1500].Sum(l => l.Length));
 
@@ -39,14 +43,18 @@ public sealed class OutputTextSpec
         Write("one\ntw");
         Write("last\n", skipped: 4_200_000);
 
-        Assert.Equal([("one", 1), ("tw", 2), ("… 4.2 MB truncated …", null), ("last", null)], text.FilterLines("").Select(l => (Text(l), l.Number)));
+        Assert.Equal(
+            [("one", 1), ("tw", 2), ("… 4.2 MB truncated …", null), ("last", null)],
+            text.FilterLines("").Select(l => (Text(l), l.Number))
+        );
         Assert.Equal("last", Text(Assert.Single(text.FilterLines("LAST"))));
     }
 
     [Fact]
     public void Reports_that_the_oldest_lines_were_dropped()
     {
-        for (var i = 0; i < 100; i++) Write(string.Concat(Enumerable.Range((i * 300) + 1, 300).Select(n => n + "\n")));
+        for (var i = 0; i < 100; i++)
+            Write(string.Concat(Enumerable.Range((i * 300) + 1, 300).Select(n => n + "\n")));
 
         Assert.Matches("^the last [0-9,]+ of 30,000 lines$", text.LineCountText);
         Assert.Equal(("30000", 30_000), (Text(text.FilterLines(null)[^1]), text.FilterLines(null)[^1].Number));

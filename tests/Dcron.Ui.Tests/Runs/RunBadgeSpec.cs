@@ -17,13 +17,18 @@ public sealed class RunBadgeSpec
     public async Task Shows_awaiting_its_node_regardless_of_attempt_state(AttemptState state)
     {
         var id = ExecutionId.Parse("backup.20261124T120000Z");
-        var attempt = new AttemptView(new AttemptId(id, "n1", 1), state, id.Due, null, null) { AwaitedUntil = id.Due.AddMinutes(1) };
+        var attempt = new AttemptView(new AttemptId(id, "n1", 1), state, id.Due, null, null)
+        {
+            AwaitedUntil = id.Due.AddMinutes(1),
+        };
         var run = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
         await using var services = new ServiceCollection().BuildServiceProvider();
         await using var renderer = new HtmlRenderer(services, NullLoggerFactory.Instance);
         var parameters = ParameterView.FromDictionary(new Dictionary<string, object?> { [nameof(RunBadge.Run)] = run });
 
-        var html = await renderer.Dispatcher.InvokeAsync(async () => (await renderer.RenderComponentAsync<RunBadge>(parameters)).ToHtmlString());
+        var html = await renderer.Dispatcher.InvokeAsync(async () =>
+            (await renderer.RenderComponentAsync<RunBadge>(parameters)).ToHtmlString()
+        );
 
         Assert.Contains("Awaiting its node", html, StringComparison.Ordinal);
     }

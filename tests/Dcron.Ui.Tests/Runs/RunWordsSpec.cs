@@ -13,9 +13,14 @@ public sealed class RunWordsSpec
     [InlineData(AttemptState.Armed, AttemptState.Ended, AttemptState.Armed)]
     [InlineData(AttemptState.Ended, AttemptState.Ended)]
     [InlineData(AttemptState.Ended)]
-    public void An_execution_has_the_state_of_its_most_active_attempt(AttemptState expected, params AttemptState[] attempts)
+    public void An_execution_has_the_state_of_its_most_active_attempt(
+        AttemptState expected,
+        params AttemptState[] attempts
+    )
     {
-        var shown = attempts.Select((state, i) => new AttemptView(new AttemptId(Id, "n1", i + 1), state, null, null, null));
+        var shown = attempts.Select(
+            (state, i) => new AttemptView(new AttemptId(Id, "n1", i + 1), state, null, null, null)
+        );
 
         Assert.Equal(expected, RunWords.State(new ExecutionView(Id, Trigger.Schedule, 1, [.. shown])));
     }

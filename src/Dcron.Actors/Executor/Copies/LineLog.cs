@@ -5,11 +5,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Executor.Copies;
 
-/// <summary>Logs the start, the output and the end of each run of <c>dcrond --crontab</c>, where the log is the main interface. Thread-safe.</summary>
+/// <summary>
+/// Logs the start, the output and the end of each run of <c>dcrond --crontab</c>, where the log is the main interface.
+/// Thread-safe.
+/// </summary>
 internal sealed partial class LineLog(ILogger log)
 {
     // Docker splits longer lines, which would break the JSON.
-    private const int MaxRecordChars = 4000, BytesPerRead = 64 * 1024;
+    private const int MaxRecordChars = 4000,
+        BytesPerRead = 64 * 1024;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -18,10 +22,12 @@ internal sealed partial class LineLog(ILogger log)
 
     private readonly ConcurrentDictionary<AttemptId, Source> running = [];
 
-    /// <returns>A callback that logs the result, or null if the run is not logged live. At log level <c>warning</c>, a failure's output is then copied when it ends, as for any job.</returns>
+    /// <returns>A callback that logs the result, or null if the run is not logged live. At log level <c>warning</c>, a
+    /// failure's output is then copied when it ends, as for any job.</returns>
     public Func<RunEnd, Task>? Begin(Run run)
     {
-        if (run.Cron?.LogLocation is not var (file, line) || !log.IsEnabled(LogLevel.Information)) return null;
+        if (run.Cron?.LogLocation is not var (file, line) || !log.IsEnabled(LogLevel.Information))
+            return null;
         var source = running[run.Attempt.Id] = new Source(run.Attempt.Id, file, line);
         var ending = new TaskCompletionSource<RunEnd>(TaskCreationOptions.RunContinuationsAsynchronously);
         var logging = Task.Run(() => WriteAsync(source, run, ending.Task));
@@ -33,7 +39,10 @@ internal sealed partial class LineLog(ILogger log)
         };
     }
 
-    /// <summary>Logs the running jobs when shutdown begins, because a container runtime may kill the process long before the drain ends.</summary>
+    /// <summary>
+    /// Logs the running jobs when shutdown begins, because a container runtime may kill the process long before the
+    /// drain ends.
+    /// </summary>
     public void ReportStop()
     {
         foreach (var source in running.Values)
@@ -48,31 +57,50 @@ internal sealed partial class LineLog(ILogger log)
         using var scope = log.BeginScope(source.Fields);
         Started(log, source.Job, source.File, source.Line);
         var offset = 0L;
-var unfinished = "";
-var hasEnded = false;
+        var unfinished = "";
+        var hasEnded = false;
         while (!hasEnded)
         {
-            await ((Task)ending).WaitAsync(PollInterval, run.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)ending)
+                .WaitAsync(PollInterval, run.Clock)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             hasEnded = ending.IsCompleted;
-            for (; run.Output.Read(offset, BytesPerRead, hasEnded) is { } part && part.Next > offset; offset = part.Next)
+            for (
+                ;
+                run.Output.Read(offset, BytesPerRead, hasEnded) is { } part && part.Next > offset;
+                offset = part.Next
+            )
             {
-                var gap = part.Skipped == 0 ? "" : $"\n{OutputNotes.Truncated}{part.Skipped} bytes were written too fast to be logged ...]\n";
+                var gap =
+                    part.Skipped == 0
+                        ? ""
+                        : $"\n{OutputNotes.Truncated}{part.Skipped} bytes were written too fast to be logged ...]\n";
                 unfinished = WriteLines(source, unfinished + gap + part.Text);
             }
         }
 
-        if (unfinished.Length > 0) WriteLines(source, unfinished + '\n');
+        if (unfinished.Length > 0)
+            WriteLines(source, unfinished + '\n');
         var end = await ending;
         var level = end.Outcome == Outcome.Succeeded ? LogLevel.Information : LogLevel.Warning;
         using var result = log.BeginScope(new Dictionary<string, object?> { ["ExitCode"] = end.ExitCode });
-        Ended(log, level, source.Job, $"{end.Outcome}", end.Reason.Length > 0 ? StoredReason.Display(end.Reason) : $"exit code {end.ExitCode}");
+        Ended(
+            log,
+            level,
+            source.Job,
+            $"{end.Outcome}",
+            end.Reason.Length > 0 ? StoredReason.Display(end.Reason) : $"exit code {end.ExitCode}"
+        );
     }
 
     /// <returns>The trailing incomplete line.</returns>
     private string WriteLines(Source source, string text)
     {
         var rest = text.AsSpan();
-        while (rest[..Math.Min(rest.Length, MaxRecordChars)].IndexOf('\n') is var end && (end >= 0 || rest.Length > MaxRecordChars))
+        while (
+            rest[..Math.Min(rest.Length, MaxRecordChars)].IndexOf('\n') is var end
+            && (end >= 0 || rest.Length > MaxRecordChars)
+        )
         {
             var length = end >= 0 ? end : MaxRecordChars - (char.IsLowSurrogate(rest[MaxRecordChars]) ? 1 : 0);
             Wrote(log, source.Job, OutputBuffer.Printable(rest[..length].TrimEnd('\r').ToString()));
@@ -91,13 +119,22 @@ var hasEnded = false;
     [LoggerMessage("{Job} ended as {Outcome} ({Reason})")]
     private static partial void Ended(ILogger log, LogLevel level, string job, string outcome, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "{Job} is still running ({File}:{Line}). The node is stopping, and waits for it up to dcron.node.drain-timeout")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "{Job} is still running ({File}:{Line}). The node is stopping, and waits for it up to dcron.node.drain-timeout"
+    )]
     private static partial void StillRunning(ILogger log, string job, string file, int line);
 
     private sealed record Source(AttemptId Attempt, string File, int Line)
     {
         public string Job => Attempt.Execution.Job.Value;
 
-        public Dictionary<string, object?> Fields => new() { ["Execution"] = $"{Attempt.Execution}", ["File"] = File, ["Line"] = Line };
+        public Dictionary<string, object?> Fields =>
+            new()
+            {
+                ["Execution"] = $"{Attempt.Execution}",
+                ["File"] = File,
+                ["Line"] = Line,
+            };
     }
 }

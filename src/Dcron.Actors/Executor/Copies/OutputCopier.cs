@@ -5,7 +5,10 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Actors.Executor.Copies;
 
-/// <summary>Finishes the streamed copies of an ended attempt's output and makes the remaining ones. If a copy fails, the history keeps the output and the reason, regardless of the job's settings.</summary>
+/// <summary>
+/// Finishes the streamed copies of an ended attempt's output and makes the remaining ones. If a copy fails, the history
+/// keeps the output and the reason, regardless of the job's settings.
+/// </summary>
 internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, SystemLog systemLog)
 {
     /// <summary>The attempt counts as running until its output has been copied.</summary>
@@ -15,29 +18,58 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
     /// <param name="shutdown">Cancelled when the node is shutting down and cannot wait for copies.</param>
     public async ValueTask<WorkEnded> CopyAsync(WorkEnded ended, ExecutionPolicy allow, CancellationToken shutdown)
     {
-        if (ended.Attempt.CopyOutput.IsEmpty) return ended;
+        if (ended.Attempt.CopyOutput.IsEmpty)
+            return ended;
         var streamed = ended.Output.Files is { } open ? await open.CloseAsync(shutdown) : ended.Files;
         var text = ended.Output.ToText();
         var results = new List<CopyResult>();
         foreach (var copy in ended.Attempt.CopyOutput)
         {
-            var result = copy.To == OutputPlace.File && streamed is not null ? GetStreamedResult(copy, streamed) : await TryCopyAsync(copy, ended, allow, text, shutdown);
-            if (result.Failure is { } reason) log.Warning("The output of {0} was not copied to {1}: {2}", ended.Attempt.Id, DescribeDestination(copy), reason);
+            var result =
+                copy.To == OutputPlace.File && streamed is not null
+                    ? GetStreamedResult(copy, streamed)
+                    : await TryCopyAsync(copy, ended, allow, text, shutdown);
+            if (result.Failure is { } reason)
+                log.Warning(
+                    "The output of {0} was not copied to {1}: {2}",
+                    ended.Attempt.Id,
+                    DescribeDestination(copy),
+                    reason
+                );
             results.Add(result);
         }
 
-        return ended with { Output = GetHistoryOutput(ended.Output, results) };
+        return ended with
+        {
+            Output = GetHistoryOutput(ended.Output, results),
+        };
     }
 
-    /// <summary>Returns the output for the history if an earlier process of this node made the copies. The shim reports the results of file copies. Other copies are not repeated, and their failures appear only in that process's log.</summary>
-    public static OutputBuffer GetHistoryOutputAfterEarlierCopy(ArmedAttempt attempt, OutputBuffer output, IReadOnlyList<OutputFileResult>? streamed) =>
-        GetHistoryOutput(output, [.. attempt.CopyOutput.Select(copy => copy.To == OutputPlace.File ? GetStreamedResult(copy, streamed ?? []) : DeliveredResult(copy))]);
+    /// <summary>
+    /// Returns the output for the history if an earlier process of this node made the copies. The shim reports the
+    /// results of file copies. Other copies are not repeated, and their failures appear only in that process's log.
+    /// </summary>
+    public static OutputBuffer GetHistoryOutputAfterEarlierCopy(
+        ArmedAttempt attempt,
+        OutputBuffer output,
+        IReadOnlyList<OutputFileResult>? streamed
+    ) =>
+        GetHistoryOutput(
+            output,
+            [
+                .. attempt.CopyOutput.Select(copy =>
+                    copy.To == OutputPlace.File ? GetStreamedResult(copy, streamed ?? []) : DeliveredResult(copy)
+                ),
+            ]
+        );
 
     private static OutputBuffer GetHistoryOutput(OutputBuffer output, List<CopyResult> results)
     {
         var failed = results.FindAll(result => result.Failure is not null);
-        foreach (var result in failed) output.Append($"\n{OutputNotes.NotCopied}{DescribeDestination(result.Copy)}: {result.Failure}]\n");
-        if (failed.Count > 0 || results.TrueForAll(result => result.Copy.InHistory)) return output;
+        foreach (var result in failed)
+            output.Append($"\n{OutputNotes.NotCopied}{DescribeDestination(result.Copy)}: {result.Failure}]\n");
+        if (failed.Count > 0 || results.TrueForAll(result => result.Copy.InHistory))
+            return output;
         var note = new OutputBuffer();
         note.Append(string.Join('\n', results.Where(result => !result.Copy.InHistory).Select(result => result.Place)));
         return note;
@@ -49,25 +81,48 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
             ? new(copy, written.FullPath, written.Failure)
             : new(copy, "", "the shim ended while it wrote the file, which may be incomplete");
 
-    private static CopyResult DeliveredResult(OutputCopy copy) => new(copy, $"Output in {DescribeDestination(copy)}", null);
+    private static CopyResult DeliveredResult(OutputCopy copy) =>
+        new(copy, $"Output in {DescribeDestination(copy)}", null);
 
-    private async Task<CopyResult> TryCopyAsync(OutputCopy copy, WorkEnded ended, ExecutionPolicy allow, string text, CancellationToken shutdown)
+    private async Task<CopyResult> TryCopyAsync(
+        OutputCopy copy,
+        WorkEnded ended,
+        ExecutionPolicy allow,
+        string text,
+        CancellationToken shutdown
+    )
     {
         try
         {
             using var timeout = new CancellationTokenSource(CopyTimeout, clock);
             using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, shutdown);
-            return await CopyAsync(copy, ended, allow, copy.BodyOnly ? HttpOutput.WithoutStatus(text, ended.ExitCode) : text, both.Token);
+            return await CopyAsync(
+                copy,
+                ended,
+                allow,
+                copy.BodyOnly ? HttpOutput.WithoutStatus(text, ended.ExitCode) : text,
+                both.Token
+            );
         }
         catch (Exception fault)
         {
-            return new(copy, "", fault is not OperationCanceledException ? fault.Message
-                : shutdown.IsCancellationRequested ? "the node is shutting down"
-                : $"it took longer than {CopyTimeout.TotalSeconds:0} s");
+            return new(
+                copy,
+                "",
+                fault is not OperationCanceledException ? fault.Message
+                    : shutdown.IsCancellationRequested ? "the node is shutting down"
+                    : $"it took longer than {CopyTimeout.TotalSeconds:0} s"
+            );
         }
     }
 
-    private async Task<CopyResult> CopyAsync(OutputCopy copy, WorkEnded ended, ExecutionPolicy allow, string text, CancellationToken cancel)
+    private async Task<CopyResult> CopyAsync(
+        OutputCopy copy,
+        WorkEnded ended,
+        ExecutionPolicy allow,
+        string text,
+        CancellationToken cancel
+    )
     {
         var job = ended.Attempt.Id.Execution.Job;
         switch (copy.To)
@@ -78,32 +133,46 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
             case OutputPlace.File:
                 cancel.ThrowIfCancellationRequested();
                 // Check the policy again, because the attempt may have been refused for this directory.
-                var file = await BlockingCalls.RunAsync(job, clock, () => OutputFile.ForAttempt(ended.Attempt, copy, allow), cancel);
+                var file = await BlockingCalls.RunAsync(
+                    job,
+                    clock,
+                    () => OutputFile.ForAttempt(ended.Attempt, copy, allow),
+                    cancel
+                );
                 return new(copy, file.FullPath, (await OutputFiles.WriteAsync(file, text, clock, cancel)).Failure);
             case OutputPlace.Syslog:
                 await systemLog.WriteAsync(job.Value, text, cancel);
                 return DeliveredResult(copy);
             default:
-                throw new InvalidOperationException($"this release of Dcron does not support the destination {copy.To}");
+                throw new InvalidOperationException(
+                    $"this release of Dcron does not support the destination {copy.To}"
+                );
         }
     }
 
     private void WriteLog(WorkEnded ended, string text)
     {
         var level = ended.Outcome == Outcome.Succeeded ? LogLevel.InfoLevel : LogLevel.WarningLevel;
-        if (!log.IsEnabled(level)) throw new InvalidOperationException("it is filtered out by dcron.log.level");
-        var why = ended.Reason.Length > 0 ? $" ({StoredReason.Display(ended.Reason)})" : ended.ExitCode is { } code ? $" (exit code {code})" : "";
-        if (level == LogLevel.InfoLevel) log.Info("Output of {0}:\n{1}", ended.Attempt.Id, text);
-        else log.Warning("Output of {0}, which ended as {1}:\n{2}", ended.Attempt.Id, $"{ended.Outcome}{why}", text);
+        if (!log.IsEnabled(level))
+            throw new InvalidOperationException("it is filtered out by dcron.log.level");
+        var why =
+            ended.Reason.Length > 0 ? $" ({StoredReason.Display(ended.Reason)})"
+            : ended.ExitCode is { } code ? $" (exit code {code})"
+            : "";
+        if (level == LogLevel.InfoLevel)
+            log.Info("Output of {0}:\n{1}", ended.Attempt.Id, text);
+        else
+            log.Warning("Output of {0}, which ended as {1}:\n{2}", ended.Attempt.Id, $"{ended.Outcome}{why}", text);
     }
 
-    private static string DescribeDestination(OutputCopy copy) => copy.To switch
-    {
-        OutputPlace.Log => "the node's log",
-        OutputPlace.File => $"a file in {copy.Folder}",
-        OutputPlace.Syslog => "syslog",
-        _ => copy.To.ToString(),
-    };
+    private static string DescribeDestination(OutputCopy copy) =>
+        copy.To switch
+        {
+            OutputPlace.Log => "the node's log",
+            OutputPlace.File => $"a file in {copy.Folder}",
+            OutputPlace.Syslog => "syslog",
+            _ => copy.To.ToString(),
+        };
 
     /// <param name="Place">The output's location, for display.</param>
     /// <param name="Failure">Null if the copy succeeded.</param>

@@ -21,12 +21,15 @@ internal sealed class SystemLog(string? socketPath = null)
     /// <exception cref="IOException">The machine has no syslog socket.</exception>
     public async Task WriteAsync(string job, string text, CancellationToken cancel)
     {
-        if (!File.Exists(socket)) throw new IOException($"this machine has no syslog at {socket}");
+        if (!File.Exists(socket))
+            throw new IOException($"this machine has no syslog at {socket}");
         using var service = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         await service.ConnectAsync(new UnixDomainSocketEndPoint(socket), cancel);
-        var head = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"<{Priority}>dcron[{Environment.ProcessId}]: {job}: "));
+        var head = Encoding.UTF8.GetBytes(
+            string.Create(CultureInfo.InvariantCulture, $"<{Priority}>dcron[{Environment.ProcessId}]: {job}: ")
+        );
         foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
-            for (var rest = Encoding.UTF8.GetBytes(line.TrimEnd('\r')).AsMemory(); !rest.IsEmpty;)
+            for (var rest = Encoding.UTF8.GetBytes(line.TrimEnd('\r')).AsMemory(); !rest.IsEmpty; )
             {
                 var length = Utf8Edges.TrimEnd(rest.Span[..Math.Min(rest.Length, MaxBytes)]).Length;
                 await service.SendAsync((byte[])[.. head, .. rest.Span[..length]], cancel);

@@ -5,7 +5,10 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>Watches commands that an earlier process of this node started and that cannot be adopted from a shim. Their exit codes are unknowable, so it only polls until they end.</summary>
+/// <summary>
+/// Watches commands that an earlier process of this node started and that cannot be adopted from a shim. Their exit
+/// codes are unknowable, so it only polls until they end.
+/// </summary>
 internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<OrphanEnded> ended) : IDisposable
 {
     public static readonly TimeSpan KillGrace = TimeSpan.FromSeconds(10);
@@ -18,14 +21,24 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
 
     public Unix Unix { get; init; } = Unix.Current;
 
-    /// <summary>Terminates or awaits an orphan, by policy. Returns the result if it has already ended. Otherwise <c>ended</c> is called later, on any thread.</summary>
+    /// <summary>
+    /// Terminates or awaits an orphan, by policy. Returns the result if it has already ended. Otherwise <c>ended</c> is
+    /// called later, on any thread.
+    /// </summary>
     public OrphanEnded? Watch(StartedAttempt attempt)
     {
-        if ((attempt.Process ?? unnoted.Find(attempt.Id)) is not { } alive || !IsAlive(alive, includeSession: policy != OrphanPolicy.Wait))
-            return new OrphanEnded(attempt, "the node's process crashed while it ran, and it has ended since, how is not known");
+        if (
+            (attempt.Process ?? unnoted.Find(attempt.Id)) is not { } alive
+            || !IsAlive(alive, includeSession: policy != OrphanPolicy.Wait)
+        )
+            return new OrphanEnded(
+                attempt,
+                "the node's process crashed while it ran, and it has ended since, how is not known"
+            );
         var stop = CancellationTokenSource.CreateLinkedTokenSource(endAll.Token);
         watched.Add(attempt.Id, stop);
-        if (policy != OrphanPolicy.Wait) stop.Cancel();
+        if (policy != OrphanPolicy.Wait)
+            stop.Cancel();
         _ = Task.Run(async () => ended(new OrphanEnded(attempt, await WatchAsync(alive, stop.Token))));
         return null;
     }
@@ -33,14 +46,16 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
     /// <summary>Terminates the attempt if it is a watched orphan.</summary>
     public void End(AttemptId id)
     {
-        if (watched.TryGetValue(id, out var stop)) stop.Cancel();
+        if (watched.TryGetValue(id, out var stop))
+            stop.Cancel();
     }
 
     public void EndAll() => endAll.Cancel();
 
     public void Forget(AttemptId id)
     {
-        if (watched.Remove(id, out var stop)) stop.Dispose();
+        if (watched.Remove(id, out var stop))
+            stop.Dispose();
     }
 
     public void Dispose() => endAll.Cancel();
@@ -48,23 +63,34 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
     private async Task<string> WatchAsync(ProcessIdentity alive, CancellationToken stop)
     {
         using var look = new PeriodicTimer(PollInterval, clock);
-        for (DateTimeOffset? terminatedAt = null; IsAlive(alive, stop.IsCancellationRequested); await look.WaitForNextTickAsync(CancellationToken.None))
+        for (
+            DateTimeOffset? terminatedAt = null;
+            IsAlive(alive, stop.IsCancellationRequested);
+            await look.WaitForNextTickAsync(CancellationToken.None)
+        )
         {
-            if (!stop.IsCancellationRequested) continue;
-            if (terminatedAt is null) Signal(alive, LibC.SigTerm);
+            if (!stop.IsCancellationRequested)
+                continue;
+            if (terminatedAt is null)
+                Signal(alive, LibC.SigTerm);
             terminatedAt ??= clock.Now();
-            if (clock.Now() - terminatedAt >= KillGrace) Signal(alive, LibC.SigKill);
+            if (clock.Now() - terminatedAt >= KillGrace)
+                Signal(alive, LibC.SigKill);
         }
 
         // Its children may ignore SIGTERM. Neither its process id nor its session id has been reused yet.
-        if (stop.IsCancellationRequested) Signal(alive, LibC.SigKill);
+        if (stop.IsCancellationRequested)
+            Signal(alive, LibC.SigKill);
         return stop.IsCancellationRequested
             ? "the node's process crashed while it ran, and what was left of it was ended"
             : "the node's process crashed while it ran, and it went on to its end, how is not known";
     }
 
-    // A command ends with its first process, even if background processes remain. Termination includes those, because the first process may have died of a broken pipe when the node crashed. The process id is not reused while any of them remain.
-    private bool IsAlive(ProcessIdentity process, bool includeSession) => includeSession ? Session.HasSurvivors(process, Unix) : ProcessIdentity.Find(process.Pid, Unix) == process;
+    // A command ends with its first process, even if background processes remain. Termination includes those, because
+    // the first process may have died of a broken pipe when the node crashed. The process id is not reused while any of
+    // them remain.
+    private bool IsAlive(ProcessIdentity process, bool includeSession) =>
+        includeSession ? Session.HasSurvivors(process, Unix) : ProcessIdentity.Find(process.Pid, Unix) == process;
 
     private void Signal(ProcessIdentity process, int signal)
     {
@@ -76,7 +102,8 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
 
         // The process is a session leader, like every shell command.
         Session.Signal(process.Pid, signal, Unix);
-        if (signal == LibC.SigTerm) Session.Signal(process.Pid, Unix.SigCont, Unix);
+        if (signal == LibC.SigTerm)
+            Session.Signal(process.Pid, Unix.SigCont, Unix);
     }
 }
 

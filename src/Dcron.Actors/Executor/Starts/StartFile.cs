@@ -4,7 +4,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>The contents of a start ledger: the processes that wrote it since the last boot, and their unacknowledged attempts.</summary>
+/// <summary>
+/// The contents of a start ledger: the processes that wrote it since the last boot, and their unacknowledged attempts.
+/// </summary>
 internal sealed class StartFile(string boot)
 {
     /// <summary>Older processes are forgotten, because their armed attempts were settled long ago.</summary>
@@ -30,16 +32,24 @@ internal sealed class StartFile(string boot)
         var lines = text.Split('\n');
         // Ignore the text after the last newline, which was being written when the process died.
         foreach (var (number, line) in lines.SkipLast(1).Index())
-            if (!TryApplyLine(line, file)) throw new FormatException($"line {number + 1} is not a valid start ledger entry: '{line[..Math.Min(line.Length, 80)]}'");
-        if (file.isFromEarlierBoot) file.UnsettledAttempts.Clear();
+            if (!TryApplyLine(line, file))
+                throw new FormatException(
+                    $"line {number + 1} is not a valid start ledger entry: '{line[..Math.Min(line.Length, 80)]}'"
+                );
+        if (file.isFromEarlierBoot)
+            file.UnsettledAttempts.Clear();
         return file;
     }
 
-    /// <summary>Handles a process header. Entries from an earlier boot may be truncated, so they are discarded.</summary>
+    /// <summary>
+    /// Handles a process header. Entries from an earlier boot may be truncated, so they are discarded.
+    /// </summary>
     public bool TryBeginProcess(string process, string processBoot)
     {
-        if (!long.TryParse(process, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value)) return false;
-        if (isFromEarlierBoot) UnsettledAttempts.Clear();
+        if (!long.TryParse(process, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value))
+            return false;
+        if (isFromEarlierBoot)
+            UnsettledAttempts.Clear();
         isFromEarlierBoot = !BootId.AreSame(processBoot, boot);
         if (isFromEarlierBoot)
         {
@@ -49,13 +59,15 @@ internal sealed class StartFile(string boot)
 
         Processes.Remove(new Incarnation(value));
         Processes.Add(new Incarnation(value));
-        if (Processes.Count > MaxProcesses) Processes.RemoveAt(0);
+        if (Processes.Count > MaxProcesses)
+            Processes.RemoveAt(0);
         return true;
     }
 
     public bool UpdateAttempt(AttemptId id, Func<StartedAttempt, StartedAttempt> change)
     {
-        if (UnsettledAttempts.TryGetValue(id, out var attempt)) UnsettledAttempts[id] = change(attempt);
+        if (UnsettledAttempts.TryGetValue(id, out var attempt))
+            UnsettledAttempts[id] = change(attempt);
         return true;
     }
 

@@ -5,7 +5,11 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>Records in a file which attempts this process has started, so that its successor knows after a crash. Each line is written before the attempt starts, without fsync, so it survives a process crash but not a machine crash. A lock file excludes a second process of the same node.</summary>
+/// <summary>
+/// Records in a file which attempts this process has started, so that its successor knows after a crash. Each line is
+/// written before the attempt starts, without fsync, so it survives a process crash but not a machine crash. A lock
+/// file excludes a second process of the same node.
+/// </summary>
 internal sealed class StartLedger : IDisposable
 {
     /// <summary>The file is compacted when it has this many lines and most are settled.</summary>
@@ -28,8 +32,23 @@ internal sealed class StartLedger : IDisposable
     private int lines;
     private bool isDiskFileOutdated;
 
-    private StartLedger(string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream> append, FallbackFolder? fallback) =>
-        (this.path, this.self, this.boot, this.log, this.append, this.fallback, contents) = (path, self, boot, log, append, fallback, new StartFile(boot));
+    private StartLedger(
+        string? path,
+        Incarnation self,
+        string boot,
+        ILoggingAdapter log,
+        Func<string, Stream> append,
+        FallbackFolder? fallback
+    ) =>
+        (this.path, this.self, this.boot, this.log, this.append, this.fallback, contents) = (
+            path,
+            self,
+            boot,
+            log,
+            append,
+            fallback,
+            new StartFile(boot)
+        );
 
     /// <summary>Reads the entries of earlier processes and opens the file for appending.</summary>
     /// <param name="path">Null to keep no file, so that attempts are in doubt after a crash.</param>
@@ -38,42 +57,60 @@ internal sealed class StartLedger : IDisposable
     /// <param name="fallback">Holds the file while its disk is failing.</param>
     /// <exception cref="StartLedgerException">The file cannot be written, or another process has locked it.</exception>
     public static StartLedger Open(
-        string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream>? append = null, FallbackFolder? fallback = null)
+        string? path,
+        Incarnation self,
+        string boot,
+        ILoggingAdapter log,
+        Func<string, Stream>? append = null,
+        FallbackFolder? fallback = null
+    )
     {
         var ledger = new StartLedger(path, self, boot, log, append ?? OpenForAppend, fallback);
-        if (path is not null) ledger.Open(path);
+        if (path is not null)
+            ledger.Open(path);
         return ledger;
     }
 
-    /// <summary>Earlier processes of this node. Any of their attempts that is not in <see cref="Unsettled"/> was either settled or never started.</summary>
+    /// <summary>
+    /// Earlier processes of this node. Any of their attempts that is not in <see cref="Unsettled"/> was either settled
+    /// or never started.
+    /// </summary>
     public ImmutableArray<Incarnation> Predecessors { get; private set; } = [];
 
     /// <summary>The attempts that earlier processes started and that are not acknowledged.</summary>
     public ImmutableArray<StartedAttempt> Unsettled { get; private set; } = [];
 
-    /// <summary>False if the file can be neither written nor removed. Nothing may start then, because the next process would conclude that it never did.</summary>
+    /// <summary>
+    /// False if the file can be neither written nor removed. Nothing may start then, because the next process would
+    /// conclude that it never did.
+    /// </summary>
     public bool MayStart { get; private set; } = true;
 
     private Dictionary<AttemptId, StartedAttempt> UnsettledAttempts
     {
         get
         {
-            foreach (var (attempt, at) in unindexedStarts) contents.UnsettledAttempts[attempt.Id] = StartedAttempt.FromArmed(attempt, at);
+            foreach (var (attempt, at) in unindexedStarts)
+                contents.UnsettledAttempts[attempt.Id] = StartedAttempt.FromArmed(attempt, at);
             unindexedStarts.Clear();
             return contents.UnsettledAttempts;
         }
     }
 
-    /// <summary>Records attempts that are about to start. Returns false if they must not. See <see cref="MayStart"/>.</summary>
+    /// <summary>
+    /// Records attempts that are about to start. Returns false if they must not. See <see cref="MayStart"/>.
+    /// </summary>
     public bool TryRecordStarts(IReadOnlyList<DueStart> due)
     {
         lock (gate)
         {
-            if (file is null) return MayStart;
+            if (file is null)
+                return MayStart;
             DateTimeOffset? lastWrittenTime = null;
             foreach (var (attempt, at) in due)
             {
-                if (lastWrittenTime != at) pending.WriteStartTime(at);
+                if (lastWrittenTime != at)
+                    pending.WriteStartTime(at);
                 lastWrittenTime = at;
                 pending.WriteStart(attempt.Id, attempt.Trigger, attempt.Revision, attempt.History);
             }
@@ -88,11 +125,14 @@ internal sealed class StartLedger : IDisposable
     /// <summary>Records an attempt's process. Thread-safe.</summary>
     public void RecordProcess(AttemptId id, int pid)
     {
-        if (ProcessIdentity.Find(pid) is not { } process) return;
+        if (ProcessIdentity.Find(pid) is not { } process)
+            return;
         lock (gate)
         {
-            if (file is null) return;
-            if (UnsettledAttempts.TryGetValue(id, out var attempt)) UnsettledAttempts[id] = attempt with { Process = process };
+            if (file is null)
+                return;
+            if (UnsettledAttempts.TryGetValue(id, out var attempt))
+                UnsettledAttempts[id] = attempt with { Process = process };
             pending.WriteProcessId(id, process);
             lines++;
             Write();
@@ -104,20 +144,25 @@ internal sealed class StartLedger : IDisposable
     {
         lock (gate)
         {
-            if (file is null) return;
+            if (file is null)
+                return;
             ref var attempt = ref CollectionsMarshal.GetValueRefOrNullRef(UnsettledAttempts, id);
-            if (!Unsafe.IsNullRef(ref attempt)) attempt = attempt with { Result = result };
+            if (!Unsafe.IsNullRef(ref attempt))
+                attempt = attempt with { Result = result };
             pending.WriteResult(id, result);
             lines++;
         }
     }
 
-    /// <summary>Marks a result as acknowledged by the scheduler and the history. Buffered until the next write.</summary>
+    /// <summary>
+    /// Marks a result as acknowledged by the scheduler and the history. Buffered until the next write.
+    /// </summary>
     public void RecordSettled(AttemptId id)
     {
         lock (gate)
         {
-            if (file is null || !UnsettledAttempts.Remove(id)) return;
+            if (file is null || !UnsettledAttempts.Remove(id))
+                return;
             pending.WriteSettled(id);
             lines++;
         }
@@ -128,8 +173,10 @@ internal sealed class StartLedger : IDisposable
         lock (gate)
         {
             Write();
-            if (file is not null && lines > CompactAfter && lines > 8 * UnsettledAttempts.Count) Rewrite();
-            if (isDiskFileOutdated) RemoveOutdated();
+            if (file is not null && lines > CompactAfter && lines > 8 * UnsettledAttempts.Count)
+                Rewrite();
+            if (isDiskFileOutdated)
+                RemoveOutdated();
         }
     }
 
@@ -158,13 +205,16 @@ internal sealed class StartLedger : IDisposable
             ownership?.Dispose();
             throw new StartLedgerException(
                 $"Cannot open the start ledger '{at}': "
-                    + $"{e.Message} Check that no node with the same name and dcron.data-dir is already running, and that this user can write there.", e);
+                    + $"{e.Message} Check that no node with the same name and dcron.data-dir is already running, and that this user can write there.",
+                e
+            );
         }
     }
 
     private StartFile Read(string at)
     {
-        if (!File.Exists(at)) return new StartFile(boot);
+        if (!File.Exists(at))
+            return new StartFile(boot);
         try
         {
             using var from = File.OpenRead(at);
@@ -172,8 +222,12 @@ internal sealed class StartLedger : IDisposable
         }
         catch (FormatException e)
         {
-            log.Error("The start ledger '{0}' is corrupt ({1}). Creating a new one; "
-                + "the attempts that this node's previous process started are unknown.", at, e.Message);
+            log.Error(
+                "The start ledger '{0}' is corrupt ({1}). Creating a new one; "
+                    + "the attempts that this node's previous process started are unknown.",
+                at,
+                e.Message
+            );
             return new StartFile(boot);
         }
     }
@@ -184,12 +238,14 @@ internal sealed class StartLedger : IDisposable
         Unsettled = [.. before.UnsettledAttempts.Values];
         contents.Processes.AddRange(before.Processes.Where(p => p != self));
         contents.Processes.Add(self);
-        foreach (var (id, attempt) in before.UnsettledAttempts) contents.UnsettledAttempts[id] = attempt;
+        foreach (var (id, attempt) in before.UnsettledAttempts)
+            contents.UnsettledAttempts[id] = attempt;
     }
 
     private void Write()
     {
-        if (file is null || pending.Written.IsEmpty) return;
+        if (file is null || pending.Written.IsEmpty)
+            return;
         try
         {
             file.Write(pending.Written);
@@ -197,8 +253,10 @@ internal sealed class StartLedger : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            if (fallback is null) AbandonFile(e);
-            else Rewrite();
+            if (fallback is null)
+                AbandonFile(e);
+            else
+                Rewrite();
         }
     }
 
@@ -216,11 +274,14 @@ internal sealed class StartLedger : IDisposable
 
     private void ReplaceFile()
     {
-        if (fallback is null) WriteTo(path!);
-        else isDiskFileOutdated = fallback.Write(path!, WriteTo) is not null;
+        if (fallback is null)
+            WriteTo(path!);
+        else
+            isDiskFileOutdated = fallback.Write(path!, WriteTo) is not null;
     }
 
-    // The outdated file would hide later starts from a process that cannot find the fallback copy, as in a new container.
+    // The outdated file would hide later starts from a process that cannot find the fallback copy, as in a new
+    // container.
     private void RemoveOutdated()
     {
         try
@@ -234,20 +295,25 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    // Writes only unsettled attempts, to a temporary file that is then renamed, so that a crash leaves one complete version.
+    // Writes only unsettled attempts, to a temporary file that is then renamed, so that a crash leaves one complete
+    // version.
     private void WriteTo(string target)
     {
         pending.Clear();
-        foreach (var process in contents.Processes) pending.WriteProcessHeader(process, boot);
+        foreach (var process in contents.Processes)
+            pending.WriteProcessHeader(process, boot);
         foreach (var attempt in UnsettledAttempts.Values)
         {
             pending.WriteStartTime(attempt.StartedAt);
             pending.WriteStart(attempt.Id, attempt.Trigger, attempt.Revision, attempt.Retention);
-            if (attempt.Process is { } process) pending.WriteProcessId(attempt.Id, process);
-            if (attempt.Result is { } result) pending.WriteResult(attempt.Id, result);
+            if (attempt.Process is { } process)
+                pending.WriteProcessId(attempt.Id, process);
+            if (attempt.Result is { } result)
+                pending.WriteResult(attempt.Id, result);
         }
 
-        using (var draft = PrivateFile.Create(target + ".new")) draft.Write(pending.Written);
+        using (var draft = PrivateFile.Create(target + ".new"))
+            draft.Write(pending.Written);
         file?.Dispose();
         File.Move(target + ".new", target, overwrite: true);
         file = append(target);
@@ -256,9 +322,11 @@ internal sealed class StartLedger : IDisposable
     }
 
     // Unbuffered, so that every write reaches the operating system and survives a process crash.
-    private static FileStream OpenForAppend(string to) => new(to, FileMode.Append, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
+    private static FileStream OpenForAppend(string to) =>
+        new(to, FileMode.Append, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
 
-    // A file with a missing start would claim that the attempt never ran. Without a file, the next process treats it as unknown.
+    // A file with a missing start would claim that the attempt never ran. Without a file, the next process treats it as
+    // unknown.
     private void AbandonFile(Exception cause)
     {
         pending.Clear();
@@ -266,14 +334,24 @@ internal sealed class StartLedger : IDisposable
         {
             file?.Dispose();
             File.Delete(path!);
-            log.Error(cause, "Cannot write the start ledger '{0}': {1} It was removed and jobs continue to run; "
-                + "if this process crashes, attempts that it may have started are recorded as lost.", path, cause.Message);
+            log.Error(
+                cause,
+                "Cannot write the start ledger '{0}': {1} It was removed and jobs continue to run; "
+                    + "if this process crashes, attempts that it may have started are recorded as lost.",
+                path,
+                cause.Message
+            );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             MayStart = false;
-            log.Error(e, "Cannot write or remove the start ledger '{0}': {1} This node will start no more attempts; "
-                + "fix the disk and restart the node.", path, e.Message);
+            log.Error(
+                e,
+                "Cannot write or remove the start ledger '{0}': {1} This node will start no more attempts; "
+                    + "fix the disk and restart the node.",
+                path,
+                e.Message
+            );
         }
 
         file = null;

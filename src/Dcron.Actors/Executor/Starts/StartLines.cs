@@ -12,23 +12,50 @@ internal static class StartLines
     public static bool Apply(string line, StartFile file)
     {
         var fields = line.Split('\t');
-        if (fields is ["N", var process, var boot]) return file.TryBeginProcess(process, boot);
+        if (fields is ["N", var process, var boot])
+            return file.TryBeginProcess(process, boot);
         if (fields is ["T", var time])
         {
             file.CurrentStartTime = ParseInstant(time);
             return true;
         }
 
-        if (fields.Length < 2 || !AttemptId.TryParse(fields[1], out var id)) return false;
+        if (fields.Length < 2 || !AttemptId.TryParse(fields[1], out var id))
+            return false;
         switch (fields)
         {
             case ["S", _, var trigger, var revision, var keep, var age]:
-                file.UnsettledAttempts[id] = new StartedAttempt(id, file.CurrentStartTime, (Trigger)ParseNumber(trigger), ParseNumber(revision), new HistoryPolicy((int)ParseNumber(keep), age == None ? null : TimeSpan.FromMilliseconds(ParseNumber(age))));
+                file.UnsettledAttempts[id] = new StartedAttempt(
+                    id,
+                    file.CurrentStartTime,
+                    (Trigger)ParseNumber(trigger),
+                    ParseNumber(revision),
+                    new HistoryPolicy(
+                        (int)ParseNumber(keep),
+                        age == None ? null : TimeSpan.FromMilliseconds(ParseNumber(age))
+                    )
+                );
                 return true;
             case ["P", _, var pid, var started]:
-                return file.UpdateAttempt(id, a => a with { Process = new ProcessIdentity((int)ParseNumber(pid), ParseNumber(started)) });
+                return file.UpdateAttempt(id, a =>
+                    a with
+                    {
+                        Process = new ProcessIdentity((int)ParseNumber(pid), ParseNumber(started)),
+                    }
+                );
             case ["E", _, var outcome, var exit, var at, var reason]:
-                return file.UpdateAttempt(id, a => a with { Result = new AttemptResult((Outcome)ParseNumber(outcome), exit == None ? null : (int)ParseNumber(exit), Uri.UnescapeDataString(reason), a.StartedAt, ParseInstant(at)) });
+                return file.UpdateAttempt(id, a =>
+                    a with
+                    {
+                        Result = new AttemptResult(
+                            (Outcome)ParseNumber(outcome),
+                            exit == None ? null : (int)ParseNumber(exit),
+                            Uri.UnescapeDataString(reason),
+                            a.StartedAt,
+                            ParseInstant(at)
+                        ),
+                    }
+                );
             case ["A", _]:
                 file.UnsettledAttempts.Remove(id);
                 return true;
@@ -37,7 +64,9 @@ internal static class StartLines
         }
     }
 
-    private static long ParseNumber(string text) => long.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+    private static long ParseNumber(string text) =>
+        long.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
 
-    private static DateTimeOffset ParseInstant(string text) => DateTimeOffset.FromUnixTimeMilliseconds(ParseNumber(text));
+    private static DateTimeOffset ParseInstant(string text) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(ParseNumber(text));
 }

@@ -5,7 +5,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>Buffers the lines that <see cref="StartLines"/> parses. It avoids string allocations, because thousands of due attempts may be waiting for it.</summary>
+/// <summary>
+/// Buffers the lines that <see cref="StartLines"/> parses. It avoids string allocations, because thousands of due
+/// attempts may be waiting for it.
+/// </summary>
 internal sealed class StartWriter
 {
     private const int MaxDigits = 20;
@@ -27,13 +30,26 @@ internal sealed class StartWriter
 
     /// <summary>Writes that an attempt is about to start.</summary>
     public void WriteStart(AttemptId id, Trigger trigger, long revision, HistoryPolicy keep) =>
-        Add("S\t"u8).Add(id).AddField((int)trigger).AddField(revision).AddField(keep.Keep).AddField((long?)keep.MaxAge?.TotalMilliseconds).Add("\n"u8);
+        Add("S\t"u8)
+            .Add(id)
+            .AddField((int)trigger)
+            .AddField(revision)
+            .AddField(keep.Keep)
+            .AddField((long?)keep.MaxAge?.TotalMilliseconds)
+            .Add("\n"u8);
 
-    public void WriteProcessId(AttemptId id, ProcessIdentity process) => Add("P\t"u8).Add(id).AddField(process.Pid).AddField(process.Started).Add("\n"u8);
+    public void WriteProcessId(AttemptId id, ProcessIdentity process) =>
+        Add("P\t"u8).Add(id).AddField(process.Pid).AddField(process.Started).Add("\n"u8);
 
-    public void WriteResult(AttemptId id, AttemptResult result) => Add("E\t"u8).Add(id)
-        .AddField((int)result.Outcome).AddField(result.ExitCode).AddField(result.FinishedAt.ToUnixTimeMilliseconds())
-        .Add("\t"u8).Add(Uri.EscapeDataString(result.Reason)).Add("\n"u8);
+    public void WriteResult(AttemptId id, AttemptResult result) =>
+        Add("E\t"u8)
+            .Add(id)
+            .AddField((int)result.Outcome)
+            .AddField(result.ExitCode)
+            .AddField(result.FinishedAt.ToUnixTimeMilliseconds())
+            .Add("\t"u8)
+            .Add(Uri.EscapeDataString(result.Reason))
+            .Add("\n"u8);
 
     /// <summary>Writes that the scheduler and the history have acknowledged an attempt.</summary>
     public void WriteSettled(AttemptId id) => Add("A\t"u8).Add(id).Add("\n"u8);
@@ -41,13 +57,15 @@ internal sealed class StartWriter
     private StartWriter Add(AttemptId id)
     {
         var nameless = id with { Execution = id.Execution with { Job = default } };
-        if (nameless != idTail.Of) idTail = (nameless, Encoding.UTF8.GetBytes(nameless.ToString()));
+        if (nameless != idTail.Of)
+            idTail = (nameless, Encoding.UTF8.GetBytes(nameless.ToString()));
         return Add(id.Execution.Job.Value).Add(idTail.Text);
     }
 
     private StartWriter AddField(long? number)
     {
-        if (number is null) return Add("\t"u8).Add(StartLines.None);
+        if (number is null)
+            return Add("\t"u8).Add(StartLines.None);
         var room = bytes.GetSpan(1 + MaxDigits);
         room[0] = (byte)'\t';
         Utf8Formatter.TryFormat(number.Value, room[1..], out var digits);

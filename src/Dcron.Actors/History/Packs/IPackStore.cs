@@ -3,7 +3,10 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Stores packs, and may be used by several nodes concurrently. Due times are in Unix seconds, and ranges are inclusive.</summary>
+/// <summary>
+/// Stores packs, and may be used by several nodes concurrently. Due times are in Unix seconds, and ranges are
+/// inclusive.
+/// </summary>
 public interface IPackStore
 {
     /// <summary>The maximum number of packs per replacement. etcd allows 128 conditions per transaction.</summary>
@@ -21,16 +24,23 @@ public interface IPackStore
     /// <summary>Lazily reads the packs that overlap a range, in descending order of <see cref="Pack.Last"/>.</summary>
     IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, CancellationToken cancel);
 
-    /// <summary>Writes <paramref name="fresh"/>, then deletes the rest of <paramref name="old"/>, each in list order. A pack with the key of an old one overwrites it.</summary>
+    /// <summary>
+    /// Writes <paramref name="fresh"/>, then deletes the rest of <paramref name="old"/>, each in list order. A pack
+    /// with the key of an old one overwrites it.
+    /// </summary>
     /// <param name="old">Packs of one shelf, as they were read.</param>
-    /// <returns>False if another writer changed an old pack. The replacement may then be partial, as after an exception.</returns>
+    /// <returns>False if another writer changed an old pack. The replacement may then be partial, as after an
+    /// exception.</returns>
     Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel);
 
     /// <summary>The due time through which results must be evicted to free space, or null if there is enough.</summary>
     Task<long?> FindEvictionCutoffAsync(CancellationToken cancel);
 }
 
-/// <summary>A store with one row per attempt and skip, plus the queries that <see cref="PackedHistory"/> needs. Its results exclude packs.</summary>
+/// <summary>
+/// A store with one row per attempt and skip, plus the queries that <see cref="PackedHistory"/> needs. Its results
+/// exclude packs.
+/// </summary>
 public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
 {
     IPackStore Packs { get; }
@@ -38,32 +48,67 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     /// <summary>The sort order of a search's results.</summary>
     IComparer<ExecutionId> GetSortOrder(ExecutionQuery query);
 
-    /// <summary>Like <see cref="IExecutionStore.SearchAsync"/>, but matches an execution if any attempt has a requested outcome.</summary>
-    Task<Page<RecordedExecution>> SearchCandidatesAsync(ExecutionQuery query, ExecutionId? behind, int limit, CancellationToken cancel);
+    /// <summary>
+    /// Like <see cref="IExecutionStore.SearchAsync"/>, but matches an execution if any attempt has a requested outcome.
+    /// </summary>
+    Task<Page<RecordedExecution>> SearchCandidatesAsync(
+        ExecutionQuery query,
+        ExecutionId? behind,
+        int limit,
+        CancellationToken cancel
+    );
 
     Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel);
 
     /// <summary>Gives the builder every attempt in its range, the skips, and how far each job is trimmed.</summary>
     Task ScanAsync(SummaryBuilder summary, CancellationToken cancel);
 
-    /// <summary>All executions of the same job and due time as one of these, whatever their suffix. Output may be left out.</summary>
-    Task<List<RecordedExecution>> ReadDueTimesAsync(IReadOnlyCollection<ExecutionId> dueTimes, CancellationToken cancel);
+    /// <summary>
+    /// All executions of the same job and due time as one of these, whatever their suffix. Output may be left out.
+    /// </summary>
+    Task<List<RecordedExecution>> ReadDueTimesAsync(
+        IReadOnlyCollection<ExecutionId> dueTimes,
+        CancellationToken cancel
+    );
 
-    async Task<ImmutableArray<JobSummary>> IExecutionStore.SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
+    async Task<ImmutableArray<JobSummary>> IExecutionStore.SummarizeAsync(
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    )
     {
         var summary = new SummaryBuilder(after, through);
         await ScanAsync(summary, cancel);
-        foreach (var execution in await ReadDueTimesAsync(summary.GetExecutionsToLoad(), cancel)) summary.Add(execution);
+        foreach (var execution in await ReadDueTimesAsync(summary.GetExecutionsToLoad(), cancel))
+            summary.Add(execution);
         return summary.Build();
     }
 
     /// <summary>Lists the executions that have a row and were due in a range of Unix seconds.</summary>
     /// <param name="jobs">Null for all jobs.</param>
-    Task<HashSet<ExecutionId>> ListIdsAsync(IReadOnlyCollection<JobId>? jobs, long from, long through, CancellationToken cancel);
+    Task<HashSet<ExecutionId>> ListIdsAsync(
+        IReadOnlyCollection<JobId>? jobs,
+        long from,
+        long through,
+        CancellationToken cancel
+    );
 
-    /// <summary>For each given job that has skips, returns their count and the time of the oldest decision, in Unix milliseconds.</summary>
-    Task<Dictionary<JobId, (int Count, long Oldest)>> CountSkipsAsync(IReadOnlyCollection<JobId> jobs, CancellationToken cancel);
+    /// <summary>
+    /// For each given job that has skips, returns their count and the time of the oldest decision, in Unix
+    /// milliseconds.
+    /// </summary>
+    Task<Dictionary<JobId, (int Count, long Oldest)>> CountSkipsAsync(
+        IReadOnlyCollection<JobId> jobs,
+        CancellationToken cancel
+    );
 
-    /// <summary>Deletes these executions and their jobs' older ones, up to <paramref name="most"/> rows per job. Returns the jobs with more to delete.</summary>
-    Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IReadOnlyCollection<ExecutionId> newest, int most, CancellationToken cancel);
+    /// <summary>
+    /// Deletes these executions and their jobs' older ones, up to <paramref name="most"/> rows per job. Returns the
+    /// jobs with more to delete.
+    /// </summary>
+    Task<IReadOnlyCollection<JobId>> TrimThroughAsync(
+        IReadOnlyCollection<ExecutionId> newest,
+        int most,
+        CancellationToken cancel
+    );
 }

@@ -2,20 +2,30 @@ using System.Buffers;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Builds packs from entries. It starts a new pack when the shelf or slice changes, or the current one is full.</summary>
+/// <summary>
+/// Builds packs from entries. It starts a new pack when the shelf or slice changes, or the current one is full.
+/// </summary>
 /// <param name="order">The write order of the first pack. It is incremented for each further pack.</param>
 internal sealed class PackBuilder(long order) : IDisposable
 {
     private readonly byte[] buffer = ArrayPool<byte>.Shared.Rent(PackData.MaxLength);
     private readonly List<Pack> packs = [];
-    private int shelf, length;
-    private long first, last;
+    private int shelf,
+        length;
+    private long first,
+        last;
 
     public void Add(int targetShelf, scoped PackEntry entry)
     {
         var due = entry.Due;
-        if (targetShelf != shelf || Pack.SliceStart(due) != Pack.SliceStart(last) || length + entry.Bytes.Length > PackData.MaxLength) FinishPack();
-        (shelf, first, last) = length == 0 ? (targetShelf, due, due) : (targetShelf, Math.Min(first, due), Math.Max(last, due));
+        if (
+            targetShelf != shelf
+            || Pack.SliceStart(due) != Pack.SliceStart(last)
+            || length + entry.Bytes.Length > PackData.MaxLength
+        )
+            FinishPack();
+        (shelf, first, last) =
+            length == 0 ? (targetShelf, due, due) : (targetShelf, Math.Min(first, due), Math.Max(last, due));
         entry.Bytes.CopyTo(buffer.AsSpan(length));
         length += entry.Bytes.Length;
     }
@@ -30,7 +40,16 @@ internal sealed class PackBuilder(long order) : IDisposable
 
     private void FinishPack()
     {
-        if (length > 0) packs.Add(new Pack(shelf, first, last, Random.Shared.NextInt64(), PackData.Compress(buffer.AsSpan(0, length), order + packs.Count)));
+        if (length > 0)
+            packs.Add(
+                new Pack(
+                    shelf,
+                    first,
+                    last,
+                    Random.Shared.NextInt64(),
+                    PackData.Compress(buffer.AsSpan(0, length), order + packs.Count)
+                )
+            );
         length = 0;
     }
 }

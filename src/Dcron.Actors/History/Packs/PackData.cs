@@ -4,16 +4,24 @@ using System.IO.Compression;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>The storage format of a pack: a format byte, the write order, the uncompressed length, and the Brotli-compressed entries.</summary>
+/// <summary>
+/// The storage format of a pack: a format byte, the write order, the uncompressed length, and the Brotli-compressed
+/// entries.
+/// </summary>
 internal static class PackData
 {
-    /// <summary>The maximum uncompressed length. It fits in an etcd request even if incompressible, and mostly avoids the large object heap.</summary>
+    /// <summary>
+    /// The maximum uncompressed length. It fits in an etcd request even if incompressible, and mostly avoids the large
+    /// object heap.
+    /// </summary>
     public const int MaxLength = 256 * 1024;
 
     private const byte Format = 1;
     private const int HeaderLength = 13;
 
-    /// <summary>The pack's write order. Of two entries for one attempt, the higher order wins, or the later entry within a pack.</summary>
+    /// <summary>
+    /// The pack's write order. Of two entries for one attempt, the higher order wins, or the later entry within a pack.
+    /// </summary>
     public static long OrderOf(Pack pack) => BinaryPrimitives.ReadInt64LittleEndian(GetValidatedData(pack)[1..]);
 
     public static int LengthOf(Pack pack) => BinaryPrimitives.ReadInt32LittleEndian(GetValidatedData(pack)[9..]);
@@ -36,21 +44,29 @@ internal static class PackData
     /// <returns>The decompressed length.</returns>
     public static int Decompress(Pack pack, Span<byte> to)
     {
-        if (!BrotliDecoder.TryDecompress(GetValidatedData(pack)[HeaderLength..], to, out var length) || length != LengthOf(pack)) throw DamagedError(pack);
+        if (
+            !BrotliDecoder.TryDecompress(GetValidatedData(pack)[HeaderLength..], to, out var length)
+            || length != LengthOf(pack)
+        )
+            throw DamagedError(pack);
         // Brotli has no checksum. Readers trust the lengths in an entry, and one of zero would never end their loop.
         for (var rest = to[..length]; !rest.IsEmpty; rest = rest[new PackEntry(rest, 0).Bytes.Length..])
-            if (!PackEntry.IsWellFormed(rest)) throw DamagedError(pack);
+            if (!PackEntry.IsWellFormed(rest))
+                throw DamagedError(pack);
         return length;
     }
 
     private static ReadOnlySpan<byte> GetValidatedData(Pack pack) =>
-        pack.Data.Span is [Format, ..] and { Length: > HeaderLength } data && BinaryPrimitives.ReadUInt32LittleEndian(data[9..]) <= MaxLength
+        pack.Data.Span is [Format, ..] and { Length: > HeaderLength } data
+        && BinaryPrimitives.ReadUInt32LittleEndian(data[9..]) <= MaxLength
             ? data
             : throw DamagedError(pack);
 
-    private static InvalidDataException DamagedError(Pack pack) => new(
-        $"Pack {pack.Id} of the history (shelf {pack.Shelf}, due through {DateTimeOffset.FromUnixTimeSeconds(pack.Last):u}) is damaged. "
-        + "Restore the history from a backup, or delete that pack from the store.");
+    private static InvalidDataException DamagedError(Pack pack) =>
+        new(
+            $"Pack {pack.Id} of the history (shelf {pack.Shelf}, due through {DateTimeOffset.FromUnixTimeSeconds(pack.Last):u}) is damaged. "
+                + "Restore the history from a backup, or delete that pack from the store."
+        );
 
     /// <summary>A single-use enumerator over a pack's entries.</summary>
     internal ref struct Entries
@@ -62,7 +78,7 @@ internal static class PackData
         public Entries(Pack pack)
         {
             buffer = ArrayPool<byte>.Shared.Rent(LengthOf(pack));
-slice = Pack.SliceStart(pack.Last);
+            slice = Pack.SliceStart(pack.Last);
             rest = buffer.AsSpan(0, Decompress(pack, buffer));
         }
 
@@ -72,7 +88,8 @@ slice = Pack.SliceStart(pack.Last);
 
         public bool MoveNext()
         {
-            if (rest.IsEmpty) return false;
+            if (rest.IsEmpty)
+                return false;
             Current = new PackEntry(rest, slice);
             rest = rest[Current.Bytes.Length..];
             return true;

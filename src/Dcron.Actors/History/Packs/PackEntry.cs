@@ -3,19 +3,33 @@ using System.Text;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>The storage format of one result in a pack. Entries are self-contained, so they move between packs without decoding. Redundancy is left to compression.</summary>
-/// <remarks>Layout: the lengths of the entry, job name and node name (two bytes each); flags with trigger, second within the slice, and bucket (one byte each); both names; then zigzag varints. These are the revision, the exit code, four millisecond offsets (planned and intended start from the due time, actual from intended start, finish from actual start), and optionally CPU milliseconds and memory bytes.</remarks>
+/// <summary>
+/// The storage format of one result in a pack. Entries are self-contained, so they move between packs without decoding.
+/// Redundancy is left to compression.
+/// </summary>
+/// <remarks>
+/// Layout: the lengths of the entry, job name and node name (two bytes each); flags with trigger, second within the
+/// slice, and bucket (one byte each); both names; then zigzag varints. These are the revision, the exit code, four
+/// millisecond offsets (planned and intended start from the due time, actual from intended start, finish from actual
+/// start), and optionally CPU milliseconds and memory bytes.
+/// </remarks>
 internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
 {
     public const int MaxLength = 2_048;
 
     private const int HeaderLength = 9;
     private const int MaxNodeNameLength = 255;
-    private const int TriggerBits = 0x0F, HasExitCode = 0x10, HasPlanned = 0x20, HasToStart = 0x40, Tombstone = 0x80;
+    private const int TriggerBits = 0x0F,
+        HasExitCode = 0x10,
+        HasPlanned = 0x20,
+        HasToStart = 0x40,
+        Tombstone = 0x80;
 
     public ReadOnlySpan<byte> Bytes { get; } = bytes[..BinaryPrimitives.ReadUInt16LittleEndian(bytes)];
 
-    /// <summary>A tombstone invalidates earlier entries, because a later record of the attempt is stored in a row.</summary>
+    /// <summary>
+    /// A tombstone invalidates earlier entries, because a later record of the attempt is stored in a row.
+    /// </summary>
     public bool IsTombstone => (Bytes[6] & Tombstone) != 0;
 
     public long Due => slice + Bytes[7];
@@ -24,45 +38,61 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
 
     public ReadOnlySpan<byte> Job => Bytes.Slice(HeaderLength, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[2..]));
 
-    public ReadOnlySpan<byte> Node => Bytes.Slice(HeaderLength + Job.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
+    public ReadOnlySpan<byte> Node =>
+        Bytes.Slice(HeaderLength + Job.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
 
-    /// <summary>Whether the record may have the same id and <see cref="Evidence"/> score as a packed result. The packs must then record which one is later.</summary>
+    /// <summary>
+    /// Whether the record may have the same id and <see cref="Evidence"/> score as a packed result. The packs must then
+    /// record which one is later.
+    /// </summary>
     public static bool AffectsPacks(AttemptRecord record) =>
-        record is { Id: { Number: 1, Execution.Suffix: "" or null }, Result: { Outcome: not Outcome.Lost, StartedAt: not null }, Output: "" }
-        && record.Id.Node.Length <= MaxNodeNameLength && !record.Id.Node.AsSpan().ContainsAnyExceptInRange(' ', '\uD7FF');
+        record
+            is {
+                Id: { Number: 1, Execution.Suffix: "" or null },
+                Result: { Outcome: not Outcome.Lost, StartedAt: not null },
+                Output: ""
+            }
+        && record.Id.Node.Length <= MaxNodeNameLength
+        && !record.Id.Node.AsSpan().ContainsAnyExceptInRange(' ', '\uD7FF');
 
     /// <summary>False if the record can be packed, which costs the store almost nothing.</summary>
     public static bool NeedsRow(AttemptRecord record) => !(AffectsPacks(record) && IsPackable(record));
 
-    /// <summary>Whether an entry can represent the whole record, given that <see cref="AffectsPacks"/> is true.</summary>
-    public static bool IsPackable(AttemptRecord record) => record is
-    {
-        Trigger: Trigger.Schedule or Trigger.CatchUp or Trigger.After,
-        Result: { Outcome: Outcome.Succeeded, Reason: "" },
-        OutputCut: 0,
-        Request: null,
-    };
+    /// <summary>
+    /// Whether an entry can represent the whole record, given that <see cref="AffectsPacks"/> is true.
+    /// </summary>
+    public static bool IsPackable(AttemptRecord record) =>
+        record
+            is {
+                Trigger: Trigger.Schedule or Trigger.CatchUp or Trigger.After,
+                Result: { Outcome: Outcome.Succeeded, Reason: "" },
+                OutputCut: 0,
+                Request: null,
+            };
 
     /// <summary>Whether the bytes begin with an entry whose lengths are consistent.</summary>
     public static bool IsWellFormed(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < HeaderLength) return false;
+        if (bytes.Length < HeaderLength)
+            return false;
         var length = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
-        var names = BinaryPrimitives.ReadUInt16LittleEndian(bytes[2..]) + BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]);
+        var names =
+            BinaryPrimitives.ReadUInt16LittleEndian(bytes[2..]) + BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]);
         return length <= Math.Min(bytes.Length, MaxLength) && HeaderLength + names < length;
     }
 
-    public static InvalidDataException DamagedError() => new("An entry in a pack of the history is damaged. Restore the history from a backup.");
+    public static InvalidDataException DamagedError() =>
+        new("An entry in a pack of the history is damaged. Restore the history from a backup.");
 
     /// <summary>Writes a packable result, or a tombstone for any other.</summary>
     /// <returns>The number of bytes written.</returns>
     public static int Write(AttemptRecord record, Span<byte> to)
     {
         var execution = record.Id.Execution;
-var result = record.Result;
+        var result = record.Result;
         var due = execution.Due.ToUnixTimeSeconds();
         var toStart = record.ToStartAt?.ToUnixTimeMilliseconds() ?? due * 1000;
-var started = result.StartedAt!.Value.ToUnixTimeMilliseconds();
+        var started = result.StartedAt!.Value.ToUnixTimeMilliseconds();
         var job = Encoding.UTF8.GetBytes(execution.Job.Value, to[HeaderLength..]);
         var node = Encoding.UTF8.GetBytes(record.Id.Node, to[(HeaderLength + job)..]);
         var at = HeaderLength + job + node;
@@ -72,14 +102,20 @@ var started = result.StartedAt!.Value.ToUnixTimeMilliseconds();
         WriteVarint(toStart - (due * 1000), to, ref at);
         WriteVarint(started - toStart, to, ref at);
         WriteVarint(result.FinishedAt.ToUnixTimeMilliseconds() - started, to, ref at);
-        if (result.Usage is { } usage) WriteVarint((long)usage.Cpu.TotalMilliseconds, to, ref at);
-        if (result.Usage?.PeakMemory is { } peak) WriteVarint(peak, to, ref at);
+        if (result.Usage is { } usage)
+            WriteVarint((long)usage.Cpu.TotalMilliseconds, to, ref at);
+        if (result.Usage?.PeakMemory is { } peak)
+            WriteVarint(peak, to, ref at);
 
         BinaryPrimitives.WriteUInt16LittleEndian(to, (ushort)at);
         BinaryPrimitives.WriteUInt16LittleEndian(to[2..], (ushort)job);
         BinaryPrimitives.WriteUInt16LittleEndian(to[4..], (ushort)node);
-        to[6] = (byte)((IsPackable(record) ? (int)record.Trigger : Tombstone)
-            | (result.ExitCode is null ? 0 : HasExitCode) | (record.PlannedAt is null ? 0 : HasPlanned) | (record.ToStartAt is null ? 0 : HasToStart));
+        to[6] = (byte)(
+            (IsPackable(record) ? (int)record.Trigger : Tombstone)
+            | (result.ExitCode is null ? 0 : HasExitCode)
+            | (record.PlannedAt is null ? 0 : HasPlanned)
+            | (record.ToStartAt is null ? 0 : HasToStart)
+        );
         to[7] = (byte)(due - Pack.SliceStart(due));
         to[8] = (byte)Shelves.BucketOf(execution.Job);
         return at;
@@ -88,11 +124,11 @@ var started = result.StartedAt!.Value.ToUnixTimeMilliseconds();
     public PackedResult Read(JobId job, string node, long order)
     {
         var flags = Bytes[6];
-var at = HeaderLength + Job.Length + Node.Length;
+        var at = HeaderLength + Job.Length + Node.Length;
         var revision = ReadVarint(ref at);
-var exitCode = (int)ReadVarint(ref at);
+        var exitCode = (int)ReadVarint(ref at);
         var planned = (Due * 1000) + ReadVarint(ref at);
-var toStart = (Due * 1000) + ReadVarint(ref at);
+        var toStart = (Due * 1000) + ReadVarint(ref at);
         var started = toStart + ReadVarint(ref at);
         return new PackedResult
         {
@@ -108,7 +144,10 @@ var toStart = (Due * 1000) + ReadVarint(ref at);
             ToStart = (flags & HasToStart) == 0 ? null : ValidateInstant(toStart),
             Started = ValidateInstant(started),
             Finished = ValidateInstant(started + ReadVarint(ref at)),
-            Usage = at < Bytes.Length ? new ResourceUsage(ToDuration(ReadVarint(ref at)), at < Bytes.Length ? ReadVarint(ref at) : null) : null,
+            Usage =
+                at < Bytes.Length
+                    ? new ResourceUsage(ToDuration(ReadVarint(ref at)), at < Bytes.Length ? ReadVarint(ref at) : null)
+                    : null,
         };
     }
 
@@ -116,12 +155,15 @@ var toStart = (Due * 1000) + ReadVarint(ref at);
         millis is >= Pack.Earliest * 1000 and < (Pack.Latest + 1) * 1000 ? millis : throw DamagedError();
 
     private static TimeSpan ToDuration(long millis) =>
-        millis is > -Pack.Latest * 1000 and < Pack.Latest * 1000 ? TimeSpan.FromMilliseconds(millis) : throw DamagedError();
+        millis is > -Pack.Latest * 1000 and < Pack.Latest * 1000
+            ? TimeSpan.FromMilliseconds(millis)
+            : throw DamagedError();
 
     private static void WriteVarint(long number, Span<byte> to, ref int at)
     {
         var rest = (ulong)((number << 1) ^ (number >> 63));
-        for (; rest >= 0x80; rest >>= 7) to[at++] = (byte)(rest | 0x80);
+        for (; rest >= 0x80; rest >>= 7)
+            to[at++] = (byte)(rest | 0x80);
         to[at++] = (byte)rest;
     }
 
@@ -130,9 +172,11 @@ var toStart = (Due * 1000) + ReadVarint(ref at);
         var number = 0UL;
         for (var shift = 0; ; shift += 7)
         {
-            if (at == Bytes.Length) throw DamagedError();
+            if (at == Bytes.Length)
+                throw DamagedError();
             number |= (Bytes[at] & 0x7FUL) << shift;
-            if (Bytes[at++] < 0x80) return (long)(number >> 1) ^ -(long)(number & 1);
+            if (Bytes[at++] < 0x80)
+                return (long)(number >> 1) ^ -(long)(number & 1);
         }
     }
 }

@@ -2,7 +2,10 @@ using System.Buffers;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Appends each write to the log as one pack, regardless of its jobs. Every read must scan the log, so it is periodically folded, meaning sorted into one pack per bucket.</summary>
+/// <summary>
+/// Appends each write to the log as one pack, regardless of its jobs. Every read must scan the log, so it is
+/// periodically folded, meaning sorted into one pack per bucket.
+/// </summary>
 internal sealed class PackLog(IPackStore store, TimeProvider clock)
 {
     /// <summary>About 100,000 results, or 400 per bucket.</summary>
@@ -36,9 +39,15 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
     public async Task FoldAsync(CancellationToken cancel)
     {
         var log = await store.ReadAsync(Shelves.Log, Pack.Earliest, Pack.Latest, cancel).ToListAsync(cancel);
-        foreach (var some in log.OrderBy(PackData.OrderOf).GroupBy(p => Pack.SliceStart(p.Last)).SelectMany(slice => slice.Chunk(IPackStore.MaxReplaced)))
-            if (!await store.ReplaceAsync(some, BuildBucketPacks(some), cancel)) break; // Another node is folding.
-        lock (gate) unfolded = default;
+        foreach (
+            var some in log.OrderBy(PackData.OrderOf)
+                .GroupBy(p => Pack.SliceStart(p.Last))
+                .SelectMany(slice => slice.Chunk(IPackStore.MaxReplaced))
+        )
+            if (!await store.ReplaceAsync(some, BuildBucketPacks(some), cancel))
+                break; // Another node is folding.
+        lock (gate)
+            unfolded = default;
     }
 
     private static List<Pack> BuildLogPacks(List<AttemptRecord> records, long order)
@@ -56,11 +65,12 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
     {
         var bytes = ArrayPool<byte>.Shared.Rent(log.Sum(PackData.LengthOf));
         var length = 0;
-var slice = Pack.SliceStart(log[0].Last);
-        foreach (var pack in log) length += PackData.Decompress(pack, bytes.AsSpan(length));
+        var slice = Pack.SliceStart(log[0].Last);
+        foreach (var pack in log)
+            length += PackData.Decompress(pack, bytes.AsSpan(length));
 
         var places = new List<int>?[Shelves.Buckets];
-        for (var at = 0; at < length;)
+        for (var at = 0; at < length; )
         {
             var entry = new PackEntry(bytes.AsSpan(at), slice);
             (places[entry.Bucket] ??= []).Add(at);
@@ -69,7 +79,8 @@ var slice = Pack.SliceStart(log[0].Last);
 
         using var builder = new PackBuilder(PackData.OrderOf(log[^1]));
         foreach (var (bucket, ofBucket) in places.Index())
-            foreach (var at in ofBucket ?? []) builder.Add(bucket, new PackEntry(bytes.AsSpan(at), slice));
+        foreach (var at in ofBucket ?? [])
+            builder.Add(bucket, new PackEntry(bytes.AsSpan(at), slice));
         ArrayPool<byte>.Shared.Return(bytes);
         return builder.Build();
     }

@@ -3,52 +3,78 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Reads packed executions, bucket by bucket. Results move from the log to buckets and then to rows, so reading in that order misses none.</summary>
+/// <summary>
+/// Reads packed executions, bucket by bucket. Results move from the log to buckets and then to rows, so reading in that
+/// order misses none.
+/// </summary>
 /// <param name="jobs">Null for all jobs.</param>
 internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long from, long through)
 {
     private readonly PackedNames names = new(jobs);
 
-    /// <summary>Results by bucket, due time and job, buffered while unread packs may hold more entries for them.</summary>
-    private readonly SortedList<long, Dictionary<int, PackedResult>>?[] buffered = new SortedList<long, Dictionary<int, PackedResult>>?[Shelves.Buckets];
+    /// <summary>
+    /// Results by bucket, due time and job, buffered while unread packs may hold more entries for them.
+    /// </summary>
+    private readonly SortedList<long, Dictionary<int, PackedResult>>?[] buffered = new SortedList<
+        long,
+        Dictionary<int, PackedResult>
+    >?[Shelves.Buckets];
 
     /// <summary>The earliest due time to read. A caller that has found enough may raise it.</summary>
     public long From { get; set; } = from;
 
     /// <summary>Finds the packed results of these executions.</summary>
-    public static async Task<Dictionary<ExecutionId, PackedResult>> FindAsync(IPackStore store, IEnumerable<ExecutionId> ids, CancellationToken cancel)
+    public static async Task<Dictionary<ExecutionId, PackedResult>> FindAsync(
+        IPackStore store,
+        IEnumerable<ExecutionId> ids,
+        CancellationToken cancel
+    )
     {
         var found = new Dictionary<ExecutionId, PackedResult>();
         var wanted = ids.Where(id => id.Suffix == "").ToHashSet();
-        foreach (var near in wanted.Select(id => (id.Job, Due: id.Due.ToUnixTimeSeconds())).GroupBy(id => Pack.SliceStart(id.Due)))
+        foreach (
+            var near in wanted
+                .Select(id => (id.Job, Due: id.Due.ToUnixTimeSeconds()))
+                .GroupBy(id => Pack.SliceStart(id.Due))
+        )
         {
             var dues = near.ToLookup(id => Shelves.BucketOf(id.Job), id => id.Due);
             var scan = new PackScan(store, near.Select(id => id.Job), near.Min(id => id.Due), near.Max(id => id.Due));
             await foreach (var end in scan.ReadAsync(bucket => (dues[bucket].Min(), dues[bucket].Max()), cancel))
-                if (wanted.Contains(end.Id)) found[end.Id] = end;
+                if (wanted.Contains(end.Id))
+                    found[end.Id] = end;
         }
 
         return found;
     }
 
     /// <summary>Yields each execution once, with the newest due time first within a bucket.</summary>
-    public IAsyncEnumerable<PackedResult> ReadAsync(CancellationToken cancel) => ReadAsync(_ => (From, through), cancel);
+    public IAsyncEnumerable<PackedResult> ReadAsync(CancellationToken cancel) =>
+        ReadAsync(_ => (From, through), cancel);
 
-    private async IAsyncEnumerable<PackedResult> ReadAsync(Func<int, (long From, long Through)> rangeOf, [EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<PackedResult> ReadAsync(
+        Func<int, (long From, long Through)> rangeOf,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
-        if (From > through) yield break;
-        await foreach (var pack in store.ReadAsync(Shelves.Log, From, through, cancel)) BufferEntries(pack);
+        if (From > through)
+            yield break;
+        await foreach (var pack in store.ReadAsync(Shelves.Log, From, through, cancel))
+            BufferEntries(pack);
         foreach (var bucket in names.Buckets)
         {
             var range = rangeOf(bucket);
             await foreach (var pack in store.ReadAsync(bucket, range.From, range.Through, cancel))
             {
-                foreach (var end in TakeCompleted(bucket, after: pack.Last)) yield return end;
-                if (pack.Last < From) break;
+                foreach (var end in TakeCompleted(bucket, after: pack.Last))
+                    yield return end;
+                if (pack.Last < From)
+                    break;
                 BufferEntries(pack);
             }
 
-            foreach (var end in TakeCompleted(bucket, after: long.MinValue)) yield return end;
+            foreach (var end in TakeCompleted(bucket, after: long.MinValue))
+                yield return end;
             buffered[bucket] = null;
         }
     }
@@ -58,9 +84,11 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
         var order = PackData.OrderOf(pack);
         foreach (var entry in PackData.EntriesOf(pack))
         {
-            if (entry.Due < From || entry.Due > through || names.GetJobIndex(entry) is not (>= 0 and var job)) continue;
+            if (entry.Due < From || entry.Due > through || names.GetJobIndex(entry) is not (>= 0 and var job))
+                continue;
             var seconds = buffered[entry.Bucket] ??= [];
-            if (!seconds.TryGetValue(entry.Due, out var second)) seconds[entry.Due] = second = [];
+            if (!seconds.TryGetValue(entry.Due, out var second))
+                seconds[entry.Due] = second = [];
             ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(second, job, out _);
             var end = entry.Read(names.Jobs[job], names.GetNodeName(entry), order);
             end.Previous = known;
@@ -73,7 +101,8 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
         while (buffered[bucket] is { Keys: [.., var due] } seconds && due > after && due >= From)
         {
             foreach (var end in seconds[due].Values)
-                if (end.HasValidResult) yield return end;
+                if (end.HasValidResult)
+                    yield return end;
             seconds.Remove(due);
         }
     }

@@ -5,14 +5,19 @@ public sealed partial class PackedHistory
     private const int JobsPerTransaction = 20;
     private const int MaxSweeps = 5;
 
-    /// <summary>A sweep that rewrites more of the log than this triggers a fold. Otherwise, with short retention, every bucket's sweep would rewrite the whole log.</summary>
+    /// <summary>
+    /// A sweep that rewrites more of the log than this triggers a fold. Otherwise, with short retention, every bucket's
+    /// sweep would rewrite the whole log.
+    /// </summary>
     private const int MaxLogRewritten = 64 * 1024;
 
-    // Trimming a job scans its bucket, which then gets a cooldown that limits trimming to 5% of a core. Below about 8 million packed results, the cooldown ends before the next minute's plan.
+    // Trimming a job scans its bucket, which then gets a cooldown that limits trimming to 5% of a core. Below about 8
+    // million packed results, the cooldown ends before the next minute's plan.
     private const int SweptBytesPerSecond = 20_000;
     private const int MaxCooldownSeconds = 3_600;
 
-    // The old results that each job keeps when packs exceed the size limit. Each number is tried in turn until enough space is free.
+    // The old results that each job keeps when packs exceed the size limit. Each number is tried in turn until enough
+    // space is free.
     private static readonly int[] EvictionKeepCounts = [10, 1, 0];
 
     private readonly long[] cooldownEnds = new long[Shelves.Buckets];
@@ -25,20 +30,35 @@ public sealed partial class PackedHistory
     public bool ShouldPostponeTrimming(JobId job) => clock.GetTimestamp() < cooldownEnds[Shelves.BucketOf(job)];
 
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
-        IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
+        IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
+        DateTimeOffset now,
+        int most,
+        CancellationToken cancel
+    )
     {
         var more = new HashSet<JobId>();
-var done = new HashSet<JobId>();
+        var done = new HashSet<JobId>();
         foreach (var bucket in await packs.HorizonAsync(cancel) is null ? [] : jobs.Keys.GroupBy(Shelves.BucketOf))
         {
-            var sweep = await SweepAsync(bucket.Key, bucket, Pack.Latest, job => Retention.FromPolicy(jobs[job], now), cancel);
-            cooldownEnds[bucket.Key] = clock.GetTimestamp() + (Math.Min(sweep.ScannedBytes / SweptBytesPerSecond, MaxCooldownSeconds) * clock.TimestampFrequency);
+            var sweep = await SweepAsync(
+                bucket.Key,
+                bucket,
+                Pack.Latest,
+                job => Retention.FromPolicy(jobs[job], now),
+                cancel
+            );
+            cooldownEnds[bucket.Key] =
+                clock.GetTimestamp()
+                + (Math.Min(sweep.ScannedBytes / SweptBytesPerSecond, MaxCooldownSeconds) * clock.TimestampFrequency);
             foreach (var some in sweep.Jobs.Select(j => j.ExcessRow).OfType<ExecutionId>().Chunk(JobsPerTransaction))
                 more.UnionWith(await rows.TrimThroughAsync(some, most, cancel));
 
-            // Count skips in one query. Trimming rows job by job would usually find nothing, and cost more than everything else.
+            // Count skips in one query. Trimming rows job by job would usually find nothing, and cost more than
+            // everything else.
             var skips = await rows.CountSkipsAsync([.. sweep.Jobs.Select(j => j.Job)], cancel);
-            bool HasExpiredSkips(SweptJob j) => skips.TryGetValue(j.Job, out var of) && (of.Count > j.Retention.Keep || of.Oldest < j.Retention.EndedBefore);
+            bool HasExpiredSkips(SweptJob j) =>
+                skips.TryGetValue(j.Job, out var of)
+                && (of.Count > j.Retention.Keep || of.Oldest < j.Retention.EndedBefore);
             done.UnionWith(sweep.Jobs.Where(j => !j.HasOldRow && !HasExpiredSkips(j)).Select(j => j.Job));
         }
 
@@ -50,19 +70,22 @@ var done = new HashSet<JobId>();
     public async Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
     {
         var due = before.ToUnixTimeSeconds();
-var ended = before.ToUnixTimeMilliseconds();
-        if (await packs.HorizonAsync(cancel) is not null) await SweepAllAsync(due, new Retention(int.MaxValue, due + 1, ended), cancel);
+        var ended = before.ToUnixTimeMilliseconds();
+        if (await packs.HorizonAsync(cancel) is not null)
+            await SweepAllAsync(due, new Retention(int.MaxValue, due + 1, ended), cancel);
         return await rows.TrimOlderAsync(before, most, cancel);
     }
 
     public async Task RunMaintenanceAsync(CancellationToken cancel)
     {
         await rows.RunMaintenanceAsync(cancel);
-        if (await packs.HorizonAsync(cancel) is null) return;
+        if (await packs.HorizonAsync(cancel) is null)
+            return;
         await FoldAsync(cancel);
         foreach (var spared in EvictionKeepCounts)
         {
-            if (packs.Limit is not { } limit || await packs.FindEvictionCutoffAsync(cancel) is not { } through) return;
+            if (packs.Limit is not { } limit || await packs.FindEvictionCutoffAsync(cancel) is not { } through)
+                return;
             await SweepAllAsync(through, new Retention(spared, long.MinValue, long.MinValue), cancel);
             packEviction = new HistoryEviction(clock.GetUtcNow(), limit, "older packed runs");
         }
@@ -71,7 +94,8 @@ var ended = before.ToUnixTimeMilliseconds();
     private async Task SweepAllAsync(long dueThrough, Retention retention, CancellationToken cancel)
     {
         // Fold first, or the log would be rewritten for each bucket.
-        if (await packs.ReadAsync(Shelves.Log, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel)) await FoldAsync(cancel);
+        if (await packs.ReadAsync(Shelves.Log, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel))
+            await FoldAsync(cancel);
         for (var bucket = 0; bucket < Shelves.Buckets; bucket++)
         {
             if (await packs.ReadAsync(bucket, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel))
@@ -79,7 +103,13 @@ var ended = before.ToUnixTimeMilliseconds();
         }
     }
 
-    private async Task<PackSweep> SweepAsync(int bucket, IEnumerable<JobId>? jobs, long through, Func<JobId, Retention> retentionOf, CancellationToken cancel)
+    private async Task<PackSweep> SweepAsync(
+        int bucket,
+        IEnumerable<JobId>? jobs,
+        long through,
+        Func<JobId, Retention> retentionOf,
+        CancellationToken cancel
+    )
     {
         await rewriteLock.WaitAsync(cancel);
         try
@@ -87,12 +117,16 @@ var ended = before.ToUnixTimeMilliseconds();
             for (var turn = 0; turn < MaxSweeps; turn++)
             {
                 var sweep = new PackSweep(rows, bucket, jobs, through, retentionOf);
-                if (!await sweep.TrySweepAsync(cancel)) continue;
-                if (sweep.RewrittenLogBytes > MaxLogRewritten) await log.FoldAsync(cancel);
+                if (!await sweep.TrySweepAsync(cancel))
+                    continue;
+                if (sweep.RewrittenLogBytes > MaxLogRewritten)
+                    await log.FoldAsync(cancel);
                 return sweep;
             }
 
-            throw new InvalidOperationException($"Concurrent changes by other nodes interrupted history trimming {MaxSweeps} times in a row.");
+            throw new InvalidOperationException(
+                $"Concurrent changes by other nodes interrupted history trimming {MaxSweeps} times in a row."
+            );
         }
         finally
         {

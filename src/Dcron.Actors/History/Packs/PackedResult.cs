@@ -1,6 +1,9 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>A decoded pack entry, linked by <see cref="Previous"/> to the other entries of its execution. Due is in Unix seconds, and the other times in milliseconds.</summary>
+/// <summary>
+/// A decoded pack entry, linked by <see cref="Previous"/> to the other entries of its execution. Due is in Unix
+/// seconds, and the other times in milliseconds.
+/// </summary>
 internal sealed class PackedResult
 {
     public required JobId Job { get; init; }
@@ -17,7 +20,9 @@ internal sealed class PackedResult
     public required long Finished { get; init; }
     public required ResourceUsage? Usage { get; init; }
 
-    /// <summary>The previously read entry of the same execution, from another node or a duplicate. Usually null.</summary>
+    /// <summary>
+    /// The previously read entry of the same execution, from another node or a duplicate. Usually null.
+    /// </summary>
     public PackedResult? Previous { get; set; }
 
     public ExecutionId Id => ExecutionId.Scheduled(Job, DateTimeOffset.FromUnixTimeSeconds(Due));
@@ -27,28 +32,48 @@ internal sealed class PackedResult
 
     public IEnumerable<PackedResult> GetLatestPerNode()
     {
-        if (Previous is null) return [this];
+        if (Previous is null)
+            return [this];
         var all = new List<PackedResult>();
-        for (var end = this; end is not null; end = end.Previous) all.Add(end);
+        for (var end = this; end is not null; end = end.Previous)
+            all.Add(end);
         return all.OrderByDescending(end => end.Order).DistinctBy(end => end.Node);
     }
 
-    public IEnumerable<AttemptRecord> ToRecords() => GetLatestPerNode().Where(end => !end.IsTombstone).Select(end => end.ToRecord());
+    public IEnumerable<AttemptRecord> ToRecords() =>
+        GetLatestPerNode().Where(end => !end.IsTombstone).Select(end => end.ToRecord());
 
     /// <summary>Merges the packed results with the execution's rows.</summary>
-    /// <param name="inRows">The execution's rows, or null. They must include output, which affects their evidence score.</param>
+    /// <param name="inRows">The execution's rows, or null. They must include output, which affects their evidence
+    /// score.</param>
     public RecordedExecution MergeWith(RecordedExecution? inRows)
     {
-        if (inRows is null && Previous is null) return new RecordedExecution(Id, [ToRecord()]);
-        var best = (inRows?.Attempts ?? []).Concat(ToRecords()).GroupBy(a => a.Id, (_, records) => records.Aggregate(Evidence.ChooseBetter));
-        return new RecordedExecution(Id, [.. best.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]);
+        if (inRows is null && Previous is null)
+            return new RecordedExecution(Id, [ToRecord()]);
+        var best = (inRows?.Attempts ?? [])
+            .Concat(ToRecords())
+            .GroupBy(a => a.Id, (_, records) => records.Aggregate(Evidence.ChooseBetter));
+        return new RecordedExecution(
+            Id,
+            [.. best.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]
+        );
     }
 
-    private static DateTimeOffset? ToInstant(long? millis) => millis is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(millis.Value);
+    private static DateTimeOffset? ToInstant(long? millis) =>
+        millis is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(millis.Value);
 
     private AttemptRecord ToRecord()
     {
-        var result = new AttemptResult(Outcome.Succeeded, ExitCode, "", ToInstant(Started), DateTimeOffset.FromUnixTimeMilliseconds(Finished)) { Usage = Usage };
+        var result = new AttemptResult(
+            Outcome.Succeeded,
+            ExitCode,
+            "",
+            ToInstant(Started),
+            DateTimeOffset.FromUnixTimeMilliseconds(Finished)
+        )
+        {
+            Usage = Usage,
+        };
         return new(new AttemptId(Id, Node, 1), Trigger, Revision, result, "", 0, HistoryPolicy.Default)
         {
             ToStartAt = ToInstant(ToStart),

@@ -6,9 +6,12 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Enables packing only under high load. Otherwise rows are better, because one job's can be read without the others'.</summary>
+/// <summary>
+/// Enables packing only under high load. Otherwise rows are better, because one job's can be read without the others'.
+/// </summary>
 /// <param name="above">The threshold, in packable results per second.</param>
-/// <param name="allReadPacks">Whether all nodes can read packs. Checked only until the first pack is written, after which older nodes refuse to start.</param>
+/// <param name="allReadPacks">Whether all nodes can read packs. Checked only until the first pack is written, after
+/// which older nodes refuse to start.</param>
 public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimeProvider clock)
 {
     private const int WindowSeconds = 10;
@@ -18,18 +21,31 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
     private Task<bool>? allRead;
 
     /// <summary>Creates the rule for a cluster member's history.</summary>
-    public static PackingRule ForCluster(ActorSystem system, int above, FormatGate? formats, TimeProvider clock) => new(
-        above,
-        async () => formats?.AllMembersAccept(StoreFormat.V2) != false && await AllReadPacksAsync([.. Cluster.Get(system).State.Members
-            .Where(member => member.HasRole(NodeRoles.Scheduler))
-            .Select(member => system.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.HistoryName))]),
-        clock);
+    public static PackingRule ForCluster(ActorSystem system, int above, FormatGate? formats, TimeProvider clock) =>
+        new(
+            above,
+            async () =>
+                formats?.AllMembersAccept(StoreFormat.V2) != false
+                && await AllReadPacksAsync([
+                    .. Cluster
+                        .Get(system)
+                        .State.Members.Where(member => member.HasRole(NodeRoles.Scheduler))
+                        .Select(member =>
+                            system.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.HistoryName)
+                        ),
+                ]),
+            clock
+        );
 
     internal static async Task<bool> AllReadPacksAsync(IReadOnlyList<ICanTell> histories)
     {
         try
         {
-            var answers = await Task.WhenAll(histories.Select(h => h.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(WindowSeconds))));
+            var answers = await Task.WhenAll(
+                histories.Select(h =>
+                    h.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(WindowSeconds))
+                )
+            );
             return answers.Length > 0 && answers.All(health => health.ReadsPacks);
         }
         catch (AskTimeoutException)
@@ -38,15 +54,19 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
         }
     }
 
-    /// <summary>Counts a write's packable results and decides whether to pack. It never waits for other nodes.</summary>
+    /// <summary>
+    /// Counts a write's packable results and decides whether to pack. It never waits for other nodes.
+    /// </summary>
     internal bool ShouldPack(int results, bool hasPacks)
     {
-        if (clock.GetElapsedTime(windowStart).TotalSeconds >= WindowSeconds) {
-windowStart = clock.GetTimestamp();
-count = 0;
-allRead = null;
-}
+        if (clock.GetElapsedTime(windowStart).TotalSeconds >= WindowSeconds)
+        {
+            windowStart = clock.GetTimestamp();
+            count = 0;
+            allRead = null;
+        }
         count += results;
-        return count > (long)above * WindowSeconds && (hasPacks || (allRead ??= allReadPacks()) is { IsCompletedSuccessfully: true, Result: true });
+        return count > (long)above * WindowSeconds
+            && (hasPacks || (allRead ??= allReadPacks()) is { IsCompletedSuccessfully: true, Result: true });
     }
 }

@@ -9,28 +9,48 @@ internal static class TrimMarks
     private const int MaxJobs = 1_000;
 
     public static async Task<DateTimeOffset?> ReadForJobAsync(IPackStore store, JobId job, CancellationToken cancel) =>
-        (await ReadAsync(store, Shelves.BucketOf(job), cancel)).Max(
-            pack => ParseMarks(pack).TryGetValue(job.Value, out var due) ? DateTimeOffset.FromUnixTimeSeconds(due) : (DateTimeOffset?)null);
+        (await ReadAsync(store, Shelves.BucketOf(job), cancel)).Max(pack =>
+            ParseMarks(pack).TryGetValue(job.Value, out var due)
+                ? DateTimeOffset.FromUnixTimeSeconds(due)
+                : (DateTimeOffset?)null
+        );
 
-    public static async Task<List<(string Job, DateTimeOffset Through)>> ReadAllAsync(IPackStore store, CancellationToken cancel)
+    public static async Task<List<(string Job, DateTimeOffset Through)>> ReadAllAsync(
+        IPackStore store,
+        CancellationToken cancel
+    )
     {
         var all = new List<(string, DateTimeOffset)>();
         for (var bucket = 0; bucket < Shelves.Buckets; bucket++)
-            all.AddRange((await ReadAsync(store, bucket, cancel)).SelectMany(ParseMarks).Select(mark => (mark.Key, DateTimeOffset.FromUnixTimeSeconds(mark.Value))));
+            all.AddRange(
+                (await ReadAsync(store, bucket, cancel))
+                    .SelectMany(ParseMarks)
+                    .Select(mark => (mark.Key, DateTimeOffset.FromUnixTimeSeconds(mark.Value)))
+            );
         return all;
     }
 
     /// <returns>False if another node changed the marks concurrently.</returns>
-    public static async Task<bool> RaiseAsync(IPackStore store, int bucket, Dictionary<string, long> dues, CancellationToken cancel)
+    public static async Task<bool> RaiseAsync(
+        IPackStore store,
+        int bucket,
+        Dictionary<string, long> dues,
+        CancellationToken cancel
+    )
     {
-        if (dues.Count == 0) return true;
-        var packs = (await ReadAsync(store, bucket, cancel)).ConvertAll(pack => (Pack: (Pack?)pack, Marks: ParseMarks(pack)));
+        if (dues.Count == 0)
+            return true;
+        var packs = (await ReadAsync(store, bucket, cancel)).ConvertAll(pack =>
+            (Pack: (Pack?)pack, Marks: ParseMarks(pack))
+        );
         var changed = new HashSet<int>();
         foreach (var (job, due) in dues)
         {
             var at = packs.FindIndex(p => p.Marks.ContainsKey(job));
-            if (at < 0 && packs.TrueForAll(p => p.Marks.Count >= MaxJobs)) packs.Add((null, []));
-            if (at < 0) at = packs.FindIndex(p => p.Marks.Count < MaxJobs);
+            if (at < 0 && packs.TrueForAll(p => p.Marks.Count >= MaxJobs))
+                packs.Add((null, []));
+            if (at < 0)
+                at = packs.FindIndex(p => p.Marks.Count < MaxJobs);
             packs[at].Marks[job] = Math.Max(due, packs[at].Marks.GetValueOrDefault(job, due));
             changed.Add(at);
         }
@@ -38,7 +58,14 @@ internal static class TrimMarks
         foreach (var (old, marks) in changed.Select(at => packs[at]))
         {
             var pack = old ?? new Pack(Shelves.GetTrimMarkShelf(bucket), 0, 0, Random.Shared.NextInt64(), default);
-            if (!await store.ReplaceAsync(old is null ? [] : [old], [pack with { Data = JsonSerializer.SerializeToUtf8Bytes(marks) }], cancel)) return false;
+            if (
+                !await store.ReplaceAsync(
+                    old is null ? [] : [old],
+                    [pack with { Data = JsonSerializer.SerializeToUtf8Bytes(marks) }],
+                    cancel
+                )
+            )
+                return false;
         }
 
         return true;
@@ -47,5 +74,6 @@ internal static class TrimMarks
     private static ValueTask<List<Pack>> ReadAsync(IPackStore store, int bucket, CancellationToken cancel) =>
         store.ReadAsync(Shelves.GetTrimMarkShelf(bucket), 0, 0, cancel).ToListAsync(cancel);
 
-    private static Dictionary<string, long> ParseMarks(Pack pack) => JsonSerializer.Deserialize<Dictionary<string, long>>(pack.Data.Span) ?? [];
+    private static Dictionary<string, long> ParseMarks(Pack pack) =>
+        JsonSerializer.Deserialize<Dictionary<string, long>>(pack.Data.Span) ?? [];
 }

@@ -17,7 +17,9 @@ internal sealed class ExecutorSession
     public ExecutorSession(ActorSystem system, ActorPath hub, LinkCall call)
     {
         Call = call;
-        HistoryReplyTo = new ForwardingRef(system, hub / $"{call.Node.Process}", (answer, _) => Connection?.Send(answer, Lane.History));
+        HistoryReplyTo = new ForwardingRef(system, hub / $"{call.Node.Process}", (answer, _) =>
+            Connection?.Send(answer, Lane.History)
+        );
     }
 
     public LinkCall Call { get; set; }

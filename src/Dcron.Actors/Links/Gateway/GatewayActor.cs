@@ -11,7 +11,11 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Links.Gateway;
 
-/// <summary>Accepts connections from linked executors, on every scheduler node at /user/hub. It has a copy of the executor registry, confirms the leases of registered executors, relays their messages, and reports their connectivity to the scheduler. It makes no decisions: after a crash, its connections close and all state is sent again.</summary>
+/// <summary>
+/// Accepts connections from linked executors, on every scheduler node at /user/hub. It has a copy of the executor
+/// registry, confirms the leases of registered executors, relays their messages, and reports their connectivity to the
+/// scheduler. It makes no decisions: after a crash, its connections close and all state is sent again.
+/// </summary>
 internal sealed partial class GatewayActor : UntypedActor
 {
     /// <summary>This many link calls of maximum size fit in one message.</summary>
@@ -48,22 +52,31 @@ internal sealed partial class GatewayActor : UntypedActor
     public GatewayActor(DcronSettings settings, GatewayDependencies dependencies, TimeProvider clock, IBootClock boot)
     {
         this.settings = settings;
-this.dependencies = dependencies;
-this.clock = clock;
-this.boot = boot;
+        this.dependencies = dependencies;
+        this.clock = clock;
+        this.boot = boot;
         var actor = Self;
         self = new Incarnation(cluster.SelfUniqueAddress.Uid);
         refusals = new RefusalLog(log, clock);
         clashes = new NameClashes(timeouts);
         everySecond = new WakeTimer(clock, actor);
-        reportTimer = clock.CreateTimer(_ => actor.Tell(new ReportDue(), ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        reportTimer = clock.CreateTimer(
+            _ => actor.Tell(new ReportDue(), ActorRefs.NoSender),
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan
+        );
         onTrust = (_, _) => actor.Tell(new TrustChanged(), ActorRefs.NoSender);
         view = GatewayViewBuilder.Build(cluster, term, registry);
     }
 
     protected override void PreStart()
     {
-        cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+        cluster.Subscribe(
+            Self,
+            ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
+            typeof(ClusterEvent.IMemberEvent)
+        );
         dependencies.Trust?.Changed += onTrust;
         everySecond.WakeAt(clock.Now());
     }
@@ -74,7 +87,8 @@ this.boot = boot;
         dependencies.Trust?.Changed -= onTrust;
         everySecond.Dispose();
         reportTimer.Dispose();
-        foreach (var line in connections.Keys) line.Dispose();
+        foreach (var line in connections.Keys)
+            line.Dispose();
     }
 
     protected override void OnReceive(object message)
@@ -82,43 +96,80 @@ this.boot = boot;
         switch (message)
         {
             // From connections.
-            case MessageReceived m: OnMessageReceived(m); break;
-            case PeerSocket m: AcceptConnection(m); break;
-            case ConnectionLost m: OnConnectionLost(m); break;
-            case PortVerified m: m.Caller.VerifiedPort = m.Port; break;
-            case PortProbed m: OnProbed(m); break;
+            case MessageReceived m:
+                OnMessageReceived(m);
+                break;
+            case PeerSocket m:
+                AcceptConnection(m);
+                break;
+            case ConnectionLost m:
+                OnConnectionLost(m);
+                break;
+            case PortVerified m:
+                m.Caller.VerifiedPort = m.Port;
+                break;
+            case PortProbed m:
+                OnProbed(m);
+                break;
 
             // From the scheduler and from clients.
-            case OrderBatch m: ForwardToExecutor(m.To, m.Term, m); break;
-            case CrontabOrders m: ForwardToExecutor(m.To, m.Term, m); break;
-            case Hello m: ForwardToExecutor(m.To, m.Term, m); break;
-            case RegistryUpdate m: HandleRegistryUpdate(m); break;
-            case AskLinked m: ForwardQuery(m); break;
-            case DownNodes m: HandleDownNodes(m); break;
+            case OrderBatch m:
+                ForwardToExecutor(m.To, m.Term, m);
+                break;
+            case CrontabOrders m:
+                ForwardToExecutor(m.To, m.Term, m);
+                break;
+            case Hello m:
+                ForwardToExecutor(m.To, m.Term, m);
+                break;
+            case RegistryUpdate m:
+                HandleRegistryUpdate(m);
+                break;
+            case AskLinked m:
+                ForwardQuery(m);
+                break;
+            case DownNodes m:
+                HandleDownNodes(m);
+                break;
 
             // From this node.
-            case Pulse m: OnVerdict(m); break;
-            case Wake: Tick(); break;
-            case ReportDue: SendReports(); break;
-            case ClusterEvent.IMemberEvent: ScheduleReport(); break;
-            case TrustChanged: OnTrustChanged(); break;
-            default: Unhandled(message); break;
+            case Pulse m:
+                OnVerdict(m);
+                break;
+            case Wake:
+                Tick();
+                break;
+            case ReportDue:
+                SendReports();
+                break;
+            case ClusterEvent.IMemberEvent:
+                ScheduleReport();
+                break;
+            case TrustChanged:
+                OnTrustChanged();
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
     private void HandleRegistryUpdate(RegistryUpdate update)
     {
-        if (update.To != self || update.Term < term) return;
+        if (update.To != self || update.Term < term)
+            return;
         var before = (registry, term);
         registryActor = Sender;
-term = update.Term;
-registry = update.Change.Version > registry.Version ? registry.With(update.Change) : registry;
+        term = update.Term;
+        registry = update.Change.Version > registry.Version ? registry.With(update.Change) : registry;
         isBehind = registry.Version < update.Change.Version;
         if (before != (registry, term))
         {
             RefreshView();
-            foreach (var caller in sessions.Values) AdmitOrRefuse(caller);
-            foreach (var process in downed.Keys.Where(p => !registry.Nodes.ContainsKey(p)).ToList()) downed.Remove(process);
+            foreach (var caller in sessions.Values)
+                AdmitOrRefuse(caller);
+            foreach (var process in downed.Keys.Where(p => !registry.Nodes.ContainsKey(p)).ToList())
+                downed.Remove(process);
             ScheduleReport();
         }
 
@@ -127,16 +178,19 @@ registry = update.Change.Version > registry.Version ? registry.With(update.Chang
 
     private void Tick()
     {
-        foreach (var line in connections.Keys) line.Tick(timeouts.Broken);
+        foreach (var line in connections.Keys)
+            line.Tick(timeouts.Broken);
         foreach (var (process, caller) in sessions)
         {
-            if (caller.Connection is not null || registry.Nodes.ContainsKey(process)) continue;
+            if (caller.Connection is not null || registry.Nodes.ContainsKey(process))
+                continue;
             sessions.Remove(process);
             clocks.Forget(process);
         }
 
         clashes.Tick();
-        if (unanswered.Count > 0) RequestVerdict();
+        if (unanswered.Count > 0)
+            RequestVerdict();
         RefreshView();
         UpdateDirectory();
         everySecond.WakeAt(clock.Now().AddSeconds(1));
@@ -147,14 +201,17 @@ registry = update.Change.Version > registry.Version ? registry.With(update.Chang
     {
         memberNames = [.. cluster.State.Members.Select(m => NodeRoles.NameOf(m.Roles))];
         var seen = GatewayViewBuilder.Build(cluster, term, registry);
-        if (GatewayViewBuilder.AreEquivalent(seen, view)) return;
+        if (GatewayViewBuilder.AreEquivalent(seen, view))
+            return;
         view = seen;
-        foreach (var line in connections.Keys.ToList()) Greet(line);
+        foreach (var line in connections.Keys.ToList())
+            Greet(line);
     }
 
     private void ScheduleReport()
     {
-        if (!isReportScheduled) reportTimer.Change(ReportDelay, Timeout.InfiniteTimeSpan);
+        if (!isReportScheduled)
+            reportTimer.Change(ReportDelay, Timeout.InfiniteTimeSpan);
         isReportScheduled = true;
     }
 
@@ -168,34 +225,53 @@ registry = update.Change.Version > registry.Version ? registry.With(update.Chang
 
     private void SendConnectionsReport()
     {
-        var calls = sessions.Values.Where(caller => caller is { Connection: not null, IsAdmitted: false }).Select(caller => caller.Call).Take(MaxCalls);
+        var calls = sessions
+            .Values.Where(caller => caller is { Connection: not null, IsAdmitted: false })
+            .Select(caller => caller.Call)
+            .Take(MaxCalls);
         var absent = registry.Nodes.Keys.Where(process => FindResponsiveSession(process) is null).Select(GetAbsence);
-        registryActor.Tell(new ConnectionsReport(self, isBehind ? 0 : registry.Version, [.. calls], [.. absent], [.. downed.Values]));
+        registryActor.Tell(
+            new ConnectionsReport(self, isBehind ? 0 : registry.Version, [.. calls], [.. absent], [.. downed.Values])
+        );
     }
 
     private void UpdateDirectory()
     {
         // The list must fit a message, and the registry has counted only the tags with which each node registered.
         var room = ExecutorRegistry.MaxBytes - registry.Bytes;
-var views = new List<NodeView>(registry.Admitted.Count);
+        var views = new List<NodeView>(registry.Admitted.Count);
         foreach (var node in registry.Admitted.Values)
         {
             var tags = sessions.GetValueOrDefault(node.Process)?.LastPulse?.Profile?.Tags;
             var growth = tags is null ? 0 : LinkedNode.EstimateTagsSize(tags) - LinkedNode.EstimateTagsSize(node.Tags);
-            if (growth <= room) room -= growth;
-            else tags = null;
+            if (growth <= room)
+                room -= growth;
+            else
+                tags = null;
             views.Add(CreateNodeView(node, tags ?? node.Tags));
         }
 
-        dependencies.Directory.Tell(new LinkedNodes(term, [.. NodeProblems.LimitCauses(views)]) { Clashes = clashes.Problems });
+        dependencies.Directory.Tell(
+            new LinkedNodes(term, [.. NodeProblems.LimitCauses(views)]) { Clashes = clashes.Problems }
+        );
     }
 
     private NodeView CreateNodeView(LinkedNode node, ImmutableSortedDictionary<string, string> tags)
     {
         var caller = sessions.GetValueOrDefault(node.Process);
         var pulse = caller?.LastPulse;
-var status = FindResponsiveSession(node.Process) is null ? "unreachable" : "up";
-        return new NodeView(node.Name, node.Address, Roles, tags, status, pulse?.Armed, pulse?.Running, pulse?.Queued, caller?.ClockOffset)
+        var status = FindResponsiveSession(node.Process) is null ? "unreachable" : "up";
+        return new NodeView(
+            node.Name,
+            node.Address,
+            Roles,
+            tags,
+            status,
+            pulse?.Armed,
+            pulse?.Running,
+            pulse?.Queued,
+            caller?.ClockOffset
+        )
         {
             IsLinked = true,
             Version = node.Version,
@@ -206,17 +282,25 @@ var status = FindResponsiveSession(node.Process) is null ? "unreachable" : "up";
             CouldAdopt = pulse is { CouldAdopt: true },
             Adoptable = pulse?.Adoptable ?? 0,
             Problems = NodeProblems.Create(pulse?.ShimProblem, pulse?.Profile, pulse?.CrontabProblem),
-            Disagreement = node.Lease == settings.Lease ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Lease)}, "
-                + $"but {DurationText.Format(settings.Lease)} on {settings.NodeName}; use the same value on all nodes",
+            Disagreement =
+                node.Lease == settings.Lease
+                    ? null
+                    : $"its dcron.executor.warrant is {DurationText.Format(node.Lease)}, "
+                        + $"but {DurationText.Format(settings.Lease)} on {settings.NodeName}; use the same value on all nodes",
         };
     }
 
     private ExecutorSession? FindResponsiveSession(Incarnation process) =>
-        sessions.TryGetValue(process, out var caller) && caller.IsAdmitted && caller.Connection?.SilentSeconds <= timeouts.Silent ? caller : null;
+        sessions.TryGetValue(process, out var caller)
+        && caller.IsAdmitted
+        && caller.Connection?.SilentSeconds <= timeouts.Silent
+            ? caller
+            : null;
 
     private void ForwardToExecutor(Incarnation to, long ofTerm, object order)
     {
-        if (ofTerm != term || !sessions.TryGetValue(to, out var caller) || !caller.IsAdmitted) return;
+        if (ofTerm != term || !sessions.TryGetValue(to, out var caller) || !caller.IsAdmitted)
+            return;
         caller.Scheduler = Sender;
         try
         {
@@ -232,17 +316,23 @@ var status = FindResponsiveSession(node.Process) is null ? "unreachable" : "up";
     private void ForwardQuery(AskLinked asked)
     {
         var node = registry.Admitted.GetValueOrDefault(asked.Node);
-        if (node is not null && FindResponsiveSession(node.Process) is { } caller) caller.Ask(asked.Question, Sender);
-        else if (asked.IsPassedOn) return;
-        else if (node is null && asked.Question is AskOutput) Sender.Tell(OutputRead.Nothing);
-        else foreach (var hub in new ClusterPeers(Context.System).Gateways()) hub.Tell(asked with { IsPassedOn = true }, Sender);
+        if (node is not null && FindResponsiveSession(node.Process) is { } caller)
+            caller.Ask(asked.Question, Sender);
+        else if (asked.IsPassedOn)
+            return;
+        else if (node is null && asked.Question is AskOutput)
+            Sender.Tell(OutputRead.Nothing);
+        else
+            foreach (var hub in new ClusterPeers(Context.System).Gateways())
+                hub.Tell(asked with { IsPassedOn = true }, Sender);
     }
 
     // Reported repeatedly, even to the next scheduler, until it is in the journal.
     private void HandleDownNodes(DownNodes asked)
     {
         foreach (var name in asked.Nodes)
-            if (registry.Admitted.TryGetValue(name, out var node)) downed[node.Process] = new BarredExecutor(node.Process, asked.Why);
+            if (registry.Admitted.TryGetValue(name, out var node))
+                downed[node.Process] = new BarredExecutor(node.Process, asked.Why);
         ScheduleReport();
     }
 
@@ -252,4 +342,10 @@ var status = FindResponsiveSession(node.Process) is null ? "unreachable" : "up";
 /// <summary>What a gateway needs from its node.</summary>
 /// <param name="Scheduler">The singleton's proxy.</param>
 /// <param name="Membership">Null if the node has no membership table.</param>
-internal sealed record GatewayDependencies(IActorRef Directory, ICanTell History, IActorRef Scheduler, IActorRef? Membership, NodeTrust? Trust);
+internal sealed record GatewayDependencies(
+    IActorRef Directory,
+    ICanTell History,
+    IActorRef Scheduler,
+    IActorRef? Membership,
+    NodeTrust? Trust
+);

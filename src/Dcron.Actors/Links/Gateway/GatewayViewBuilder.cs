@@ -8,26 +8,50 @@ internal static class GatewayViewBuilder
 {
     public static GatewayView Build(Cluster cluster, long term, ExecutorRegistry roll)
     {
-        var members = cluster.State.Members.Where(m => m.Status is not (MemberStatus.Down or MemberStatus.Exiting or MemberStatus.Removed)).ToList();
-        var offer = members.Exists(m => m.UniqueAddress == cluster.SelfUniqueAddress) ? GetOffer(members.Select(m => m.Roles)) : LinkOffer.Later;
+        var members = cluster
+            .State.Members.Where(m =>
+                m.Status is not (MemberStatus.Down or MemberStatus.Exiting or MemberStatus.Removed)
+            )
+            .ToList();
+        var offer = members.Exists(m => m.UniqueAddress == cluster.SelfUniqueAddress)
+            ? GetOffer(members.Select(m => m.Roles))
+            : LinkOffer.Later;
         var self = ClusterMembers.AddressOf(cluster.SelfAddress);
-        return new GatewayView(self, term, offer, ListGateways(areUp: true), ListGateways(areUp: false), LinkTimeouts.GetReconnectWindow(roll.Nodes.Count));
+        return new GatewayView(
+            self,
+            term,
+            offer,
+            ListGateways(areUp: true),
+            ListGateways(areUp: false),
+            LinkTimeouts.GetReconnectWindow(roll.Nodes.Count)
+        );
 
         ImmutableArray<string> ListGateways(bool areUp) =>
-        [
-            .. members.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status is MemberStatus.Up or MemberStatus.Leaving == areUp)
-                .Select(m => m.Address).Order(Member.AddressOrdering).Select(ClusterMembers.AddressOf),
-        ];
+            [
+                .. members
+                    .Where(m =>
+                        m.HasRole(NodeRoles.Scheduler) && m.Status is MemberStatus.Up or MemberStatus.Leaving == areUp
+                    )
+                    .Select(m => m.Address)
+                    .Order(Member.AddressOrdering)
+                    .Select(ClusterMembers.AddressOf),
+            ];
     }
 
     /// <param name="members">Each member's roles, according to gossip.</param>
     public static LinkOffer GetOffer(IEnumerable<IReadOnlyCollection<string>> members)
     {
-        var rolesWithoutLinks = members.Where(roles => !NodeRoles.SupportsLinks(roles)).SelectMany(roles => roles).ToHashSet();
-        if (rolesWithoutLinks.Contains(NodeRoles.Scheduler)) return LinkOffer.MembersOnly;
+        var rolesWithoutLinks = members
+            .Where(roles => !NodeRoles.SupportsLinks(roles))
+            .SelectMany(roles => roles)
+            .ToHashSet();
+        if (rolesWithoutLinks.Contains(NodeRoles.Scheduler))
+            return LinkOffer.MembersOnly;
         return rolesWithoutLinks.Contains(NodeRoles.Api) ? LinkOffer.Limited : LinkOffer.Open;
     }
 
     public static bool AreEquivalent(GatewayView a, GatewayView b) =>
-        (a.Term, a.Offer, a.Spread) == (b.Term, b.Offer, b.Spread) && a.Hubs.SequenceEqual(b.Hubs) && a.Coming.SequenceEqual(b.Coming);
+        (a.Term, a.Offer, a.Spread) == (b.Term, b.Offer, b.Spread)
+        && a.Hubs.SequenceEqual(b.Hubs)
+        && a.Coming.SequenceEqual(b.Coming);
 }

@@ -5,10 +5,15 @@ using Dcron.Actors.Remoting;
 
 namespace Dcron.Actors.Links.Uplinks;
 
-/// <summary>A linked executor's handle for one scheduler node, across reconnects. Messages sent while disconnected are lost, as in remoting.</summary>
+/// <summary>
+/// A linked executor's handle for one scheduler node, across reconnects. Messages sent while disconnected are lost, as
+/// in remoting.
+/// </summary>
 internal sealed class GatewayEndpoint(ActorSystem system, string address)
 {
-    private readonly ActorPath root = new RootActorPath(ClusterPeers.AddressAt(new Address("akka.tcp", system.Name), address));
+    private readonly ActorPath root = new RootActorPath(
+        ClusterPeers.AddressAt(new Address("akka.tcp", system.Name), address)
+    );
 
     public string Address => address;
 
@@ -29,7 +34,15 @@ internal sealed class GatewayEndpoint(ActorSystem system, string address)
     private IActorRef Scheduler => field ??= CreateRef(Lane.Scheduler);
 
     /// <summary>Returns the actor reference for the remote end of a lane.</summary>
-    public IActorRef GetRef(Lane lane) => lane switch { Lane.Hub => Gateway, Lane.Scheduler => Scheduler, Lane.History => History, _ => CreateRef(lane) };
+    public IActorRef GetRef(Lane lane) =>
+        lane switch
+        {
+            Lane.Hub => Gateway,
+            Lane.Scheduler => Scheduler,
+            Lane.History => History,
+            _ => CreateRef(lane),
+        };
 
-    private ForwardingRef CreateRef(Lane lane) => new(system, root / $"{lane}", (message, _) => Connection?.Send(message, lane));
+    private ForwardingRef CreateRef(Lane lane) =>
+        new(system, root / $"{lane}", (message, _) => Connection?.Send(message, lane));
 }

@@ -10,7 +10,8 @@ internal sealed class LinkedPeers : IPeers
 
     public bool AreLinked => true;
 
-    public void Set(ICanTell[] confirmers, ICanTell[] joining, ICanTell[] histories) => known = new PeerSet(confirmers, joining, histories);
+    public void Set(ICanTell[] confirmers, ICanTell[] joining, ICanTell[] histories) =>
+        known = new PeerSet(confirmers, joining, histories);
 
     public IReadOnlyList<ICanTell> LeaseConfirmers() => known.Confirmers;
 

@@ -9,12 +9,18 @@ using Dcron.Actors.Remoting;
 
 namespace Dcron.Actors.Links.Uplinks;
 
-/// <summary>The executor's side of a link. It keeps a connection to every scheduler node and passes incoming messages to the executor. It holds the process's ticket, so the node shuts down if this actor crashes.</summary>
+/// <summary>
+/// The executor's side of a link. It keeps a connection to every scheduler node and passes incoming messages to the
+/// executor. It holds the process's ticket, so the node shuts down if this actor crashes.
+/// </summary>
 internal sealed class UplinkActor : UntypedActor
 {
     private const int WarnEverySeconds = 30;
 
-    /// <summary>After this many hang-ups without a greeting, the node shuts down, because the cluster may have rolled back to a release without links.</summary>
+    /// <summary>
+    /// After this many hang-ups without a greeting, the node shuts down, because the cluster may have rolled back to a
+    /// release without links.
+    /// </summary>
     private const int MaxHangUps = 60;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -37,9 +43,9 @@ internal sealed class UplinkActor : UntypedActor
     public UplinkActor(ClusterContact contact, LinkCall call, Uplink uplink, TimeProvider clock)
     {
         this.contact = contact;
-this.call = call;
-this.uplink = uplink;
-this.clock = clock;
+        this.call = call;
+        this.uplink = uplink;
+        this.clock = clock;
         everySecond = new WakeTimer(clock, Self);
     }
 
@@ -51,31 +57,55 @@ this.clock = clock;
     {
         stop.Cancel();
         everySecond.Dispose();
-        foreach (var hub in gateways.Values) hub.Connection?.Dispose();
+        foreach (var hub in gateways.Values)
+            hub.Connection?.Dispose();
     }
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case MessageReceived m: if (m.Hub.Connection == m.Line) OnMessageReceived(m.Hub, m.Message, m.Lane); break;
-            case ConnectionLost m: if (m.Hub.Connection == m.Line) Close(m.Hub, m.Why); break;
-            case Wake: Tick(); break;
-            case Dial m: OnDialled(gateways[m.Address], m); break;
-            case TrustReport m: trustRequest = (Sender, m.Version); hello.By?.Gateway.Tell(m); break;
-            case LinkShutdown m: SendShutdownNotice(m); break;
-            default: Unhandled(message); break;
+            case MessageReceived m:
+                if (m.Hub.Connection == m.Line)
+                    OnMessageReceived(m.Hub, m.Message, m.Lane);
+                break;
+            case ConnectionLost m:
+                if (m.Hub.Connection == m.Line)
+                    Close(m.Hub, m.Why);
+                break;
+            case Wake:
+                Tick();
+                break;
+            case Dial m:
+                OnDialled(gateways[m.Address], m);
+                break;
+            case TrustReport m:
+                trustRequest = (Sender, m.Version);
+                hello.By?.Gateway.Tell(m);
+                break;
+            case LinkShutdown m:
+                SendShutdownNotice(m);
+                break;
+            default:
+                Unhandled(message);
+                break;
         }
     }
 
     private void Tick()
     {
-        if (isShuttingDown) return;
-        foreach (var hub in gateways.Values) hub.Connection?.Tick(timeouts.Broken);
+        if (isShuttingDown)
+            return;
+        foreach (var hub in gateways.Values)
+            hub.Connection?.Tick(timeouts.Broken);
         DialMissing();
         secondsDisconnected = gateways.Values.Any(hub => hub.IsAdmitted) ? 0 : secondsDisconnected + 1;
         if (secondsDisconnected % WarnEverySeconds == timeouts.Broken % WarnEverySeconds && secondsDisconnected > 0)
-            log.Warning("Not connected to any scheduler node; retrying. {0}. {1}", string.Join("; ", gateways.Values.Select(DescribeProblem)), LinkDefaults.MovedAdvice);
+            log.Warning(
+                "Not connected to any scheduler node; retrying. {0}. {1}",
+                string.Join("; ", gateways.Values.Select(DescribeProblem)),
+                LinkDefaults.MovedAdvice
+            );
         everySecond.WakeAt(clock.Now().AddSeconds(1));
 
         static string DescribeProblem(GatewayEndpoint hub) =>
@@ -84,25 +114,44 @@ this.clock = clock;
 
     private void DialMissing()
     {
-        HashSet<string> wanted = [.. views.Gateways, .. views.JoiningGateways, .. gateways.Values.Any(hub => hub.Connection is not null) ? [] : contact.FindSeeds().Concat(lastAdvertisedGateways)];
+        HashSet<string> wanted =
+        [
+            .. views.Gateways,
+            .. views.JoiningGateways,
+            .. gateways.Values.Any(hub => hub.Connection is not null)
+                ? []
+                : contact.FindSeeds().Concat(lastAdvertisedGateways),
+        ];
         foreach (var (address, hub) in gateways)
-            if (hub is { Connection: null, IsConnecting: false } && !wanted.Contains(address)) gateways.Remove(address);
-        foreach (var hub in wanted.Select(GetOrAddGateway).Where(hub => hub is { Connection: null, IsConnecting: false }))
+            if (hub is { Connection: null, IsConnecting: false } && !wanted.Contains(address))
+                gateways.Remove(address);
+        foreach (
+            var hub in wanted.Select(GetOrAddGateway).Where(hub => hub is { Connection: null, IsConnecting: false })
+        )
         {
             hub.IsConnecting = true;
-            // A new node connects immediately. Reconnects are jittered, because all executors lost the connection together.
-            _ = DialAsync(hub.Address, call.Node.Ticket == 0 ? TimeSpan.Zero : views.ReconnectWindow * Random.Shared.NextDouble(), stop.Token).PipeTo(Self);
+            // A new node connects immediately. Reconnects are jittered, because all executors lost the connection
+            // together.
+            _ = DialAsync(
+                    hub.Address,
+                    call.Node.Ticket == 0 ? TimeSpan.Zero : views.ReconnectWindow * Random.Shared.NextDouble(),
+                    stop.Token
+                )
+                .PipeTo(Self);
         }
     }
 
     private async Task<Dial> DialAsync(string address, TimeSpan after, CancellationToken cancel)
     {
-        await Task.Delay(after, clock, cancel).ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(after, clock, cancel)
+            .ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
         return await Dial.ConnectAsync(address, contact.Trust, clock, cancel);
     }
 
     private GatewayEndpoint GetOrAddGateway(string address) =>
-        gateways.TryGetValue(address, out var hub) ? hub : gateways[address] = new GatewayEndpoint(Context.System, address);
+        gateways.TryGetValue(address, out var hub)
+            ? hub
+            : gateways[address] = new GatewayEndpoint(Context.System, address);
 
     private void OnDialled(GatewayEndpoint hub, Dial dial)
     {
@@ -110,12 +159,14 @@ this.clock = clock;
         if (dial is Dial.Failed failed)
         {
             hub.LastError = failed.Why;
-            if (failed.HungUp && secondsDisconnected > 0 && call.Node.Ticket != 0 && ++hangUps == MaxHangUps) ShutDownNode("no scheduler node accepts its link any more");
+            if (failed.HungUp && secondsDisconnected > 0 && call.Node.Ticket != 0 && ++hangUps == MaxHangUps)
+                ShutDownNode("no scheduler node accepts its link any more");
         }
 
-        if (dial is not Dial.Answered { Connection: var line, View: var view }) return;
+        if (dial is not Dial.Answered { Connection: var line, View: var view })
+            return;
         hangUps = 0;
-lastAdvertisedGateways = view.Hubs;
+        lastAdvertisedGateways = view.Hubs;
         // A seed may be an alias or a load balancer. Use only a node's own address, so that it counts once.
         if (isShuttingDown || view.Self != hub.Address)
         {
@@ -141,16 +192,22 @@ lastAdvertisedGateways = view.Hubs;
             {
                 var (message, lane) = await line.ReadAsync();
                 if (contact.Trust?.Current is { } present && !ReferenceEquals(present, checkedBy))
-                    checkedBy = line.Peer.Tls!.IsTrusted ? present : throw new InvalidDataException("its certificate is no longer trusted");
+                    checkedBy = line.Peer.Tls!.IsTrusted
+                        ? present
+                        : throw new InvalidDataException("its certificate is no longer trusted");
                 // Apply it before the next read, because the connection ends if it revokes this node.
-                if (message is ClusterTrust told) uplink.ApplyTrust(told);
+                if (message is ClusterTrust told)
+                    uplink.ApplyTrust(told);
                 actor.Tell(new MessageReceived(hub, line, message, lane), ActorRefs.NoSender);
             }
         }
         catch (Exception e)
         {
             line.Dispose();
-            actor.Tell(new ConnectionLost(hub, line, e is InvalidDataException ? e.Message : "the connection was lost"), ActorRefs.NoSender);
+            actor.Tell(
+                new ConnectionLost(hub, line, e is InvalidDataException ? e.Message : "the connection was lost"),
+                ActorRefs.NoSender
+            );
         }
     }
 
@@ -158,30 +215,55 @@ lastAdvertisedGateways = view.Hubs;
     {
         switch (message)
         {
-            case GatewayView m: OnView(hub, m); break;
-            case LinkAdmitted m: OnAdmitted(hub, m.Ticket); break;
-            case LinkRefused { IsFinal: true } m: ShutDownNode(m.Why); break;
-            case LinkRefused m: Close(hub, $"it rejected this node: {m.Why}"); break;
-            case ClusterTrust m: if (m.Version > trustRequest.Version) trustRequest.Asker?.Tell(m); break;
-            case Hello m: OnHello(hub, m); break;
-            case OrderBatch when hub != hello.By: break; // Superseded by a hello through another gateway.
-            case AskOutput: Context.ActorSelection(uplink.Executor.Path / LiveOutputActor.Name).Tell(message, hub.GetRef(lane)); break;
-            case LeaveCluster m: OnLeave(m, hub.GetRef(lane)); break;
-            default: uplink.Executor.Tell(message, hub.GetRef(lane)); break;
+            case GatewayView m:
+                OnView(hub, m);
+                break;
+            case LinkAdmitted m:
+                OnAdmitted(hub, m.Ticket);
+                break;
+            case LinkRefused { IsFinal: true } m:
+                ShutDownNode(m.Why);
+                break;
+            case LinkRefused m:
+                Close(hub, $"it rejected this node: {m.Why}");
+                break;
+            case ClusterTrust m:
+                if (m.Version > trustRequest.Version)
+                    trustRequest.Asker?.Tell(m);
+                break;
+            case Hello m:
+                OnHello(hub, m);
+                break;
+            case OrderBatch when hub != hello.By:
+                break; // Superseded by a hello through another gateway.
+            case AskOutput:
+                Context.ActorSelection(uplink.Executor.Path / LiveOutputActor.Name).Tell(message, hub.GetRef(lane));
+                break;
+            case LeaveCluster m:
+                OnLeave(m, hub.GetRef(lane));
+                break;
+            default:
+                uplink.Executor.Tell(message, hub.GetRef(lane));
+                break;
         }
     }
 
     private void OnView(GatewayEndpoint hub, GatewayView view)
     {
         const string membersOnly = "a scheduler node does not accept links (it may run an earlier release)";
-        if (view.Offer == LinkOffer.Later) Close(hub, "it is not currently in a cluster");
-        else if (view.Offer == LinkOffer.MembersOnly) ShutDownNode(membersOnly);
+        if (view.Offer == LinkOffer.Later)
+            Close(hub, "it is not currently in a cluster");
+        else if (view.Offer == LinkOffer.MembersOnly)
+            ShutDownNode(membersOnly);
         else
         {
             views.RecordView(view);
-            var hasNewGateway = views.Gateways.Concat(views.JoiningGateways).Any(address => !gateways.ContainsKey(address));
+            var hasNewGateway = views
+                .Gateways.Concat(views.JoiningGateways)
+                .Any(address => !gateways.ContainsKey(address));
             SetPeers();
-            if (hasNewGateway) DialMissing();
+            if (hasNewGateway)
+                DialMissing();
         }
     }
 
@@ -194,19 +276,21 @@ lastAdvertisedGateways = view.Hubs;
             return;
         }
 
-        if (secondsDisconnected >= timeouts.Broken) log.Info("Connected to scheduler node {0}.", hub.Address);
+        if (secondsDisconnected >= timeouts.Broken)
+            log.Info("Connected to scheduler node {0}.", hub.Address);
         call = call with { Node = call.Node with { Ticket = ticket } };
-hub.IsAdmitted = true;
-secondsDisconnected = 0;
+        hub.IsAdmitted = true;
+        secondsDisconnected = 0;
         SetPeers();
     }
 
     // Each session uses one gateway, so that its orders arrive in sequence.
     private void OnHello(GatewayEndpoint hub, Hello message)
     {
-        if ((message.Term, message.Session).CompareTo((hello.Term, hello.Session)) < 0) return;
+        if ((message.Term, message.Session).CompareTo((hello.Term, hello.Session)) < 0)
+            return;
         hello = (hub, message.Term, message.Session);
-call = call with { Term = message.Term };
+        call = call with { Term = message.Term };
         uplink.Executor.Tell(message, hub.GetRef(Lane.Scheduler));
         uplink.OnReady();
     }
@@ -214,16 +298,22 @@ call = call with { Term = message.Term };
     private void SetPeers()
     {
         // The hash spreads executors over the history nodes.
-        var histories = gateways.Values.Where(hub => hub.IsAdmitted).OrderBy(hub => StableHash.Compute($"{hub.Address} {call.Node.Name}"));
-        uplink.Peers.Set([.. views.Gateways.Select(a => GetOrAddGateway(a).Gateway)], [.. views.JoiningGateways.Select(a => GetOrAddGateway(a).Gateway)], [.. histories.Select(hub => hub.History)]);
+        var histories = gateways
+            .Values.Where(hub => hub.IsAdmitted)
+            .OrderBy(hub => StableHash.Compute($"{hub.Address} {call.Node.Name}"));
+        uplink.Peers.Set(
+            [.. views.Gateways.Select(a => GetOrAddGateway(a).Gateway)],
+            [.. views.JoiningGateways.Select(a => GetOrAddGateway(a).Gateway)],
+            [.. histories.Select(hub => hub.History)]
+        );
     }
 
     private void Close(GatewayEndpoint hub, string why)
     {
         hub.Connection?.Dispose();
         hub.Connection = null;
-hub.IsAdmitted = false;
-hub.LastError = why;
+        hub.IsAdmitted = false;
+        hub.LastError = why;
         views.OnConnectionClosed(hub.Address);
         SetPeers();
     }
@@ -239,16 +329,19 @@ hub.LastError = why;
     {
         isShuttingDown = true;
         var open = gateways.Values.Select(hub => hub.Connection).OfType<LinkConnection>().ToList();
-        foreach (var line in open) line.Send(farewell);
+        foreach (var line in open)
+            line.Send(farewell);
         _ = Task.WhenAll(open.Select(line => line.CloseAsync(clock))).PipeTo(Sender, success: () => Done.Instance);
     }
 
     private void ShutDownNode(string why)
     {
-        if (isShuttingDown) return;
+        if (isShuttingDown)
+            return;
         isShuttingDown = true;
         log.Error("This node is shutting down: {0}.", why);
-        foreach (var hub in gateways.Values.ToList()) Close(hub, why);
+        foreach (var hub in gateways.Values.ToList())
+            Close(hub, why);
         uplink.ShutDown(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
 
@@ -261,4 +354,10 @@ hub.LastError = why;
 /// <param name="OnReady">Called when a scheduler connects.</param>
 /// <param name="ShutDown">Shuts the node down.</param>
 /// <param name="ApplyTrust">Applies a trust update. It may write files.</param>
-internal sealed record Uplink(IActorRef Executor, LinkedPeers Peers, Action OnReady, Action<CoordinatedShutdown.Reason> ShutDown, Action<ClusterTrust> ApplyTrust);
+internal sealed record Uplink(
+    IActorRef Executor,
+    LinkedPeers Peers,
+    Action OnReady,
+    Action<CoordinatedShutdown.Reason> ShutDown,
+    Action<ClusterTrust> ApplyTrust
+);

@@ -6,9 +6,17 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Scheduler.Calendars;
 
-/// <summary>Stores the cluster's calendars. It handles one change at a time: it persists the change, sends it until every partition has persisted it too, and then replies. Planning does not depend on this actor, because partitions use their own copies.</summary>
-internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitions, TimeProvider clock, FormatGate? formats)
-    : ClusterStateActor("calendars", term, clock)
+/// <summary>
+/// Stores the cluster's calendars. It handles one change at a time: it persists the change, sends it until every
+/// partition has persisted it too, and then replies. Planning does not depend on this actor, because partitions use
+/// their own copies.
+/// </summary>
+internal sealed class CalendarActor(
+    long term,
+    IReadOnlyList<IActorRef> partitions,
+    TimeProvider clock,
+    FormatGate? formats
+) : ClusterStateActor("calendars", term, clock)
 {
     private const int MaxWaiting = 100;
     private const int SnapshotAfterEntries = 20;
@@ -20,14 +28,20 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
     private CalendarDeletion? deletion;
     private int entriesSinceSnapshot;
 
-    public static SchedulerFeature Feature { get; } = new(
-        "calendars",
-        term => Props.Create(() => new CalendarActor(term.Number, term.Partitions, term.Clock, term.Formats)).Supervised(),
-        message => message is CalendarCommand or FindCalendar or ListCalendars or PartitionUp);
+    public static SchedulerFeature Feature { get; } =
+        new(
+            "calendars",
+            term =>
+                Props
+                    .Create(() => new CalendarActor(term.Number, term.Partitions, term.Clock, term.Formats))
+                    .Supervised(),
+            message => message is CalendarCommand or FindCalendar or ListCalendars or PartitionUp
+        );
 
     protected override bool Recover(object entry)
     {
-        if (entry is not CalendarEntry change) return false;
+        if (entry is not CalendarEntry change)
+            return false;
         Apply(change);
         return true;
     }
@@ -42,23 +56,49 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
     {
         switch (message)
         {
-            case CalendarCommand m: HandleCommand(m, Sender); return true;
-            case FindCalendar m: Sender.Tell(new CalendarFound(catalogue.Find(m.Calendar))); return true;
-            case ListCalendars: Sender.Tell(new CalendarsListed([.. catalogue.All.Values.Select(CalendarSummary.FromDefinition)])); return true;
-            case PartitionUp m: recorded.RequestFrom(m.Index); SendDueMessages(); return true;
-            case CalendarsRecorded m: recorded.Acknowledge(m.Partition, m.Version, m.Unreached); SetTimer(); return true;
-            case CalendarUsers m: OnUsers(m); return true;
-            case FormatDecided m: OnFormatDecided(m); return true;
-            case Wake: SendDueMessages(); return true;
-            default: return false;
+            case CalendarCommand m:
+                HandleCommand(m, Sender);
+                return true;
+            case FindCalendar m:
+                Sender.Tell(new CalendarFound(catalogue.Find(m.Calendar)));
+                return true;
+            case ListCalendars:
+                Sender.Tell(new CalendarsListed([.. catalogue.All.Values.Select(CalendarSummary.FromDefinition)]));
+                return true;
+            case PartitionUp m:
+                recorded.RequestFrom(m.Index);
+                SendDueMessages();
+                return true;
+            case CalendarsRecorded m:
+                recorded.Acknowledge(m.Partition, m.Version, m.Unreached);
+                SetTimer();
+                return true;
+            case CalendarUsers m:
+                OnUsers(m);
+                return true;
+            case FormatDecided m:
+                OnFormatDecided(m);
+                return true;
+            case Wake:
+                SendDueMessages();
+                return true;
+            default:
+                return false;
         }
     }
 
     private void HandleCommand(CalendarCommand command, IActorRef from)
     {
-        if (asker is null) StartChange(command, from);
-        else if (waiting.Count < MaxWaiting) waiting.Enqueue((command, from));
-        else from.Tell(new CalendarReply.Refused($"{waiting.Count} other calendar changes are already pending; try again in a moment"));
+        if (asker is null)
+            StartChange(command, from);
+        else if (waiting.Count < MaxWaiting)
+            waiting.Enqueue((command, from));
+        else
+            from.Tell(
+                new CalendarReply.Refused(
+                    $"{waiting.Count} other calendar changes are already pending; try again in a moment"
+                )
+            );
     }
 
     private void StartChange(CalendarCommand command, IActorRef from)
@@ -96,25 +136,35 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
             return;
         }
 
-        _ = formats.EnableAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
-            new FormatDecided(calendar, change, from, passed ? null : formats.ExplainRefusal("calendar", calendar.Name.Value, feature)));
+        _ = formats
+            .EnableAsync(StoreFormat.V3)
+            .PipeTo(Self, success: passed => new FormatDecided(
+                calendar,
+                change,
+                from,
+                passed ? null : formats.ExplainRefusal("calendar", calendar.Name.Value, feature)
+            ));
     }
 
     private void OnFormatDecided(FormatDecided decided)
     {
         // After an actor restart, the requesting change is no longer in progress.
-        if (!decided.Asker.Equals(asker)) return;
-        if (decided.Refusal is { } refusal) Answer(new CalendarReply.Refused(refusal));
-        else PersistChange(new CalendarEntry(catalogue.Version + 1, [decided.Calendar], []), decided.Change);
+        if (!decided.Asker.Equals(asker))
+            return;
+        if (decided.Refusal is { } refusal)
+            Answer(new CalendarReply.Refused(refusal));
+        else
+            PersistChange(new CalendarEntry(catalogue.Version + 1, [decided.Calendar], []), decided.Change);
     }
 
     private void PersistChange(CalendarEntry entry, JobChange change) => Persist(entry, e =>
-    {
-        Apply(e);
-        SendToAllPartitions();
-        AnswerWhenRecorded(change);
-        if (entriesSinceSnapshot >= SnapshotAfterEntries) Save();
-    });
+        {
+            Apply(e);
+            SendToAllPartitions();
+            AnswerWhenRecorded(change);
+            if (entriesSinceSnapshot >= SnapshotAfterEntries)
+                Save();
+        });
 
     private void Save()
     {
@@ -128,13 +178,16 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         entriesSinceSnapshot++;
     }
 
-    private void AnswerWhenRecorded(JobChange change) => recorded.WhenAllAcknowledged(unreached => Answer(new CalendarReply.Accepted(change, unreached)));
+    private void AnswerWhenRecorded(JobChange change) =>
+        recorded.WhenAllAcknowledged(unreached => Answer(new CalendarReply.Accepted(change, unreached)));
 
     private void OnUsers(CalendarUsers users)
     {
-        if (deletion is not { } asked || asked.Calendar != users.Calendar) return;
+        if (deletion is not { } asked || asked.Calendar != users.Calendar)
+            return;
         asked.RecordAnswer(users);
-        if (asked.Next is not null) return;
+        if (asked.Next is not null)
+            return;
         deletion = null;
         if (asked.Refusal is { } refusal)
         {
@@ -152,7 +205,8 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
     {
         asker.Tell(reply);
         asker = null;
-        while (asker is null && waiting.TryDequeue(out var next)) StartChange(next.Command, next.Asker);
+        while (asker is null && waiting.TryDequeue(out var next))
+            StartChange(next.Command, next.Asker);
     }
 
     private void SendToAllPartitions()
@@ -164,7 +218,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
     private void SendDueMessages()
     {
         var now = Clock.Now();
-var update = new CalendarsUpdate(catalogue, Self);
+        var update = new CalendarsUpdate(catalogue, Self);
         foreach (var partition in recorded.TakeDue(now))
         {
             partitions[partition].Tell(update);
@@ -172,11 +226,17 @@ var update = new CalendarsUpdate(catalogue, Self);
             deletion?.AskAgain(partition);
         }
 
-        foreach (var partition in deletion?.TakeDue(now) ?? []) partitions[partition].Tell(new AskCalendarUsers(deletion!.Calendar, Self));
+        foreach (var partition in deletion?.TakeDue(now) ?? [])
+            partitions[partition].Tell(new AskCalendarUsers(deletion!.Calendar, Self));
         SetTimer();
     }
 
     private void SetTimer() => Timer.WakeAt(Instants.Earliest(recorded.NextResendAt, deletion?.Next));
 
-    private sealed record FormatDecided(CalendarDefinition Calendar, JobChange Change, IActorRef Asker, string? Refusal);
+    private sealed record FormatDecided(
+        CalendarDefinition Calendar,
+        JobChange Change,
+        IActorRef Asker,
+        string? Refusal
+    );
 }

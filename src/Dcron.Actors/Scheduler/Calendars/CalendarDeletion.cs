@@ -1,5 +1,5 @@
-using Dcron.Actors.Protocol;
 using Dcron.Actors.ClusterState;
+using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler.Calendars;
 
@@ -12,7 +12,7 @@ internal sealed class CalendarDeletion
     public CalendarDeletion(CalendarId calendar, int partitions)
     {
         Calendar = calendar;
-asked = new Acknowledgements(partitions);
+        asked = new Acknowledgements(partitions);
         asked.RequestFromAll(0);
     }
 
@@ -21,8 +21,11 @@ asked = new Acknowledgements(partitions);
     /// <summary>When to ask a partition again. Null once all have answered.</summary>
     public DateTimeOffset? Next => asked.NextResendAt;
 
-    /// <summary>Why the calendar cannot be deleted, or null if no job uses it. Valid once every partition has answered.</summary>
-    public string? Refusal => CalendarRules.WhyNotDelete(Calendar, answers.Values.Sum(a => a.Count), answers.Values.SelectMany(a => a.First));
+    /// <summary>
+    /// Why the calendar cannot be deleted, or null if no job uses it. Valid once every partition has answered.
+    /// </summary>
+    public string? Refusal =>
+        CalendarRules.WhyNotDelete(Calendar, answers.Values.Sum(a => a.Count), answers.Values.SelectMany(a => a.First));
 
     public IReadOnlyList<int> TakeDue(DateTimeOffset now) => asked.TakeDue(now);
 

@@ -15,20 +15,32 @@ internal static class BackupPages
         if (asked.Part == BackupPart.Trash)
         {
             var (listed, more) = partition.Deleted.ListAfter(asked.After, MaxJobs, now);
-            var deleted = TakeWhileFits(
-                listed.Select(job => partition.Deleted.Find(job.Name, now)!),
-                job => job.Entries().Sum(one => SavedJobs.FromDeletedJob(one) is { } saved ? MessageSize.Of(saved) : 0));
+            var deleted = TakeWhileFits(listed.Select(job => partition.Deleted.Find(job.Name, now)!), job =>
+                job.Entries().Sum(one => SavedJobs.FromDeletedJob(one) is { } saved ? MessageSize.Of(saved) : 0)
+            );
             return new BackupPage
             {
-                Jobs = [.. deleted.SelectMany(job => job.Entries().Reverse()).Select(SavedJobs.FromDeletedJob).OfType<JobState>()],
+                Jobs =
+                [
+                    .. deleted
+                        .SelectMany(job => job.Entries().Reverse())
+                        .Select(SavedJobs.FromDeletedJob)
+                        .OfType<JobState>(),
+                ],
                 Next = more || deleted.Length < listed.Length ? deleted[^1].Name : null,
             };
         }
 
         var all = partition.Jobs.ListAfter(asked.After, MaxJobs).ToList();
         var jobs = TakeWhileFits(
-            all.Select(job => (Saved: SavedJobs.FromJob(job, now), UnderWay: SavedJobs.GetPossiblyStarted(job, now).Take(MaxInProgress).ToList())),
-            job => MessageSize.Of(job.Saved) + job.UnderWay.Sum(id => MessageSize.Of(id.ToString())));
+            all.Select(job =>
+                (
+                    Saved: SavedJobs.FromJob(job, now),
+                    UnderWay: SavedJobs.GetPossiblyStarted(job, now).Take(MaxInProgress).ToList()
+                )
+            ),
+            job => MessageSize.Of(job.Saved) + job.UnderWay.Sum(id => MessageSize.Of(id.ToString()))
+        );
         return new BackupPage
         {
             Jobs = [.. jobs.Select(job => job.Saved)],
@@ -39,11 +51,14 @@ internal static class BackupPages
 
     public static BackupPage BuildIncidentPage(AlertState state, JobId? after)
     {
-        var left = state.Watches.Values.Where(watch => watch is { IsOfJob: true, Open.IsEmpty: false } && string.CompareOrdinal(watch.Key, after?.Value) > 0);
+        var left = state.Watches.Values.Where(watch =>
+            watch is { IsOfJob: true, Open.IsEmpty: false } && string.CompareOrdinal(watch.Key, after?.Value) > 0
+        );
         var next = left.OrderBy(watch => watch.Key, StringComparer.Ordinal).Take(AlertsShown.MaxShown + 1).ToList();
         var page = TakeWhileFits(next.Take(AlertsShown.MaxShown), watch => watch.Open.Sum(MessageSize.Of));
         return new BackupPage { Troubles = page, Next = page.Length < next.Count ? JobId.Of(page[^1].Key) : null };
     }
 
-    private static ImmutableArray<T> TakeWhileFits<T>(IEnumerable<T> jobs, Func<T, int> size) => MessageBudget.Take(jobs.Take(MaxJobs), size, MessageSize.BatchBytes);
+    private static ImmutableArray<T> TakeWhileFits<T>(IEnumerable<T> jobs, Func<T, int> size) =>
+        MessageBudget.Take(jobs.Take(MaxJobs), size, MessageSize.BatchBytes);
 }

@@ -2,7 +2,12 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>A bounded cache of the latest ended executions with all their attempts, which are complete only here until the history has recorded them. An execution with one attempt is recorded atomically, and is kept for a minute. One with several may be recorded in parts, and is kept until the history is confirmed to have all of it. Rebuilt during recovery from the snapshot and later events.</summary>
+/// <summary>
+/// A bounded cache of the latest ended executions with all their attempts, which are complete only here until the
+/// history has recorded them. An execution with one attempt is recorded atomically, and is kept for a minute. One with
+/// several may be recorded in parts, and is kept until the history is confirmed to have all of it. Rebuilt during
+/// recovery from the snapshot and later events.
+/// </summary>
 internal sealed class ClosedExecutions
 {
     public const int Max = 2000;
@@ -35,55 +40,90 @@ internal sealed class ClosedExecutions
     /// <param name="before">The job before the event.</param>
     public void Apply(JobState before, JobEvent e)
     {
-        if (e is JobEvent.CountersReset) Forget(before.Name);
-        if (e is JobEvent.MarkedSucceeded mark) Add(FromMark(mark, before), mark.At);
+        if (e is JobEvent.CountersReset)
+            Forget(before.Name);
+        if (e is JobEvent.MarkedSucceeded mark)
+            Add(FromMark(mark, before), mark.At);
         if (e is JobEvent.ExecutionEnded end && before.Find(end.Execution) is { } open)
             Add(NeedsNoCompletion(before, open) ? open : WithFinalResults(before, open, end), end.At);
     }
 
-    /// <summary>A mark is a rerun whose only attempt was skipped, so no count of successes or durations includes it.</summary>
+    /// <summary>
+    /// A mark is a rerun whose only attempt was skipped, so no count of successes or durations includes it.
+    /// </summary>
     public static OpenExecution FromMark(JobEvent.MarkedSucceeded mark, JobState job)
     {
         var result = new AttemptResult(Outcome.Skipped, null, mark.Reason, null, mark.At);
-        var attempt = new OpenAttempt(new AttemptId(mark.Execution, "", 1), default, mark.At, AttemptPhase.Ended, result) { PlannedAt = mark.At };
-        return new OpenExecution(mark.Execution, Trigger.Backfill, job.Revision, [attempt]) { By = mark.By, InPlaceOf = mark.InPlaceOf };
+        var attempt = new OpenAttempt(
+            new AttemptId(mark.Execution, "", 1),
+            default,
+            mark.At,
+            AttemptPhase.Ended,
+            result
+        )
+        {
+            PlannedAt = mark.At,
+        };
+        return new OpenExecution(mark.Execution, Trigger.Backfill, job.Revision, [attempt])
+        {
+            By = mark.By,
+            InPlaceOf = mark.InPlaceOf,
+        };
     }
 
     public void Add(OpenExecution ended, DateTimeOffset at)
     {
-        if (executions.TryAdd(ended.Id, new EndedExecution(ended, at))) oldest.Enqueue(ended.Id);
-        else executions[ended.Id] = new EndedExecution(ended, at);
-        if (ended.Attempts.Length > 1) unrecorded[ended.Id] = at + FirstCheckDelay;
+        if (executions.TryAdd(ended.Id, new EndedExecution(ended, at)))
+            oldest.Enqueue(ended.Id);
+        else
+            executions[ended.Id] = new EndedExecution(ended, at);
+        if (ended.Attempts.Length > 1)
+            unrecorded[ended.Id] = at + FirstCheckDelay;
         for (var left = oldest.Count; oldest.Count > Max; left--)
         {
             var id = oldest.Dequeue();
             // Evict fully recorded executions before unrecorded ones.
-            if (left > 0 && unrecorded.ContainsKey(id) && unrecorded.Count < Max) oldest.Enqueue(id);
-            else Remove(id);
+            if (left > 0 && unrecorded.ContainsKey(id) && unrecorded.Count < Max)
+                oldest.Enqueue(id);
+            else
+                Remove(id);
         }
     }
 
     public void Add(in SteadyEnd end)
     {
-        if (steady.Count == Max) steady.Dequeue();
+        if (steady.Count == Max)
+            steady.Dequeue();
         steady.Enqueue(end);
     }
 
-    public OpenExecution? Find(ExecutionId id, DateTimeOffset now) => executions.TryGetValue(id, out var closed) && IsKept(closed, now)
-        ? closed.Execution
-        : FindSteadyEnds(now, end => end.Job == id.Job && end.Attempt.Execution == id).FirstOrDefault()?.Execution;
+    public OpenExecution? Find(ExecutionId id, DateTimeOffset now) =>
+        executions.TryGetValue(id, out var closed) && IsKept(closed, now)
+            ? closed.Execution
+            : FindSteadyEnds(now, end => end.Job == id.Job && end.Attempt.Execution == id).FirstOrDefault()?.Execution;
 
     public IEnumerable<OpenExecution> ForJob(JobId job, DateTimeOffset now) =>
-        executions.Values.Where(c => c.Execution.Id.Job == job && IsKept(c, now)).Concat(FindSteadyEnds(now, end => end.Job == job)).Select(c => c.Execution);
+        executions
+            .Values.Where(c => c.Execution.Id.Job == job && IsKept(c, now))
+            .Concat(FindSteadyEnds(now, end => end.Job == job))
+            .Select(c => c.Execution);
 
-    public ImmutableArray<EndedExecution> Snapshot(DateTimeOffset now) => [.. FindSteadyEnds(now, _ => true), .. executions.Values.Where(c => IsKept(c, now))];
+    public ImmutableArray<EndedExecution> Snapshot(DateTimeOffset now) =>
+        [.. FindSteadyEnds(now, _ => true), .. executions.Values.Where(c => IsKept(c, now))];
 
     /// <summary>Returns the executions that are due for a history check.</summary>
     public IReadOnlyList<ExecutionId> TakeDueChecks(DateTimeOffset now)
     {
-        if (Next is not { } next || next > now) return [];
-        var due = unrecorded.Where(u => u.Value <= now).OrderBy(u => u.Value).Take(MaxChecksPerBatch).Select(u => u.Key).ToList();
-        foreach (var id in due) unrecorded[id] = now + RecheckInterval;
+        if (Next is not { } next || next > now)
+            return [];
+        var due = unrecorded
+            .Where(u => u.Value <= now)
+            .OrderBy(u => u.Value)
+            .Take(MaxChecksPerBatch)
+            .Select(u => u.Key)
+            .ToList();
+        foreach (var id in due)
+            unrecorded[id] = now + RecheckInterval;
         nextCheckAt = now + BatchInterval;
         return due;
     }
@@ -92,14 +132,18 @@ internal sealed class ClosedExecutions
     /// <returns>True if the execution is no longer tracked as unrecorded.</returns>
     public bool ConfirmRecorded(ExecutionId id, RecordedRange recorded, DateTimeOffset now)
     {
-        if (!unrecorded.ContainsKey(id) || !executions.TryGetValue(id, out var closed)) return false;
+        if (!unrecorded.ContainsKey(id) || !executions.TryGetValue(id, out var closed))
+            return false;
         var found = recorded.Executions.FirstOrDefault(e => e.Id == id);
         var isComplete = found is not null && closed.Execution.Attempts.All(a => found.Attempts.Any(r => r.Id == a.Id));
         return (isComplete || recorded.TrimmedThrough >= id.Due || now - closed.At > MaxWait) && unrecorded.Remove(id);
     }
 
     private IEnumerable<EndedExecution> FindSteadyEnds(DateTimeOffset now, Func<SteadyEnd, bool> wanted) =>
-        steady.Where(wanted).Select(end => new EndedExecution(end.ToExecution(), end.At)).Where(closed => IsKept(closed, now));
+        steady
+            .Where(wanted)
+            .Select(end => new EndedExecution(end.ToExecution(), end.At))
+            .Where(closed => IsKept(closed, now));
 
     private bool IsKept(EndedExecution closed, DateTimeOffset now) =>
         now - closed.At <= ExecutionFacts.RecordingGrace || unrecorded.ContainsKey(closed.Execution.Id);
@@ -107,7 +151,8 @@ internal sealed class ClosedExecutions
     // Executions that were deleted from the history must not reappear from this cache.
     private void Forget(JobId job)
     {
-        foreach (var id in executions.Keys.Where(id => id.Job == job).ToList()) Remove(id);
+        foreach (var id in executions.Keys.Where(id => id.Job == job).ToList())
+            Remove(id);
         steady = new Queue<SteadyEnd>(steady.Where(end => end.Job != job));
     }
 
@@ -121,18 +166,28 @@ internal sealed class ClosedExecutions
         open.Attempts is [{ Phase: AttemptPhase.Ended, Result: not null } only]
         && PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, only.StartAt) is null;
 
-    // Matches what the history receives: attempts with a result and, for a cancelled execution, also those that never started.
-    private static OpenExecution WithFinalResults(JobState job, OpenExecution open, JobEvent.ExecutionEnded end) => open with
-    {
-        Attempts =
-        [
-            .. open.Attempts.Where(a => a.Result is not null || end.Outcome == Outcome.Cancelled)
-                .Select(a => a with
-                {
-                    StartAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, a.StartAt) ?? a.StartAt,
-                    Phase = AttemptPhase.Ended,
-                    Result = a.Result ?? new AttemptResult(Outcome.Cancelled, null, end.Reason, null, end.At),
-                }),
-        ],
-    };
+    // Matches what the history receives: attempts with a result and, for a cancelled execution, also those that never
+    // started.
+    private static OpenExecution WithFinalResults(JobState job, OpenExecution open, JobEvent.ExecutionEnded end) =>
+        open with
+        {
+            Attempts =
+            [
+                .. open
+                    .Attempts.Where(a => a.Result is not null || end.Outcome == Outcome.Cancelled)
+                    .Select(a =>
+                        a with
+                        {
+                            StartAt = PendingPlacement.GetUnblockedTime(
+                                job.Definition,
+                                job.Last,
+                                asked: null,
+                                a.StartAt
+                            ) ?? a.StartAt,
+                            Phase = AttemptPhase.Ended,
+                            Result = a.Result ?? new AttemptResult(Outcome.Cancelled, null, end.Reason, null, end.At),
+                        }
+                    ),
+            ],
+        };
 }

@@ -17,7 +17,8 @@ internal sealed class DueQueue
         }
 
         // The job's older entries stay in the heap and are skipped when they reach the top.
-        if (wakes.TryGetValue(job, out var known) && known == at) return;
+        if (wakes.TryGetValue(job, out var known) && known == at)
+            return;
         wakes[job] = at;
         queue.Enqueue(job, at);
     }
@@ -29,7 +30,8 @@ internal sealed class DueQueue
         {
             while (queue.TryPeek(out var job, out var at))
             {
-                if (wakes.TryGetValue(job, out var current) && current == at) return at;
+                if (wakes.TryGetValue(job, out var current) && current == at)
+                    return at;
                 queue.Dequeue();
             }
 

@@ -1,6 +1,8 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>The side effects of a durable event: orders to executors, history records and updates for subscribers.</summary>
+/// <summary>
+/// The side effects of a durable event: orders to executors, history records and updates for subscribers.
+/// </summary>
 internal static class Effects
 {
     /// <param name="job">The job after the decision that produced the event.</param>
@@ -9,7 +11,8 @@ internal static class Effects
         switch (e)
         {
             case JobEvent.ExecutionPlanned x:
-                foreach (var attempt in x.Attempts) Arm(partition, job, x.Execution, x.Trigger, attempt);
+                foreach (var attempt in x.Attempts)
+                    Arm(partition, job, x.Execution, x.Trigger, attempt);
                 break;
             case JobEvent.AttemptPlanned x:
                 Arm(partition, job, x.Execution, TriggerOf(job, x.Execution), x.Attempt);
@@ -18,138 +21,261 @@ internal static class Effects
                 Arm(partition, job, x.From.Execution, TriggerOf(job, x.From.Execution), to);
                 break;
             case JobEvent.AttemptsRevoked x:
-                foreach (var id in x.Attempts) Disarm(partition, job, id);
+                foreach (var id in x.Attempts)
+                    Disarm(partition, job, id);
                 break;
             case JobEvent.ExecutionKilled x when job.Find(x.Execution) is { } open:
-                foreach (var attempt in open.Attempts) SendKillIfKilled(partition, open, attempt);
+                foreach (var attempt in open.Attempts)
+                    SendKillIfKilled(partition, open, attempt);
                 break;
         }
     }
 
     /// <summary>Arms an already planned attempt that its executor does not have.</summary>
     public static void ArmAgain(Partition partition, JobState job, OpenExecution open, OpenAttempt attempt) =>
-        Arm(partition, job, open.Id, open.Trigger, new PlannedAttempt(attempt.Id.Node, attempt.On, attempt.Id.Number, attempt.StartAt));
+        Arm(
+            partition,
+            job,
+            open.Id,
+            open.Trigger,
+            new PlannedAttempt(attempt.Id.Node, attempt.On, attempt.Id.Number, attempt.StartAt)
+        );
 
     /// <summary>Fast path for a steady job's attempt, which is neither requested manually nor delayed.</summary>
     public static void ArmFirst(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
-        partition.Nodes.QueueOrder(e.Attempts[0].On, new Order.Arm(BuildArmedAttempt(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null)));
+        partition.Nodes.QueueOrder(
+            e.Attempts[0].On,
+            new Order.Arm(BuildArmedAttempt(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null))
+        );
 
     /// <summary>Queues the history records that no executor is certain to deliver.</summary>
     /// <param name="job">The job before the event.</param>
     /// <param name="startedAt">The start of a lost attempt, which the journal does not hold.</param>
-    public static void QueueHistoryRecords(Partition partition, JobEvent e, JobState job, DateTimeOffset? startedAt = null)
+    public static void QueueHistoryRecords(
+        Partition partition,
+        JobEvent e,
+        JobState job,
+        DateTimeOffset? startedAt = null
+    )
     {
         switch (e)
         {
             case JobEvent.DueTimesSkipped x:
                 var definition = job.Definition;
-                partition.Outbox.Add(new SkipRecord(x.Job, x.After, x.Through, x.Reason, definition.Schedule.Text, definition.Schedule.TimeZone, x.At) { Keep = definition.History });
+                partition.Outbox.Add(
+                    new SkipRecord(
+                        x.Job,
+                        x.After,
+                        x.Through,
+                        x.Reason,
+                        definition.Schedule.Text,
+                        definition.Schedule.TimeZone,
+                        x.At
+                    )
+                    {
+                        Keep = definition.History,
+                    }
+                );
                 break;
             case JobEvent.JoinSkipped x when !x.IsExecution:
                 var after = job.Definition.Schedule;
-                partition.Outbox.Add(new SkipRecord(x.Job, x.Due.AddSeconds(-1), x.Due, x.Reason, after.Text, after.TimeZone, x.At) { Suffix = x.Suffix, Keep = job.Definition.History });
+                partition.Outbox.Add(
+                    new SkipRecord(x.Job, x.Due.AddSeconds(-1), x.Due, x.Reason, after.Text, after.TimeZone, x.At)
+                    {
+                        Suffix = x.Suffix,
+                        Keep = job.Definition.History,
+                    }
+                );
                 break;
             case JobEvent.JoinSkipped x:
                 var skipped = new AttemptResult(Outcome.Skipped, null, x.Reason, null, x.At);
                 // A rerun of the skipped execution inherits these.
-                var inputs = InputInheritance.SelectDeclared(job.Definition, job.DependentInbox.Find(x.Due, x.Suffix)?.Inputs);
-                partition.Outbox.Add(new AttemptRecord(new AttemptId(x.Execution, "", 1), Trigger.After, job.Revision, skipped, "", 0, job.Definition.History)
-                {
-                    Request = inputs is null ? null : new RunRequest(Forced: false, inputs.Masked()),
-                });
+                var inputs = InputInheritance.SelectDeclared(
+                    job.Definition,
+                    job.DependentInbox.Find(x.Due, x.Suffix)?.Inputs
+                );
+                partition.Outbox.Add(
+                    new AttemptRecord(
+                        new AttemptId(x.Execution, "", 1),
+                        Trigger.After,
+                        job.Revision,
+                        skipped,
+                        "",
+                        0,
+                        job.Definition.History
+                    )
+                    {
+                        Request = inputs is null ? null : new RunRequest(Forced: false, inputs.Masked()),
+                    }
+                );
                 break;
             case JobEvent.MarkedSucceeded x:
                 var mark = ClosedExecutions.FromMark(x, job);
                 var only = mark.Attempts[0];
-                partition.Outbox.Add(new AttemptRecord(only.Id, mark.Trigger, mark.Revision, only.Result!, "", 0, job.Definition.History)
-                {
-                    PlannedAt = x.At,
-                    Request = RunRequests.FromExecution(mark),
-                });
+                partition.Outbox.Add(
+                    new AttemptRecord(only.Id, mark.Trigger, mark.Revision, only.Result!, "", 0, job.Definition.History)
+                    {
+                        PlannedAt = x.At,
+                        Request = RunRequests.FromExecution(mark),
+                    }
+                );
                 break;
-            // An executor persists only the attempts that it started. Its record of any other is lost if its process ends.
+            // An executor persists only the attempts that it started. Its record of any other is lost if its process
+            // ends.
             case JobEvent.AttemptFinished { Result.StartedAt: null } x:
                 var open = job.Find(x.Attempt.Execution)!;
                 var result = x.Result with { StartedAt = startedAt };
-                partition.Outbox.Add(new AttemptRecord(x.Attempt, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
-                {
-                    PlannedAt = open.Find(x.Attempt)?.PlannedAt,
-                    Request = RunRequests.FromExecution(open),
-                });
+                partition.Outbox.Add(
+                    new AttemptRecord(x.Attempt, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
+                    {
+                        PlannedAt = open.Find(x.Attempt)?.PlannedAt,
+                        Request = RunRequests.FromExecution(open),
+                    }
+                );
                 break;
             case JobEvent.ExecutionEnded x:
-                if (x.Outcome == Outcome.Cancelled) RecordDisarmed(partition, x, job);
+                if (x.Outcome == Outcome.Cancelled)
+                    RecordDisarmed(partition, x, job);
                 break;
         }
 
         var newResults = e switch
         {
-            JobEvent.ExecutionEnded { Dependents.IsEmpty: false } or JobEvent.JoinSkipped { Dependents.IsEmpty: false } => 1,
+            JobEvent.ExecutionEnded { Dependents.IsEmpty: false }
+            or JobEvent.JoinSkipped { Dependents.IsEmpty: false } => 1,
             JobEvent.MarkedSucceeded { Dependents.IsEmpty: false } => 1,
             JobEvent.DueTimesSkipped x => x.NotifiedDueTimes.Length,
             _ => 0,
         };
         if (newResults > 0)
-            foreach (var end in job.ParentOutbox.GetEvictedBy(newResults)) RecordUndelivered(partition, e, end);
+            foreach (var end in job.ParentOutbox.GetEvictedBy(newResults))
+                RecordUndelivered(partition, e, end);
     }
 
-    public static Update? ToUpdate(JobEvent e) => e switch
-    {
-        JobEvent.Put x => new Update.JobChanged(x.At, x.Job, x.Revision, x.Revision == 1 || x.Restored ? JobChange.Created : JobChange.Updated),
-        JobEvent.Deleted x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Deleted),
-        JobEvent.Paused x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
-        JobEvent.CalendarsChanged x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
-        JobEvent.Resumed x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
-        JobEvent.AttemptFinished x => new Update.AttemptFinished(x.At, x.Attempt, x.Result.Outcome),
-        JobEvent.JoinSkipped x => new Update.DueTimesSkipped(x.At, x.Job, x.Due, x.Reason),
-        JobEvent.MarkedSucceeded x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
-        JobEvent.BackfillBegan x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
-        JobEvent.BackfillCancelled x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
-        JobEvent.CountersReset x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
-        JobEvent.DueTimesSkipped x => new Update.DueTimesSkipped(x.At, x.Job, x.Through, x.Reason),
-        _ => null,
-    };
+    public static Update? ToUpdate(JobEvent e) =>
+        e switch
+        {
+            JobEvent.Put x => new Update.JobChanged(
+                x.At,
+                x.Job,
+                x.Revision,
+                x.Revision == 1 || x.Restored ? JobChange.Created : JobChange.Updated
+            ),
+            JobEvent.Deleted x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Deleted),
+            JobEvent.Paused x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
+            JobEvent.CalendarsChanged x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
+            JobEvent.Resumed x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
+            JobEvent.AttemptFinished x => new Update.AttemptFinished(x.At, x.Attempt, x.Result.Outcome),
+            JobEvent.JoinSkipped x => new Update.DueTimesSkipped(x.At, x.Job, x.Due, x.Reason),
+            JobEvent.MarkedSucceeded x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
+            JobEvent.BackfillBegan x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
+            JobEvent.BackfillCancelled x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
+            JobEvent.CountersReset x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
+            JobEvent.DueTimesSkipped x => new Update.DueTimesSkipped(x.At, x.Job, x.Through, x.Reason),
+            _ => null,
+        };
 
     private static void RecordDisarmed(Partition partition, JobEvent.ExecutionEnded e, JobState job)
     {
-        if (job.Find(e.Execution) is not { } open) return;
+        if (job.Find(e.Execution) is not { } open)
+            return;
         foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Disarmed))
-            partition.Outbox.Add(new AttemptRecord(attempt.Id, open.Trigger, open.Revision, new AttemptResult(Outcome.Cancelled, null, e.Reason, null, e.At),
-                "", 0, job.Definition.History) { PlannedAt = attempt.PlannedAt, Request = RunRequests.FromExecution(open) });
+            partition.Outbox.Add(
+                new AttemptRecord(
+                    attempt.Id,
+                    open.Trigger,
+                    open.Revision,
+                    new AttemptResult(Outcome.Cancelled, null, e.Reason, null, e.At),
+                    "",
+                    0,
+                    job.Definition.History
+                )
+                {
+                    PlannedAt = attempt.PlannedAt,
+                    Request = RunRequests.FromExecution(open),
+                }
+            );
     }
 
     // The result is dropped before its dependent jobs received it, so the parent records the skip on their behalf.
     private static void RecordUndelivered(Partition partition, JobEvent e, UndeliveredEnd end)
     {
-        var reason = $"after: {new ExecutionId(e.Job, end.Due, end.Suffix)} ended, but this job could not be told of it, and {ParentOutbox.MaxUndelivered} later ends wait to be told";
+        var reason =
+            $"after: {new ExecutionId(e.Job, end.Due, end.Suffix)} ended, but this job could not be told of it, and {ParentOutbox.MaxUndelivered} later ends wait to be told";
         var schedule = new AfterSchedule([e.Job], AfterOn.Success, AfterJoin.All).Text;
         foreach (var dependent in end.Dependents)
-            partition.Outbox.Add(new SkipRecord(dependent, end.Due.AddSeconds(-1), end.Due, reason, schedule, null, e.At) { Suffix = end.Suffix });
+            partition.Outbox.Add(
+                new SkipRecord(dependent, end.Due.AddSeconds(-1), end.Due, reason, schedule, null, e.At)
+                {
+                    Suffix = end.Suffix,
+                }
+            );
     }
 
-    private static void Arm(Partition partition, JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned)
+    private static void Arm(
+        Partition partition,
+        JobState job,
+        ExecutionId execution,
+        Trigger trigger,
+        PlannedAttempt planned
+    )
     {
-        // The same decision may have withdrawn the attempt: a retry that found no node is recorded on the old node, which must not start it.
+        // The same decision may have withdrawn the attempt: a retry that found no node is recorded on the old node,
+        // which must not start it.
         var id = new AttemptId(execution, planned.Node, planned.Number);
-        if (job.Find(execution) is not { } open || open.Find(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On) return;
-        var turnAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, partition.Slots.GetLastRequestTime(id), planned.StartAt);
-        partition.Nodes.QueueOrder(planned.On, new Order.Arm(BuildArmedAttempt(job, execution, trigger, planned, armed.PlannedAt, open, turnAt)));
+        if (
+            job.Find(execution) is not { } open
+            || open.Find(id) is not { Phase: AttemptPhase.Armed } armed
+            || armed.On != planned.On
+        )
+            return;
+        var turnAt = PendingPlacement.GetUnblockedTime(
+            job.Definition,
+            job.Last,
+            partition.Slots.GetLastRequestTime(id),
+            planned.StartAt
+        );
+        partition.Nodes.QueueOrder(
+            planned.On,
+            new Order.Arm(BuildArmedAttempt(job, execution, trigger, planned, armed.PlannedAt, open, turnAt))
+        );
     }
 
     private static ArmedAttempt BuildArmedAttempt(
-        JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned, DateTimeOffset? plannedAt, OpenExecution? open, DateTimeOffset? turnAt)
+        JobState job,
+        ExecutionId execution,
+        Trigger trigger,
+        PlannedAttempt planned,
+        DateTimeOffset? plannedAt,
+        OpenExecution? open,
+        DateTimeOffset? turnAt
+    )
     {
         var id = new AttemptId(execution, planned.Node, planned.Number);
-var definition = job.Definition;
-        var work = open?.Overrides is { } overrides ? overrides.Apply(GetWorkToSend(definition)) : GetWorkToSend(definition);
-        return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, work, definition.Timeout, definition.KillGrace, definition.History)
+        var definition = job.Definition;
+        var work = open?.Overrides is { } overrides
+            ? overrides.Apply(GetWorkToSend(definition))
+            : GetWorkToSend(definition);
+        return new ArmedAttempt(
+            id,
+            planned.StartAt,
+            trigger,
+            job.Revision,
+            work,
+            definition.Timeout,
+            definition.KillGrace,
+            definition.History
+        )
         {
             Overlap = open is null ? definition.Overlap : OverlapRules.PolicyAtExecutor(definition, open),
             TurnAt = turnAt,
             Request = open is null ? null : RunRequests.FromExecution(open),
             Exclusive = definition.Overlap != OverlapPolicy.Allow,
             RetryPossible = definition.Retry.Attempts > id.Number,
-            StartBy = trigger == Trigger.Schedule && id.Number == 1 ? Misfires.LatestStart(definition, execution.Due, planned.StartAt) : null,
+            StartBy =
+                trigger == Trigger.Schedule && id.Number == 1
+                    ? Misfires.LatestStart(definition, execution.Due, planned.StartAt)
+                    : null,
             PlannedAt = plannedAt,
             CopyOutput = definition.CopyOutput,
             Labels = definition.Labels,
@@ -165,13 +291,17 @@ var definition = job.Definition;
     public static void SendKillIfKilled(Partition partition, OpenExecution open, OpenAttempt attempt)
     {
         if (open.KillReason is { } reason && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
-            partition.Nodes.QueueOrder(partition.Nodes.GetResponsibleProcess(attempt.On), new Order.Kill(attempt.Id, reason));
+            partition.Nodes.QueueOrder(
+                partition.Nodes.GetResponsibleProcess(attempt.On),
+                new Order.Kill(attempt.Id, reason)
+            );
     }
 
     private static void Disarm(Partition partition, JobState job, AttemptId id)
     {
         var attempt = job.Find(id.Execution)?.Find(id);
-        if (attempt is not { Phase: AttemptPhase.Revoking }) return;
+        if (attempt is not { Phase: AttemptPhase.Revoking })
+            return;
         partition.Revocations[id] = partition.NextRevocation();
         SendDisarm(partition, attempt);
     }

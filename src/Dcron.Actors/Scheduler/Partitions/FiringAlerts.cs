@@ -3,28 +3,42 @@ using Akka.Event;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>From the alerts feature to a partition, so that job views carry their alerts. The partition does not store it.</summary>
+/// <summary>
+/// From the alerts feature to a partition, so that job views carry their alerts. The partition does not store it.
+/// </summary>
 /// <param name="Changed">The jobs whose alerts changed. Null if any may have.</param>
 internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, IReadOnlyList<JobId>? Changed)
-    : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    : INoSerializationVerificationNeeded,
+        IDeadLetterSuppression
 {
     public static readonly FiringAlerts None = new(ImmutableDictionary<string, Watch>.Empty, []);
 
     public ImmutableArray<JobAlert> ForJob(JobState job) =>
-        Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch ? ToJobAlerts(watch, job.CreatedAt) : [];
+        Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch
+            ? ToJobAlerts(watch, job.CreatedAt)
+            : [];
 
     private static ImmutableArray<JobAlert> ToJobAlerts(Watch watch, DateTimeOffset since) =>
-    [
-        .. from alert in watch.Open
-           where alert.At >= since
-           select new JobAlert(alert.Kind.ToName(), alert.At, AlertWords.CurrentCause(alert)) { Reason = alert.Reason },
-    ];
+        [
+            .. from alert in watch.Open
+            where alert.At >= since
+            select new JobAlert(alert.Kind.ToName(), alert.At, AlertWords.CurrentCause(alert))
+            {
+                Reason = alert.Reason,
+            },
+        ];
 
     public void ApplyTo(Partition partition)
     {
         var before = partition.Alerts;
         partition.Alerts = this;
-        foreach (var name in Changed ?? Watches.Values.Concat(before.Watches.Values).Where(watch => watch.IsOfJob).Select(watch => JobId.Of(watch.Key)))
+        foreach (
+            var name in Changed
+                ?? Watches
+                    .Values.Concat(before.Watches.Values)
+                    .Where(watch => watch.IsOfJob)
+                    .Select(watch => JobId.Of(watch.Key))
+        )
             if (partition.Jobs.Find(name) is { Deleted: false } job && !ForJob(job).SequenceEqual(before.ForJob(job)))
                 partition.Feed.MarkChanged(name);
     }

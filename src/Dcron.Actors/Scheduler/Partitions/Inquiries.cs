@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Tracks the jobs that wait for a parent, and when to ask whether its result will still come. Can be rebuilt from the job states.</summary>
+/// <summary>
+/// Tracks the jobs that wait for a parent, and when to ask whether its result will still come. Can be rebuilt from the
+/// job states.
+/// </summary>
 internal sealed class Inquiries
 {
     // The other parents usually finish a moment later, which makes an inquiry unnecessary.
@@ -16,15 +19,18 @@ internal sealed class Inquiries
 
     public void Track(JobId id, JobState? job, DateTimeOffset now)
     {
-        if (job is null || !Joins.WaitsForParents(job)) waiting.Remove(id);
-        else if (waiting.Add(id) || Next is null) Next = Next is { } next && next < now + FirstInquiryDelay ? next : now + FirstInquiryDelay;
+        if (job is null || !Joins.WaitsForParents(job))
+            waiting.Remove(id);
+        else if (waiting.Add(id) || Next is null)
+            Next = Next is { } next && next < now + FirstInquiryDelay ? next : now + FirstInquiryDelay;
     }
 
     /// <summary>Returns the inquiries to send now.</summary>
     public List<UpstreamProbe> TakeDue(JobTable jobs, DateTimeOffset now)
     {
         var due = new List<UpstreamProbe>();
-        if (Next is not { } at || !now.HasReached(at, RepeatInterval)) return due;
+        if (Next is not { } at || !now.HasReached(at, RepeatInterval))
+            return due;
         if (now.HasReached(repeatAt, RepeatInterval))
         {
             asked.Clear();
@@ -32,8 +38,9 @@ internal sealed class Inquiries
         }
 
         foreach (var id in waiting)
-            foreach (var (parent, join) in Joins.GetAwaitedParents(jobs.Find(id)!))
-                if (asked.Add((id, parent, join.Due, join.Suffix))) due.Add(new UpstreamProbe(id, parent, join.Due, join.Suffix));
+        foreach (var (parent, join) in Joins.GetAwaitedParents(jobs.Find(id)!))
+            if (asked.Add((id, parent, join.Due, join.Suffix)))
+                due.Add(new UpstreamProbe(id, parent, join.Due, join.Suffix));
         Next = waiting.Count > 0 ? now + FirstInquiryDelay : null;
         return due;
     }

@@ -9,7 +9,10 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Scheduler to its partitions: a projection's forwarded <see cref="FollowJobs"/>.</summary>
 internal sealed record ProjectionSubscribed(IActorRef Projection, int Partitions, bool Reload, long Mark);
 
-/// <summary>Streams a partition's jobs to the projections of API nodes: first all jobs, then batches of changes. It works in small parts, so that it never delays due jobs, and costs nothing without subscribers.</summary>
+/// <summary>
+/// Streams a partition's jobs to the projections of API nodes: first all jobs, then batches of changes. It works in
+/// small parts, so that it never delays due jobs, and costs nothing without subscribers.
+/// </summary>
 internal sealed class JobFeed(int index)
 {
     public static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(500);
@@ -18,7 +21,10 @@ internal sealed class JobFeed(int index)
     /// <summary>Maximum number of jobs per message.</summary>
     public const int MaxJobs = 250;
 
-    /// <summary>Above this number of steady jobs, their runs are sent only on request, because building a view costs more than a run.</summary>
+    /// <summary>
+    /// Above this number of steady jobs, their runs are sent only on request, because building a view costs more than a
+    /// run.
+    /// </summary>
     public const int MaxSteady = 50;
 
     private readonly Dictionary<IActorRef, Listener> listeners = [];
@@ -33,23 +39,33 @@ internal sealed class JobFeed(int index)
 
     public void MarkChanged(JobId job)
     {
-        if (listeners.Count > 0) changed.Add(job);
+        if (listeners.Count > 0)
+            changed.Add(job);
     }
 
     /// <summary>Records a routine run of a steady job, unless such runs are withheld.</summary>
     public void MarkSteadyChanged(JobId job)
     {
-        if (withheld == 0) MarkChanged(job);
+        if (withheld == 0)
+            MarkChanged(job);
     }
 
-    /// <param name="jobs">The partition's own jobs. Needed because the scheduler sends the dependents of all jobs to every partition.</param>
-    public void MarkChangedDependents(JobTable jobs, ImmutableDictionary<JobId, ImmutableArray<JobId>> before, DependentsKnown known)
+    /// <param name="jobs">The partition's own jobs. Needed because the scheduler sends the dependents of all jobs to
+    /// every partition.</param>
+    public void MarkChangedDependents(
+        JobTable jobs,
+        ImmutableDictionary<JobId, ImmutableArray<JobId>> before,
+        DependentsKnown known
+    )
     {
-        if (listeners.Count == 0 || ReferenceEquals(before, known.Dependents)) return;
+        if (listeners.Count == 0 || ReferenceEquals(before, known.Dependents))
+            return;
         foreach (var job in (IEnumerable<JobId>?)known.Changed ?? before.Keys.Concat(known.Dependents.Keys))
         {
-            if (jobs.Find(job) is null) continue;
-            if (!before.GetValueOrDefault(job, []).SequenceEqual(known.Dependents.GetValueOrDefault(job, []))) changed.Add(job);
+            if (jobs.Find(job) is null)
+                continue;
+            if (!before.GetValueOrDefault(job, []).SequenceEqual(known.Dependents.GetValueOrDefault(job, [])))
+                changed.Add(job);
         }
     }
 
@@ -58,32 +74,44 @@ internal sealed class JobFeed(int index)
         if (request.Reload || !listeners.TryGetValue(request.Projection, out var listener))
             listeners[request.Projection] = listener = new Listener(request.Projection);
         listener.ExpiresAt = now + SubscriptionTimeout;
-listener.AwaitsReply = true;
-listener.Partitions = request.Partitions;
-        if (request.Mark > listener.Mark) {
-sendImmediately = true;
-hasNewMark = true;
-}
+        listener.AwaitsReply = true;
+        listener.Partitions = request.Partitions;
+        if (request.Mark > listener.Mark)
+        {
+            sendImmediately = true;
+            hasNewMark = true;
+        }
         listener.Mark = Math.Max(listener.Mark, request.Mark);
     }
 
-    /// <summary>Sends one part of the pending updates. Call it only when all of the partition's state is durable.</summary>
+    /// <summary>
+    /// Sends one part of the pending updates. Call it only when all of the partition's state is durable.
+    /// </summary>
     /// <returns>Whether more is ready to be sent at once.</returns>
     public bool SendUpdates(Partition partition, long term, DateTimeOffset now, IActorRef self)
     {
-        if (listeners.Count == 0) return false;
+        if (listeners.Count == 0)
+            return false;
         foreach (var (projection, listener) in listeners)
-            if (listener.ExpiresAt <= now) listeners.Remove(projection);
+            if (listener.ExpiresAt <= now)
+                listeners.Remove(projection);
         UpdateWithheld(partition.Jobs.Steady);
-        if (listeners.Count == 0) changed.Clear();
+        if (listeners.Count == 0)
+            changed.Clear();
 
-        var changes = changed.Count > 0 && (sendImmediately || now.HasReached(sentAt + BatchInterval, BatchInterval)) ? TakeChanged(partition, now) : Part.None;
-        if (changes != Part.None) sentAt = now;
+        var changes =
+            changed.Count > 0 && (sendImmediately || now.HasReached(sentAt + BatchInterval, BatchInterval))
+                ? TakeChanged(partition, now)
+                : Part.None;
+        if (changes != Part.None)
+            sentAt = now;
         sendImmediately = changes != Part.None && changed.Count > 0;
         foreach (var listener in listeners.Values)
         {
-            if (changes != Part.None || listener.AwaitsReply) Send(listener, changes);
-            if (!listener.HasAllJobs) Send(listener, TakeNextInitialPart(listener, partition, now));
+            if (changes != Part.None || listener.AwaitsReply)
+                Send(listener, changes);
+            if (!listener.HasAllJobs)
+                Send(listener, TakeNextInitialPart(listener, partition, now));
         }
 
         return sendImmediately || listeners.Values.Any(l => !l.HasAllJobs);
@@ -92,18 +120,33 @@ hasNewMark = true;
         {
             listener.AwaitsReply = false;
             var reachedMark = listener.HasAllJobs && changed.Count == 0 ? listener.Mark : 0;
-            var update = new JobsUpdate(term, index, listener.Partitions, ++listener.Number, part.Jobs, part.Gone) { Withheld = withheld };
-            update = update with { Left = part.Left, Unrecorded = part.Unrecorded, Whole = listener.HasAllJobs, Mark = reachedMark };
-            listener.Projection.Tell(listener.IsRemote && part.Bytes > MessageSize.MaxBytes ? AnswerLimit.Fit(update, partition.Log) : update, self);
+            var update = new JobsUpdate(term, index, listener.Partitions, ++listener.Number, part.Jobs, part.Gone)
+            {
+                Withheld = withheld,
+            };
+            update = update with
+            {
+                Left = part.Left,
+                Unrecorded = part.Unrecorded,
+                Whole = listener.HasAllJobs,
+                Mark = reachedMark,
+            };
+            listener.Projection.Tell(
+                listener.IsRemote && part.Bytes > MessageSize.MaxBytes
+                    ? AnswerLimit.Fit(update, partition.Log)
+                    : update,
+                self
+            );
         }
     }
 
     private void UpdateWithheld(IReadOnlyCollection<JobId> steady)
     {
         var areMany = steady.Count > MaxSteady;
-        if (withheld > 0 && (hasNewMark || !areMany)) changed.UnionWith(steady);
+        if (withheld > 0 && (hasNewMark || !areMany))
+            changed.UnionWith(steady);
         withheld = areMany ? steady.Count : 0;
-hasNewMark = false;
+        hasNewMark = false;
     }
 
     private Part TakeChanged(Partition partition, DateTimeOffset now)
@@ -111,7 +154,8 @@ hasNewMark = false;
         var part = new PartBuilder(partition, now, listeners.Values.Any(l => l.IsRemote));
         foreach (var job in changed)
         {
-            if (part.IsFull || !part.TryAdd(job)) break;
+            if (part.IsFull || !part.TryAdd(job))
+                break;
             // A HashSet allows removal during enumeration.
             changed.Remove(job);
         }
@@ -125,19 +169,27 @@ hasNewMark = false;
         var more = false;
         foreach (var job in partition.Jobs.ListAfter(listener.LastSentJob, MaxJobs))
         {
-            if (more = part.IsFull || !part.TryAdd(job.Name)) break;
+            if (more = part.IsFull || !part.TryAdd(job.Name))
+                break;
             listener.LastSentJob = job.Name;
         }
 
         listener.HasAllJobs = !more;
         // Those that do not fit follow as changes.
-        if (!more) changed.UnionWith(FindDeletedWithRemains(partition).Where(job => !part.TryAdd(job)));
+        if (!more)
+            changed.UnionWith(FindDeletedWithRemains(partition).Where(job => !part.TryAdd(job)));
         return part.Build();
     }
 
     private static IEnumerable<JobId> FindDeletedWithRemains(Partition partition) =>
-        partition.Jobs.Unsteady.Where(j => j is { Deleted: true, Open.IsEmpty: false }).Select(j => j.Name)
-            .Union(partition.Closed.Unrecorded.Select(id => id.Job).Where(job => partition.Jobs.Find(job) is not { Deleted: false }));
+        partition
+            .Jobs.Unsteady.Where(j => j is { Deleted: true, Open.IsEmpty: false })
+            .Select(j => j.Name)
+            .Union(
+                partition
+                    .Closed.Unrecorded.Select(id => id.Job)
+                    .Where(job => partition.Jobs.Find(job) is not { Deleted: false })
+            );
 
     private sealed class Listener(IActorRef projection)
     {
@@ -157,7 +209,11 @@ hasNewMark = false;
     }
 
     private sealed record Part(
-        ImmutableArray<JobView> Jobs, ImmutableArray<JobId> Gone, ImmutableArray<ExecutionView> Left, ImmutableArray<ExecutionId> Unrecorded)
+        ImmutableArray<JobView> Jobs,
+        ImmutableArray<JobId> Gone,
+        ImmutableArray<ExecutionView> Left,
+        ImmutableArray<ExecutionId> Unrecorded
+    )
     {
         public static readonly Part None = new([], [], [], []);
 
@@ -177,7 +233,15 @@ hasNewMark = false;
         public bool IsFull => jobs.Count >= MaxJobs;
 
         public Part Build() =>
-            new(jobs.DrainToImmutable(), gone.DrainToImmutable(), left.DrainToImmutable(), unrecorded.DrainToImmutable()) { Bytes = budget.Bytes };
+            new(
+                jobs.DrainToImmutable(),
+                gone.DrainToImmutable(),
+                left.DrainToImmutable(),
+                unrecorded.DrainToImmutable()
+            )
+            {
+                Bytes = budget.Bytes,
+            };
 
         /// <summary>Returns false if the job does not fit and belongs in the next part.</summary>
         public bool TryAdd(JobId job)
@@ -188,9 +252,12 @@ hasNewMark = false;
                 var state = partition.Jobs.Find(job);
                 var view = state is { Deleted: false } ? JobViews.ForJob(state, partition, now) : null;
                 var remains = state is { Deleted: true } ? JobViews.ForOpenExecutions(state, partition, now) : [];
-                if (isMeasured && !budget.TryAdd(SizeOf(job, view, remains))) return false;
-                if (view is null) gone.Add(job);
-                else jobs.Add(view);
+                if (isMeasured && !budget.TryAdd(SizeOf(job, view, remains)))
+                    return false;
+                if (view is null)
+                    gone.Add(job);
+                else
+                    jobs.Add(view);
                 left.AddRange(remains);
                 unrecorded.AddRange(allUnrecorded[job]);
             }
@@ -203,6 +270,8 @@ hasNewMark = false;
         }
 
         private int SizeOf(JobId job, JobView? view, ImmutableArray<ExecutionView> remains) =>
-            (view is null ? MessageSize.Of(job.Value) : MessageSize.Of(view)) + remains.Sum(MessageSize.Of) + allUnrecorded[job].Sum(MessageSize.Of);
+            (view is null ? MessageSize.Of(job.Value) : MessageSize.Of(view))
+            + remains.Sum(MessageSize.Of)
+            + allUnrecorded[job].Sum(MessageSize.Of);
     }
 }

@@ -14,7 +14,10 @@ internal sealed class JobTable
     /// <summary>The calendars that jobs are bound to when they are stored.</summary>
     public CalendarCatalogue Calendars { get; set; } = CalendarCatalogue.Empty;
 
-    /// <summary>Builds the state of every steady job. With thousands of them, <see cref="Unsteady"/> and <see cref="GetJobsOn"/> are far cheaper.</summary>
+    /// <summary>
+    /// Builds the state of every steady job. With thousands of them, <see cref="Unsteady"/> and <see cref="GetJobsOn"/>
+    /// are far cheaper.
+    /// </summary>
     public IEnumerable<JobState> All => jobs.Values.Select(GetCurrentState);
 
     /// <summary>Jobs that are not on the fast path, including all that are paused, deleted or revoking.</summary>
@@ -23,30 +26,52 @@ internal sealed class JobTable
     public IReadOnlyCollection<JobId> Steady => steady.Keys;
 
     /// <summary>Jobs with an unfinished attempt on the given process.</summary>
-    public IEnumerable<JobState> GetJobsOn(Incarnation on) => jobs.Values.Where(job => FindSteady(job.Name)?.HasAttemptsOn(on) ?? HasUnfinishedAttemptOn(job, on)).Select(GetCurrentState);
+    public IEnumerable<JobState> GetJobsOn(Incarnation on) =>
+        jobs
+            .Values.Where(job => FindSteady(job.Name)?.HasAttemptsOn(on) ?? HasUnfinishedAttemptOn(job, on))
+            .Select(GetCurrentState);
 
-    /// <summary>Jobs with open executions. Omits steady jobs with nothing due by the instant, because building their state is expensive.</summary>
+    /// <summary>
+    /// Jobs with open executions. Omits steady jobs with nothing due by the instant, because building their state is
+    /// expensive.
+    /// </summary>
     public IEnumerable<JobState> OpenSince(DateTimeOffset instant) =>
-        jobs.Values.Where(job => !job.Open.IsEmpty).Concat(steady.Values.Where(job => job.WasDueBy(instant)).Select(job => job.State));
+        jobs
+            .Values.Where(job => !job.Open.IsEmpty)
+            .Concat(steady.Values.Where(job => job.WasDueBy(instant)).Select(job => job.State));
 
-    /// <summary>All jobs, except steady ones that are armed only within the period, because building their state is expensive.</summary>
+    /// <summary>
+    /// All jobs, except steady ones that are armed only within the period, because building their state is expensive.
+    /// </summary>
     public IEnumerable<JobState> GetPossiblyLate(DateTimeOffset from, DateTimeOffset through) =>
-        Unsteady.Concat(steady.Values.Where(job => !job.IsArmedWithin(from, through) || job.InitialState.Definition.Crontab is not null).Select(job => job.State));
+        Unsteady.Concat(
+            steady
+                .Values.Where(job =>
+                    !job.IsArmedWithin(from, through) || job.InitialState.Definition.Crontab is not null
+                )
+                .Select(job => job.State)
+        );
 
     /// <summary>The process of each attempt that is open.</summary>
     public IEnumerable<(JobId Job, Incarnation On)> Placements =>
-        jobs.Values.Where(job => !job.Open.IsEmpty).SelectMany(job => job.Open.SelectMany(open => open.Attempts), (job, attempt) => (job.Name, attempt.On))
+        jobs
+            .Values.Where(job => !job.Open.IsEmpty)
+            .SelectMany(job => job.Open.SelectMany(open => open.Attempts), (job, attempt) => (job.Name, attempt.On))
             .Concat(steady.SelectMany(job => job.Value.Processes, (job, on) => (job.Key, on)));
 
     public JobState? Find(JobId id) => FindSteady(id)?.State ?? jobs.GetValueOrDefault(id);
 
     public SteadyJob? FindSteady(JobId id) => steady.TryGetValue(id, out var job) ? job : null;
 
-    /// <summary>Moves the job to the fast path, where it stays until the rules change it. Null if it does not qualify.</summary>
+    /// <summary>
+    /// Moves the job to the fast path, where it stays until the rules change it. Null if it does not qualify.
+    /// </summary>
     public SteadyJob? MakeSteady(JobId id, PlanningContext context)
     {
-        if (FindSteady(id) is { } known) return known;
-        if (!jobs.TryGetValue(id, out var job) || SteadyJob.TryCreate(job, context) is not { } made) return null;
+        if (FindSteady(id) is { } known)
+            return known;
+        if (!jobs.TryGetValue(id, out var job) || SteadyJob.TryCreate(job, context) is not { } made)
+            return null;
         jobs[id] = made.InitialState;
         return steady[id] = made;
     }
@@ -54,34 +79,41 @@ internal sealed class JobTable
     /// <summary>Call it after a change of the planning context that the fast path would not detect.</summary>
     public void LeaveFastPath(JobId id)
     {
-        if (steady.Remove(id, out var job)) jobs[id] = job.State;
+        if (steady.Remove(id, out var job))
+            jobs[id] = job.State;
     }
 
     public void Set(JobId id, JobState? state)
     {
         state = state?.BindCalendars(Calendars);
-        if (FindSteady(id)?.IsCurrentState(state) == true) return;
+        if (FindSteady(id)?.IsCurrentState(state) == true)
+            return;
         steady.Remove(id);
         if (state is null)
         {
-            if (jobs.Remove(id)) ordered = null;
+            if (jobs.Remove(id))
+                ordered = null;
             return;
         }
 
-        if (!jobs.ContainsKey(id)) ordered = null;
+        if (!jobs.ContainsKey(id))
+            ordered = null;
         jobs[id] = state;
     }
 
     /// <summary>Binds all jobs to the current calendars without any decision. For recovery only.</summary>
     public void BindAll()
     {
-        foreach (var job in jobs.Values.ToList()) jobs[job.Name] = job.BindCalendars(Calendars);
+        foreach (var job in jobs.Values.ToList())
+            jobs[job.Name] = job.BindCalendars(Calendars);
     }
 
     /// <summary>For recovery, where events are applied one by one.</summary>
     public void Apply(JobEvent e) => Set(e.Job, JobState.Apply(Find(e.Job), e));
 
-    /// <summary>Returns a page sorted by name, with one job beyond <paramref name="limit"/> if there are more.</summary>
+    /// <summary>
+    /// Returns a page sorted by name, with one job beyond <paramref name="limit"/> if there are more.
+    /// </summary>
     public IEnumerable<JobState> ListAfter(JobId? after, int limit)
     {
         ordered ??= [.. jobs.Keys.Order()];
@@ -104,8 +136,9 @@ internal sealed class JobTable
     public static bool HasUnfinishedAttemptOn(JobState job, Incarnation on)
     {
         foreach (var open in job.Open)
-            foreach (var attempt in open.Attempts)
-                if (attempt.On == on && !attempt.IsFinished) return true;
+        foreach (var attempt in open.Attempts)
+            if (attempt.On == on && !attempt.IsFinished)
+                return true;
         return false;
     }
 }

@@ -8,7 +8,8 @@ internal static class JobViews
     private const int MaxNextDueTimes = 5;
     private const int MaxWaitingJoins = 10;
 
-    // Larger overrides are omitted from job views, because a thousand open runs with large overrides would not fit in a message. A query for the execution itself includes them.
+    // Larger overrides are omitted from job views, because a thousand open runs with large overrides would not fit in a
+    // message. A query for the execution itself includes them.
     private const int MaxOverrideBytes = 1000;
 
     public static JobView ForJob(JobState job, Partition partition, DateTimeOffset now)
@@ -16,9 +17,19 @@ internal static class JobViews
         var fault = partition.Quarantine.FaultOf(job.Name);
         // Start from the clock rather than the cursor: to a user, an armed due time is still upcoming.
         var after = job.CooldownUntil is { } until && until > now ? until.AddTicks(-1) : now;
-        var (next, excluded) = job.Pause is null && fault is null ? DueTimes.Upcoming(job.Definition, after, MaxNextDueTimes) : ([], []);
+        var (next, excluded) =
+            job.Pause is null && fault is null ? DueTimes.Upcoming(job.Definition, after, MaxNextDueTimes) : ([], []);
         return new JobView(
-            job.Definition, job.Revision, job.CreatedAt, job.UpdatedAt, job.Pause, job.Cursor, next, ForOpenExecutions(job, partition, now), job.Last)
+            job.Definition,
+            job.Revision,
+            job.CreatedAt,
+            job.UpdatedAt,
+            job.Pause,
+            job.Cursor,
+            next,
+            ForOpenExecutions(job, partition, now),
+            job.Last
+        )
         {
             Counters = job.Counters,
             Recent = job.Recent,
@@ -34,20 +45,50 @@ internal static class JobViews
         };
     }
 
-    public static ImmutableArray<ExecutionView> ForOpenExecutions(JobState job, Partition partition, DateTimeOffset now) => ImmutableArray.CreateRange(
-        job.Open, static (open, of) => OmitLargeOverrides(ForExecution(of.job, open, of.partition, of.now)), (job, partition, now));
+    public static ImmutableArray<ExecutionView> ForOpenExecutions(
+        JobState job,
+        Partition partition,
+        DateTimeOffset now
+    ) =>
+        ImmutableArray.CreateRange(
+            job.Open,
+            static (open, of) => OmitLargeOverrides(ForExecution(of.job, open, of.partition, of.now)),
+            (job, partition, now)
+        );
 
     /// <summary>Builds the view of an execution whose attempts all have a result.</summary>
     public static ExecutionView ForEndedExecution(OpenExecution ended)
     {
-        var view = CreateExecutionView(ended, ImmutableArray.CreateRange(
-            ended.Attempts, a => new AttemptView(a.Id, AttemptState.Ended, a.StartAt, a.Result!.StartedAt, a.Result) { PlannedAt = a.PlannedAt }));
+        var view = CreateExecutionView(
+            ended,
+            ImmutableArray.CreateRange(ended.Attempts, a => new AttemptView(
+                a.Id,
+                AttemptState.Ended,
+                a.StartAt,
+                a.Result!.StartedAt,
+                a.Result
+            )
+            {
+                PlannedAt = a.PlannedAt,
+            })
+        );
         return OmitLargeOverrides(view with { Request = RunRequests.FromExecution(ended) ?? RunRequest.None });
     }
 
-    public static ExecutionView ForExecution(JobState job, OpenExecution open, Partition partition, DateTimeOffset now) =>
-        CreateExecutionView(open, ImmutableArray.CreateRange(
-            open.Attempts, static (attempt, of) => ForAttempt(of.job, of.open, attempt, of.partition, of.now), (job, open, partition, now)));
+    public static ExecutionView ForExecution(
+        JobState job,
+        OpenExecution open,
+        Partition partition,
+        DateTimeOffset now
+    ) =>
+        CreateExecutionView(
+            open,
+            ImmutableArray.CreateRange(
+                open.Attempts,
+                static (attempt, of) => ForAttempt(of.job, of.open, attempt, of.partition, of.now),
+                (job, open, partition, now)
+            )
+        );
 
     private static ExecutionView CreateExecutionView(OpenExecution open, ImmutableArray<AttemptView> attempts) =>
         new(open.Id, open.Trigger, open.Revision, attempts)
@@ -58,20 +99,37 @@ internal static class JobViews
         };
 
     private static ImmutableArray<WaitingJoin> GetWaitingJoins(JobState job) =>
-        [.. job.DependentInbox.Joins.Where(j => !j.Settled).TakeLast(MaxWaitingJoins).Select(j => new WaitingJoin(j.Due, j.Suffix, j.Ends, Joins.GetMissingParents(job, j)))];
+        [
+            .. job
+                .DependentInbox.Joins.Where(j => !j.Settled)
+                .TakeLast(MaxWaitingJoins)
+                .Select(j => new WaitingJoin(j.Due, j.Suffix, j.Ends, Joins.GetMissingParents(job, j))),
+        ];
 
     private static ExecutionView OmitLargeOverrides(ExecutionView open) =>
         !open.Request.Overrides.IsEmpty && MessageSize.Of(open.Request.Overrides) > MaxOverrideBytes
-            ? open with { Request = open.Request with { Overrides = RunOverrides.Omitted } }
+            ? open with
+            {
+                Request = open.Request with { Overrides = RunOverrides.Omitted },
+            }
             : open;
 
     private const string UnreportedReason = "its node is not connected, and reports the result when it returns";
 
-    private const string InDoubtReason = "its node is down and the attempt may or may not have started: waiting for the node to return and report";
+    private const string InDoubtReason =
+        "its node is down and the attempt may or may not have started: waiting for the node to return and report";
 
-    public static AttemptView ForAttempt(JobState job, OpenExecution open, OpenAttempt attempt, Partition partition, DateTimeOffset now)
+    public static AttemptView ForAttempt(
+        JobState job,
+        OpenExecution open,
+        OpenAttempt attempt,
+        Partition partition,
+        DateTimeOffset now
+    )
     {
-        DateTimeOffset? started = partition.Started.TryGetValue(attempt.Id, out var at) ? at : attempt.Result?.StartedAt;
+        DateTimeOffset? started = partition.Started.TryGetValue(attempt.Id, out var at)
+            ? at
+            : attempt.Result?.StartedAt;
         var waits = started is null ? OverlapRules.WhyWaiting(job, open, attempt, now) : null;
         var state = attempt.Phase switch
         {
@@ -83,7 +141,9 @@ internal static class JobViews
             AttemptPhase.Disarmed or AttemptPhase.Ended => AttemptState.Ended,
             _ => throw new InvalidOperationException($"Unknown attempt phase {attempt.Phase}."),
         };
-        var awaited = attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking ? partition.AwaitedUntil(attempt.On) : null;
+        var awaited = attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking
+            ? partition.AwaitedUntil(attempt.On)
+            : null;
         return new AttemptView(attempt.Id, state, attempt.StartAt, started, attempt.Result)
         {
             Reason = GetReason(),
@@ -93,11 +153,20 @@ internal static class JobViews
 
         string GetReason()
         {
-            if (awaited is { } until) return $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Text(until)}";
-            if (waits is not null) return waits;
-            if (attempt.Phase == AttemptPhase.Unplaced) return PendingPlacement.WhyUnplaced(job, partition.CreateContext(now), open, attempt);
-            if (attempt.Phase == AttemptPhase.Armed && started is null && partition.UncertainNodes.IsAwaited(attempt.On)) return InDoubtReason;
-            if (job.Definition.IsLocal && !attempt.IsFinished && !partition.Crontabs.HasDeclared(attempt.Id.Node)) return UnreportedReason;
+            if (awaited is { } until)
+                return $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Text(until)}";
+            if (waits is not null)
+                return waits;
+            if (attempt.Phase == AttemptPhase.Unplaced)
+                return PendingPlacement.WhyUnplaced(job, partition.CreateContext(now), open, attempt);
+            if (
+                attempt.Phase == AttemptPhase.Armed
+                && started is null
+                && partition.UncertainNodes.IsAwaited(attempt.On)
+            )
+                return InDoubtReason;
+            if (job.Definition.IsLocal && !attempt.IsFinished && !partition.Crontabs.HasDeclared(attempt.Id.Node))
+                return UnreportedReason;
             return "";
         }
     }

@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Finds the jobs on a node during one round. When many nodes change at once, as in a failover, it builds an index instead of scanning all jobs for each node. A permanent index would slow down every run.</summary>
+/// <summary>
+/// Finds the jobs on a node during one round. When many nodes change at once, as in a failover, it builds an index
+/// instead of scanning all jobs for each node. A permanent index would slow down every run.
+/// </summary>
 internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
 {
     /// <summary>Building the index costs about this many scans.</summary>
@@ -9,14 +12,18 @@ internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
     private Dictionary<Incarnation, HashSet<JobId>>? index;
     private int lookups;
 
-    /// <summary>Jobs with an unfinished attempt on the process. Call it before this round's orders for that process are dropped.</summary>
+    /// <summary>
+    /// Jobs with an unfinished attempt on the process. Call it before this round's orders for that process are dropped.
+    /// </summary>
     public List<JobState> GetJobsOn(Incarnation on)
     {
-        if (++lookups <= ScansBeforeIndexing) return [.. jobs.GetJobsOn(on)];
+        if (++lookups <= ScansBeforeIndexing)
+            return [.. jobs.GetJobsOn(on)];
         if (index is null)
         {
             index = [];
-            foreach (var (job, process) in jobs.Placements) GetOrAddEntry(process).Add(job);
+            foreach (var (job, process) in jobs.Placements)
+                GetOrAddEntry(process).Add(job);
         }
 
         var found = GetOrAddEntry(on);
@@ -24,5 +31,6 @@ internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
         return [.. found.Select(jobs.Find).OfType<JobState>().Where(job => JobTable.HasUnfinishedAttemptOn(job, on))];
     }
 
-    private HashSet<JobId> GetOrAddEntry(Incarnation process) => index!.TryGetValue(process, out var known) ? known : index[process] = [];
+    private HashSet<JobId> GetOrAddEntry(Incarnation process) =>
+        index!.TryGetValue(process, out var known) ? known : index[process] = [];
 }

@@ -2,7 +2,9 @@ using Akka.Actor;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Partition to the alerts actor: jobs whose durable events need an alert evaluation. Successes are not reported.</summary>
+/// <summary>
+/// Partition to the alerts actor: jobs whose durable events need an alert evaluation. Successes are not reported.
+/// </summary>
 internal sealed record JobsToEvaluate(List<(JobId Job, RunFailure? Setback)> Jobs) : INoSerializationVerificationNeeded
 {
     /// <summary>Null if no job needs an evaluation.</summary>
@@ -12,18 +14,20 @@ internal sealed record JobsToEvaluate(List<(JobId Job, RunFailure? Setback)> Job
         for (var i = 0; i < events.Count; i++)
         {
             var setback = RunFailure.FromEvent(events[i]);
-            if (setback is not null || NeedsEvaluation(events[i])) (result ??= new JobsToEvaluate([])).Jobs.Add((events[i].Job, setback));
+            if (setback is not null || NeedsEvaluation(events[i]))
+                (result ??= new JobsToEvaluate([])).Jobs.Add((events[i].Job, setback));
         }
 
         return result;
     }
 
-    private static bool NeedsEvaluation(JobEvent e) => e switch
-    {
-        JobEvent.Put put => put.Definition.Expect != Expectations.None || put.Restored,
-        JobEvent.Paused paused => paused.By is Pause.ByFailureGuard or Pause.ByRunawayGuard,
-        JobEvent.ExecutionEnded ended => OverlapStreak.IsOverlapResult(ended.Outcome, ended.Reason),
-        JobEvent.JoinSkipped skipped => OverlapStreak.IsOverlapResult(Outcome.Skipped, skipped.Reason),
-        _ => false,
-    };
+    private static bool NeedsEvaluation(JobEvent e) =>
+        e switch
+        {
+            JobEvent.Put put => put.Definition.Expect != Expectations.None || put.Restored,
+            JobEvent.Paused paused => paused.By is Pause.ByFailureGuard or Pause.ByRunawayGuard,
+            JobEvent.ExecutionEnded ended => OverlapStreak.IsOverlapResult(ended.Outcome, ended.Reason),
+            JobEvent.JoinSkipped skipped => OverlapStreak.IsOverlapResult(Outcome.Skipped, skipped.Reason),
+            _ => false,
+        };
 }

@@ -1,6 +1,10 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Records which executors were available to a partition, for later queries. A change does not trigger a journal write, but is saved with the next events, since earlier decisions did not depend on it. A successor observes any lost change again.</summary>
+/// <summary>
+/// Records which executors were available to a partition, for later queries. A change does not trigger a journal write,
+/// but is saved with the next events, since earlier decisions did not depend on it. A successor observes any lost
+/// change again.
+/// </summary>
 internal sealed class NodeRoster
 {
     private readonly Dictionary<string, RosterChange> last = new(StringComparer.Ordinal);
@@ -18,18 +22,25 @@ internal sealed class NodeRoster
     /// <summary>Replays a journal entry.</summary>
     public void Recover(ImmutableArray<RosterChange> changes)
     {
-        if (!changes.IsEmpty) Saved = Saved.Add(changes);
+        if (!changes.IsEmpty)
+            Saved = Saved.Add(changes);
     }
 
     /// <summary>Records a new term, after which all earlier standings are unknown.</summary>
     public void BeginTerm(DateTimeOffset at)
     {
-        if (!Saved.Changes.IsEmpty) unsaved.Add(RosterChange.ForFailover(at));
+        if (!Saved.Changes.IsEmpty)
+            unsaved.Add(RosterChange.ForFailover(at));
     }
 
     public void Record(RosterChange change)
     {
-        if (last.TryGetValue(change.Node, out var known) && known.Standing == change.Standing && known.Tags.SequenceEqual(change.Tags)) return;
+        if (
+            last.TryGetValue(change.Node, out var known)
+            && known.Standing == change.Standing
+            && known.Tags.SequenceEqual(change.Tags)
+        )
+            return;
         last[change.Node] = change;
         unsaved.Add(change);
     }
@@ -37,7 +48,8 @@ internal sealed class NodeRoster
     /// <summary>Returns the changes for the next journal entry.</summary>
     public ImmutableArray<RosterChange> TakeUnsaved()
     {
-        if (unsaved.Count == 0) return [];
+        if (unsaved.Count == 0)
+            return [];
         ImmutableArray<RosterChange> taken = [.. unsaved];
         unsaved.Clear();
         Saved = Saved.Add(taken);

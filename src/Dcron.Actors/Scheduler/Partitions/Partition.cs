@@ -8,13 +8,21 @@ using Dcron.Actors.Settings;
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>The state of a partition. Only <see cref="PartitionRound"/> and recovery change it.</summary>
-internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int index = 0, PartitionOptions? options = null)
+internal sealed class Partition(
+    DcronSettings settings,
+    ILoggingAdapter log,
+    int index = 0,
+    PartitionOptions? options = null
+)
 {
     private long lastRevocation;
 
     public int Index { get; } = index;
 
-    /// <summary>Sequence number of its first journal entry in this term. Identifies messages meant for an earlier start, which are ignored.</summary>
+    /// <summary>
+    /// Sequence number of its first journal entry in this term. Identifies messages meant for an earlier start, which
+    /// are ignored.
+    /// </summary>
     public long StartSequenceNr { get; set; }
 
     public DcronSettings Settings { get; } = settings;
@@ -38,7 +46,10 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     /// <summary>Start times of the attempts reported as running. Not durable, because ledgers restore it.</summary>
     public Dictionary<AttemptId, DateTimeOffset> Started { get; } = [];
 
-    /// <summary>Records that the history still needs: attempts that ended without a known start, and skipped due times. They are derived from events and kept in snapshots. Resending them after a recovery is harmless.</summary>
+    /// <summary>
+    /// Records that the history still needs: attempts that ended without a known start, and skipped due times. They are
+    /// derived from events and kept in snapshots. Resending them after a recovery is harmless.
+    /// </summary>
     public HistoryOutbox Outbox { get; } = new();
 
     public ClosedExecutions Closed { get; } = new();
@@ -48,7 +59,9 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     /// <summary>Results that still need an external notification.</summary>
     public PendingNotifications Notifications { get; } = new();
 
-    /// <summary>The latest revocation number of each attempt being revoked, to recognize answers to earlier revocations.</summary>
+    /// <summary>
+    /// The latest revocation number of each attempt being revoked, to recognize answers to earlier revocations.
+    /// </summary>
     public Dictionary<AttemptId, long> Revocations { get; } = [];
 
     /// <summary>When this scheduler took over.</summary>
@@ -81,7 +94,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public Inquiries Inquiries { get; } = new();
 
     /// <summary>The dependents of each job in the whole cluster.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; set; } =
+        ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     /// <summary>The parents of each dependent job of this partition.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents =>
@@ -120,7 +134,10 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
         return new PlanningContext(now, armAhead, Settings.NoNodeGrace, Nodes.Eligible)
         {
             ActiveSince = ActiveSince,
-            AwaitsNodes = Settings.AcceptsLinks && Nodes.AwaitedCount != 0 && !now.HasReached(ActiveSince + LedgerTimeout, LedgerTimeout),
+            AwaitsNodes =
+                Settings.AcceptsLinks
+                && Nodes.AwaitedCount != 0
+                && !now.HasReached(ActiveSince + LedgerTimeout, LedgerTimeout),
             HasStarted = HasStarted,
             Stopped = Stopped.GetStoppedAt(now),
             Calendars = Jobs.Calendars,
@@ -150,24 +167,40 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     /// <summary>The nodes that may still start what a pause, an edit or a delete has stopped.</summary>
     public IEnumerable<string> GetUnconfirmedNodes(JobState? job)
     {
-        if (Crontabs.UnconfirmedPause(job) is { } node) return [node];
-        if (job is not { IsRevoking: true }) return [];
-        return job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Revoking).Select(attempt => attempt.Id.Node);
+        if (Crontabs.UnconfirmedPause(job) is { } node)
+            return [node];
+        if (job is not { IsRevoking: true })
+            return [];
+        return job
+            .Open.SelectMany(open => open.Attempts)
+            .Where(attempt => attempt.Phase == AttemptPhase.Revoking)
+            .Select(attempt => attempt.Id.Node);
     }
 
     public long NextRevocation() => ++lastRevocation;
 
     public bool HasStarted(AttemptId id) => Started.ContainsKey(id);
 
-    /// <summary>Until when a departed process's attempts stay open for a successor to adopt. Null if they are not awaited.</summary>
-    public DateTimeOffset? AwaitedUntil(Incarnation on) => UncertainNodes.GetDeadline(on) is { } until && ReturnGraces.GetGrace(on) > TimeSpan.Zero ? until : null;
+    /// <summary>
+    /// Until when a departed process's attempts stay open for a successor to adopt. Null if they are not awaited.
+    /// </summary>
+    public DateTimeOffset? AwaitedUntil(Incarnation on) =>
+        UncertainNodes.GetDeadline(on) is { } until && ReturnGraces.GetGrace(on) > TimeSpan.Zero ? until : null;
 
-    /// <summary>Builds the journal entry for the events, including the state that must be durable no later than they are.</summary>
+    /// <summary>
+    /// Builds the journal entry for the events, including the state that must be durable no later than they are.
+    /// </summary>
     public PartitionEvents NewEntry(ImmutableArray<JobEvent> events) =>
-        new(events) { Roster = Roster.TakeUnsaved(), Adopting = ReturnGraces.TakeUnsaved(), NeedsNotification = Settings.HasNotifier };
+        new(events)
+        {
+            Roster = Roster.TakeUnsaved(),
+            Adopting = ReturnGraces.TakeUnsaved(),
+            NeedsNotification = Settings.HasNotifier,
+        };
 
     /// <summary>Replays one journal entry, and queues the records that the history may have missed.</summary>
-    /// <param name="followsGap">True if earlier entries are missing. Events that depend on them are skipped, so that recovery can continue.</param>
+    /// <param name="followsGap">True if earlier entries are missing. Events that depend on them are skipped, so that
+    /// recovery can continue.</param>
     public void Recover(PartitionEvents entry, bool followsGap = false)
     {
         Roster.Recover(entry.Roster);
@@ -184,13 +217,19 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
             {
                 Log.Warning(
                     "Job {0}: ignoring {1} of {2:u} because earlier journal entries are missing, for example after a restore while nodes were running. {3}",
-                    e.Job, e.GetType().Name, e.At, misfit.Message);
+                    e.Job,
+                    e.GetType().Name,
+                    e.At,
+                    misfit.Message
+                );
                 continue;
             }
 
-            if (before is not null) Closed.Apply(before, e);
+            if (before is not null)
+                Closed.Apply(before, e);
             Deleted.Apply(before, e);
-            if (before is not null) Effects.QueueHistoryRecords(this, e, before);
+            if (before is not null)
+                Effects.QueueHistoryRecords(this, e, before);
         }
     }
 
@@ -202,12 +241,18 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public void Recover(PartitionSnapshot snapshot)
     {
-        if (snapshot.Calendars is { } calendars) Jobs.Calendars = calendars.ApplyTo(CalendarCatalogue.Empty);
-        foreach (var job in snapshot.Jobs) Jobs.Set(job.Name, job);
-        foreach (var attempt in snapshot.UnrecordedAttempts) Outbox.Add(attempt);
-        foreach (var skip in snapshot.UnrecordedSkips) Outbox.Add(skip);
-        foreach (var job in snapshot.Deleted) Deleted.Add(job);
-        foreach (var ended in snapshot.Ended) Closed.Add(ended.Execution, ended.At);
+        if (snapshot.Calendars is { } calendars)
+            Jobs.Calendars = calendars.ApplyTo(CalendarCatalogue.Empty);
+        foreach (var job in snapshot.Jobs)
+            Jobs.Set(job.Name, job);
+        foreach (var attempt in snapshot.UnrecordedAttempts)
+            Outbox.Add(attempt);
+        foreach (var skip in snapshot.UnrecordedSkips)
+            Outbox.Add(skip);
+        foreach (var job in snapshot.Deleted)
+            Deleted.Add(job);
+        foreach (var ended in snapshot.Ended)
+            Closed.Add(ended.Execution, ended.At);
         PauseRules = snapshot.PauseRules;
         Roster.Recover(snapshot.Roster);
         ReturnGraces.Recover(snapshot.Adopting);
@@ -233,9 +278,16 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     /// <summary>The partition's next due time. Null if nothing is due within a minute.</summary>
     public ExpectedDue? GetNextExpectedDue(DateTimeOffset now)
     {
-        if (Queue.NextJob is not { } id || Jobs.Find(id) is not { } job || Quarantine.FaultOf(id) is not null) return null;
-        if (job.CooldownUntil is { } until && job.NextDue < until) return null;
-        if (job.NextDue is not { } due || due >= now + ExpectedDueHorizon || job.Definition.WhyExcluded(due) is not null) return null;
+        if (Queue.NextJob is not { } id || Jobs.Find(id) is not { } job || Quarantine.FaultOf(id) is not null)
+            return null;
+        if (job.CooldownUntil is { } until && job.NextDue < until)
+            return null;
+        if (
+            job.NextDue is not { } due
+            || due >= now + ExpectedDueHorizon
+            || job.Definition.WhyExcluded(due) is not null
+        )
+            return null;
         return new ExpectedDue(id, due, job.Definition.Schedule.Text, job.Definition.Schedule.TimeZone);
     }
 
@@ -268,7 +320,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
         {
             var next = job.NextDue;
             Queue.Set(id, Planning.GetWakeTime(job, next, context));
-            if (next <= context.Horizon && !job.IsRevoking) Waiting.Add(id);
+            if (next <= context.Horizon && !job.IsRevoking)
+                Waiting.Add(id);
         }
         catch (Exception e)
         {

@@ -15,7 +15,11 @@ using Dcron.Actors.Wire.Journal;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Owns one partition of the jobs and is the only writer of their events. Its supervisor restarts it from the journal after each failed write. It works in rounds: messages that arrive during a journal write are batched into the next one. No order, reply or update is sent before it is durable.</summary>
+/// <summary>
+/// Owns one partition of the jobs and is the only writer of their events. Its supervisor restarts it from the journal
+/// after each failed write. It works in rounds: messages that arrive during a journal write are batched into the next
+/// one. No order, reply or update is sent before it is durable.
+/// </summary>
 internal sealed class PartitionActor : UntypedPersistentActor
 {
     /// <summary>Keeps a journal entry well below the stores' size limits.</summary>
@@ -52,17 +56,25 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private bool hasRequestedLoads;
 
     public PartitionActor(
-        int index, long term, DcronSettings settings, PartitionOptions options, IActorRef scheduler, ICanTell history, IActorRef mediator, TimeProvider clock)
+        int index,
+        long term,
+        DcronSettings settings,
+        PartitionOptions options,
+        IActorRef scheduler,
+        ICanTell history,
+        IActorRef mediator,
+        TimeProvider clock
+    )
     {
         this.index = index;
-this.term = term;
-this.scheduler = scheduler;
-this.history = history;
-this.mediator = mediator;
-this.clock = clock;
+        this.term = term;
+        this.scheduler = scheduler;
+        this.history = history;
+        this.mediator = mediator;
+        this.clock = clock;
         partition = new Partition(settings, Context.GetLogger(), index, options);
         awaitsStoreCheck = settings.UsesMembershipTable;
-awaitsPauses = options.StartsPaused;
+        awaitsPauses = options.StartsPaused;
         snapshots = new SnapshotPace(partition);
         timer = new WakeTimer(clock, Self);
     }
@@ -73,7 +85,8 @@ awaitsPauses = options.StartsPaused;
 
     protected override void PostStop()
     {
-        if (up) scheduler.Tell(new PartitionDown(index));
+        if (up)
+            scheduler.Tell(new PartitionDown(index));
         timer.Dispose();
         base.PostStop();
     }
@@ -81,18 +94,25 @@ awaitsPauses = options.StartsPaused;
     // The round would wait forever for a rejected entry, so restart from the journal.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        Context.GetLogger().Error(cause, "Partition {0}: the journal rejected entry {1}; restarting without it.", index, sequenceNr);
+        Context
+            .GetLogger()
+            .Error(cause, "Partition {0}: the journal rejected entry {1}; restarting without it.", index, sequenceNr);
         Context.Stop(Self);
     }
 
     protected override void OnRecover(object message)
     {
-        // A jump in sequence numbers before a TermEntered is no gap: the journal may have discarded the old writer's entries.
-        replayed = (LastSequenceNr, replayed.HasGap || (message is not (SnapshotOffer or TermEntered) && LastSequenceNr > replayed.Through + 1));
+        // A jump in sequence numbers before a TermEntered is no gap: the journal may have discarded the old writer's
+        // entries.
+        replayed = (
+            LastSequenceNr,
+            replayed.HasGap || (message is not (SnapshotOffer or TermEntered) && LastSequenceNr > replayed.Through + 1)
+        );
         switch (message)
         {
             // Recovery from a later term's snapshot skips that term's TermEntered, so check the term here too.
-            case SnapshotOffer { Snapshot: PartitionSnapshot { Term: var taken } } when taken > term: throw CreateTermEndedError(taken);
+            case SnapshotOffer { Snapshot: PartitionSnapshot { Term: var taken } } when taken > term:
+                throw CreateTermEndedError(taken);
             case SnapshotOffer { Snapshot: PartitionSnapshot snapshot } offer:
                 partition.Recover(snapshot);
                 previousSnapshot = offer.Metadata.SequenceNr;
@@ -105,35 +125,50 @@ awaitsPauses = options.StartsPaused;
                 partition.Recover(entry);
                 snapshots.Count(entry);
                 break;
-            case PauseRules rules: partition.PauseRules = rules; break;
-            case TermEntered entered when entered.Term > term: throw CreateTermEndedError(entered.Term);
-            case TermEntered: break;
+            case PauseRules rules:
+                partition.PauseRules = rules;
+                break;
+            case TermEntered entered when entered.Term > term:
+                throw CreateTermEndedError(entered.Term);
+            case TermEntered:
+                break;
             case RecoveryCompleted:
                 // After a store failover it may have recovered a stale state before the node has noticed the rollback.
-                if (awaitsStoreCheck) Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership(), Self);
+                if (awaitsStoreCheck)
+                    Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership(), Self);
                 EnterTerm();
                 break;
-            default: throw new InvalidOperationException($"Partition {index}: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?");
+            default:
+                throw new InvalidOperationException(
+                    $"Partition {index}: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?"
+                );
         }
     }
 
-    private InvalidOperationException CreateTermEndedError(long next) => new($"Partition {index} belongs to term {next}; this scheduler's term {term} has ended.");
+    private InvalidOperationException CreateTermEndedError(long next) =>
+        new($"Partition {index} belongs to term {next}; this scheduler's term {term} has ended.");
 
     // The first write of a term fences the old scheduler, whose next write finds its sequence number taken.
     private void EnterTerm() => Persist(new TermEntered(term), _ =>
-    {
-        up = true;
-partition.StartSequenceNr = LastSequenceNr;
-        partition.BeginTerm(clock.Now());
-        if (partition.Slots.IsInUse) scheduler.Tell(BuildSlotReport());
-        scheduler.Tell(new PartitionUp(index) { Parents = partition.Parents });
-        RequestRound();
-    });
+        {
+            up = true;
+            partition.StartSequenceNr = LastSequenceNr;
+            partition.BeginTerm(clock.Now());
+            if (partition.Slots.IsInUse)
+                scheduler.Tell(BuildSlotReport());
+            scheduler.Tell(new PartitionUp(index) { Parents = partition.Parents });
+            RequestRound();
+        });
 
     private SlotsReported BuildSlotReport()
     {
         var context = partition.CreateContext(clock.Now());
-        return new SlotsReported(index, partition.StartSequenceNr, 0, [.. partition.Jobs.All.Select(j => partition.Slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>()])
+        return new SlotsReported(
+            index,
+            partition.StartSequenceNr,
+            0,
+            [.. partition.Jobs.All.Select(j => partition.Slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>()]
+        )
         {
             Limits = partition.Slots.Limits,
         };
@@ -143,39 +178,92 @@ partition.StartSequenceNr = LastSequenceNr;
     {
         switch (message)
         {
-            case Wake: RequestRound(); break;
-            case DependentsKnown m: OnDependentsKnown(m); break;
-            case MembershipVerified: awaitsStoreCheck = false; RequestRound(); break;
-            case ApplyPauses m when awaitsPauses: awaitsPauses = false; inbox.Insert(0, m); RequestRound(); break;
-            case ProjectionSubscribed m: partition.Feed.Subscribe(m, clock.Now()); RequestRound(); break;
-            case StartRound: isRoundRequested = false; RunRound(); break;
-            case HeartbeatPing m: AnswerHeartbeat(m); break;
-            case SchedulerRecorded m: partition.Outbox.Acknowledge(m.Number); RequestRound(); break;
-            case NotificationsSettled m: settledNotifications.AddRange(m.Executions); RequestRound(); break;
-            case NodeLoads m: partition.Nodes.UpdateLoads(m); break;
-            case HistoryChecked m: OnHistoryChecked(m); break;
-            case SaveSnapshotSuccess m: TrimJournal(m.Metadata.SequenceNr); break;
-            case SaveSnapshotFailure m:
-                Context.GetLogger().Warning(m.Cause, "Partition {0}: could not save a snapshot; recovery will be slower until one is saved.", index);
+            case Wake:
+                RequestRound();
                 break;
-            case DeleteMessagesSuccess or DeleteSnapshotsSuccess: break;
-            case DeleteMessagesFailure m: Context.GetLogger().Warning(m.Cause, "Partition {0}: old events could not be deleted.", index); break;
-            case DeleteSnapshotsFailure m: Context.GetLogger().Warning(m.Cause, "Partition {0}: old snapshots could not be deleted.", index); break;
-            default: inbox.Add(message); RequestRound(); break;
+            case DependentsKnown m:
+                OnDependentsKnown(m);
+                break;
+            case MembershipVerified:
+                awaitsStoreCheck = false;
+                RequestRound();
+                break;
+            case ApplyPauses m when awaitsPauses:
+                awaitsPauses = false;
+                inbox.Insert(0, m);
+                RequestRound();
+                break;
+            case ProjectionSubscribed m:
+                partition.Feed.Subscribe(m, clock.Now());
+                RequestRound();
+                break;
+            case StartRound:
+                isRoundRequested = false;
+                RunRound();
+                break;
+            case HeartbeatPing m:
+                AnswerHeartbeat(m);
+                break;
+            case SchedulerRecorded m:
+                partition.Outbox.Acknowledge(m.Number);
+                RequestRound();
+                break;
+            case NotificationsSettled m:
+                settledNotifications.AddRange(m.Executions);
+                RequestRound();
+                break;
+            case NodeLoads m:
+                partition.Nodes.UpdateLoads(m);
+                break;
+            case HistoryChecked m:
+                OnHistoryChecked(m);
+                break;
+            case SaveSnapshotSuccess m:
+                TrimJournal(m.Metadata.SequenceNr);
+                break;
+            case SaveSnapshotFailure m:
+                Context
+                    .GetLogger()
+                    .Warning(
+                        m.Cause,
+                        "Partition {0}: could not save a snapshot; recovery will be slower until one is saved.",
+                        index
+                    );
+                break;
+            case DeleteMessagesSuccess or DeleteSnapshotsSuccess:
+                break;
+            case DeleteMessagesFailure m:
+                Context.GetLogger().Warning(m.Cause, "Partition {0}: old events could not be deleted.", index);
+                break;
+            case DeleteSnapshotsFailure m:
+                Context.GetLogger().Warning(m.Cause, "Partition {0}: old snapshots could not be deleted.", index);
+                break;
+            default:
+                inbox.Add(message);
+                RequestRound();
+                break;
         }
     }
 
-    // Checks whether the history has all attempts of recent executions. Until it does, API nodes must know that its record is partial.
+    // Checks whether the history has all attempts of recent executions. Until it does, API nodes must know that its
+    // record is partial.
     private void CheckHistory(DateTimeOffset now)
     {
         foreach (var id in partition.Closed.TakeDueChecks(now))
-            _ = history.Ask<RangeRead>(new ReadRange(id.Job, id.Due.AddSeconds(-1), id.Due), partition.Settings.ClientTimeout)
-                .PipeTo(Self, Self, success: read => new HistoryChecked(id, read.Range), failure: _ => new HistoryChecked(id, null));
+            _ = history
+                .Ask<RangeRead>(new ReadRange(id.Job, id.Due.AddSeconds(-1), id.Due), partition.Settings.ClientTimeout)
+                .PipeTo(
+                    Self,
+                    Self,
+                    success: read => new HistoryChecked(id, read.Range),
+                    failure: _ => new HistoryChecked(id, null)
+                );
     }
 
     private void OnHistoryChecked(HistoryChecked answer)
     {
-        if (answer.Range is not { } range || !partition.Closed.ConfirmRecorded(answer.Execution, range, clock.Now())) return;
+        if (answer.Range is not { } range || !partition.Closed.ConfirmRecorded(answer.Execution, range, clock.Now()))
+            return;
         partition.Feed.MarkChanged(answer.Execution.Job);
         RequestRound();
     }
@@ -184,14 +272,15 @@ partition.StartSequenceNr = LastSequenceNr;
     {
         partition.Feed.MarkChangedDependents(partition.Jobs, partition.Dependents, known);
         partition.Dependents = known.Dependents;
-dependentsKnown = true;
+        dependentsKnown = true;
         RequestRound();
     }
 
     // Messages already in the mailbox precede StartRound, and so join the same round.
     private void RequestRound()
     {
-        if (!up || !dependentsKnown || awaitsStoreCheck || awaitsPauses || inFlight is not null || isRoundRequested) return;
+        if (!up || !dependentsKnown || awaitsStoreCheck || awaitsPauses || inFlight is not null || isRoundRequested)
+            return;
         isRoundRequested = true;
         Self.Tell(StartRound.Instance);
     }
@@ -201,29 +290,41 @@ dependentsKnown = true;
         var now = clock.Now();
         var round = new PartitionRound(partition, now);
         foreach (var message in inbox)
-            if (!round.Handle(message)) Unhandled(message);
+            if (!round.Handle(message))
+                Unhandled(message);
         inbox.Clear();
         round.ReviewCrontabs();
         round.ProcessNodeWaits();
         round.PlanDueJobs(partition.Queue.TakeDue(now));
         RepeatRevocations(round, now);
-        if (round.Events.Count == 0 && round.Calendars is null && round.NewRules is null && settledNotifications.Count == 0 && !partition.ReturnGraces.MustSave)
+        if (
+            round.Events.Count == 0
+            && round.Calendars is null
+            && round.NewRules is null
+            && settledNotifications.Count == 0
+            && !partition.ReturnGraces.MustSave
+        )
         {
             CompleteRound(round);
             return;
         }
 
         inFlight = round;
-inFlightSince = now;
+        inFlightSince = now;
         List<object> entries = [];
-        foreach (var part in round.Events.InBatches(MaxEventsInEntry)) entries.Add(partition.NewEntry(part).WithAllowedFormat(Formats));
-        if (partition.ReturnGraces.MustSave) entries.Add(partition.NewEntry([]));
-        if (settledNotifications.Count > 0) entries.Add(new PartitionEvents([]) { SettledNotifications = [.. settledNotifications] });
+        foreach (var part in round.Events.InBatches(MaxEventsInEntry))
+            entries.Add(partition.NewEntry(part).WithAllowedFormat(Formats));
+        if (partition.ReturnGraces.MustSave)
+            entries.Add(partition.NewEntry([]));
+        if (settledNotifications.Count > 0)
+            entries.Add(new PartitionEvents([]) { SettledNotifications = [.. settledNotifications] });
         settledNotifications.Clear();
-        if (round.Calendars is { } calendars) entries.Add(calendars);
-        if (round.NewRules is { } rules) entries.Add(rules);
+        if (round.Calendars is { } calendars)
+            entries.Add(calendars);
+        if (round.NewRules is { } rules)
+            entries.Add(rules);
         var left = entries.Count;
-var began = clock.GetTimestamp();
+        var began = clock.GetTimestamp();
         PersistAllAsync(entries, entry =>
         {
             if (entry is PartitionEvents events)
@@ -232,17 +333,19 @@ var began = clock.GetTimestamp();
                 partition.Notifications.Apply(events);
             }
 
-            if (--left > 0) return;
+            if (--left > 0)
+                return;
             lastWrite = clock.Now() - now;
             inFlight = null;
-inFlightSince = null;
+            inFlightSince = null;
             var writing = clock.GetElapsedTime(began);
-var durable = clock.GetUtcNow();
+            var durable = clock.GetUtcNow();
             JournalMeters.RecordJournalWrite(writing, round.Events.Count);
             CompleteRound(round);
             OutcomeMeters.Count(round.Events);
             round.Spans?.Emit(term, writing, durable);
-            if (snapshots.TakeDue()) SaveSnapshot(partition.Snapshot(term, clock.Now()).WithAllowedFormat(Formats));
+            if (snapshots.TakeDue())
+                SaveSnapshot(partition.Snapshot(term, clock.Now()).WithAllowedFormat(Formats));
         });
     }
 
@@ -250,48 +353,84 @@ var durable = clock.GetUtcNow();
     private void AnswerHeartbeat(HeartbeatPing asked)
     {
         var now = clock.Now();
-        if (inFlightSince is { } since && now - since > WatchdogActor.HeartbeatTimeout) return;
+        if (inFlightSince is { } since && now - since > WatchdogActor.HeartbeatTimeout)
+            return;
         Sender.Tell(new HeartbeatPong(asked.Index, asked.Number, partition.GetNextExpectedDue(now)));
-        scheduler.Tell(new JournalReported(index, new JournalView(PersistenceId, LastSequenceNr, previousSnapshot, lastWrite)));
+        scheduler.Tell(
+            new JournalReported(index, new JournalView(PersistenceId, LastSequenceNr, previousSnapshot, lastWrite))
+        );
     }
 
     private void RepeatRevocations(PartitionRound round, DateTimeOffset now)
     {
-        if (repeatRevocationsAt is not { } at || !now.HasReached(at, RepeatRevocationAfter)) return;
+        if (repeatRevocationsAt is not { } at || !now.HasReached(at, RepeatRevocationAfter))
+            return;
         repeatRevocationsAt = round.RepeatRevocations() ? now + RepeatRevocationAfter : null;
     }
 
     private void CompleteRound(PartitionRound round)
     {
         // Send these before the replies: a client may follow up at once with a request that depends on them.
-        foreach (var message in round.ToScheduler) scheduler.Tell(message);
+        foreach (var message in round.ToScheduler)
+            scheduler.Tell(message);
         var updates = round.Complete(Self);
-        if (round.SlotReport is { } slots) scheduler.Tell(slots);
-        foreach (var part in MessageBudget.Split(updates, MaxUpdates, MessageSize.Of)) mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch(part)));
+        if (round.SlotReport is { } slots)
+            scheduler.Tell(slots);
+        foreach (var part in MessageBudget.Split(updates, MaxUpdates, MessageSize.Of))
+            mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch(part)));
         var now = clock.Now();
-        foreach (var message in partition.UndeliveredEnds.TakeDue(partition.Jobs, now)) scheduler.Tell(message);
-        foreach (var inquiry in partition.Inquiries.TakeDue(partition.Jobs, now)) scheduler.Tell(inquiry);
-        foreach (var send in partition.Outbox.TakeDue(now)) history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
+        foreach (var message in partition.UndeliveredEnds.TakeDue(partition.Jobs, now))
+            scheduler.Tell(message);
+        foreach (var inquiry in partition.Inquiries.TakeDue(partition.Jobs, now))
+            scheduler.Tell(inquiry);
+        foreach (var send in partition.Outbox.TakeDue(now))
+            history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
         CheckHistory(now);
-        if (partition.Settings.HasNotifier) Notify(updates, now);
-        if (partition.Options.ReportsSetbacks?.Invoke() == true && JobsToEvaluate.FromEvents(round.Events) is { } news) scheduler.Tell(news);
-        if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
+        if (partition.Settings.HasNotifier)
+            Notify(updates, now);
+        if (partition.Options.ReportsSetbacks?.Invoke() == true && JobsToEvaluate.FromEvents(round.Events) is { } news)
+            scheduler.Tell(news);
+        if (round.Revoked)
+            repeatRevocationsAt ??= now + RepeatRevocationAfter;
         var hasMoreUpdates = partition.Feed.SendUpdates(partition, term, now, Self);
-        timer.WakeAt(Instants.Earliest(partition.Queue.Next, partition.Feed.Next, partition.HeldReplies.NextDeadline, partition.UncertainNodes.Next, partition.Outbox.Count > 0 ? now + HistoryOutbox.AcknowledgementTimeout : null, repeatRevocationsAt, partition.UndeliveredEnds.RepeatAt, partition.Inquiries.Next, partition.Notifications.RepeatAt, partition.Closed.Next));
+        timer.WakeAt(
+            Instants.Earliest(
+                partition.Queue.Next,
+                partition.Feed.Next,
+                partition.HeldReplies.NextDeadline,
+                partition.UncertainNodes.Next,
+                partition.Outbox.Count > 0 ? now + HistoryOutbox.AcknowledgementTimeout : null,
+                repeatRevocationsAt,
+                partition.UndeliveredEnds.RepeatAt,
+                partition.Inquiries.Next,
+                partition.Notifications.RepeatAt,
+                partition.Closed.Next
+            )
+        );
         RequestLoads();
-        if (inbox.Count > 0 || settledNotifications.Count > 0 || hasMoreUpdates) RequestRound();
+        if (inbox.Count > 0 || settledNotifications.Count > 0 || hasMoreUpdates)
+            RequestRound();
     }
 
     private void Notify(IEnumerable<Update> updates, DateTimeOffset now)
     {
-        ImmutableArray<ExecutionId> started = [.. updates.OfType<Update.AttemptStarted>().Where(u => u.Attempt.Number == 1).Select(u => u.Attempt.Execution)];
-        if (!started.IsEmpty) notifier.Tell(new ExecutionsStarted(started), Self);
-        if (partition.Notifications.TakeDue(now) is { IsEmpty: false } ended) notifier.Tell(new ExecutionsEnded(ended), Self);
+        ImmutableArray<ExecutionId> started =
+        [
+            .. updates
+                .OfType<Update.AttemptStarted>()
+                .Where(u => u.Attempt.Number == 1)
+                .Select(u => u.Attempt.Execution),
+        ];
+        if (!started.IsEmpty)
+            notifier.Tell(new ExecutionsStarted(started), Self);
+        if (partition.Notifications.TakeDue(now) is { IsEmpty: false } ended)
+            notifier.Tell(new ExecutionsEnded(ended), Self);
     }
 
     private void RequestLoads()
     {
-        if (hasRequestedLoads || !partition.WantsLoads) return;
+        if (hasRequestedLoads || !partition.WantsLoads)
+            return;
         hasRequestedLoads = true;
         scheduler.Tell(new LoadsWanted());
     }
@@ -314,5 +453,7 @@ var durable = clock.GetUtcNow();
     }
 
     /// <param name="Range">The history's records for the execution's due time. Null if it did not answer.</param>
-    private sealed record HistoryChecked(ExecutionId Execution, RecordedRange? Range) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record HistoryChecked(ExecutionId Execution, RecordedRange? Range)
+        : INoSerializationVerificationNeeded,
+            IDeadLetterSuppression;
 }

@@ -3,15 +3,23 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>A partition's dependencies besides the settings. The host supplies the services, and the scheduler adds the rest in each term.</summary>
-/// <param name="Formats">Decides whether formats that older releases cannot read may be written. If null, they may.</param>
+/// <summary>
+/// A partition's dependencies besides the settings. The host supplies the services, and the scheduler adds the rest in
+/// each term.
+/// </summary>
+/// <param name="Formats">Decides whether formats that older releases cannot read may be written. If null, they
+/// may.</param>
 /// <param name="Traces">Null if tracing is disabled.</param>
 /// <param name="Rollback">The latest known store rollback.</param>
 /// <param name="StartsPaused">The term begins with a pause of all jobs.</param>
 /// <param name="ReportsSetbacks">Whether a feature accepts <see cref="JobsToEvaluate"/>.</param>
 internal sealed record PartitionOptions(
-    FormatGate? Formats = null, ExecutionTraces? Traces = null, StoreRollback? Rollback = null, bool StartsPaused = false,
-    Func<bool>? ReportsSetbacks = null)
+    FormatGate? Formats = null,
+    ExecutionTraces? Traces = null,
+    StoreRollback? Rollback = null,
+    bool StartsPaused = false,
+    Func<bool>? ReportsSetbacks = null
+)
 {
     public ReturnGraceLog ReturnGraceLog { get; init; } = new();
 }

@@ -10,14 +10,21 @@ internal static class PartitionQueries
     {
         var job = partition.Jobs.Find(query.Job);
         var found = job is { Deleted: false }
-            ? new JobFound(JobViews.ForJob(job, partition, now)) { Calendars = job.Definition.AppliedCalendars, Roster = query.WithRoster ? partition.Roster.Current : Roster.None }
+            ? new JobFound(JobViews.ForJob(job, partition, now))
+            {
+                Calendars = job.Definition.AppliedCalendars,
+                Roster = query.WithRoster ? partition.Roster.Current : Roster.None,
+            }
             : new JobFound(null);
-        if (query.WithDeleted) found = found with { Deleted = partition.Deleted.Find(query.Job, now) };
-        return !query.WithRuns ? found : found with
-        {
-            Left = job is { Deleted: true } ? JobViews.ForOpenExecutions(job, partition, now) : [],
-            Closed = [.. partition.Closed.ForJob(query.Job, now).Select(JobViews.ForEndedExecution)],
-        };
+        if (query.WithDeleted)
+            found = found with { Deleted = partition.Deleted.Find(query.Job, now) };
+        return !query.WithRuns
+            ? found
+            : found with
+            {
+                Left = job is { Deleted: true } ? JobViews.ForOpenExecutions(job, partition, now) : [],
+                Closed = [.. partition.Closed.ForJob(query.Job, now).Select(JobViews.ForEndedExecution)],
+            };
     }
 
     public static object Evaluate(this ListJobs query, Partition partition, DateTimeOffset now)
@@ -29,17 +36,26 @@ internal static class PartitionQueries
         }
 
         var jobs = partition.Jobs.ListAfter(query.After, query.Limit).ToList();
-        return new JobsListed([.. jobs.Take(query.Limit).Select(j => JobViews.ForJob(j, partition, now))], jobs.Count > query.Limit);
+        return new JobsListed(
+            [.. jobs.Take(query.Limit).Select(j => JobViews.ForJob(j, partition, now))],
+            jobs.Count > query.Limit
+        );
     }
 
     public static object Evaluate(this AskEarlier query, Partition partition, DateTimeOffset now) =>
-        partition.Jobs.Find(query.Job) is { Deleted: false } job ? new EarlierFound(true, job.EarlierDefinitions) : new EarlierFound(false, []);
+        partition.Jobs.Find(query.Job) is { Deleted: false } job
+            ? new EarlierFound(true, job.EarlierDefinitions)
+            : new EarlierFound(false, []);
 
     public static object Evaluate(this AskOpen query, Partition partition, DateTimeOffset now)
     {
         var job = partition.Jobs.Find(query.Id.Job);
-        if (job?.Find(query.Id) is { } open) return new OpenFound(JobViews.ForExecution(job, open, partition, now));
-        return new OpenFound(null) { Closed = partition.Closed.Find(query.Id, now) is { } closed ? JobViews.ForEndedExecution(closed) : null };
+        if (job?.Find(query.Id) is { } open)
+            return new OpenFound(JobViews.ForExecution(job, open, partition, now));
+        return new OpenFound(null)
+        {
+            Closed = partition.Closed.Find(query.Id, now) is { } closed ? JobViews.ForEndedExecution(closed) : null,
+        };
     }
 }
 

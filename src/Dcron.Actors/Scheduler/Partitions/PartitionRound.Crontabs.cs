@@ -22,17 +22,21 @@ internal sealed partial class PartitionRound
     private CrontabsAnswered ProcessCrontabReport(CrontabsReported reported)
     {
         var node = reported.Node;
-var report = reported.Report;
-        if (!partition.Nodes.Knows(node.Incarnation) || partition.Nodes.HasSuccessor(node.Incarnation)) return CrontabAnswers.Rejection(report);
+        var report = reported.Report;
+        if (!partition.Nodes.Knows(node.Incarnation) || partition.Nodes.HasSuccessor(node.Incarnation))
+            return CrontabAnswers.Rejection(report);
         if (report.Declaration is { } declaration)
         {
             // An older release would treat a mirror as an ordinary job and run it on any node.
             if (!declaration.Lines.IsEmpty && partition.Options.Formats is { } gate && !gate.TryEnable(StoreFormat.V3))
                 return CrontabAnswers.Rejection(report, gate.GetBlockingNodes(StoreFormat.V3));
-            Declare(new WatchingNode(node, declaration, job => job.PartitionOf(reported.Partitions) == partition.Index));
+            Declare(
+                new WatchingNode(node, declaration, job => job.PartitionOf(reported.Partitions) == partition.Index)
+            );
         }
 
-        if (Crontabs.Find(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation) return CrontabAnswers.Rejection(report);
+        if (Crontabs.Find(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation)
+            return CrontabAnswers.Rejection(report);
         watching.SuspendedUntil = report.IsClockSetBack ? report.Clock : null;
         watching.MustResetClock &= report.IsClockSetBack;
         Reconcile(watching, report);
@@ -46,7 +50,11 @@ var report = reported.Report;
         // If one other node had the line and deferred to an imported job, it must stop deferring.
         foreach (var line in node.Declaration.Lines)
         {
-            if (ImportedLines.KeyOf(line.Job) is { } key && Crontabs.OrdinaryJobsLike(key).Count > 0 && Crontabs.NodesWith(key) is { Count: 1 } alone)
+            if (
+                ImportedLines.KeyOf(line.Job) is { } key
+                && Crontabs.OrdinaryJobsLike(key).Count > 0
+                && Crontabs.NodesWith(key) is { Count: 1 } alone
+            )
                 AskToSync(alone.First());
         }
 
@@ -56,60 +64,99 @@ var report = reported.Report;
     private void Reconcile(WatchingNode node, CrontabReport report)
     {
         var name = node.Node.Name;
-var latest = Instants.Later(now, report.Clock);
-        foreach (var line in node.Own.Values.Where(line => line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }))
+        var latest = Instants.Later(now, report.Clock);
+        foreach (
+            var line in node.Own.Values.Where(line =>
+                line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }
+            )
+        )
             SaveLineJob(line.Job, Instants.Earlier(line.Since, now), GetOwnPause(node, line));
         // The node's clock was reset, or its state was lost.
-        foreach (var id in Crontabs.JobsOf(name).Where(id => IsMirrorOn(name, id) && ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest)).ToList())
+        foreach (
+            var id in Crontabs
+                .JobsOf(name)
+                .Where(id => IsMirrorOn(name, id) && ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest))
+                .ToList()
+        )
             Apply(id, decision => ClockResets.Rewind(decision, report.Clock));
-        foreach (var skip in report.Results.Skips.Where(skip => IsMirrorOn(name, skip.Job)).Concat(FindGaps(node, report)).OrderBy(skip => skip.Through))
+        foreach (
+            var skip in report
+                .Results.Skips.Where(skip => IsMirrorOn(name, skip.Job))
+                .Concat(FindGaps(node, report))
+                .OrderBy(skip => skip.Through)
+        )
             Apply(skip.Job, decision => Mirrors.Record(decision, skip));
-        foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job))) RecordLocalRun(run, report.Clock);
+        foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job)))
+            RecordLocalRun(run, report.Clock);
 
         var known = report.Results.Runs.Select(run => run.Execution.Id).ToHashSet();
-var paused = report.Paused.ToHashSet();
+        var paused = report.Paused.ToHashSet();
         foreach (var id in Crontabs.JobsOf(name).Union(node.Own.Keys).ToList())
         {
             var line = node.Own.GetValueOrDefault(id)?.Job;
-            if ((line ?? partition.Jobs.Find(id)?.Definition) is { IsLocal: false }) ElectOnceLine(id);
+            if ((line ?? partition.Jobs.Find(id)?.Definition) is { IsLocal: false })
+                ElectOnceLine(id);
             // An edit moves the cursor, so it waits for the older results.
-            if (!report.IsComplete || !IsMirrorOn(name, id)) continue;
-            Apply(id, decision => Mirrors.EndUnknown(
-                decision, open => !known.Contains(open.Id) && (line is null || !Mirrors.IsRequested(open, now)), report.Clock));
-            if (line is null) DeleteJob(id);
-            else SaveLineJob(line, now);
+            if (!report.IsComplete || !IsMirrorOn(name, id))
+                continue;
+            Apply(id, decision =>
+                Mirrors.EndUnknown(
+                    decision,
+                    open => !known.Contains(open.Id) && (line is null || !Mirrors.IsRequested(open, now)),
+                    report.Clock
+                )
+            );
+            if (line is null)
+                DeleteJob(id);
+            else
+                SaveLineJob(line, now);
             Apply(id, decision => Mirrors.SettleUnreported(decision, report.Clock, paused.Contains(id)));
         }
     }
 
-    // A node cannot distinguish a job's own pause from a drain or a pause rule. Exclude those two: they apply to a new job anyway, and must end with their cause.
-    private Pause? GetOwnPause(WatchingNode node, DeclaredLine line) => line.Pause switch
-    {
-        { Reason: CrontabAnswers.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
-        { } pause when context.PauseRules.FindFor(line.Job) is { } rule && (rule.Reason, rule.By, rule.Until) == (pause.Reason, pause.By, pause.Until) => null,
-        var own => own,
-    };
+    // A node cannot distinguish a job's own pause from a drain or a pause rule. Exclude those two: they apply to a new
+    // job anyway, and must end with their cause.
+    private Pause? GetOwnPause(WatchingNode node, DeclaredLine line) =>
+        line.Pause switch
+        {
+            { Reason: CrontabAnswers.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
+            { } pause
+                when context.PauseRules.FindFor(line.Job) is { } rule
+                    && (rule.Reason, rule.By, rule.Until) == (pause.Reason, pause.By, pause.Until) => null,
+            var own => own,
+        };
 
-    // Gaps can be found only in a complete report, which includes unfinished runs, and only for unchanged lines, whose schedule produced those runs.
+    // Gaps can be found only in a complete report, which includes unfinished runs, and only for unchanged lines, whose
+    // schedule produced those runs.
     private List<SkipRecord> FindGaps(WatchingNode node, CrontabReport report)
     {
         var skips = report.Results.Skips.ToLookup(skip => skip.Job);
-        return !report.IsComplete ? [] :
-        [
-            .. from runs in report.Results.Runs.GroupBy(run => run.Job)
-               where IsMirrorOn(node.Node.Name, runs.Key)
-               let job = partition.Jobs.Find(runs.Key)!
-               where job.Definition.Equals(node.Own.GetValueOrDefault(runs.Key)?.Job)
-               from gap in Mirrors.FindGaps(job, skips[runs.Key], runs)
-               select gap,
-        ];
+        return !report.IsComplete
+            ? []
+            :
+            [
+                .. from runs in report.Results.Runs.GroupBy(run => run.Job)
+                where IsMirrorOn(node.Node.Name, runs.Key)
+                let job = partition.Jobs.Find(runs.Key)!
+                where job.Definition.Equals(node.Own.GetValueOrDefault(runs.Key)?.Job)
+                from gap in Mirrors.FindGaps(job, skips[runs.Key], runs)
+                select gap,
+            ];
     }
 
-    /// <summary>Asks the node to reset the clock of all its per-node lines. The mirrors follow with its next report. Null unless the command resets a job of a suspended node.</summary>
+    /// <summary>
+    /// Asks the node to reset the clock of all its per-node lines. The mirrors follow with its next report. Null unless
+    /// the command resets a job of a suspended node.
+    /// </summary>
     private JobReply.Accepted? AskToResetClock(JobCommand command)
     {
-        if (command is not JobCommand.ResetClock || partition.Jobs.Find(command.Job) is not { Definition.IsLocal: true } job) return null;
-        if (Crontabs.Find(job.Definition.Crontab!.Nodes[0]) is not { SuspendedUntil: not null } node) return null;
+        if (
+            command is not JobCommand.ResetClock
+            || partition.Jobs.Find(command.Job) is not { Definition.IsLocal: true } job
+        )
+            return null;
+        if (Crontabs.Find(job.Definition.Crontab!.Nodes[0]) is not { SuspendedUntil: not null } node)
+            return null;
         node.MustResetClock = true;
         AskToSync(node);
         return new JobReply.Accepted(JobChange.Updated, job.Revision, []);
@@ -120,14 +167,20 @@ var paused = report.Paused.ToHashSet();
         Apply(run.Job, decision => Mirrors.Record(decision, run, nodeClock));
         if (run.Execution.Attempts is [.., var last] && (run.StartedAt ?? last.Result?.StartedAt) is { } start)
             partition.Sampler.RecordReport(Incarnation.Local, new Report.Started(last.Id, start), now);
-        if (run.StartedAt is not { } at || partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsFinished: false } attempt]) return;
-        if (!partition.HasStarted(attempt.Id)) HandleStarted(Incarnation.Local, new Report.Started(attempt.Id, at));
+        if (
+            run.StartedAt is not { } at
+            || partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsFinished: false } attempt]
+        )
+            return;
+        if (!partition.HasStarted(attempt.Id))
+            HandleStarted(Incarnation.Local, new Report.Started(attempt.Id, at));
     }
 
     // The node no longer watches crontabs, for example because cron was reinstalled, so remove its lines.
     private void DropCrontabsOf(NodeInfo node)
     {
-        if (Crontabs.JobsOf(node.Name).Count == 0 || partition.Nodes.HasSuccessor(node.Incarnation)) return;
+        if (Crontabs.JobsOf(node.Name).Count == 0 || partition.Nodes.HasSuccessor(node.Incarnation))
+            return;
         var empty = new WatchingNode(node, new CrontabDeclaration("", []), _ => true);
         Crontabs.Declare(empty);
         Reconcile(empty, new CrontabReport(0, node.Incarnation, 0, 0, now, LocalResults.None) { IsComplete = true });
@@ -136,75 +189,114 @@ var paused = report.Paused.ToHashSet();
 
     private void ForgetCrontabsOf(Incarnation gone)
     {
-        if (Crontabs.Find(gone) is not { } node) return;
+        if (Crontabs.Find(gone) is not { } node)
+            return;
         Crontabs.Forget(node);
-        foreach (var job in Crontabs.JobsOf(node.Node.Name)) partition.Feed.MarkChanged(job);
+        foreach (var job in Crontabs.JobsOf(node.Node.Name))
+            partition.Feed.MarkChanged(job);
     }
 
     private void ElectOnceLine(JobId id)
     {
         var job = partition.Jobs.Find(id);
-var holders = Crontabs.GetVariantsByNode(id);
+        var holders = Crontabs.GetVariantsByNode(id);
         Crontabs.Contested.Remove(id);
-        if (job is { Definition.Crontab: null }) return;
+        if (job is { Definition.Crontab: null })
+            return;
         var current = job is { Deleted: false } ? job.Definition : null;
-        if (Crontabs.WhyInactive(current) is not null) return;
-        if (OnceLines.Elect(current, holders, Crontabs.HasDeclared, node => Targeting.Find(context.Nodes, node) is not null, AwaitsDeclarations)
-            is not { } elected)
+        if (Crontabs.WhyInactive(current) is not null)
+            return;
+        if (
+            OnceLines.Elect(
+                current,
+                holders,
+                Crontabs.HasDeclared,
+                node => Targeting.Find(context.Nodes, node) is not null,
+                AwaitsDeclarations
+            )
+            is not { } elected
+        )
         {
             DeleteJob(id);
             return;
         }
 
-        if (current is null) CreateOnceJob(elected);
-        else SaveLineJob(elected, now);
+        if (current is null)
+            CreateOnceJob(elected);
+        else
+            SaveLineJob(elected, now);
         // Each node must report whether its variant is the active one.
         if (current is not null && current.Crontab!.Digest != elected.Crontab!.Digest)
-            foreach (var node in holders.Keys) AskToSync(Crontabs.Find(node));
-        if (holders.Values.Any(variant => variant.Crontab!.Digest != elected.Crontab!.Digest)) Crontabs.Contested.Add(id);
+            foreach (var node in holders.Keys)
+                AskToSync(Crontabs.Find(node));
+        if (holders.Values.Any(variant => variant.Crontab!.Digest != elected.Crontab!.Digest))
+            Crontabs.Contested.Add(id);
     }
 
     // A node whose clock is slightly ahead may have run the next due time already, under the line's earlier name.
     private void CreateOnceJob(JobDefinition onceLine)
     {
-        var declared = Crontabs.NodesWith(onceLine.Name).Select(node => (Node: node, Line: node.Own[onceLine.Name])).ToList();
-        var since = declared.Select(one => one.Line.Since).Where(at => at < now + MisfirePolicy.Threshold).Append(now).Max();
-        SaveLineJob(onceLine, since, declared.Select(one => GetOwnPause(one.Node, one.Line)).FirstOrDefault(pause => pause is not null));
+        var declared = Crontabs
+            .NodesWith(onceLine.Name)
+            .Select(node => (Node: node, Line: node.Own[onceLine.Name]))
+            .ToList();
+        var since = declared
+            .Select(one => one.Line.Since)
+            .Where(at => at < now + MisfirePolicy.Threshold)
+            .Append(now)
+            .Max();
+        SaveLineJob(
+            onceLine,
+            since,
+            declared.Select(one => GetOwnPause(one.Node, one.Line)).FirstOrDefault(pause => pause is not null)
+        );
     }
 
     /// <summary>Creates or updates the job of a line. A line that reappears gets its pause back.</summary>
     public void SaveLineJob(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
     {
         var job = partition.Jobs.Find(line.Name);
-        if (job is { Definition.Crontab: null } || (job is { Deleted: false } && job.Definition.Equals(line))) return;
+        if (job is { Definition.Crontab: null } || (job is { Deleted: false } && job.Definition.Equals(line)))
+            return;
         var trashed = job is { Deleted: false } ? null : partition.Deleted.Find(line.Name, now);
         var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed?.Pause ?? onNode };
         Decide(line.Name, before => JobDecisions.Decide(before, put, context with { Now = at }));
     }
 
-    public void DeleteJob(JobId id) => Decide(id, before => JobDecisions.Decide(before, new JobCommand.Delete(id), context));
+    public void DeleteJob(JobId id) =>
+        Decide(id, before => JobDecisions.Decide(before, new JobCommand.Delete(id), context));
 
-    private bool IsMirrorOn(string node, JobId id) => partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
+    private bool IsMirrorOn(string node, JobId id) =>
+        partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
 
-    /// <summary>Runs after the round's messages. Repeats contested elections, and moves the jobs of long-absent nodes to the trash.</summary>
+    /// <summary>
+    /// Runs after the round's messages. Repeats contested elections, and moves the jobs of long-absent nodes to the
+    /// trash.
+    /// </summary>
     public void ReviewCrontabs()
     {
         if (Crontabs.Contested.Count > 0)
-            foreach (var id in Crontabs.Contested.ToList()) ElectOnceLine(id);
-        if (!now.HasReached(Crontabs.NextSweep, SweepInterval)) return;
+            foreach (var id in Crontabs.Contested.ToList())
+                ElectOnceLine(id);
+        if (!now.HasReached(Crontabs.NextSweep, SweepInterval))
+            return;
         Crontabs.NextSweep = now + SweepInterval;
         var before = Crontabs.AbsentSince;
-        Crontabs.AbsentSince = Crontabs.AllJobs.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(Crontabs.HasDeclared))
+        Crontabs.AbsentSince = Crontabs
+            .AllJobs.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(Crontabs.HasDeclared))
             .ToDictionary(id => id, id => before.GetValueOrDefault(id, now));
-        foreach (var (id, since) in Crontabs.AbsentSince.Where(absent => before.ContainsKey(absent.Key))) RemoveIfAbandoned(partition.Jobs.Find(id)!, since);
+        foreach (var (id, since) in Crontabs.AbsentSince.Where(absent => before.ContainsKey(absent.Key)))
+            RemoveIfAbandoned(partition.Jobs.Find(id)!, since);
     }
 
     // A failover resets the absence time, but a mirror's first unreported due time still shows it.
     private void RemoveIfAbandoned(JobState job, DateTimeOffset absentSince)
     {
         var unreported = job is { Definition.IsLocal: true, Pause: null } ? job.Definition.NextDue(job.Cursor) : null;
-        if (now - Instants.Earliest(absentSince, unreported) < AbsentNodeRetention) return;
-        if (job.Definition.IsLocal) Apply(job.Name, decision => Mirrors.EndUnknown(decision, _ => true, job.Cursor));
+        if (now - Instants.Earliest(absentSince, unreported) < AbsentNodeRetention)
+            return;
+        if (job.Definition.IsLocal)
+            Apply(job.Name, decision => Mirrors.EndUnknown(decision, _ => true, job.Cursor));
         DeleteJob(job.Name);
     }
 
@@ -212,12 +304,19 @@ var holders = Crontabs.GetVariantsByNode(id);
     {
         if (job?.Definition.Crontab is { IsLocal: true } source)
         {
-            if (e is JobEvent.Paused or JobEvent.Resumed or JobEvent.ExecutionKilled or JobEvent.ExecutionPlanned { Trigger: Trigger.Manual })
+            if (
+                e
+                is JobEvent.Paused
+                    or JobEvent.Resumed
+                    or JobEvent.ExecutionKilled
+                    or JobEvent.ExecutionPlanned { Trigger: Trigger.Manual }
+            )
                 AskToSync(Crontabs.Find(source.Nodes[0]));
         }
         else if (job?.Definition.Crontab is not null && e is JobEvent.Paused or JobEvent.Resumed)
         {
-            foreach (var node in Crontabs.NodesWith(e.Job)) AskToSync(node);
+            foreach (var node in Crontabs.NodesWith(e.Job))
+                AskToSync(node);
         }
         else if (e is JobEvent.Put or JobEvent.Deleted or JobEvent.Paused or JobEvent.Resumed)
         {
@@ -228,12 +327,15 @@ var holders = Crontabs.GetVariantsByNode(id);
 
     private void AskDuplicatesToSync(JobDefinition? job)
     {
-        if (job is not { Crontab: null } || ImportedLines.KeyOf(job) is not { } key) return;
-        foreach (var node in Crontabs.NodesWith(key)) AskToSync(node);
+        if (job is not { Crontab: null } || ImportedLines.KeyOf(job) is not { } key)
+            return;
+        foreach (var node in Crontabs.NodesWith(key))
+            AskToSync(node);
     }
 
     private void AskToSync(WatchingNode? node)
     {
-        if (node is not null && (askedToSync ??= []).Add(node.Node.Incarnation)) partition.Nodes.QueueOrder(node.Node.Incarnation, new Order.SyncCrontabs());
+        if (node is not null && (askedToSync ??= []).Add(node.Node.Incarnation))
+            partition.Nodes.QueueOrder(node.Node.Incarnation, new Order.SyncCrontabs());
     }
 }

@@ -12,13 +12,15 @@ internal sealed partial class PartitionRound
             partition.Feed.MarkChanged(job.Name);
         }
 
-        if (entry is not null) Effects.SendKillIfKilled(partition, open, attempt);
+        if (entry is not null)
+            Effects.SendKillIfKilled(partition, open, attempt);
         switch (attempt.Phase, entry?.Phase)
         {
             case (AttemptPhase.Armed, null):
                 ApplyToAttempt(attempt.Id, d =>
                 {
-                    if (Results.TryPrepareRearm(d, attempt)) Effects.ArmAgain(partition, job, open, attempt);
+                    if (Results.TryPrepareRearm(d, attempt))
+                        Effects.ArmAgain(partition, job, open, attempt);
                 });
                 break;
             case (AttemptPhase.Revoking, null):
@@ -34,13 +36,17 @@ internal sealed partial class PartitionRound
         }
     }
 
-    // Disarms attempts that an earlier scheduler abandoned. This must precede any arm order, because the same attempt may be planned again.
+    // Disarms attempts that an earlier scheduler abandoned. This must precede any arm order, because the same attempt
+    // may be planned again.
     private void DisarmForgotten(NodeReady ready)
     {
         foreach (var entry in ready.Entries.Where(e => e.Phase == LedgerPhase.Armed))
         {
             var open = partition.Jobs.Find(entry.Id.Execution.Job)?.Find(entry.Id.Execution);
-            if (open is null || !open.Attempts.Any(a => a.Id == entry.Id && a.On == ready.Node.Incarnation && !a.IsFinished))
+            if (
+                open is null
+                || !open.Attempts.Any(a => a.Id == entry.Id && a.On == ready.Node.Incarnation && !a.IsFinished)
+            )
                 partition.Nodes.QueueOrder(ready.Node.Incarnation, new Order.Disarm(entry.Id, 0));
         }
     }

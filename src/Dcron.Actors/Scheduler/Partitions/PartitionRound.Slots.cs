@@ -12,8 +12,21 @@ internal sealed partial class PartitionRound
         get
         {
             var limits = partition.Slots.Limits;
-            if (reportsAllSlots) return new SlotsReported(partition.Index, partition.StartSequenceNr, lastAppliedGrant, [.. partition.Slots.Reported]) { Limits = limits };
-            if (slots.Count > 0 || lastAppliedGrant > 0) return new SlotsReported(partition.Index, Began: null, lastAppliedGrant, [.. slots]) { Limits = limits };
+            if (reportsAllSlots)
+                return new SlotsReported(
+                    partition.Index,
+                    partition.StartSequenceNr,
+                    lastAppliedGrant,
+                    [.. partition.Slots.Reported]
+                )
+                {
+                    Limits = limits,
+                };
+            if (slots.Count > 0 || lastAppliedGrant > 0)
+                return new SlotsReported(partition.Index, Began: null, lastAppliedGrant, [.. slots])
+                {
+                    Limits = limits,
+                };
             return null;
         }
     }
@@ -22,14 +35,25 @@ internal sealed partial class PartitionRound
     private void HandleSlotsGranted(SlotsGranted granted)
     {
         lastAppliedGrant = granted.Number;
-        foreach (var attempt in granted.Attempts) partition.Slots.Grant(attempt);
+        foreach (var attempt in granted.Attempts)
+            partition.Slots.Grant(attempt);
         PlanDueJobs(granted.Attempts.Select(a => a.Execution.Job).Distinct().ToList());
         partition.Slots.ClearGrants();
     }
 
     private void TrackSlotChanges(JobId id, JobState? after)
     {
-        if (!partition.Slots.IsInUse) return;
-        if (partition.Slots.UpdateUsage(id, after, context, isSuspended: partition.Quarantine.FaultOf(id) is not null) is { } changed) slots.Add(changed);
+        if (!partition.Slots.IsInUse)
+            return;
+        if (
+            partition.Slots.UpdateUsage(
+                id,
+                after,
+                context,
+                isSuspended: partition.Quarantine.FaultOf(id) is not null
+            ) is
+            { } changed
+        )
+            slots.Add(changed);
     }
 }

@@ -4,7 +4,11 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>One round of a partition. It handles all queued messages with the pure rules, and collects the events to persist and the messages to send. Nothing is sent before <see cref="Complete"/>, which the actor calls once the events are durable.</summary>
+/// <summary>
+/// One round of a partition. It handles all queued messages with the pure rules, and collects the events to persist and
+/// the messages to send. Nothing is sent before <see cref="Complete"/>, which the actor calls once the events are
+/// durable.
+/// </summary>
 internal sealed partial class PartitionRound(Partition partition, DateTimeOffset now)
 {
     private static readonly TimeSpan SettledAfter = TimeSpan.FromSeconds(5);
@@ -25,19 +29,43 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     private void HandleCommand(RoutedCommand asked)
     {
         var known = context with { Fault = partition.Quarantine.FaultOf(asked.Command.Job) };
-        var reply = LabelLimits.CheckScope(asked.Command, partition.Jobs.Find(asked.Command.Job)?.Definition, partition.Deleted.Find(asked.Command.Job, now))
-            ?? WatchedJobs.RefuseIfRestricted(asked.Command, partition.Jobs.Find(asked.Command.Job), Crontabs.HasDeclared)
+        var reply = LabelLimits.CheckScope(
+            asked.Command,
+            partition.Jobs.Find(asked.Command.Job)?.Definition,
+            partition.Deleted.Find(asked.Command.Job, now)
+        )
+            ?? WatchedJobs.RefuseIfRestricted(
+                asked.Command,
+                partition.Jobs.Find(asked.Command.Job),
+                Crontabs.HasDeclared
+            )
             ?? AskToResetClock(asked.Command)
             ?? RefuseIfCalendarIsBeingDeleted(asked.Command)
             ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
-        var answer = reply ?? new JobReply.Refused($"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log");
-        if (asked.Reservation > 0) toScheduler.Add(new ParentsSaved(asked.Command.Job, asked.Reservation, ParentsOf(partition.Jobs.Find(asked.Command.Job))));
+        var answer = reply
+            ?? new JobReply.Refused(
+                $"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log"
+            );
+        if (asked.Reservation > 0)
+            toScheduler.Add(
+                new ParentsSaved(
+                    asked.Command.Job,
+                    asked.Reservation,
+                    ParentsOf(partition.Jobs.Find(asked.Command.Job))
+                )
+            );
         // Wait even if the command changed nothing: it may be a retry of one whose revocations are still unconfirmed.
-        if (answer is JobReply.Accepted accepted && partition.GetUnconfirmedNodes(partition.Jobs.Find(asked.Command.Job)).Any())
-            replies.Add(_ => partition.HeldReplies.Hold(
-                [asked.Command.Job],
-                now + partition.Settings.RevocationTimeout,
-                (unreached, self) => asked.Asker.Tell(accepted with { Unreached = unreached }, self)));
+        if (
+            answer is JobReply.Accepted accepted
+            && partition.GetUnconfirmedNodes(partition.Jobs.Find(asked.Command.Job)).Any()
+        )
+            replies.Add(_ =>
+                partition.HeldReplies.Hold(
+                    [asked.Command.Job],
+                    now + partition.Settings.RevocationTimeout,
+                    (unreached, self) => asked.Asker.Tell(accepted with { Unreached = unreached }, self)
+                )
+            );
         else
             replies.Add(self => asked.Asker.Tell(answer, self));
     }
@@ -47,7 +75,8 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         events.EnsureCapacity(events.Count + due.Count);
         foreach (var job in due)
         {
-            if (TryPlanFast(job)) continue;
+            if (TryPlanFast(job))
+                continue;
             Decide(job, before =>
             {
                 var decision = new Decision(before, context);
@@ -59,13 +88,15 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void HandleClusterStarted(ClusterStarted _)
     {
-        foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList()) RunAtStart(job.Name);
+        foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
+            RunAtStart(job.Name);
     }
 
     /// <summary>Runs an <c>@reboot</c> job.</summary>
     public void RunAtStart(JobId id)
     {
-        if (partition.Jobs.Find(id) is { } job) Decide(id, _ => JobDecisions.ClusterStarted(job, context, GetLongestGracePeriod(job) + SettledAfter));
+        if (partition.Jobs.Find(id) is { } job)
+            Decide(id, _ => JobDecisions.ClusterStarted(job, context, GetLongestGracePeriod(job) + SettledAfter));
     }
 
     public void Apply(JobId id, Action<Decision> rule) => Decide(id, before => ApplyRuleAndPlan(before, rule));
@@ -77,14 +108,24 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         foreach (var report in reports.Reports)
         {
             partition.Sampler.RecordReport(reports.On, report, now);
-            if (TryHandleReportFast(reports.On, report)) continue;
+            if (TryHandleReportFast(reports.On, report))
+                continue;
             switch (report)
             {
-                case Report.Started x: HandleStarted(reports.On, x); break;
-                case Report.Finished x: HandleFinished(reports.On, x); break;
-                case Report.Disarmed x: HandleDisarmed(x); break;
-                case Report.DisarmRefused x: ApplyToAttempt(x.Attempt, d => Results.HandleRevocationRefused(d, x.Attempt)); break;
-                default: throw new InvalidOperationException($"Unknown report {report.GetType().Name}.");
+                case Report.Started x:
+                    HandleStarted(reports.On, x);
+                    break;
+                case Report.Finished x:
+                    HandleFinished(reports.On, x);
+                    break;
+                case Report.Disarmed x:
+                    HandleDisarmed(x);
+                    break;
+                case Report.DisarmRefused x:
+                    ApplyToAttempt(x.Attempt, d => Results.HandleRevocationRefused(d, x.Attempt));
+                    break;
+                default:
+                    throw new InvalidOperationException($"Unknown report {report.GetType().Name}.");
             }
         }
     }
@@ -92,7 +133,11 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     /// <summary>Reconciles an executor's ledger with the partition's plans.</summary>
     private void HandleNodeReady(NodeReady ready)
     {
-        var jobsOnNode = ready.Predecessors.Prepend(ready.Node.Incarnation).SelectMany(ByNode.GetJobsOn).DistinctBy(job => job.Name).ToList();
+        var jobsOnNode = ready
+            .Predecessors.Prepend(ready.Node.Incarnation)
+            .SelectMany(ByNode.GetJobsOn)
+            .DistinctBy(job => job.Name)
+            .ToList();
         partition.Nodes.MarkReady(ready.Node, ready.Link, ready.Session, ready.Predecessors);
         partition.Stopped.MarkReady(ready.Node);
         RecordStanding(ready.Node.Incarnation);
@@ -105,19 +150,24 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         {
             foreach (var attempt in job.Open.SelectMany(o => o.Attempts))
             {
-                if (attempt.IsFinished) continue;
+                if (attempt.IsFinished)
+                    continue;
                 if (attempt.On == ready.Node.Incarnation)
                 {
                     held.Remove(attempt.Id, out var entry);
                     Reconcile(job, attempt, entry);
                 }
-                else if (ready.Predecessors.Contains(attempt.On) && held.GetValueOrDefault(attempt.Id) is { Phase: LedgerPhase.Running, StartedAt: { } at })
+                else if (
+                    ready.Predecessors.Contains(attempt.On)
+                    && held.GetValueOrDefault(attempt.Id) is { Phase: LedgerPhase.Running, StartedAt: { } at }
+                )
                 {
                     partition.Started[attempt.Id] = at;
                     partition.Feed.MarkChanged(job.Name);
                     Effects.SendKillIfKilled(partition, job.Find(attempt.Id.Execution)!, attempt);
                     // The predecessor cannot answer the revocation, and the job is not planned until it is answered.
-                    if (attempt.Phase == AttemptPhase.Revoking) ApplyToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
+                    if (attempt.Phase == AttemptPhase.Revoking)
+                        ApplyToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
                 }
             }
         }
@@ -131,23 +181,32 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             ApplyToJobsOn(predecessor, d => Results.HandleNodeReturned(d, predecessor, knownThere.Contains));
         }
 
-        if (!ready.WatchesCrontabs) DropCrontabsOf(ready.Node);
+        if (!ready.WatchesCrontabs)
+            DropCrontabsOf(ready.Node);
         hasNewNodes = true;
     }
 
     /// <summary>Resends unconfirmed revocations. Returns false if there are none.</summary>
     public bool RepeatRevocations()
     {
-        var revoking = partition.Jobs.Unsteady.SelectMany(j => j.Open).SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).ToList();
-        foreach (var attempt in revoking) Effects.SendDisarm(partition, attempt);
+        var revoking = partition
+            .Jobs.Unsteady.SelectMany(j => j.Open)
+            .SelectMany(o => o.Attempts)
+            .Where(a => a.Phase == AttemptPhase.Revoking)
+            .ToList();
+        foreach (var attempt in revoking)
+            Effects.SendDisarm(partition, attempt);
         return revoking.Count > 0;
     }
 
-    /// <summary>Sends the round's orders and replies, and returns its updates. Call it once the events are durable.</summary>
+    /// <summary>
+    /// Sends the round's orders and replies, and returns its updates. Call it once the events are durable.
+    /// </summary>
     public List<Update> Complete(IActorRef self)
     {
         partition.Nodes.SendOrders(self);
-        foreach (var reply in replies) reply(self);
+        foreach (var reply in replies)
+            reply(self);
         partition.HeldReplies.Release(partition, now, self);
         return updates;
     }
@@ -161,8 +220,10 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void HandleStarted(Incarnation on, Report.Started report)
     {
-        if (partition.Jobs.Find(report.Attempt.Execution.Job)?.Find(report.Attempt.Execution) is null) return;
-        if (FindOpenAttempt(report.Attempt) is { } attempt && !MayReportOn(on, attempt, null)) return;
+        if (partition.Jobs.Find(report.Attempt.Execution.Job)?.Find(report.Attempt.Execution) is null)
+            return;
+        if (FindOpenAttempt(report.Attempt) is { } attempt && !MayReportOn(on, attempt, null))
+            return;
         partition.Feed.MarkChanged(report.Attempt.Execution.Job);
         RecordStart(report);
     }
@@ -179,7 +240,8 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         if (FindOpenAttempt(report.Attempt) is { IsFinished: false } open)
         {
             // Do not acknowledge: the process must report again in case it turns out to own the attempt.
-            if (!MayReportOn(on, open, report.Result)) return;
+            if (!MayReportOn(on, open, report.Result))
+                return;
             ApplyToAttempt(report.Attempt, d => Results.Finish(d, report.Attempt, report.Result), byExecutor: true);
         }
         else
@@ -193,7 +255,8 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void ApplyToAttempt(AttemptId attempt, Action<Decision> rule, bool byExecutor = false)
     {
-        if (partition.Jobs.Find(attempt.Execution.Job) is null) return;
+        if (partition.Jobs.Find(attempt.Execution.Job) is null)
+            return;
         Decide(attempt.Execution.Job, before => ApplyRuleAndPlan(before, rule), byExecutor ? attempt : null);
     }
 
@@ -242,9 +305,16 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     {
         switch (e)
         {
-            case JobEvent.AttemptFinished x: partition.Started.Remove(x.Attempt); partition.Revocations.Remove(x.Attempt); break;
-            case JobEvent.AttemptDisarmed x: partition.Revocations.Remove(x.Attempt); break;
-            case JobEvent.RevocationRefused x: partition.Revocations.Remove(x.Attempt); break;
+            case JobEvent.AttemptFinished x:
+                partition.Started.Remove(x.Attempt);
+                partition.Revocations.Remove(x.Attempt);
+                break;
+            case JobEvent.AttemptDisarmed x:
+                partition.Revocations.Remove(x.Attempt);
+                break;
+            case JobEvent.RevocationRefused x:
+                partition.Revocations.Remove(x.Attempt);
+                break;
         }
     }
 
@@ -255,13 +325,18 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             var (before, e) = decision.Steps[i];
             var startedAt = GetStartOfExpiredAttempt(e);
             ClearAttemptTracking(e);
-            if (e is JobEvent.AttemptFinished given && given.Attempt != reported) partition.PresumedResults.Add(given.Attempt, given.Result);
-            if (before is not null) Effects.QueueHistoryRecords(partition, e, before, startedAt);
-            if (before is not null) partition.Closed.Apply(before, e);
+            if (e is JobEvent.AttemptFinished given && given.Attempt != reported)
+                partition.PresumedResults.Add(given.Attempt, given.Result);
+            if (before is not null)
+                Effects.QueueHistoryRecords(partition, e, before, startedAt);
+            if (before is not null)
+                partition.Closed.Apply(before, e);
             partition.Deleted.Apply(before, e);
             // If the decision removed the job, it has no attempts left to send orders for.
-            if (decision.State is not null) Effects.QueueOrders(partition, e, decision.State);
-            if (Effects.ToUpdate(e) is { } update) updates.Add(update);
+            if (decision.State is not null)
+                Effects.QueueOrders(partition, e, decision.State);
+            if (Effects.ToUpdate(e) is { } update)
+                updates.Add(update);
             Revoked |= e is JobEvent.AttemptsRevoked;
             AskAffectedToSync(before, e);
             LogAutomaticPause(e);
@@ -269,11 +344,13 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             events.Add(e);
         }
 
-        if (decision.Steps.Count > 0 && decision.State?.Definition.Target.Place == PlacementPolicy.LeastRunning) RefreshLoads();
+        if (decision.Steps.Count > 0 && decision.State?.Definition.Target.Place == PlacementPolicy.LeastRunning)
+            RefreshLoads();
         ReportParentChanges(id, partition.Jobs.Find(id), decision.State);
         Crontabs.UpdateIndexes(partition.Jobs.Find(id)?.Definition, decision.State?.Definition);
         partition.Jobs.Set(id, decision.State);
-        if (decision.Steps.Count > 0 || partition.Quarantine.FaultOf(id) is not null) partition.Feed.MarkChanged(id);
+        if (decision.Steps.Count > 0 || partition.Quarantine.FaultOf(id) is not null)
+            partition.Feed.MarkChanged(id);
         partition.Quarantine.Release(id);
         partition.Requeue(id, decision.State, context);
         TrackSlotChanges(id, decision.State);

@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Results that the scheduler presumed without a report, kept to distinguish a late result from a duplicate. Bounded and not durable.</summary>
+/// <summary>
+/// Results that the scheduler presumed without a report, kept to distinguish a late result from a duplicate. Bounded
+/// and not durable.
+/// </summary>
 internal sealed class PresumedResults
 {
     private const int Max = 1000;
@@ -10,9 +13,11 @@ internal sealed class PresumedResults
 
     public void Add(AttemptId attempt, AttemptResult result)
     {
-        if (!results.TryAdd(attempt, result)) return;
+        if (!results.TryAdd(attempt, result))
+            return;
         oldest.Enqueue(attempt);
-        if (oldest.Count > Max) results.Remove(oldest.Dequeue());
+        if (oldest.Count > Max)
+            results.Remove(oldest.Dequeue());
     }
 
     public bool Has(AttemptId attempt) => results.ContainsKey(attempt);

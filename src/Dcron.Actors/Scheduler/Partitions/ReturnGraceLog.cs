@@ -2,7 +2,10 @@ using Akka.Event;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Logs the start and the end of the wait for a node once. Each partition waits separately, so all of them share one instance.</summary>
+/// <summary>
+/// Logs the start and the end of the wait for a node once. Each partition waits separately, so all of them share one
+/// instance.
+/// </summary>
 internal sealed class ReturnGraceLog
 {
     private const int MaxRemembered = 20_000;
@@ -13,19 +16,29 @@ internal sealed class ReturnGraceLog
     public void LogWaitStarted(ILoggingAdapter log, AdoptingProcess process, DateTimeOffset until)
     {
         if (IsFirst(process, hasEnded: false))
-            log.Info("Waiting until {0} for node {1} to return, because its commands may still be running.", Instants.Text(until), process.Node);
+            log.Info(
+                "Waiting until {0} for node {1} to return, because its commands may still be running.",
+                Instants.Text(until),
+                process.Node
+            );
     }
 
     public void LogWaitExpired(ILoggingAdapter log, AdoptingProcess process)
     {
         if (IsFirst(process, hasEnded: true))
-            log.Warning("Node {0} did not return within its return grace. Its awaited attempts are recorded as Lost.", process.Node);
+            log.Warning(
+                "Node {0} did not return within its return grace. Its awaited attempts are recorded as Lost.",
+                process.Node
+            );
     }
 
     public void LogNodeDowned(ILoggingAdapter log, AdoptingProcess process)
     {
         if (IsFirst(process, hasEnded: true))
-            log.Warning("No longer waiting for node {0}, because an operator marked it as down. Its awaited attempts are recorded as Lost.", process.Node);
+            log.Warning(
+                "No longer waiting for node {0}, because an operator marked it as down. Its awaited attempts are recorded as Lost.",
+                process.Node
+            );
     }
 
     // Keyed by supervisor, because the commands that a process had adopted are awaited together with its own.
@@ -33,7 +46,8 @@ internal sealed class ReturnGraceLog
     {
         lock (gate)
         {
-            if (logged.Count >= MaxRemembered) logged.Clear();
+            if (logged.Count >= MaxRemembered)
+                logged.Clear();
             return logged.Add((process.Supervisor, hasEnded));
         }
     }

@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Departed processes whose attempts stay open until their node returns, or until the doubt grace or return grace expires. Not durable: after a failover the scheduler finds the same attempts on a non-member, and waits again.</summary>
+/// <summary>
+/// Departed processes whose attempts stay open until their node returns, or until the doubt grace or return grace
+/// expires. Not durable: after a failover the scheduler finds the same attempts on a non-member, and waits again.
+/// </summary>
 internal sealed class UncertainNodes
 {
     private readonly Dictionary<Incarnation, (NodeGone Gone, DateTimeOffset Until)> open = [];
@@ -11,7 +14,8 @@ internal sealed class UncertainNodes
         {
             DateTimeOffset? next = null;
             foreach (var (_, until) in open.Values)
-                if (next is null || until < next) next = until;
+                if (next is null || until < next)
+                    next = until;
             return next;
         }
     }
@@ -27,7 +31,8 @@ internal sealed class UncertainNodes
     /// <summary>Ends the wait for the process, if there is one.</summary>
     public void Expire(Incarnation on, DateTimeOffset now)
     {
-        if (open.TryGetValue(on, out var wait)) open[on] = (wait.Gone, now);
+        if (open.TryGetValue(on, out var wait))
+            open[on] = (wait.Gone, now);
     }
 
     /// <summary>Cancels the wait, because the node has returned.</summary>
@@ -37,7 +42,8 @@ internal sealed class UncertainNodes
     public IReadOnlyList<NodeGone> TakeDue(DateTimeOffset now)
     {
         var due = open.Values.Where(d => d.Until <= now).Select(d => d.Gone).ToList();
-        foreach (var gone in due) open.Remove(gone.On);
+        foreach (var gone in due)
+            open.Remove(gone.On);
         return due;
     }
 }

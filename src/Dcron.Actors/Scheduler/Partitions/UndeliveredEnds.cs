@@ -1,6 +1,9 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Tracks the parent results that dependent jobs have not acknowledged, and which are in flight. Can be rebuilt from the job states.</summary>
+/// <summary>
+/// Tracks the parent results that dependent jobs have not acknowledged, and which are in flight. Can be rebuilt from
+/// the job states.
+/// </summary>
 internal sealed class UndeliveredEnds
 {
     private static readonly TimeSpan AckTimeout = TimeSpan.FromSeconds(2);
@@ -13,13 +16,18 @@ internal sealed class UndeliveredEnds
 
     public void Track(JobId id, JobState? job)
     {
-        if (job is { ParentOutbox.Undelivered.IsEmpty: false }) pendingParents.Add(id);
-        else if (pendingParents.Remove(id)) inFlight.RemoveWhere(way => way.Parent == id);
+        if (job is { ParentOutbox.Undelivered.IsEmpty: false })
+            pendingParents.Add(id);
+        else if (pendingParents.Remove(id))
+            inFlight.RemoveWhere(way => way.Parent == id);
     }
 
     public void Acknowledge(ParentResultsAcknowledged answer) => inFlight.Remove((answer.Parent, answer.Dependent));
 
-    /// <summary>Returns the messages to send now. Each has all of a dependent job's unacknowledged results, so that a lost message leaves no gap.</summary>
+    /// <summary>
+    /// Returns the messages to send now. Each has all of a dependent job's unacknowledged results, so that a lost
+    /// message leaves no gap.
+    /// </summary>
     public List<ParentResults> TakeDue(JobTable jobs, DateTimeOffset now)
     {
         if (RepeatAt is { } at && now.HasReached(at, AckTimeout))
@@ -34,12 +42,21 @@ internal sealed class UndeliveredEnds
             var outbox = jobs.Find(parent)!.ParentOutbox;
             foreach (var dependent in outbox.Undelivered.SelectMany(u => u.Dependents).Distinct())
                 if (inFlight.Add((parent, dependent)))
-                    due.Add(new ParentResults(dependent, parent, outbox.Epoch, outbox.Undelivered.RemoveAll(u => !u.Dependents.Contains(dependent))));
+                    due.Add(
+                        new ParentResults(
+                            dependent,
+                            parent,
+                            outbox.Epoch,
+                            outbox.Undelivered.RemoveAll(u => !u.Dependents.Contains(dependent))
+                        )
+                    );
         }
 
         // New messages must not postpone the resend, or a lost message would never be repeated under constant traffic.
-        if (due.Count > 0) RepeatAt ??= now + AckTimeout;
-        else if (inFlight.Count == 0) RepeatAt = null;
+        if (due.Count > 0)
+            RepeatAt ??= now + AckTimeout;
+        else if (inFlight.Count == 0)
+            RepeatAt = null;
         return due;
     }
 }

@@ -3,33 +3,44 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Ends;
 
-/// <summary>Serializes <see cref="Proto.RecordAttempts"/> through one reused Protobuf object. Four new objects per record on each side would be half of all allocations for sending a result to another node's history.</summary>
+/// <summary>
+/// Serializes <see cref="Proto.RecordAttempts"/> through one reused Protobuf object. Four new objects per record on
+/// each side would be half of all allocations for sending a result to another node's history.
+/// </summary>
 internal static class RecordBatches
 {
     private const uint FromTag = (Proto.RecordAttempts.FromFieldNumber << 3) | (int)WireFormat.WireType.Fixed64;
     private const uint NumberTag = Proto.RecordAttempts.NumberFieldNumber << 3;
-    private const uint RecordTag = (Proto.RecordAttempts.RecordsFieldNumber << 3) | (int)WireFormat.WireType.LengthDelimited;
+    private const uint RecordTag =
+        (Proto.RecordAttempts.RecordsFieldNumber << 3) | (int)WireFormat.WireType.LengthDelimited;
 
     [ThreadStatic]
     private static Proto.AttemptRecord? sizeScratch;
 
-    public static WireType Row(string manifest) => new(manifest, typeof(RecordAttempts), message => Write((RecordAttempts)message), Read);
+    public static WireType Row(string manifest) =>
+        new(manifest, typeof(RecordAttempts), message => Write((RecordAttempts)message), Read);
 
-    /// <summary>The encoded size of a record with its length prefix. Every attempt is measured, so this allocates nothing for a plain one.</summary>
+    /// <summary>
+    /// The encoded size of a record with its length prefix. Every attempt is measured, so this allocates nothing for a
+    /// plain one.
+    /// </summary>
     public static int SizeOf(AttemptRecord record)
     {
         var proto = Fill(sizeScratch ??= Empty(), record);
         var bytes = CodedOutputStream.ComputeMessageSize(proto);
         proto.Output = "";
-proto.Request = null;
+        proto.Request = null;
         return bytes;
     }
 
     private static byte[] Write(RecordAttempts batch)
     {
         var head = new Proto.RecordAttempts { From = batch.From.Value, Number = batch.Number };
-var proto = Empty();
-        var bytes = new byte[head.CalculateSize() + batch.Records.Sum(record => 1 + CodedOutputStream.ComputeMessageSize(Fill(proto, record)))];
+        var proto = Empty();
+        var bytes = new byte[
+            head.CalculateSize()
+                + batch.Records.Sum(record => 1 + CodedOutputStream.ComputeMessageSize(Fill(proto, record)))
+        ];
         using var output = new CodedOutputStream(bytes);
         head.WriteTo(output);
         foreach (var record in batch.Records)
@@ -44,18 +55,27 @@ var proto = Empty();
     private static RecordAttempts Read(byte[] bytes)
     {
         var from = 0L;
-var number = 0L;
-var proto = Empty();
-var records = ImmutableArray.CreateBuilder<AttemptRecord>();
+        var number = 0L;
+        var proto = Empty();
+        var records = ImmutableArray.CreateBuilder<AttemptRecord>();
         using var input = new CodedInputStream(bytes);
         while (input.ReadTag() is not 0 and var tag)
         {
             switch (tag)
             {
-                case FromTag: from = input.ReadSFixed64(); break;
-                case NumberTag: number = input.ReadInt64(); break;
-                case RecordTag: input.ReadMessage(Clear(proto)); records.Add(proto.ToCore()); break;
-                default: input.SkipLastField(); break;
+                case FromTag:
+                    from = input.ReadSFixed64();
+                    break;
+                case NumberTag:
+                    number = input.ReadInt64();
+                    break;
+                case RecordTag:
+                    input.ReadMessage(Clear(proto));
+                    records.Add(proto.ToCore());
+                    break;
+                default:
+                    input.SkipLastField();
+                    break;
             }
         }
 
@@ -68,22 +88,22 @@ var records = ImmutableArray.CreateBuilder<AttemptRecord>();
     private static Proto.AttemptRecord Clear(Proto.AttemptRecord proto)
     {
         var id = proto.Id;
-var result = proto.Result;
+        var result = proto.Result;
         id.Job = "";
-id.Due = 0;
-id.Suffix = "";
-id.Node = "";
-id.Number = 0;
+        id.Due = 0;
+        id.Suffix = "";
+        id.Node = "";
+        id.Number = 0;
         result.Outcome = Proto.Outcome.Unspecified;
-result.Reason = "";
-result.FinishedAt = 0;
-result.Usage = null;
+        result.Reason = "";
+        result.FinishedAt = 0;
+        result.Usage = null;
         proto.Trigger = Proto.Trigger.Unspecified;
-proto.Revision = 0;
-proto.Output = "";
-proto.OutputCut = 0;
-proto.Keep = null;
-proto.Request = null;
+        proto.Revision = 0;
+        proto.Output = "";
+        proto.OutputCut = 0;
+        proto.Keep = null;
+        proto.Request = null;
         result.ClearExitCode();
         result.ClearStartedAt();
         proto.ClearPlannedAt();
@@ -94,33 +114,39 @@ proto.Request = null;
     private static Proto.AttemptRecord Fill(Proto.AttemptRecord proto, AttemptRecord record)
     {
         var id = proto.Id;
-var result = proto.Result;
-var keep = proto.Keep ?? new();
-var execution = record.Id.Execution;
-var ended = record.Result;
+        var result = proto.Result;
+        var keep = proto.Keep ?? new();
+        var execution = record.Id.Execution;
+        var ended = record.Result;
         Clear(proto);
         id.Job = execution.Job.Value;
-id.Due = ToDueSeconds(execution.Due);
-id.Suffix = execution.Suffix ?? "";
-id.Node = record.Id.Node;
-id.Number = record.Id.Number;
+        id.Due = ToDueSeconds(execution.Due);
+        id.Suffix = execution.Suffix ?? "";
+        id.Node = record.Id.Node;
+        id.Number = record.Id.Number;
         result.Outcome = MapEnum(ended.Outcome);
-result.Reason = ended.Reason;
-result.FinishedAt = Millis(ended.FinishedAt);
+        result.Reason = ended.Reason;
+        result.FinishedAt = Millis(ended.FinishedAt);
         proto.Trigger = MapEnum(record.Trigger);
-proto.Revision = record.Revision;
-proto.Output = record.Output;
-proto.OutputCut = record.OutputCut;
+        proto.Revision = record.Revision;
+        proto.Output = record.Output;
+        proto.OutputCut = record.OutputCut;
         proto.Keep = keep;
-keep.Keep = record.Keep.Keep;
-proto.Request = record.Request.ToProto();
-result.Usage = ended.Usage?.ToProto();
-        if (record.Keep.MaxAge is { } age) keep.MaxAge = Millis(age);
-        else keep.ClearMaxAge();
-        if (ended.ExitCode is { } code) result.ExitCode = code;
-        if (ended.StartedAt is { } started) result.StartedAt = Millis(started);
-        if (record.PlannedAt is { } planned) proto.PlannedAt = Millis(planned);
-        if (record.ToStartAt is { } toStart) proto.ToStartAt = Millis(toStart);
+        keep.Keep = record.Keep.Keep;
+        proto.Request = record.Request.ToProto();
+        result.Usage = ended.Usage?.ToProto();
+        if (record.Keep.MaxAge is { } age)
+            keep.MaxAge = Millis(age);
+        else
+            keep.ClearMaxAge();
+        if (ended.ExitCode is { } code)
+            result.ExitCode = code;
+        if (ended.StartedAt is { } started)
+            result.StartedAt = Millis(started);
+        if (record.PlannedAt is { } planned)
+            proto.PlannedAt = Millis(planned);
+        if (record.ToStartAt is { } toStart)
+            proto.ToStartAt = Millis(toStart);
         return proto;
     }
 }

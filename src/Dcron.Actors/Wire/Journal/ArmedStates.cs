@@ -2,38 +2,54 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Journal;
 
-/// <summary>Reuses Protobuf objects like <see cref="FireEvents"/>, for a snapshot's executions that are only armed. A job may have fifteen of them.</summary>
+/// <summary>
+/// Reuses Protobuf objects like <see cref="FireEvents"/>, for a snapshot's executions that are only armed. A job may
+/// have fifteen of them.
+/// </summary>
 internal sealed class ArmedStates
 {
     private readonly List<Proto.OpenExecution> armed = [];
 
     public Proto.JobState ToProto(JobState job)
     {
-        if (job.Open.Length < 2 || !job.Open.All(IsOnlyArmed)) return job.ToProto();
-        if (armed.Count < job.Open.Length) armed.AddRange(job.ToProto().Open);
+        if (job.Open.Length < 2 || !job.Open.All(IsOnlyArmed))
+            return job.ToProto();
+        if (armed.Count < job.Open.Length)
+            armed.AddRange(job.ToProto().Open);
 
         var proto = (job with { Open = [] }).ToProto();
         proto.Open.Capacity = job.Open.Length;
-        for (var i = 0; i < job.Open.Length; i++) proto.Open.Add(Fill(armed[i], job.Open[i]));
+        for (var i = 0; i < job.Open.Length; i++)
+            proto.Open.Add(Fill(armed[i], job.Open[i]));
         return proto;
     }
 
     private static bool IsOnlyArmed(OpenExecution open) =>
-        open is { Id.Suffix: "", Trigger: Trigger.Schedule, Withdrawn: false, Forced: false, Overrides: null, By: "", InPlaceOf: null, KillReason: null }
-            and { Attempts: [{ Phase: AttemptPhase.Armed, Id.Number: 1, PlannedAt: not null, Result: null }] };
+        open
+            is {
+                    Id.Suffix: "",
+                    Trigger: Trigger.Schedule,
+                    Withdrawn: false,
+                    Forced: false,
+                    Overrides: null,
+                    By: "",
+                    InPlaceOf: null,
+                    KillReason: null
+                }
+                and { Attempts: [{ Phase: AttemptPhase.Armed, Id.Number: 1, PlannedAt: not null, Result: null }] };
 
     private static Proto.OpenExecution Fill(Proto.OpenExecution proto, OpenExecution open)
     {
         var to = proto.Attempts[0];
-var attempt = open.Attempts[0];
-var due = ToDueSeconds(open.Due);
+        var attempt = open.Attempts[0];
+        var due = ToDueSeconds(open.Due);
         proto.Id.Due = due;
-proto.Revision = open.Revision;
-to.Id.Due = due;
-to.Id.Node = attempt.Id.Node;
+        proto.Revision = open.Revision;
+        to.Id.Due = due;
+        to.Id.Node = attempt.Id.Node;
         to.On = attempt.On.Value;
-to.StartAt = Millis(attempt.StartAt);
-to.PlannedAt = Millis(attempt.PlannedAt!.Value);
+        to.StartAt = Millis(attempt.StartAt);
+        to.PlannedAt = Millis(attempt.PlannedAt!.Value);
         return proto;
     }
 }

@@ -2,7 +2,10 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Journal;
 
-/// <summary>Reuses three Protobuf messages for the three events of a routine run, which saves a dozen allocations per run. A returned message is valid until the next call.</summary>
+/// <summary>
+/// Reuses three Protobuf messages for the three events of a routine run, which saves a dozen allocations per run. A
+/// returned message is valid until the next call.
+/// </summary>
 internal sealed class FireEvents
 {
     private Proto.JobEvent? planned;
@@ -10,52 +13,68 @@ internal sealed class FireEvents
     private Proto.JobEvent? ended;
 
     // The first event of each kind is mapped normally, which sets the fields that the patterns hold constant.
-    public Proto.JobEvent ToProto(JobEvent fact) => fact switch
-    {
-        JobEvent.ExecutionPlanned { Trigger: Trigger.Schedule, Attempts.Length: 1, Forced: false, Overrides: null, By: "", InPlaceOf: null } e
-            when IsPlainExecutionOfJob(e, e.Execution) => Fill(planned ??= e.ToProto(), e),
-        JobEvent.AttemptFinished { Result: { Outcome: Outcome.Succeeded, Reason: "", ExitCode: null, Usage: null, StartedAt: not null } } e
-            when IsPlainExecutionOfJob(e, e.Attempt.Execution) => Fill(finished ??= e.ToProto(), e),
-        JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded, Reason: "", Dependents.IsEmpty: true, IsOrphan: false } e
-            when IsPlainExecutionOfJob(e, e.Execution) => Fill(ended ??= e.ToProto(), e),
-        _ => fact.ToProto(),
-    };
+    public Proto.JobEvent ToProto(JobEvent fact) =>
+        fact switch
+        {
+            JobEvent.ExecutionPlanned
+            {
+                Trigger: Trigger.Schedule,
+                Attempts.Length: 1,
+                Forced: false,
+                Overrides: null,
+                By: "",
+                InPlaceOf: null
+            } e when IsPlainExecutionOfJob(e, e.Execution) => Fill(planned ??= e.ToProto(), e),
+            JobEvent.AttemptFinished
+            {
+                Result: { Outcome: Outcome.Succeeded, Reason: "", ExitCode: null, Usage: null, StartedAt: not null }
+            } e when IsPlainExecutionOfJob(e, e.Attempt.Execution) => Fill(finished ??= e.ToProto(), e),
+            JobEvent.ExecutionEnded
+            {
+                Outcome: Outcome.Succeeded,
+                Reason: "",
+                Dependents.IsEmpty: true,
+                IsOrphan: false
+            } e when IsPlainExecutionOfJob(e, e.Execution) => Fill(ended ??= e.ToProto(), e),
+            _ => fact.ToProto(),
+        };
 
-    private static bool IsPlainExecutionOfJob(JobEvent e, ExecutionId execution) => execution.Suffix is "" && execution.Job == e.Job;
+    private static bool IsPlainExecutionOfJob(JobEvent e, ExecutionId execution) =>
+        execution.Suffix is "" && execution.Job == e.Job;
 
     private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.ExecutionPlanned e)
     {
         var to = proto.ExecutionPlanned.Attempts[0];
-var attempt = e.Attempts[0];
+        var attempt = e.Attempts[0];
         proto.Job = e.Job.Value;
-proto.At = Millis(e.At);
-proto.ExecutionPlanned.Execution.Due = ToDueSeconds(e.Execution.Due);
+        proto.At = Millis(e.At);
+        proto.ExecutionPlanned.Execution.Due = ToDueSeconds(e.Execution.Due);
         to.Node = attempt.Node;
-to.On = attempt.On.Value;
-to.Number = attempt.Number;
-to.StartAt = Millis(attempt.StartAt);
+        to.On = attempt.On.Value;
+        to.Number = attempt.Number;
+        to.StartAt = Millis(attempt.StartAt);
         return proto;
     }
 
     private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.AttemptFinished e)
     {
         var id = proto.AttemptFinished.Attempt;
-var result = proto.AttemptFinished.Result;
+        var result = proto.AttemptFinished.Result;
         proto.Job = e.Job.Value;
-proto.At = Millis(e.At);
+        proto.At = Millis(e.At);
         id.Due = ToDueSeconds(e.Attempt.Execution.Due);
-id.Node = e.Attempt.Node;
-id.Number = e.Attempt.Number;
+        id.Node = e.Attempt.Node;
+        id.Number = e.Attempt.Number;
         result.StartedAt = Millis(e.Result.StartedAt!.Value);
-result.FinishedAt = Millis(e.Result.FinishedAt);
+        result.FinishedAt = Millis(e.Result.FinishedAt);
         return proto;
     }
 
     private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.ExecutionEnded e)
     {
         proto.Job = e.Job.Value;
-proto.At = Millis(e.At);
-proto.ExecutionEnded.Execution.Due = ToDueSeconds(e.Execution.Due);
+        proto.At = Millis(e.At);
+        proto.ExecutionEnded.Execution.Due = ToDueSeconds(e.Execution.Due);
         return proto;
     }
 }

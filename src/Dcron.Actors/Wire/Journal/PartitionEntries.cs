@@ -6,7 +6,11 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Wire.Journal;
 
-/// <summary>Serializes a partition's journal entries and snapshots event by event and job by job, to avoid a second copy of thousands of them in memory. Large ones are compressed and prefixed with a zero byte. No Protobuf message starts with zero, so a release without compression rejects them.</summary>
+/// <summary>
+/// Serializes a partition's journal entries and snapshots event by event and job by job, to avoid a second copy of
+/// thousands of them in memory. Large ones are compressed and prefixed with a zero byte. No Protobuf message starts
+/// with zero, so a release without compression rejects them.
+/// </summary>
 internal static class PartitionEntries
 {
     public const int MinEventsToCompress = 200;
@@ -20,39 +24,50 @@ internal static class PartitionEntries
 
     private static readonly ZLibCompressionOptions FastCompression = new() { CompressionLevel = 2 };
 
-    public static WireType Events(string manifest) => new(
-        manifest, typeof(PartitionEvents), entry => Write((PartitionEvents)entry), ReadEvents);
+    public static WireType Events(string manifest) =>
+        new(manifest, typeof(PartitionEvents), entry => Write((PartitionEvents)entry), ReadEvents);
 
-    public static WireType Snapshots(string manifest) => new(
-        manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), ReadSnapshot);
+    public static WireType Snapshots(string manifest) =>
+        new(manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), ReadSnapshot);
 
     /// <summary>Disables compression for a large entry if the store's format does not allow it yet.</summary>
     public static PartitionEvents WithAllowedFormat(this PartitionEvents entry, FormatGate? gate) =>
         IsLarge(entry) && gate?.TryEnable(StoreFormat.V2) == false ? entry with { SkipCompression = true } : entry;
 
     public static PartitionSnapshot WithAllowedFormat(this PartitionSnapshot snapshot, FormatGate? gate) =>
-        IsLarge(snapshot) && gate?.TryEnable(StoreFormat.V2) == false ? snapshot with { SkipCompression = true } : snapshot;
+        IsLarge(snapshot) && gate?.TryEnable(StoreFormat.V2) == false
+            ? snapshot with
+            {
+                SkipCompression = true,
+            }
+            : snapshot;
 
     private static bool IsLarge(PartitionEvents entry) => entry.Events.Length >= MinEventsToCompress;
 
-    private static bool IsLarge(PartitionSnapshot snapshot) => snapshot.Jobs.Sum(job => job.Open.Length) >= MinOpenExecutionsToCompress;
+    private static bool IsLarge(PartitionSnapshot snapshot) =>
+        snapshot.Jobs.Sum(job => job.Open.Length) >= MinOpenExecutionsToCompress;
 
-    private static byte[] Write(PartitionEvents entry) => Write(
-        Proto.PartitionEvents.EventsFieldNumber,
-        entry.Events.Select(new FireEvents().ToProto),
-        (entry with { Events = [] }).ToProto(),
-        compress: !entry.SkipCompression && IsLarge(entry));
+    private static byte[] Write(PartitionEvents entry) =>
+        Write(
+            Proto.PartitionEvents.EventsFieldNumber,
+            entry.Events.Select(new FireEvents().ToProto),
+            (entry with { Events = [] }).ToProto(),
+            compress: !entry.SkipCompression && IsLarge(entry)
+        );
 
-    private static byte[] Write(PartitionSnapshot snapshot) => Write(
-        Proto.PartitionSnapshot.JobsFieldNumber,
-        snapshot.Jobs.Select(new ArmedStates().ToProto),
-        (snapshot with { Jobs = [] }).ToProto(),
-        compress: !snapshot.SkipCompression && IsLarge(snapshot));
+    private static byte[] Write(PartitionSnapshot snapshot) =>
+        Write(
+            Proto.PartitionSnapshot.JobsFieldNumber,
+            snapshot.Jobs.Select(new ArmedStates().ToProto),
+            (snapshot with { Jobs = [] }).ToProto(),
+            compress: !snapshot.SkipCompression && IsLarge(snapshot)
+        );
 
     private static byte[] Write(int field, IEnumerable<IMessage> items, IMessage rest, bool compress)
     {
         var bytes = new MemoryStream();
-        if (compress) bytes.Write([CompressedMarker, 0, 0, 0, 0]);
+        if (compress)
+            bytes.Write([CompressedMarker, 0, 0, 0, 0]);
         using (var output = new CodedOutputStream(compress ? new ZLibStream(bytes, FastCompression) : bytes))
         {
             foreach (var item in items)
@@ -65,7 +80,8 @@ internal static class PartitionEntries
         }
 
         var written = bytes.ToArray();
-        if (compress) BinaryPrimitives.WriteInt32LittleEndian(written.AsSpan(1), written.Length);
+        if (compress)
+            BinaryPrimitives.WriteInt32LittleEndian(written.AsSpan(1), written.Length);
         return written;
     }
 
@@ -80,7 +96,11 @@ internal static class PartitionEntries
     {
         using var input = Open(bytes);
         var jobs = new List<JobState>();
-        while (input.MaybeConsumeTag(WireFormat.MakeTag(Proto.PartitionSnapshot.JobsFieldNumber, WireFormat.WireType.LengthDelimited)))
+        while (
+            input.MaybeConsumeTag(
+                WireFormat.MakeTag(Proto.PartitionSnapshot.JobsFieldNumber, WireFormat.WireType.LengthDelimited)
+            )
+        )
         {
             var job = new Proto.JobState();
             input.ReadMessage(job);
@@ -93,9 +113,12 @@ internal static class PartitionEntries
 
     private static CodedInputStream Open(byte[] bytes)
     {
-        if (bytes is not [CompressedMarker, ..]) return new CodedInputStream(bytes);
+        if (bytes is not [CompressedMarker, ..])
+            return new CodedInputStream(bytes);
         if (bytes.Length <= HeaderBytes || BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(1)) != bytes.Length)
             throw new InvalidDataException("Its length does not match the recorded length.");
-        return new CodedInputStream(new ZLibStream(new MemoryStream(bytes, HeaderBytes, bytes.Length - HeaderBytes), CompressionMode.Decompress));
+        return new CodedInputStream(
+            new ZLibStream(new MemoryStream(bytes, HeaderBytes, bytes.Length - HeaderBytes), CompressionMode.Decompress)
+        );
     }
 }

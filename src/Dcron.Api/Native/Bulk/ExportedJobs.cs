@@ -8,20 +8,27 @@ namespace Dcron.Api.Native.Bulk;
 /// <summary>Streams a job export, one document per line.</summary>
 /// <param name="calendars">Written before the jobs. Null exports only job documents, without pauses.</param>
 /// <param name="notes">Warnings about data that the export omits.</param>
-internal sealed class ExportedJobs(IReadOnlyCollection<JobView> jobs, ImmutableArray<CalendarDefinition>? calendars, IReadOnlyList<string> notes) : IResult
+internal sealed class ExportedJobs(
+    IReadOnlyCollection<JobView> jobs,
+    ImmutableArray<CalendarDefinition>? calendars,
+    IReadOnlyList<string> notes
+) : IResult
 {
     private const int JobsPerFlush = 500;
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
-var cancel = httpContext.RequestAborted;
+        var cancel = httpContext.RequestAborted;
         response.ContentType = JobsBulkApi.NdjsonType;
-        if (notes.Count > 0) response.Headers["X-Dcron-Note"] = notes.ToArray();
-        foreach (var calendar in calendars ?? []) WriteLine(response.BodyWriter, json => Write(json, calendar));
+        if (notes.Count > 0)
+            response.Headers["X-Dcron-Note"] = notes.ToArray();
+        foreach (var calendar in calendars ?? [])
+            WriteLine(response.BodyWriter, json => Write(json, calendar));
         foreach (var part in jobs.Chunk(JobsPerFlush))
         {
-            foreach (var job in part) WriteLine(response.BodyWriter, json => Write(json, job));
+            foreach (var job in part)
+                WriteLine(response.BodyWriter, json => Write(json, job));
             await response.BodyWriter.FlushAsync(cancel);
         }
     }
@@ -36,7 +43,8 @@ var cancel = httpContext.RequestAborted;
     private void Write(Utf8JsonWriter json, JobView job)
     {
         JobDocument.Write(json, job.Definition);
-        if (calendars is not null && job.Pause is { } pause) JobDocument.WritePause(json, pause);
+        if (calendars is not null && job.Pause is { } pause)
+            JobDocument.WritePause(json, pause);
     }
 
     private static void WriteLine(IBufferWriter<byte> to, Action<Utf8JsonWriter> write)

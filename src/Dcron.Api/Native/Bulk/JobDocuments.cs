@@ -12,13 +12,23 @@ internal static class JobDocuments
     /// <summary>Bytes read per document: <see cref="JsonBody.MaxBytes"/> plus room for read-ahead.</summary>
     private const int MaxBytesPerDocument = 2 * JsonBody.MaxBytes;
 
-    private static readonly JsonSerializerOptions Strict = new() { MaxDepth = JsonBody.MaxDepth + 1, DefaultBufferSize = 64 * 1024 };
+    private static readonly JsonSerializerOptions Strict = new()
+    {
+        MaxDepth = JsonBody.MaxDepth + 1,
+        DefaultBufferSize = 64 * 1024,
+    };
 
     /// <exception cref="RefusalException">The body contains invalid JSON, or a document is too large.</exception>
-    public static async IAsyncEnumerable<JsonElement> ReadAsync(Stream body, bool asLines, [EnumeratorCancellation] CancellationToken cancel)
+    public static async IAsyncEnumerable<JsonElement> ReadAsync(
+        Stream body,
+        bool asLines,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
         var measured = new LimitedStream(body, MaxBytesPerDocument);
-        var documents = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(measured, topLevelValues: asLines, Strict, cancel).GetAsyncEnumerator(cancel);
+        var documents = JsonSerializer
+            .DeserializeAsyncEnumerable<JsonElement>(measured, topLevelValues: asLines, Strict, cancel)
+            .GetAsyncEnumerator(cancel);
         await using (documents)
         {
             while (await NextAsync(documents))
@@ -45,7 +55,9 @@ internal static class JobDocuments
         }
     }
 
-    /// <summary>Limits the bytes read since the last document, so that an unterminated one is not buffered forever.</summary>
+    /// <summary>
+    /// Limits the bytes read since the last document, so that an unterminated one is not buffered forever.
+    /// </summary>
     private sealed class LimitedStream(Stream inner, int maxBytes) : Stream
     {
         private long bytesSinceReset;
@@ -54,26 +66,40 @@ internal static class JobDocuments
         public override bool CanSeek => false;
         public override bool CanWrite => false;
         public override long Length => throw new NotSupportedException();
-        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+        public override long Position
+        {
+            get => throw new NotSupportedException();
+            set => throw new NotSupportedException();
+        }
 
         public void Reset() => bytesSinceReset = 0;
 
-        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        public override async ValueTask<int> ReadAsync(
+            Memory<byte> buffer,
+            CancellationToken cancellationToken = default
+        )
         {
             var count = await inner.ReadAsync(buffer, cancellationToken);
             return (bytesSinceReset += count) > maxBytes ? throw new TooLongException() : count;
         }
 
-        public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-            ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+        public override Task<int> ReadAsync(
+            byte[] buffer,
+            int offset,
+            int count,
+            CancellationToken cancellationToken
+        ) => ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException("The body is read asynchronously.");
+        public override int Read(byte[] buffer, int offset, int count) =>
+            throw new NotSupportedException("The body is read asynchronously.");
+
         public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
         public override void SetLength(long value) => throw new NotSupportedException();
+
         public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-        public override void Flush()
-        {
-        }
+
+        public override void Flush() { }
     }
 
     private sealed class TooLongException : Exception;

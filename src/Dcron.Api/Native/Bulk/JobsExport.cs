@@ -3,19 +3,41 @@ using Dcron.Application.Access;
 
 namespace Dcron.Api.Native.Bulk;
 
-/// <summary>Builds a job export. A plain export has only job documents, so every release and other tools can read it; notes list what it omits. A full export starts with the calendars and includes each job's pause.</summary>
+/// <summary>
+/// Builds a job export. A plain export has only job documents, so every release and other tools can read it; notes list
+/// what it omits. A full export starts with the calendars and includes each job's pause.
+/// </summary>
 internal static class JobsExport
 {
-    public static async Task<ExportedJobs> CreateAsync(IReadOnlyCollection<JobView> all, bool full, IDcronClient client, CancellationToken cancel)
+    public static async Task<ExportedJobs> CreateAsync(
+        IReadOnlyCollection<JobView> all,
+        bool full,
+        IDcronClient client,
+        CancellationToken cancel
+    )
     {
-        var drained = (await client.ListNodesAsync(cancel)).Where(n => n.Drain is not null).Select(n => n.Name).ToList();
+        var drained = (await client.ListNodesAsync(cancel))
+            .Where(n => n.Drain is not null)
+            .Select(n => n.Name)
+            .ToList();
         var jobs = all.Where(job => job.Definition.Crontab is null).ToList();
         var notes = DescribeOmissions(jobs, full, drained).ToList();
-        if (jobs.Count < all.Count) notes.Add($"This export omits {Pluralize(all.Count - jobs.Count, "job", "jobs")} of watched crontabs. Copy the files instead.");
-        return new ExportedJobs(jobs, full ? (await client.ReadCalendarsAsync(cancel)).All.Values.ToImmutableArray() : null, notes);
+        if (jobs.Count < all.Count)
+            notes.Add(
+                $"This export omits {Pluralize(all.Count - jobs.Count, "job", "jobs")} of watched crontabs. Copy the files instead."
+            );
+        return new ExportedJobs(
+            jobs,
+            full ? (await client.ReadCalendarsAsync(cancel)).All.Values.ToImmutableArray() : null,
+            notes
+        );
     }
 
-    private static IEnumerable<string> DescribeOmissions(IReadOnlyCollection<JobView> jobs, bool full, List<string> drained)
+    private static IEnumerable<string> DescribeOmissions(
+        IReadOnlyCollection<JobView> jobs,
+        bool full,
+        List<string> drained
+    )
     {
         var paused = jobs.Count(j => j.Pause is not null);
         var calendars = jobs.SelectMany(j => j.Definition.Calendars).Distinct().Count();
@@ -27,7 +49,8 @@ internal static class JobsExport
             yield return $"Jobs refer to {Pluralize(calendars, "calendar", "calendars")} that this export omits. {useFullExport} calendars.";
         if (full && jobs.Any(j => j.Pause is { Rule: not null }))
             yield return "Label and cluster-wide pauses are not exported. Each job that they cover is exported as paused.";
-        if (drained.Count > 0) yield return $"This export does not record that these nodes are drained: {string.Join(", ", drained)}.";
+        if (drained.Count > 0)
+            yield return $"This export does not record that these nodes are drained: {string.Join(", ", drained)}.";
     }
 
     private static string Pluralize(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";

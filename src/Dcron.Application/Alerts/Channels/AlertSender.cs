@@ -5,8 +5,13 @@ using Dcron.Application.RunReports;
 namespace Dcron.Application.Alerts.Channels;
 
 /// <summary>Formats a notification for its channel and sends it.</summary>
-public sealed partial class AlertSender(AlertSettings settings, HttpSender http, OAuthTokens tokens, TimeProvider clock, ILogger<AlertSender> log)
-    : IAlertSender
+public sealed partial class AlertSender(
+    AlertSettings settings,
+    HttpSender http,
+    OAuthTokens tokens,
+    TimeProvider clock,
+    ILogger<AlertSender> log
+) : IAlertSender
 {
     // Email has no tight size limit, but a very long one is unreadable.
     private const int MaxMailSections = 50;
@@ -21,13 +26,21 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
     public async Task<Receipt> SendAsync(AlertMessage message, CancellationToken cancel)
     {
         var delivery = message.Delivery;
-        if (settings.Policy.Find(delivery.Channel) is not { } channel || (channel.Digest is null) == message.Alerts.IsEmpty)
+        if (
+            settings.Policy.Find(delivery.Channel) is not { } channel
+            || (channel.Digest is null) == message.Alerts.IsEmpty
+        )
             return new Receipt(DeliveryState.Failed, "the channel is no longer configured on the sending node");
         // Retried, so that it is delivered once the channel is repaired.
-        if (settings.BrokenChannels.TryGetValue(channel.Name, out var problem)) return new Receipt(DeliveryState.Sending, $"the channel is broken: {problem}");
+        if (settings.BrokenChannels.TryGetValue(channel.Name, out var problem))
+            return new Receipt(DeliveryState.Sending, $"the channel is broken: {problem}");
         try
         {
-            return await (channel.Digest is null ? SendAlertsAsync(channel, message, cancel) : SendDigestAsync(channel, delivery, cancel));
+            return await (
+                channel.Digest is null
+                    ? SendAlertsAsync(channel, message, cancel)
+                    : SendDigestAsync(channel, delivery, cancel)
+            );
         }
         catch (SchedulerUnavailableException e)
         {
@@ -37,7 +50,10 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
         {
             // Fail permanently: a retry would fail again and block the queue.
             Fault(log, e, channel.Name);
-            return new Receipt(DeliveryState.Failed, $"internal error ({e.GetType().Name}); see the log of the sending node");
+            return new Receipt(
+                DeliveryState.Failed,
+                $"internal error ({e.GetType().Name}); see the log of the sending node"
+            );
         }
     }
 
@@ -50,28 +66,60 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
             return SendMailAsync(channel, message.Delivery, (mail.Subject, mail.Text, MailTemplate.Html(mail)), cancel);
         }
 
-        return http.SendAsync(target, RenderBody(notification), () => RenderBody(notification with { MaxOutputLength = 0 }), message.Delivery.Id, cancel);
+        return http.SendAsync(
+            target,
+            RenderBody(notification),
+            () => RenderBody(notification with { MaxOutputLength = 0 }),
+            message.Delivery.Id,
+            cancel
+        );
 
         byte[] RenderBody(Notification full) => SizeLimit.Fit(full, target.MaxSize, fitted => channel.Type switch
-        {
-            "slack" => JsonPayloads.Slack(fitted),
-            "teams" => JsonPayloads.Teams(fitted),
-            "http" => TemplatePayload.Render(fitted, target),
-            _ => JsonPayloads.Webhook(fitted),
-        });
+                {
+                    "slack" => JsonPayloads.Slack(fitted),
+                    "teams" => JsonPayloads.Teams(fitted),
+                    "http" => TemplatePayload.Render(fitted, target),
+                    _ => JsonPayloads.Webhook(fitted),
+                });
     }
 
     private async Task<Receipt> SendDigestAsync(AlertChannel channel, Delivery delivery, CancellationToken cancel)
     {
         var digestSettings = settings.Digests[channel.Name];
-        if (!RunReportWindow.TryParse(digestSettings.Window, delivery.CreatedAt, digestSettings.Zone, out var window, out var why)) return new Receipt(DeliveryState.Failed, why);
-        var letter = await WriteDigest(new RunReportQuestion(window) { Label = digestSettings.Label, Owner = digestSettings.Owner }, cancel);
-        return await SendMailAsync(channel, delivery, ($"[{Cluster}] {letter.Subject}", letter.Text, letter.Html), cancel);
+        if (
+            !RunReportWindow.TryParse(
+                digestSettings.Window,
+                delivery.CreatedAt,
+                digestSettings.Zone,
+                out var window,
+                out var why
+            )
+        )
+            return new Receipt(DeliveryState.Failed, why);
+        var letter = await WriteDigest(
+            new RunReportQuestion(window) { Label = digestSettings.Label, Owner = digestSettings.Owner },
+            cancel
+        );
+        return await SendMailAsync(
+            channel,
+            delivery,
+            ($"[{Cluster}] {letter.Subject}", letter.Text, letter.Html),
+            cancel
+        );
     }
 
-    private Task<Receipt> SendMailAsync(AlertChannel channel, Delivery delivery, (string, string, string) content, CancellationToken cancel) =>
-        new MailSender(settings.MailServers[channel.Name], tokens, clock)
-            .SendAsync(delivery.Id, delivery.To.Length > 0 ? [delivery.To] : channel.To.Remove(AlertChannel.OwnerKeyword), content, cancel);
+    private Task<Receipt> SendMailAsync(
+        AlertChannel channel,
+        Delivery delivery,
+        (string, string, string) content,
+        CancellationToken cancel
+    ) =>
+        new MailSender(settings.MailServers[channel.Name], tokens, clock).SendAsync(
+            delivery.Id,
+            delivery.To.Length > 0 ? [delivery.To] : channel.To.Remove(AlertChannel.OwnerKeyword),
+            content,
+            cancel
+        );
 
     [LoggerMessage(LogLevel.Error, "Failed to build or send a notification for channel {Channel}")]
     private static partial void Fault(ILogger log, Exception fault, string channel);

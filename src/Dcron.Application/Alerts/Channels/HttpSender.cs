@@ -7,7 +7,10 @@ using Dcron.Application.Webhooks;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>Sends notification requests. A receipt omits the URL and the response body, which may contain secrets, except for an error code.</summary>
+/// <summary>
+/// Sends notification requests. A receipt omits the URL and the response body, which may contain secrets, except for an
+/// error code.
+/// </summary>
 public sealed class HttpSender(TimeProvider clock) : IDisposable
 {
     private const string TypeHeader = "Content-Type";
@@ -19,46 +22,76 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
 
     /// <inheritdoc cref="DkronWebhook.ParseHeader"/>
     public static (string Name, string Value) ReadHeader(string header) =>
-        Ascii.IsValid(header) ? DkronWebhook.ParseHeader(header) : throw new FormatException("a header must contain only ASCII characters");
+        Ascii.IsValid(header)
+            ? DkronWebhook.ParseHeader(header)
+            : throw new FormatException("a header must contain only ASCII characters");
 
-    public static string ContentType(HttpTarget target) => target.Headers.FirstOrDefault(IsContentType).Value ?? "application/json";
+    public static string ContentType(HttpTarget target) =>
+        target.Headers.FirstOrDefault(IsContentType).Value ?? "application/json";
 
-    /// <param name="delivery">The delivery id, which stays the same across retries so that the receiver can deduplicate. Null omits it.</param>
+    /// <param name="delivery">The delivery id, which stays the same across retries so that the receiver can
+    /// deduplicate. Null omits it.</param>
     public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel) =>
         (await RequestAsync(target, body, delivery, cancel)).Receipt;
 
-    /// <summary>After HTTP 400 or 413, sends the notification once more without job output, which is what receivers most often reject.</summary>
-    public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, Func<byte[]> withoutOutput, string delivery, CancellationToken cancel)
+    /// <summary>
+    /// After HTTP 400 or 413, sends the notification once more without job output, which is what receivers most often
+    /// reject.
+    /// </summary>
+    public async Task<Receipt> SendAsync(
+        HttpTarget target,
+        byte[] body,
+        Func<byte[]> withoutOutput,
+        string delivery,
+        CancellationToken cancel
+    )
     {
         var (receipt, status) = await RequestAsync(target, body, delivery, cancel);
-        if (status is not (400 or 413) || (withoutOutput() is var shorter && shorter.AsSpan().SequenceEqual(body))) return receipt;
+        if (status is not (400 or 413) || (withoutOutput() is var shorter && shorter.AsSpan().SequenceEqual(body)))
+            return receipt;
         var second = await SendAsync(target, shorter, delivery, cancel);
         return second with { Detail = $"{second.Detail} (sent without output after HTTP {status})" };
     }
 
     public void Dispose() => http.Dispose();
 
-    internal static string Describe(HttpRequestException e) => "connection failed: " + (e switch
-    {
-        { InnerException: SocketException socket } => socket.Message,
-        { HttpRequestError: HttpRequestError.SecureConnectionError } => "the server does not support TLS, or its certificate is not trusted",
-        _ => $"transport error ({e.HttpRequestError})",
-    });
+    internal static string Describe(HttpRequestException e) =>
+        "connection failed: "
+        + (
+            e switch
+            {
+                { InnerException: SocketException socket } => socket.Message,
+                { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+                    "the server does not support TLS, or its certificate is not trusted",
+                _ => $"transport error ({e.HttpRequestError})",
+            }
+        );
 
     /// <summary>Whether the text is a code such as <c>channel_is_archived</c>, and not an echo of a secret.</summary>
     internal static bool IsErrorCode(string text, IEnumerable<string> secrets)
     {
-        var isSnakeCase = text.Length <= MaxErrorCodeLength && text.Contains('_') && text.All(c => char.IsAsciiLetterLower(c) || c == '_');
+        var isSnakeCase =
+            text.Length <= MaxErrorCodeLength
+            && text.Contains('_')
+            && text.All(c => char.IsAsciiLetterLower(c) || c == '_');
         return isSnakeCase && !secrets.Any(secret => secret.Length > 0 && Overlaps(secret));
 
-        bool Overlaps(string secret) => secret.Contains(text, StringComparison.Ordinal) || text.Contains(secret, StringComparison.Ordinal);
+        bool Overlaps(string secret) =>
+            secret.Contains(text, StringComparison.Ordinal) || text.Contains(secret, StringComparison.Ordinal);
     }
 
-    private static string DescribeProxy(Uri url) => ProxyRules.GetProxyAddress(HttpClient.DefaultProxy, url) is { } proxy ? $" (through the proxy {proxy})" : "";
+    private static string DescribeProxy(Uri url) =>
+        ProxyRules.GetProxyAddress(HttpClient.DefaultProxy, url) is { } proxy ? $" (through the proxy {proxy})" : "";
 
-    private static bool IsContentType((string Name, string Value) header) => header.Name.Equals(TypeHeader, StringComparison.OrdinalIgnoreCase);
+    private static bool IsContentType((string Name, string Value) header) =>
+        header.Name.Equals(TypeHeader, StringComparison.OrdinalIgnoreCase);
 
-    private async Task<(Receipt Receipt, int? Status)> RequestAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel)
+    private async Task<(Receipt Receipt, int? Status)> RequestAsync(
+        HttpTarget target,
+        byte[] body,
+        string? delivery,
+        CancellationToken cancel
+    )
     {
         using var timeout = new CancellationTokenSource(RequestTimeout, clock);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
@@ -67,15 +100,28 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
             using var request = CreateRequest(target, body, delivery);
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
             var status = (int)answer.StatusCode;
-            var code = status >= 400 && target.ReturnsErrorCodes ? await ReadErrorCodeAsync(answer, target, both.Token) : "";
+            var code =
+                status >= 400 && target.ReturnsErrorCodes ? await ReadErrorCodeAsync(answer, target, both.Token) : "";
             var receipt = status switch
             {
                 < 300 => new Receipt(DeliveryState.Delivered, $"HTTP {status}"),
-                < 400 => new Receipt(DeliveryState.Failed, $"HTTP {status}; redirects are not followed, so configure the target URL"),
-                >= 500 or 408 or 429 => new Receipt(DeliveryState.Sending, $"HTTP {status} {code}".TrimEnd()) { RetryAfter = RetryAfter(answer) },
+                < 400 => new Receipt(
+                    DeliveryState.Failed,
+                    $"HTTP {status}; redirects are not followed, so configure the target URL"
+                ),
+                >= 500 or 408 or 429 => new Receipt(DeliveryState.Sending, $"HTTP {status} {code}".TrimEnd())
+                {
+                    RetryAfter = RetryAfter(answer),
+                },
                 _ when code.Length > 0 => new Receipt(DeliveryState.Failed, $"rejected with HTTP {status} {code}"),
-                413 => new Receipt(DeliveryState.Failed, "rejected with HTTP 413; lower the channel's max-size setting"),
-                _ => new Receipt(DeliveryState.Failed, $"rejected with HTTP {status}; check the channel's url and headers settings"),
+                413 => new Receipt(
+                    DeliveryState.Failed,
+                    "rejected with HTTP 413; lower the channel's max-size setting"
+                ),
+                _ => new Receipt(
+                    DeliveryState.Failed,
+                    $"rejected with HTTP {status}; check the channel's url and headers settings"
+                ),
             };
             return (receipt, status);
         }
@@ -85,24 +131,40 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return (new Receipt(DeliveryState.Sending, $"timed out after {RequestTimeout.TotalSeconds:0} s{DescribeProxy(target.Url)}"), null);
+            return (
+                new Receipt(
+                    DeliveryState.Sending,
+                    $"timed out after {RequestTimeout.TotalSeconds:0} s{DescribeProxy(target.Url)}"
+                ),
+                null
+            );
         }
     }
 
     private TimeSpan? RetryAfter(HttpResponseMessage answer)
     {
         // A date is relative to the receiver's clock, which may differ from this node's.
-        var wait = answer.Headers.RetryAfter?.Delta ?? (answer.Headers.RetryAfter?.Date - (answer.Headers.Date ?? clock.GetUtcNow()));
+        var wait = answer.Headers.RetryAfter?.Delta
+            ?? (answer.Headers.RetryAfter?.Date - (answer.Headers.Date ?? clock.GetUtcNow()));
         return wait < TimeSpan.Zero ? TimeSpan.Zero : wait;
     }
 
-    private static async Task<string> ReadErrorCodeAsync(HttpResponseMessage answer, HttpTarget target, CancellationToken cancel)
+    private static async Task<string> ReadErrorCodeAsync(
+        HttpResponseMessage answer,
+        HttpTarget target,
+        CancellationToken cancel
+    )
     {
         try
         {
             await answer.Content.LoadIntoBufferAsync(2 * MaxErrorCodeLength, cancel);
             var text = Encoding.ASCII.GetString(await answer.Content.ReadAsByteArrayAsync(cancel)).Trim();
-            return IsErrorCode(text, [target.Url.OriginalString, target.Secret, .. target.Headers.Select(header => header.Value)]) ? text : "";
+            return IsErrorCode(
+                text,
+                [target.Url.OriginalString, target.Secret, .. target.Headers.Select(header => header.Value)]
+            )
+                ? text
+                : "";
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
         {
@@ -113,20 +175,37 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
 
     private HttpRequestMessage CreateRequest(HttpTarget target, byte[] body, string? delivery)
     {
-        var request = new HttpRequestMessage(target.Method, target.Url) { Content = body.Length > 0 ? new ByteArrayContent(body) : null };
-        foreach (var (name, value) in target.Headers.Where(header => !IsContentType(header)).Append((TypeHeader, ContentType(target))))
-            if (!request.Headers.TryAddWithoutValidation(name, value)) request.Content?.Headers.TryAddWithoutValidation(name, value);
-        if (!request.Headers.Contains("User-Agent")) request.Headers.Add("User-Agent", "Dcron");
+        var request = new HttpRequestMessage(target.Method, target.Url)
+        {
+            Content = body.Length > 0 ? new ByteArrayContent(body) : null,
+        };
+        foreach (
+            var (name, value) in target
+                .Headers.Where(header => !IsContentType(header))
+                .Append((TypeHeader, ContentType(target)))
+        )
+            if (!request.Headers.TryAddWithoutValidation(name, value))
+                request.Content?.Headers.TryAddWithoutValidation(name, value);
+        if (!request.Headers.Contains("User-Agent"))
+            request.Headers.Add("User-Agent", "Dcron");
         if (target.Url.UserInfo is { Length: > 0 } account)
-            request.Headers.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(account))));
-        if (delivery is not null) request.Headers.Add("X-Dcron-Delivery", delivery);
-        if (target.Secret.Length == 0) return request;
+            request.Headers.Authorization = new(
+                "Basic",
+                Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(account)))
+            );
+        if (delivery is not null)
+            request.Headers.Add("X-Dcron-Delivery", delivery);
+        if (target.Secret.Length == 0)
+            return request;
 
         // The timestamp is signed too, to prevent replay attacks.
         var time = clock.GetUtcNow().ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
         byte[] signed = [.. Encoding.ASCII.GetBytes(time + "."), .. body];
         request.Headers.Add("X-Dcron-Timestamp", time);
-        request.Headers.Add("X-Dcron-Signature", "sha256=" + Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(target.Secret), signed)));
+        request.Headers.Add(
+            "X-Dcron-Signature",
+            "sha256=" + Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(target.Secret), signed))
+        );
         return request;
     }
 }

@@ -12,12 +12,20 @@ internal static class JsonPayloads
     public static byte[] Webhook(Notification notification)
     {
         var delivery = notification.Message.Delivery;
-var alerts = notification.ListedAlerts();
+        var alerts = notification.ListedAlerts();
         var cluster = notification.Cluster;
-var kind = notification.PrimaryAlert.Kind.ToName();
-var title = notification.Title;
+        var kind = notification.PrimaryAlert.Kind.ToName();
+        var title = notification.Title;
         var omitted = delivery.Omitted + notification.Message.Alerts.Length - alerts.Count;
-        var body = new { id = delivery.Id, cluster, kind, title, alerts = alerts.Select(WithLink), omitted };
+        var body = new
+        {
+            id = delivery.Id,
+            cluster,
+            kind,
+            title,
+            alerts = alerts.Select(WithLink),
+            omitted,
+        };
         return JsonSerializer.SerializeToUtf8Bytes(body, Options);
 
         JsonNode WithLink(Alert alert)
@@ -31,13 +39,19 @@ var title = notification.Title;
     public static byte[] Slack(Notification notification)
     {
         var sections = notification.Sections.Select(section =>
-            (section.Link is null ? $"*{Escape(section.Headline)}*" : $"*<{section.Link}|{Escape(section.Headline)}>*") + $" ({Escape(notification.Cluster)})"
+            (section.Link is null ? $"*{Escape(section.Headline)}*" : $"*<{section.Link}|{Escape(section.Headline)}>*")
+            + $" ({Escape(notification.Cluster)})"
             + string.Concat(section.Facts.Select(fact => $"\n{fact.Name}: {Escape(fact.Value)}"))
-            + (section.Output.Length > 0 ? $"\n```\n{Escape(section.Output)}\n```" : ""));
-        return JsonSerializer.SerializeToUtf8Bytes(new { text = string.Join("\n\n", sections), unfurl_links = false }, Options);
+            + (section.Output.Length > 0 ? $"\n```\n{Escape(section.Output)}\n```" : "")
+        );
+        return JsonSerializer.SerializeToUtf8Bytes(
+            new { text = string.Join("\n\n", sections), unfurl_links = false },
+            Options
+        );
 
         // Keeps job output from mentioning users or closing its code block.
-        static string Escape(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;").Replace('`', '\'');
+        static string Escape(string text) =>
+            text.Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;").Replace('`', '\'');
     }
 
     /// <summary>Renders an Adaptive Card. It uses text runs, which are not parsed as Markdown.</summary>
@@ -46,18 +60,74 @@ var title = notification.Title;
         List<object> body = [];
         foreach (var section in notification.Sections)
         {
-            body.Add(Line($"{section.Headline} ({notification.Cluster})", "Large", "Bolder", section.IsProblem ? "Attention" : "Good"));
+            body.Add(
+                Line(
+                    $"{section.Headline} ({notification.Cluster})",
+                    "Large",
+                    "Bolder",
+                    section.IsProblem ? "Attention" : "Good"
+                )
+            );
             body.AddRange(section.Facts.Select(fact => Line($"{fact.Name}: {fact.Value}")));
-            if (section.Output.Length > 0) body.Add(Line(section.Output, "Small", fontType: "Monospace"));
-            var actions = section.Facts.Where(fact => fact.Name == Notification.RunbookFact).Prepend((Name: "Open", Value: section.Link ?? ""))
-                .Where(link => link.Value.Length > 0).Select(link => new { type = "Action.OpenUrl", title = link.Name, url = link.Value }).ToList();
-            if (actions.Count > 0) body.Add(new { type = "ActionSet", actions });
+            if (section.Output.Length > 0)
+                body.Add(Line(section.Output, "Small", fontType: "Monospace"));
+            var actions = section
+                .Facts.Where(fact => fact.Name == Notification.RunbookFact)
+                .Prepend((Name: "Open", Value: section.Link ?? ""))
+                .Where(link => link.Value.Length > 0)
+                .Select(link => new
+                {
+                    type = "Action.OpenUrl",
+                    title = link.Name,
+                    url = link.Value,
+                })
+                .ToList();
+            if (actions.Count > 0)
+                body.Add(new { type = "ActionSet", actions });
         }
 
-        var card = new { contentType = "application/vnd.microsoft.card.adaptive", content = new { type = "AdaptiveCard", version = "1.4", body } };
-        return JsonSerializer.SerializeToUtf8Bytes(new { type = "message", summary = notification.Subject, attachments = new[] { card } }, Options);
+        var card = new
+        {
+            contentType = "application/vnd.microsoft.card.adaptive",
+            content = new
+            {
+                type = "AdaptiveCard",
+                version = "1.4",
+                body,
+            },
+        };
+        return JsonSerializer.SerializeToUtf8Bytes(
+            new
+            {
+                type = "message",
+                summary = notification.Subject,
+                attachments = new[] { card },
+            },
+            Options
+        );
 
-        static object Line(string text, string spacing = "None", string weight = "Default", string color = "Default", string fontType = "Default") =>
-            new { type = "RichTextBlock", spacing, inlines = new[] { new { type = "TextRun", text, weight, color, fontType } } };
+        static object Line(
+            string text,
+            string spacing = "None",
+            string weight = "Default",
+            string color = "Default",
+            string fontType = "Default"
+        ) =>
+            new
+            {
+                type = "RichTextBlock",
+                spacing,
+                inlines = new[]
+                {
+                    new
+                    {
+                        type = "TextRun",
+                        text,
+                        weight,
+                        color,
+                        fontType,
+                    },
+                },
+            };
     }
 }

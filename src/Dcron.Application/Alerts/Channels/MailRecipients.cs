@@ -15,8 +15,10 @@ internal sealed class MailRecipients
     {
         foreach (var text in to)
         {
-            if (MailSender.ParseMailbox(text) is not { } mailbox) invalid++;
-            else if (configured.TryAdd(mailbox.Address, text)) Valid.Add(mailbox);
+            if (MailSender.ParseMailbox(text) is not { } mailbox)
+                invalid++;
+            else if (configured.TryAdd(mailbox.Address, text))
+                Valid.Add(mailbox);
         }
     }
 
@@ -25,19 +27,28 @@ internal sealed class MailRecipients
     public void RecordRejection(MailboxAddress mailbox, SmtpStatusCode status, string text) =>
         refusals.Add((mailbox.Address, SmtpReplies.IsPermanent(status), $"{(int)status} {text}"));
 
-    public Receipt AcceptedReceipt() => new(DeliveryState.Delivered, string.Join(", ", Problems().Prepend("accepted by the mail server")))
-    {
-        Deferred = [.. refusals.Where(refusal => !refusal.IsPermanent).Select(refusal => configured[refusal.Address])],
-    };
+    public Receipt AcceptedReceipt() =>
+        new(DeliveryState.Delivered, string.Join(", ", Problems().Prepend("accepted by the mail server")))
+        {
+            Deferred =
+            [
+                .. refusals.Where(refusal => !refusal.IsPermanent).Select(refusal => configured[refusal.Address]),
+            ],
+        };
 
     /// <summary>No recipient got the message, so it can be retried as a whole.</summary>
     public Receipt NoneAcceptedReceipt() =>
-        new(refusals.TrueForAll(refusal => refusal.IsPermanent) ? DeliveryState.Failed : DeliveryState.Sending, string.Join(", ", Problems()));
+        new(
+            refusals.TrueForAll(refusal => refusal.IsPermanent) ? DeliveryState.Failed : DeliveryState.Sending,
+            string.Join(", ", Problems())
+        );
 
     // Permanent refusals come first: the detail is truncated, and no retry will report them again.
     private IEnumerable<string> Problems() =>
-    [
-        .. invalid == 0 ? [] : new[] { $"skipped {invalid} invalid {(invalid == 1 ? "address" : "addresses")}" },
-        .. refusals.OrderBy(refusal => !refusal.IsPermanent).Select(one => $"{(one.IsPermanent ? "rejected" : "deferred")} for {one.Address} ({one.Reply})"),
-    ];
+        [
+            .. invalid == 0 ? [] : new[] { $"skipped {invalid} invalid {(invalid == 1 ? "address" : "addresses")}" },
+            .. refusals
+                .OrderBy(refusal => !refusal.IsPermanent)
+                .Select(one => $"{(one.IsPermanent ? "rejected" : "deferred")} for {one.Address} ({one.Reply})"),
+        ];
 }

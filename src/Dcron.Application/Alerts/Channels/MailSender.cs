@@ -12,20 +12,30 @@ namespace Dcron.Application.Alerts.Channels;
 /// <summary>Submits one email to the SMTP server.</summary>
 public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvider clock)
 {
-    private static readonly TimeSpan SubmitTimeout = TimeSpan.FromSeconds(30), QuitTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SubmitTimeout = TimeSpan.FromSeconds(30),
+        QuitTimeout = TimeSpan.FromSeconds(5);
 
     // RFC 5321, 4.5.3.2.6: the server may already have queued the message, so an earlier retry would deliver it twice.
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Returns null unless the text is exactly one address.</summary>
     public static MailboxAddress? ParseMailbox(string text) =>
-        !text.Any(char.IsControl) && MailboxAddress.TryParse(text, out var mailbox) && mailbox.Domain.Length > 0 ? mailbox : null;
+        !text.Any(char.IsControl) && MailboxAddress.TryParse(text, out var mailbox) && mailbox.Domain.Length > 0
+            ? mailbox
+            : null;
 
-    public async Task<Receipt> SendAsync(string delivery, IReadOnlyList<string> to, (string Subject, string Text, string Html) content, CancellationToken cancel)
+    public async Task<Receipt> SendAsync(
+        string delivery,
+        IReadOnlyList<string> to,
+        (string Subject, string Text, string Html) content,
+        CancellationToken cancel
+    )
     {
-        if (to.Count == 0) return new Receipt(DeliveryState.Failed, "the channel no longer has any recipients");
+        if (to.Count == 0)
+            return new Receipt(DeliveryState.Failed, "the channel no longer has any recipients");
         var recipients = new MailRecipients(to);
-        if (recipients.Valid.Count == 0) return new Receipt(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
+        if (recipients.Valid.Count == 0)
+            return new Receipt(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
         var body = new BodyBuilder { TextBody = content.Text, HtmlBody = content.Html }.ToMessageBody();
         using var mail = new MimeMessage([smtp.From], recipients.Valid, content.Subject.ReplaceLineEndings(" "), body)
         {
@@ -46,8 +56,10 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
         }
         catch (SmtpCommandException e)
         {
-            return new Receipt(SmtpReplies.IsPermanent(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending,
-                $"the mail server returned {(int)e.StatusCode} {replies.Sanitize(e.Message)}");
+            return new Receipt(
+                SmtpReplies.IsPermanent(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending,
+                $"the mail server returned {(int)e.StatusCode} {replies.Sanitize(e.Message)}"
+            );
         }
         catch (Exception e) when (!cancel.IsCancellationRequested && Describe(e, replies, deadline) is { } detail)
         {
@@ -55,36 +67,46 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
         }
     }
 
-    /// <summary>The argument of EHLO. RFC 5321, 2.3.5, allows only a fully qualified name or an address literal.</summary>
+    /// <summary>
+    /// The argument of EHLO. RFC 5321, 2.3.5, allows only a fully qualified name or an address literal.
+    /// </summary>
     internal static string HeloName(string configured, string hostName, IPAddress local)
     {
-        if (configured.Length > 0) return IPAddress.TryParse(configured, out var address) ? Literal(address) : configured;
+        if (configured.Length > 0)
+            return IPAddress.TryParse(configured, out var address) ? Literal(address) : configured;
         var name = hostName.TrimEnd('.');
-        var isQualified = name.Contains('.') && Uri.CheckHostName(name) == UriHostNameType.Dns
-            && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.') && !name.StartsWith("localhost.", StringComparison.OrdinalIgnoreCase);
+        var isQualified =
+            name.Contains('.')
+            && Uri.CheckHostName(name) == UriHostNameType.Dns
+            && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
+            && !name.StartsWith("localhost.", StringComparison.OrdinalIgnoreCase);
         return isQualified ? name : Literal(local);
 
         // Rebuilt from its bytes, because a literal has no scope id.
-        static string Literal(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork || address.IsIPv4MappedToIPv6
-            ? $"[{address.MapToIPv4()}]"
-            : $"[IPv6:{new IPAddress(address.GetAddressBytes())}]";
+        static string Literal(IPAddress address) =>
+            address.AddressFamily == AddressFamily.InterNetwork || address.IsIPv4MappedToIPv6
+                ? $"[{address.MapToIPv4()}]"
+                : $"[IPv6:{new IPAddress(address.GetAddressBytes())}]";
     }
 
     // Configuration errors are retried too, so that the notification is still delivered after they are fixed.
-    private string? Describe(Exception e, SmtpReplies replies, Deadline deadline) => e switch
-    {
-        OAuthException => $"cannot get an OAuth token: {e.Message}; check {smtp.Section}.oauth",
-        AuthenticationException => $"SMTP authentication failed: {replies.Sanitize(e.Message)}",
-        ServiceNotAuthenticatedException => $"the mail server returned 530 {replies.Sanitize(e.Message)}; check {smtp.Section}.user and security",
-        SslHandshakeException =>
-            $"the mail server does not support TLS on this port, or its certificate is not trusted; check {smtp.Section}.security and ca-file",
-        NotSupportedException => $"{e.Message} Check {smtp.Section}.security and user",
-        SocketException or IOException or ProtocolException => $"cannot reach the mail server: {replies.Sanitize(e.Message)}",
-        OperationCanceledException or TimeoutException => deadline.IsSubmitted
-            ? $"the mail server did not confirm the message within {ConfirmTimeout.TotalMinutes:0} minutes; a retry may deliver it twice"
-            : $"the mail server did not accept the message within {SubmitTimeout.TotalSeconds:0} s",
-        _ => null,
-    };
+    private string? Describe(Exception e, SmtpReplies replies, Deadline deadline) =>
+        e switch
+        {
+            OAuthException => $"cannot get an OAuth token: {e.Message}; check {smtp.Section}.oauth",
+            AuthenticationException => $"SMTP authentication failed: {replies.Sanitize(e.Message)}",
+            ServiceNotAuthenticatedException =>
+                $"the mail server returned 530 {replies.Sanitize(e.Message)}; check {smtp.Section}.user and security",
+            SslHandshakeException =>
+                $"the mail server does not support TLS on this port, or its certificate is not trusted; check {smtp.Section}.security and ca-file",
+            NotSupportedException => $"{e.Message} Check {smtp.Section}.security and user",
+            SocketException or IOException or ProtocolException =>
+                $"cannot reach the mail server: {replies.Sanitize(e.Message)}",
+            OperationCanceledException or TimeoutException => deadline.IsSubmitted
+                ? $"the mail server did not confirm the message within {ConfirmTimeout.TotalMinutes:0} minutes; a retry may deliver it twice"
+                : $"the mail server did not accept the message within {SubmitTimeout.TotalSeconds:0} s",
+            _ => null,
+        };
 
     private async Task SubmitAsync(MimeMessage mail, MailRecipients recipients, SmtpReplies replies, Deadline deadline)
     {
@@ -102,32 +124,45 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
             ServerCertificateValidationCallback = IsTrusted,
         };
         await client.ConnectAsync(socket, smtp.Host, smtp.Port, smtp.Security, deadline.Token);
-        if (smtp.User.Length > 0) await AuthenticateAsync(client, token, replies, deadline.Token);
+        if (smtp.User.Length > 0)
+            await AuthenticateAsync(client, token, replies, deadline.Token);
         await client.SendAsync(mail, deadline.Token, deadline);
         deadline.Restart(QuitTimeout);
         await client.DisconnectAsync(quit: true, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task AuthenticateAsync(SmtpClient client, string? token, SmtpReplies replies, CancellationToken cancel)
+    private async Task AuthenticateAsync(
+        SmtpClient client,
+        string? token,
+        SmtpReplies replies,
+        CancellationToken cancel
+    )
     {
         replies.BeginAuthentication(token);
         try
         {
-            if (token is null) await client.AuthenticateAsync(smtp.User, smtp.Password, cancel);
-            else await client.AuthenticateAsync(new SaslMechanismOAuth2(smtp.User, token), cancel);
+            if (token is null)
+                await client.AuthenticateAsync(smtp.User, smtp.Password, cancel);
+            else
+                await client.AuthenticateAsync(new SaslMechanismOAuth2(smtp.User, token), cancel);
         }
-        catch (Exception e) when (e is AuthenticationException or ProtocolException or IOException && replies.LastRefusal is { } refusal)
+        catch (Exception e)
+            when (e is AuthenticationException or ProtocolException or IOException && replies.LastRefusal is { } refusal
+            )
         {
             // The token may have been revoked, or issued before a permission was granted.
-            if (token is not null) tokens.Invalidate();
+            if (token is not null)
+                tokens.Invalidate();
             throw new AuthenticationException(refusal, e);
         }
     }
 
     private bool IsTrusted(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        if (errors != SslPolicyErrors.RemoteCertificateChainErrors || smtp.Authorities.Length == 0) return errors == SslPolicyErrors.None;
-        if (chain is null || certificate is not X509Certificate2 shown) return false;
+        if (errors != SslPolicyErrors.RemoteCertificateChainErrors || smtp.Authorities.Length == 0)
+            return errors == SslPolicyErrors.None;
+        if (chain is null || certificate is not X509Certificate2 shown)
+            return false;
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.ImportFromPem(smtp.Authorities);
         return chain.Build(shown);
@@ -136,18 +171,26 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     /// <summary>Continues after a refused recipient, where MailKit would abort the message for everyone.</summary>
     private sealed class Client(MailRecipients recipients, SmtpReplies replies) : SmtpClient(replies)
     {
-        protected override void OnRecipientNotAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response) =>
-            recipients.RecordRejection(mailbox, response.StatusCode, replies.Sanitize(response.Response));
+        protected override void OnRecipientNotAccepted(
+            MimeMessage message,
+            MailboxAddress mailbox,
+            SmtpResponse response
+        ) => recipients.RecordRejection(mailbox, response.StatusCode, replies.Sanitize(response.Response));
 
         protected override void OnNoRecipientsAccepted(MimeMessage message) => throw new NoRecipientException();
     }
 
-    private sealed class NoRecipientException() : SmtpCommandException(SmtpErrorCode.MessageNotAccepted, SmtpStatusCode.TransactionFailed, "No recipients");
+    private sealed class NoRecipientException()
+        : SmtpCommandException(SmtpErrorCode.MessageNotAccepted, SmtpStatusCode.TransactionFailed, "No recipients");
 
-    /// <summary>The timeout of an SMTP session. It is extended when the last byte of the message is sent, just before the terminating dot.</summary>
+    /// <summary>
+    /// The timeout of an SMTP session. It is extended when the last byte of the message is sent, just before the
+    /// terminating dot.
+    /// </summary>
     private sealed class Deadline : ITransferProgress, IDisposable
     {
-        private readonly CancellationTokenSource timer, linked;
+        private readonly CancellationTokenSource timer,
+            linked;
 
         public Deadline(TimeProvider clock, CancellationToken cancel)
         {
@@ -163,7 +206,8 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
 
         public void Report(long bytesTransferred, long totalSize)
         {
-            if (bytesTransferred < totalSize) return;
+            if (bytesTransferred < totalSize)
+                return;
             IsSubmitted = true;
             Restart(ConfirmTimeout);
         }

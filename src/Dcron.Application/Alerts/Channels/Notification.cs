@@ -6,7 +6,8 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
 {
     internal const string RunbookFact = "Runbook";
 
-    private const int ShortListCount = 30, ShortListLength = 800;
+    private const int ShortListCount = 30,
+        ShortListLength = 800;
 
     private readonly List<List<Alert>> alertsByReason = AlertWords.GroupByReason(Message.Alerts);
 
@@ -40,8 +41,16 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
         get
         {
             var shown = OrderByImpact().Take(MaxSections).ToHashSet();
-            return alertsByReason.Where(shown.Contains).Select(CreateSection).Concat(SummarizeRemaining(shown)).Select(section =>
-                section with { Facts = [.. section.Facts.Select(fact => (fact.Name, Excerpt.Head(fact.Value, MaxFactLength)))] });
+            return alertsByReason
+                .Where(shown.Contains)
+                .Select(CreateSection)
+                .Concat(SummarizeRemaining(shown))
+                .Select(section =>
+                    section with
+                    {
+                        Facts = [.. section.Facts.Select(fact => (fact.Name, Excerpt.Head(fact.Value, MaxFactLength)))],
+                    }
+                );
         }
     }
 
@@ -52,53 +61,70 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
     /// <summary>The alerts with the most impact, in chronological order.</summary>
     public IReadOnlyList<Alert> ListedAlerts()
     {
-        var listed = OrderByImpact().SelectMany(same => same).Take(MaxAlerts).ToHashSet(ReferenceEqualityComparer.Instance);
+        var listed = OrderByImpact()
+            .SelectMany(same => same)
+            .Take(MaxAlerts)
+            .ToHashSet(ReferenceEqualityComparer.Instance);
         return [.. Message.Alerts.Where(listed.Contains).Select(alert => alert with { Output = GetOutputTail(alert) })];
     }
 
     /// <summary>Returns the end of the output, where the error usually is.</summary>
     public string GetOutputTail(Alert alert)
     {
-        if (alert.Output.Length <= MaxOutputLength) return alert.Output;
-        return MaxOutputLength == 0 ? "" : "…" + alert.Output[^(char.IsLowSurrogate(alert.Output[^MaxOutputLength]) ? MaxOutputLength - 1 : MaxOutputLength)..];
+        if (alert.Output.Length <= MaxOutputLength)
+            return alert.Output;
+        return MaxOutputLength == 0
+            ? ""
+            : "…"
+                + alert.Output[
+                    ^(char.IsLowSurrogate(alert.Output[^MaxOutputLength]) ? MaxOutputLength - 1 : MaxOutputLength)..
+                ];
     }
 
     private static bool IsProblem(Alert alert) => alert.Kind is not (AlertKind.Recovered or AlertKind.Test);
 
-    private static IEnumerable<string> GetDownstreamJobs(List<Alert> same) => same.SelectMany(alert => alert.Downstream).Except(same.Select(alert => alert.Subject));
+    private static IEnumerable<string> GetDownstreamJobs(List<Alert> same) =>
+        same.SelectMany(alert => alert.Downstream).Except(same.Select(alert => alert.Subject));
 
     // Only decides what is omitted. The display order is unchanged, so that a job's latest state comes last.
-    private IEnumerable<List<Alert>> OrderByImpact() => alertsByReason.OrderByDescending(same => (IsProblem(same[0]), GetDownstreamJobs(same).Count()));
+    private IEnumerable<List<Alert>> OrderByImpact() =>
+        alertsByReason.OrderByDescending(same => (IsProblem(same[0]), GetDownstreamJobs(same).Count()));
 
     private static IEnumerable<string> ToLines(Section section) =>
-    [
-        section.Headline,
-        .. section.Facts.Select(fact => $"{fact.Name}: {fact.Value}"),
-        .. section.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => "    " + line),
-        .. section.Link is null ? [] : new[] { section.Link },
-    ];
+        [
+            section.Headline,
+            .. section.Facts.Select(fact => $"{fact.Name}: {fact.Value}"),
+            .. section.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => "    " + line),
+            .. section.Link is null ? [] : new[] { section.Link },
+        ];
 
     private string FormatNames(IEnumerable<string> all)
     {
         var names = all.Distinct().ToList();
-        var listed = Excerpt.Head(string.Join(", ", names.Take(MaxNames)), MaxNames <= ShortListCount ? ShortListLength : int.MaxValue);
+        var listed = Excerpt.Head(
+            string.Join(", ", names.Take(MaxNames)),
+            MaxNames <= ShortListCount ? ShortListLength : int.MaxValue
+        );
         return listed + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
     }
 
     private Section CreateSection(List<Alert> same)
     {
         var first = same[0];
-var many = same.Count > 1;
+        var many = same.Count > 1;
 
         // A long list must not push the cause off the screen.
         var affected = many ? FormatNames(same.Select(alert => alert.Subject)) : "";
-var isLong = Math.Min(same.Count, MaxNames) > ShortListCount;
+        var isLong = Math.Min(same.Count, MaxNames) > ShortListCount;
         (string Name, string Value)[] facts =
         [
             ("Affected", isLong ? "" : affected),
             (first.Kind == AlertKind.Recovered ? "Resolved" : "Cause", StoredReason.Display(first.Cause)),
             ("Time", $"{TimeZoneInfo.ConvertTime(first.At, Zone):ddd d MMM HH:mm:ss} {Zone.Id}"),
-            ("Node", first.IsAboutJob ? FormatNames(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""),
+            (
+                "Node",
+                first.IsAboutJob ? FormatNames(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""
+            ),
             ("Downstream", FormatNames(GetDownstreamJobs(same))),
             ("Description", ValueIfShared(alert => alert.Description)),
             // A truncated link would be broken.
@@ -107,21 +133,47 @@ var isLong = Math.Min(same.Count, MaxNames) > ShortListCount;
             ("Output from", many && GetOutputTail(first).Length > 0 ? first.Subject : ""),
         ];
         var headline = AlertWords.Headline(first, same.Count);
-        return new Section(headline, IsProblem(first), [.. facts.Where(f => f.Value.Length > 0)], GetOutputTail(first), Link(first.Page));
+        return new Section(
+            headline,
+            IsProblem(first),
+            [.. facts.Where(f => f.Value.Length > 0)],
+            GetOutputTail(first),
+            Link(first.Page)
+        );
 
         // Under a heading for several jobs, one job's text would mislead.
-        string ValueIfShared(Func<Alert, string> value) => same.TrueForAll(alert => value(alert) == value(first)) ? value(first) : "";
+        string ValueIfShared(Func<Alert, string> value) =>
+            same.TrueForAll(alert => value(alert) == value(first)) ? value(first) : "";
     }
 
     private IEnumerable<Section> SummarizeRemaining(HashSet<List<Alert>> shown)
     {
         var rest = alertsByReason.Where(same => !shown.Contains(same)).SelectMany(same => same).ToList();
-        if (rest.Count + Message.Delivery.Omitted == 0) yield break;
+        if (rest.Count + Message.Delivery.Omitted == 0)
+            yield break;
         // A job whose latest alert has a section must not be listed after it with an earlier state.
-        var latest = alertsByReason.SelectMany(same => same).GroupBy(alert => alert.Subject, (_, turns) => turns.Last()).Intersect(rest);
-        var facts = latest.GroupBy(alert => alert.Kind, (kind, same) => (kind.ToName(), FormatNames(same.Select(alert => alert.Subject))));
-        yield return new Section($"And {rest.Count + Message.Delivery.Omitted} more", IsProblem: true, [.. facts], "", Link("alerts"));
+        var latest = alertsByReason
+            .SelectMany(same => same)
+            .GroupBy(alert => alert.Subject, (_, turns) => turns.Last())
+            .Intersect(rest);
+        var facts = latest.GroupBy(
+            alert => alert.Kind,
+            (kind, same) => (kind.ToName(), FormatNames(same.Select(alert => alert.Subject)))
+        );
+        yield return new Section(
+            $"And {rest.Count + Message.Delivery.Omitted} more",
+            IsProblem: true,
+            [.. facts],
+            "",
+            Link("alerts")
+        );
     }
 
-    public sealed record Section(string Headline, bool IsProblem, IReadOnlyList<(string Name, string Value)> Facts, string Output, string? Link);
+    public sealed record Section(
+        string Headline,
+        bool IsProblem,
+        IReadOnlyList<(string Name, string Value)> Facts,
+        string Output,
+        string? Link
+    );
 }

@@ -4,10 +4,14 @@ using Dcron.Application.Notifications;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>Gets the access token for the mail server with the client credentials grant (RFC 6749, 4.4), and caches it until it is about to expire.</summary>
+/// <summary>
+/// Gets the access token for the mail server with the client credentials grant (RFC 6749, 4.4), and caches it until it
+/// is about to expire.
+/// </summary>
 public sealed class OAuthTokens(TimeProvider clock) : IDisposable
 {
-    private const int MaxResponse = 64 * 1024, DefaultLifetimeSeconds = 300;
+    private const int MaxResponse = 64 * 1024,
+        DefaultLifetimeSeconds = 300;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
@@ -22,7 +26,12 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
         try
         {
             // A configuration reload creates new settings, which invalidates the token.
-            if (cached is { } token && token.Settings == settings && clock.GetElapsedTime(token.RequestedAt) < token.UsableFor) return token.Value;
+            if (
+                cached is { } token
+                && token.Settings == settings
+                && clock.GetElapsedTime(token.RequestedAt) < token.UsableFor
+            )
+                return token.Value;
             return (cached = await RequestAsync(settings, cancel)).Value;
         }
         finally
@@ -35,29 +44,48 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
 
     public void Dispose()
     {
-        if (http.IsValueCreated) http.Value.Dispose();
+        if (http.IsValueCreated)
+            http.Value.Dispose();
         requestLock.Dispose();
     }
 
     private async Task<Token> RequestAsync(OAuthSettings settings, CancellationToken cancel)
     {
-        Dictionary<string, string> form =
-            new() { ["grant_type"] = "client_credentials", ["client_id"] = settings.ClientId, ["client_secret"] = settings.ClientSecret };
-        if (settings.Scope.Length > 0) form["scope"] = settings.Scope;
+        Dictionary<string, string> form = new()
+        {
+            ["grant_type"] = "client_credentials",
+            ["client_id"] = settings.ClientId,
+            ["client_secret"] = settings.ClientSecret,
+        };
+        if (settings.Scope.Length > 0)
+            form["scope"] = settings.Scope;
         using var timeout = new CancellationTokenSource(RequestTimeout, clock);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
-        using var request = new HttpRequestMessage(HttpMethod.Post, settings.TokenUrl) { Content = new FormUrlEncodedContent(form) };
+        using var request = new HttpRequestMessage(HttpMethod.Post, settings.TokenUrl)
+        {
+            Content = new FormUrlEncodedContent(form),
+        };
         var requestedAt = clock.GetTimestamp();
         try
         {
-            using var response = await http.Value.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, linked.Token);
+            using var response = await http.Value.SendAsync(
+                request,
+                HttpCompletionOption.ResponseHeadersRead,
+                linked.Token
+            );
             await response.Content.LoadIntoBufferAsync(MaxResponse, linked.Token);
             var json = Parse(await response.Content.ReadAsByteArrayAsync(linked.Token));
-            if (!response.IsSuccessStatusCode) throw new OAuthException($"HTTP {(int)response.StatusCode}{DescribeError(json, settings)}");
-            if (GetMember(json, "access_token") is not { ValueKind: JsonValueKind.String } value || value.ValueEquals(""))
+            if (!response.IsSuccessStatusCode)
+                throw new OAuthException($"HTTP {(int)response.StatusCode}{DescribeError(json, settings)}");
+            if (
+                GetMember(json, "access_token") is not { ValueKind: JsonValueKind.String } value
+                || value.ValueEquals("")
+            )
                 throw new OAuthException("the response has no access_token");
             // Some providers send the lifetime as a string.
-            var seconds = int.TryParse($"{GetMember(json, "expires_in")}", CultureInfo.InvariantCulture, out var given) ? given : DefaultLifetimeSeconds;
+            var seconds = int.TryParse($"{GetMember(json, "expires_in")}", CultureInfo.InvariantCulture, out var given)
+                ? given
+                : DefaultLifetimeSeconds;
             return new Token(settings, value.GetString()!, requestedAt, TimeSpan.FromSeconds(seconds * 0.9));
         }
         catch (HttpRequestException e)
@@ -74,9 +102,13 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
     private static string DescribeError(JsonElement json, OAuthSettings settings)
     {
         var code = $"{GetMember(json, "error")}";
-        var number = GetMember(json, "error_codes") is { ValueKind: JsonValueKind.Array } list ? list.EnumerateArray().FirstOrDefault() : default;
+        var number = GetMember(json, "error_codes") is { ValueKind: JsonValueKind.Array } list
+            ? list.EnumerateArray().FirstOrDefault()
+            : default;
         return (HttpSender.IsErrorCode(code, [settings.ClientSecret]) ? " " + code : "")
-            + (number.ValueKind == JsonValueKind.Number && number.TryGetInt32(out var entra) ? $" (AADSTS{entra})" : "");
+            + (
+                number.ValueKind == JsonValueKind.Number && number.TryGetInt32(out var entra) ? $" (AADSTS{entra})" : ""
+            );
     }
 
     private static JsonElement GetMember(JsonElement json, string name) =>

@@ -3,7 +3,8 @@ namespace Dcron.Application.Alerts.Channels;
 /// <summary>Shortens a notification until its request body fits the channel's <c>max-size</c>.</summary>
 internal static class SizeLimit
 {
-    private const int FewNames = 3, ShortFact = 60;
+    private const int FewNames = 3,
+        ShortFact = 60;
 
     private static readonly int[] OutputLengths = [1200, 900, 700, 500, 350, 200, 100, 0];
 
@@ -11,9 +12,11 @@ internal static class SizeLimit
     public static byte[] Fit(Notification notification, int maxSize, Func<Notification, byte[]> render)
     {
         var body = render(notification);
-        if (maxSize == 0 || body.Length <= maxSize) return body;
+        if (maxSize == 0 || body.Length <= maxSize)
+            return body;
         foreach (var shorter in ShorterVersions(notification))
-            if ((body = render(shorter)).Length <= maxSize) break;
+            if ((body = render(shorter)).Length <= maxSize)
+                break;
         return body;
     }
 
@@ -21,10 +24,16 @@ internal static class SizeLimit
     private static IEnumerable<Notification> ShorterVersions(Notification next)
     {
         foreach (var length in OutputLengths)
-            if (length < next.MaxOutputLength) yield return next = next with { MaxOutputLength = length };
+            if (length < next.MaxOutputLength)
+                yield return next = next with { MaxOutputLength = length };
         yield return next = next with { MaxNames = FewNames };
-        while (next.MaxSections > 1) yield return next = next with { MaxSections = next.MaxSections - 1 };
-        for (var count = next.Message.Alerts.Length * 3 / 4; count > 0; count = count * 3 / 4) yield return next = next with { MaxAlerts = count };
-        yield return next with { MaxFactLength = ShortFact };
+        while (next.MaxSections > 1)
+            yield return next = next with { MaxSections = next.MaxSections - 1 };
+        for (var count = next.Message.Alerts.Length * 3 / 4; count > 0; count = count * 3 / 4)
+            yield return next = next with { MaxAlerts = count };
+        yield return next with
+        {
+            MaxFactLength = ShortFact,
+        };
     }
 }

@@ -6,14 +6,15 @@ using MailKit.Net.Smtp;
 namespace Dcron.Application.Alerts.Channels;
 
 /// <summary>
-/// Makes the replies of one SMTP session safe to show. It also records the refusal of an AUTH command, because MailKit discards a 534 reply,
-/// and any reply after which the server disconnects.
+/// Makes the replies of one SMTP session safe to show. It also records the refusal of an AUTH command, because MailKit
+/// discards a 534 reply, and any reply after which the server disconnects.
 /// </summary>
 internal sealed partial class SmtpReplies(string user, string password) : IProtocolLogger
 {
     private const int MaxReplyBytes = 4096;
 
-    private readonly List<string> secrets = password.Length == 0 ? [] : [Base64($"\0{user}\0{password}"), Base64(password), password];
+    private readonly List<string> secrets =
+        password.Length == 0 ? [] : [Base64($"\0{user}\0{password}"), Base64(password), password];
     private readonly List<byte> reply = [];
 
     public IAuthenticationSecretDetector? AuthenticationSecretDetector { get; set; }
@@ -26,13 +27,18 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
     public void BeginAuthentication(string? token)
     {
         LastRefusal = null;
-        if (token is not null) secrets.AddRange(Base64($"user={user}\u0001auth=Bearer {token}\u0001\u0001"), token);
+        if (token is not null)
+            secrets.AddRange(Base64($"user={user}\u0001auth=Bearer {token}\u0001\u0001"), token);
     }
 
-    /// <summary>Returns one line without credentials. A server may quote the command that it rejects, whole or truncated.</summary>
+    /// <summary>
+    /// Returns one line without credentials. A server may quote the command that it rejects, whole or truncated.
+    /// </summary>
     public string Sanitize(string text)
     {
-        var masked = secrets.Aggregate(text, (rest, secret) => rest.Replace(secret, SecretNames.Mask, StringComparison.Ordinal));
+        var masked = secrets.Aggregate(text, (rest, secret) =>
+            rest.Replace(secret, SecretNames.Mask, StringComparison.Ordinal)
+        );
         return WhitespacePattern().Replace(Base64Pattern().Replace(masked, SecretNames.Mask), " ").Trim();
     }
 
@@ -41,9 +47,11 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
     public void LogServer(byte[] buffer, int offset, int count)
     {
         reply.AddRange(buffer.AsSpan(offset, Math.Min(count, MaxReplyBytes - reply.Count)));
-        if (reply is not [(byte)'4' or (byte)'5', _, _, ..]) return;
+        if (reply is not [(byte)'4' or (byte)'5', _, _, ..])
+            return;
         var text = Encoding.UTF8.GetString([.. reply]);
-        LastRefusal = $"{text[..Math.Min(3, text.Length)]} {string.Join(' ', text.Split('\n').Where(line => line.Length > 4).Select(line => line[4..]))}";
+        LastRefusal =
+            $"{text[..Math.Min(3, text.Length)]} {string.Join(' ', text.Split('\n').Where(line => line.Length > 4).Select(line => line[4..]))}";
     }
 
     public void LogConnect(Uri uri) => reply.Clear();

@@ -6,7 +6,8 @@ namespace Dcron.Application.Alerts.Channels;
 /// <summary>Renders the body template of an <c>http</c> channel.</summary>
 public static class TemplatePayload
 {
-    // Paging services identify an incident by its subject, so a test must not use a real job's. Job names cannot contain a colon.
+    // Paging services identify an incident by its subject, so a test must not use a real job's. Job names cannot
+    // contain a colon.
     private const string TestSubject = "dcron:test";
 
     private static readonly Dictionary<string, Func<Notification, string>> Values = new()
@@ -30,22 +31,40 @@ public static class TemplatePayload
 
     public static readonly ImmutableArray<string> Variables = [.. Values.Keys];
 
-    /// <summary>Escapes values for the content type automatically. Otherwise a quote in job output would break the notification.</summary>
+    /// <summary>
+    /// Escapes values for the content type automatically. Otherwise a quote in job output would break the notification.
+    /// </summary>
     public static byte[] Render(Notification notification, HttpTarget target)
     {
         var type = HttpSender.ContentType(target).ToLowerInvariant();
-        var escape = type.Contains("json") ? "js" : type.Contains("urlencoded") ? "urlquery" : type.Contains("xml") || type.Contains("html") ? "html" : "";
+        var escape =
+            type.Contains("json") ? "js"
+            : type.Contains("urlencoded") ? "urlquery"
+            : type.Contains("xml") || type.Contains("html") ? "html"
+            : "";
         return Encoding.UTF8.GetBytes(target.Body!.Render(name => Values[name](notification), escape));
     }
 
     /// <summary>Whether the template triggers and resolves incidents.</summary>
-    public static bool ResolvesIncidents(HttpTarget target) => target.Body is { } body && body.Render(name => name == "Action" ? name : "") != body.Render(_ => "");
+    public static bool ResolvesIncidents(HttpTarget target) =>
+        target.Body is { } body && body.Render(name => name == "Action" ? name : "") != body.Render(_ => "");
 
-    /// <summary>Whether the content type is JSON but the template produces invalid JSON, for example because a value is not quoted.</summary>
+    /// <summary>
+    /// Whether the content type is JSON but the template produces invalid JSON, for example because a value is not
+    /// quoted.
+    /// </summary>
     public static bool ProducesInvalidJson(HttpTarget target)
     {
         var sample = target.Body?.Render(name => name == "Count" ? "1" : "x") ?? "";
-        if (sample.Length == 0 || !HttpSender.ContentType(target).Split(';')[0].TrimEnd().EndsWith("/json", StringComparison.OrdinalIgnoreCase)) return false;
+        if (
+            sample.Length == 0
+            || !HttpSender
+                .ContentType(target)
+                .Split(';')[0]
+                .TrimEnd()
+                .EndsWith("/json", StringComparison.OrdinalIgnoreCase)
+        )
+            return false;
         try
         {
             JsonDocument.Parse(sample).Dispose();

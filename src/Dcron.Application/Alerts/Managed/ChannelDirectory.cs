@@ -5,7 +5,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Application.Alerts.Managed;
 
-/// <summary>The effective channels on this node: those from its configuration files, and the managed ones. It tracks changes to both.</summary>
+/// <summary>
+/// The effective channels on this node: those from its configuration files, and the managed ones. It tracks changes to
+/// both.
+/// </summary>
 public sealed partial class ChannelDirectory
 {
     private readonly Lock gate = new();
@@ -23,7 +26,8 @@ public sealed partial class ChannelDirectory
         copy.Current.Subscribe(_ => Refresh());
     }
 
-    public static string OverriddenMessage => "a channel in the configuration files has the same name and is used instead. Delete this one, or rename that one";
+    public static string OverriddenMessage =>
+        "a channel in the configuration files has the same name and is used instead. Delete this one, or rename that one";
 
     public AlertSettings FromFiles => files.Value;
 
@@ -36,33 +40,48 @@ public sealed partial class ChannelDirectory
         lock (gate)
         {
             var own = files.Value;
-var managed = copy.Current.Value;
+            var managed = copy.Current.Value;
             var isOverridden = managed.Channels.ToLookup(channel => own.Policy.Find(channel.Name) is not null);
             effective = Combine(own, [.. isOverridden[false]], managed.Keys);
             Policies.Set(effective.Policy);
 
             HashSet<(string Channel, string Problem)> problems =
-                [.. effective.BrokenChannels.Select(one => (one.Key, one.Value)), .. isOverridden[true].Select(channel => (channel.Name, OverriddenMessage))];
-            foreach (var (channel, problem) in problems.Except(logged)) Unusable(log, channel, problem);
+            [
+                .. effective.BrokenChannels.Select(one => (one.Key, one.Value)),
+                .. isOverridden[true].Select(channel => (channel.Name, OverriddenMessage)),
+            ];
+            foreach (var (channel, problem) in problems.Except(logged))
+                Unusable(log, channel, problem);
             logged = problems;
         }
     }
 
-    private static AlertSettings Combine(AlertSettings own, List<ManagedChannel> managed, ImmutableArray<ChannelKey> keys)
+    private static AlertSettings Combine(
+        AlertSettings own,
+        List<ManagedChannel> managed,
+        ImmutableArray<ChannelKey> keys
+    )
     {
-        if (managed.Count == 0) return own;
+        if (managed.Count == 0)
+            return own;
         var all = new List<AlertSettings> { own };
-var channels = own.Policy.Channels;
-var broken = new Dictionary<string, string>();
+        var channels = own.Policy.Channels;
+        var broken = new Dictionary<string, string>();
         foreach (var channel in managed)
         {
             var credentials = ChannelKey.Open(channel, keys);
-var problems = new List<Problem>();
-            all.Add(own.ReadChannel(channel.Name, channel.Settings.SetItems(credentials ?? ChannelField.NoValues), problems));
+            var problems = new List<Problem>();
+            all.Add(
+                own.ReadChannel(channel.Name, channel.Settings.SetItems(credentials ?? ChannelField.NoValues), problems)
+            );
             // A broken channel keeps its route, so that its notifications are queued and listed instead of skipped.
-            channels = channels.Add(all[^1].Policy.Find(channel.Name) ?? new AlertChannel(channel.Name, channel.Type, PerHour: 60));
-            if (credentials is null) broken[channel.Name] = WhyUndecryptable(channel, keys);
-            else if (problems.Count > 0) broken[channel.Name] = string.Join("; ", problems);
+            channels = channels.Add(
+                all[^1].Policy.Find(channel.Name) ?? new AlertChannel(channel.Name, channel.Type, PerHour: 60)
+            );
+            if (credentials is null)
+                broken[channel.Name] = WhyUndecryptable(channel, keys);
+            else if (problems.Count > 0)
+                broken[channel.Name] = string.Join("; ", problems);
         }
 
         return new AlertSettings
@@ -81,10 +100,11 @@ var problems = new List<Problem>();
         };
     }
 
-    private static string WhyUndecryptable(ManagedChannel channel, ImmutableArray<ChannelKey> keys) => keys.Any(key => key.Id == channel.KeyId)
-        ? $"its stored credentials are damaged. Enter {string.Join(", ", channel.Credentials)} again"
-        : $"the key of its credentials ({channel.KeyId}) is missing. Enter {string.Join(", ", channel.Credentials)} again, "
-            + $"or copy the key file into {AlertSettings.Section}.key-dir";
+    private static string WhyUndecryptable(ManagedChannel channel, ImmutableArray<ChannelKey> keys) =>
+        keys.Any(key => key.Id == channel.KeyId)
+            ? $"its stored credentials are damaged. Enter {string.Join(", ", channel.Credentials)} again"
+            : $"the key of its credentials ({channel.KeyId}) is missing. Enter {string.Join(", ", channel.Credentials)} again, "
+                + $"or copy the key file into {AlertSettings.Section}.key-dir";
 
     [LoggerMessage(LogLevel.Warning, "Managed notification channel {Channel} cannot send: {Problem}")]
     private static partial void Unusable(ILogger log, string channel, string problem);

@@ -15,14 +15,26 @@ public enum ChannelStatus
 /// <summary>A notification channel and its status.</summary>
 /// <param name="Managed">Null if the channel is defined in a configuration file.</param>
 /// <param name="Problem">Empty if the status is ok.</param>
-public sealed record ChannelInfo(string Name, string Type, string Receives, ManagedChannel? Managed, ChannelStatus Status, string Problem)
+public sealed record ChannelInfo(
+    string Name,
+    string Type,
+    string Receives,
+    ManagedChannel? Managed,
+    ChannelStatus Status,
+    string Problem
+)
 {
     /// <summary>The most recently attempted delivery.</summary>
     public Delivery? Latest { get; init; }
 }
 
 /// <summary>Lists the notification channels with their status. It performs no authorization.</summary>
-public sealed class ChannelList(IChannelClient client, ChannelCopy copy, ChannelDirectory directory, IAlertClient alerts)
+public sealed class ChannelList(
+    IChannelClient client,
+    ChannelCopy copy,
+    ChannelDirectory directory,
+    IAlertClient alerts
+)
 {
     /// <summary>Sorted by name. A managed channel precedes the file-defined channel that overrides it.</summary>
     public async Task<IReadOnlyList<ChannelInfo>> ReadAsync(CancellationToken cancel)
@@ -32,30 +44,55 @@ public sealed class ChannelList(IChannelClient client, ChannelCopy copy, Channel
         var shown = await alerts.AskAsync(new ShowAlerts([], "", "", 0), cancel);
         var managed = copy.Current.Value.Channels;
         // The active scheduler's configuration files apply, and they may differ from this node's.
-        var inFiles = shown.Channels
-            .Where(view => directory.FromFiles.Policy.Find(view.Name) is not null || !before.Concat(managed).Any(channel => channel.Name == view.Name))
+        var inFiles = shown
+            .Channels.Where(view =>
+                directory.FromFiles.Policy.Find(view.Name) is not null
+                || !before.Concat(managed).Any(channel => channel.Name == view.Name)
+            )
             .Select(view => new ChannelInfo(view.Name, view.Type, view.Gets, null, ChannelStatus.Ok, ""));
-        var attempted = shown.Deliveries.Where(delivery => delivery.IsOver || delivery.Detail.Length > 0 && delivery.Tries > 0).ToLookup(one => one.Channel);
+        var attempted = shown
+            .Deliveries.Where(delivery => delivery.IsOver || delivery.Detail.Length > 0 && delivery.Tries > 0)
+            .ToLookup(one => one.Channel);
         return
         [
-            .. from info in managed.Select(ToChannelInfo).Concat(inFiles).OrderBy(info => info.Name, StringComparer.Ordinal)
-               select info.Status == ChannelStatus.Overridden ? info : WithLatest(info, attempted[info.Name].MaxBy(delivery => delivery.ChangedAt)),
+            .. from info in managed
+                .Select(ToChannelInfo)
+                .Concat(inFiles)
+                .OrderBy(info => info.Name, StringComparer.Ordinal)
+            select info.Status == ChannelStatus.Overridden
+                ? info
+                : WithLatest(info, attempted[info.Name].MaxBy(delivery => delivery.ChangedAt)),
         ];
     }
 
     internal ChannelInfo ToChannelInfo(ManagedChannel channel)
     {
         if (directory.FromFiles.Policy.Find(channel.Name) is not null)
-            return new ChannelInfo(channel.Name, channel.Type, "nothing", channel, ChannelStatus.Overridden, ChannelDirectory.OverriddenMessage);
+            return new ChannelInfo(
+                channel.Name,
+                channel.Type,
+                "nothing",
+                channel,
+                ChannelStatus.Overridden,
+                ChannelDirectory.OverriddenMessage
+            );
         var settings = directory.Effective;
-var problem = directory.Effective.BrokenChannels.GetValueOrDefault(channel.Name);
+        var problem = directory.Effective.BrokenChannels.GetValueOrDefault(channel.Name);
         var receives = settings.Policy.Find(channel.Name)?.Describe() ?? "";
-        return new ChannelInfo(channel.Name, channel.Type, receives, channel, problem is null ? ChannelStatus.Ok : ChannelStatus.Broken, problem ?? "");
+        return new ChannelInfo(
+            channel.Name,
+            channel.Type,
+            receives,
+            channel,
+            problem is null ? ChannelStatus.Ok : ChannelStatus.Broken,
+            problem ?? ""
+        );
     }
 
     private static ChannelInfo WithLatest(ChannelInfo info, Delivery? latest)
     {
-        if (info.Status != ChannelStatus.Ok || latest is null or { State: DeliveryState.Delivered }) return info with { Latest = latest };
+        if (info.Status != ChannelStatus.Ok || latest is null or { State: DeliveryState.Delivered })
+            return info with { Latest = latest };
         var problem = $"its latest delivery {(latest.IsOver ? "failed" : "is being retried")}: {latest.Detail}";
         return info with { Latest = latest, Status = ChannelStatus.Failing, Problem = problem };
     }

@@ -9,8 +9,16 @@ namespace Dcron.Application.Alerts.Managed;
 /// <param name="Unreached">The nodes that did not confirm the change in time.</param>
 public sealed record ChannelSaved(ChannelInfo Channel, JobChange Change, ImmutableArray<string> Unreached);
 
-/// <summary>Lists notification channels and edits the managed ones. Credentials are encrypted here and never returned.</summary>
-public sealed class ChannelService(CallerContext access, IChannelClient client, ChannelCopy copy, ChannelDirectory directory, ChannelList list)
+/// <summary>
+/// Lists notification channels and edits the managed ones. Credentials are encrypted here and never returned.
+/// </summary>
+public sealed class ChannelService(
+    CallerContext access,
+    IChannelClient client,
+    ChannelCopy copy,
+    ChannelDirectory directory,
+    ChannelList list
+)
 {
     /// <summary>Whether an email channel may omit its own mail server.</summary>
     public bool HasDefaultMailServer
@@ -18,7 +26,11 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         get
         {
             var problems = new List<Problem>();
-            directory.FromFiles.ReadChannel("email", ChannelField.NoValues.Add("type", "email").Add("to", AlertChannel.OwnerKeyword), problems);
+            directory.FromFiles.ReadChannel(
+                "email",
+                ChannelField.NoValues.Add("type", "email").Add("to", AlertChannel.OwnerKeyword),
+                problems
+            );
             return problems.Count == 0;
         }
     }
@@ -32,20 +44,29 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
     public async Task<ChannelInfo> ShowAsync(string name, CancellationToken cancel) =>
         (await ListAsync(cancel)).FirstOrDefault(info => info.Name == name) ?? throw NotFound(name);
 
-    /// <summary>Creates or replaces a channel. Credentials that <paramref name="given"/> omits are kept, unless their destination changes.</summary>
-    /// <param name="revision">The revision that the caller edited, 0 for a new channel, or null to skip the check.</param>
+    /// <summary>
+    /// Creates or replaces a channel. Credentials that <paramref name="given"/> omits are kept, unless their
+    /// destination changes.
+    /// </summary>
+    /// <param name="revision">The revision that the caller edited, 0 for a new channel, or null to skip the
+    /// check.</param>
     public async Task<ChannelSaved> PutAsync(string name, Values given, long? revision, CancellationToken cancel)
     {
         var change = new Change("channel.put", $"channel/{Excerpt.Shorten(name)}");
         access.Demand(Right.Administer, change);
-        if (!ChannelRules.IsValidName(name)) throw RefusalException.Invalid(new Problem("name", $"must be {ChannelRules.NameRule}", "ops-slack"));
+        if (!ChannelRules.IsValidName(name))
+            throw RefusalException.Invalid(new Problem("name", $"must be {ChannelRules.NameRule}", "ops-slack"));
         var stored = await FindAsync(name, cancel);
-        if (await IsInFileAsync(name, stored, cancel)) throw DefinedInFile(name);
+        if (await IsInFileAsync(name, stored, cancel))
+            throw DefinedInFile(name);
         if (revision == 0 && stored is not null)
-            throw new RefusalException(ProblemKind.ClusterRefused, $"Channel '{name}' already exists. Choose another name.");
+            throw new RefusalException(
+                ProblemKind.ClusterRefused,
+                $"Channel '{name}' already exists. Choose another name."
+            );
 
         var credentials = stored is null ? ChannelField.NoValues : ChannelKey.Open(stored, copy.ReadKeys());
-var problems = new List<Problem>();
+        var problems = new List<Problem>();
         var values = ChannelRules.Merge(stored, credentials, given, problems);
         directory.FromFiles.ReadChannel(name, values, problems);
         RefusalException.ThrowIfAny(problems.DistinctBy(problem => problem.Field));
@@ -55,8 +76,13 @@ var problems = new List<Problem>();
         var put = isSame ? new ChannelCommand.Put(stored!, []) : Encrypt(name, values);
         put = put with { Channel = put.Channel with { Revision = revision ?? stored?.Revision ?? 0 } };
         var answer = await SendAsync(change with { Command = ChannelRules.Describe(before, values) }, put, cancel);
-        var saved = copy.Current.Value.Channels.FirstOrDefault(channel => channel.Name == name && channel.Ciphertext == put.Channel.Ciphertext);
-        var kind = !answer.Changed ? JobChange.None : stored is null ? JobChange.Created : JobChange.Updated;
+        var saved = copy.Current.Value.Channels.FirstOrDefault(channel =>
+            channel.Name == name && channel.Ciphertext == put.Channel.Ciphertext
+        );
+        var kind =
+            !answer.Changed ? JobChange.None
+            : stored is null ? JobChange.Created
+            : JobChange.Updated;
         return new ChannelSaved(list.ToChannelInfo(saved ?? put.Channel), kind, answer.Unreached);
     }
 
@@ -65,15 +91,20 @@ var problems = new List<Problem>();
     {
         var change = new Change("channel.delete", $"channel/{Excerpt.Shorten(name)}");
         access.Demand(Right.Administer, change);
-        if (await FindAsync(name, cancel) is not { } stored) throw await IsInFileAsync(name, null, cancel) ? DefinedInFile(name) : NotFound(name);
+        if (await FindAsync(name, cancel) is not { } stored)
+            throw await IsInFileAsync(name, null, cancel) ? DefinedInFile(name) : NotFound(name);
         var was = $"was {ChannelRules.Describe(ChannelField.NoValues, stored.Settings)}";
         return (await SendAsync(change with { Command = was }, new ChannelCommand.Delete(name), cancel)).Unreached;
     }
 
-    private static RefusalException NotFound(string name) => new(ProblemKind.ChannelNotFound, $"Channel '{Excerpt.Shorten(name)}' does not exist.");
+    private static RefusalException NotFound(string name) =>
+        new(ProblemKind.ChannelNotFound, $"Channel '{Excerpt.Shorten(name)}' does not exist.");
 
     private static RefusalException DefinedInFile(string name) =>
-        new(ProblemKind.ClusterRefused, $"Channel '{name}' is defined in a configuration file. Change it there, or choose another name.");
+        new(
+            ProblemKind.ClusterRefused,
+            $"Channel '{name}' is defined in a configuration file. Change it there, or choose another name."
+        );
 
     private async Task<ManagedChannel?> FindAsync(string name, CancellationToken cancel)
     {
@@ -87,9 +118,16 @@ var problems = new List<Problem>();
 
     private ChannelCommand.Put Encrypt(string name, Values values)
     {
-        var settings = values.RemoveRange(ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name));
-        var channel = new ManagedChannel(name, settings) { UpdatedAt = access.Now, UpdatedBy = access.FormatAuthor("") };
-        if (settings.Count == values.Count) return new ChannelCommand.Put(channel, []);
+        var settings = values.RemoveRange(
+            ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name)
+        );
+        var channel = new ManagedChannel(name, settings)
+        {
+            UpdatedAt = access.Now,
+            UpdatedBy = access.FormatAuthor(""),
+        };
+        if (settings.Count == values.Count)
+            return new ChannelCommand.Put(channel, []);
         try
         {
             var key = copy.GetOrCreateKey();
@@ -97,14 +135,23 @@ var problems = new List<Problem>();
         }
         catch (IOException e)
         {
-            throw new RefusalException(ProblemKind.ClusterRefused,
-                $"This node cannot create the encryption key for credentials: {e.Message} Make {AlertSettings.Section}.key-dir writable, or put a key in it.");
+            throw new RefusalException(
+                ProblemKind.ClusterRefused,
+                $"This node cannot create the encryption key for credentials: {e.Message} Make {AlertSettings.Section}.key-dir writable, or put a key in it."
+            );
         }
     }
 
     private async Task<ChannelAnswer> SendAsync(Change change, ChannelCommand command, CancellationToken cancel)
     {
-        var answer = await access.ChangeAsync(Right.Administer, change, () => client.SendAsync(command, cancel), cancel);
-        return answer.Refusal.Length == 0 ? answer : throw new RefusalException(ProblemKind.ClusterRefused, answer.Refusal);
+        var answer = await access.ChangeAsync(
+            Right.Administer,
+            change,
+            () => client.SendAsync(command, cancel),
+            cancel
+        );
+        return answer.Refusal.Length == 0
+            ? answer
+            : throw new RefusalException(ProblemKind.ClusterRefused, answer.Refusal);
     }
 }

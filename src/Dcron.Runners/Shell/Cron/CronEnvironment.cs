@@ -9,18 +9,28 @@ internal static class CronEnvironment
     /// <summary>cron's own working directory, in which a command stays if it cannot enter its home.</summary>
     public const string FallbackDirectory = "/var/spool/cron";
 
-    /// <summary>Builds cron's defaults plus the file's variables, which cannot override the user name. PAM's variables override the first part but not the second.</summary>
+    /// <summary>
+    /// Builds cron's defaults plus the file's variables, which cannot override the user name. PAM's variables override
+    /// the first part but not the second.
+    /// </summary>
     public static (Dictionary<string, string> BelowPam, Dictionary<string, string> AbovePam) Build(
-        ShellWork work, Account account, CronFlavor flavor, IEnumerable<KeyValuePair<string, string>> nodeVariables)
+        ShellWork work,
+        Account account,
+        CronFlavor flavor,
+        IEnumerable<KeyValuePair<string, string>> nodeVariables
+    )
     {
         var below = new Dictionary<string, string>();
         var above = new Dictionary<string, string> { ["SHELL"] = work.Shell ?? "/bin/sh", ["HOME"] = account.Home };
         (flavor.PrefersPamPath ? below : above)["PATH"] = flavor.Path;
         foreach (var (name, value) in flavor.PassesLocale ? nodeVariables : [])
-            if (name is "LANG" or "LANGUAGE" or ['L', 'C', '_', ..]) above[name] = value;
-        foreach (var (name, value) in work.Environment) above[name] = value;
+            if (name is "LANG" or "LANGUAGE" or ['L', 'C', '_', ..])
+                above[name] = value;
+        foreach (var (name, value) in work.Environment)
+            above[name] = value;
         above["LOGNAME"] = account.Name;
-        if (flavor.SetsUser) above["USER"] = account.Name;
+        if (flavor.SetsUser)
+            above["USER"] = account.Name;
         return (below, above);
     }
 
@@ -31,7 +41,9 @@ internal static class CronEnvironment
         return work with
         {
             Shell = work.Environment.GetValueOrDefault("SHELL") is { Length: > 0 } shell ? shell : work.Shell,
-            WorkingDirectory = work.Environment.GetValueOrDefault("HOME") is { Length: > 0 } home ? home : defaultDirectory,
+            WorkingDirectory = work.Environment.GetValueOrDefault("HOME") is { Length: > 0 } home
+                ? home
+                : defaultDirectory,
             // The node's own user may have no name.
             User = cron.InheritsEnvironment ? null : work.User,
         };
@@ -39,5 +51,6 @@ internal static class CronEnvironment
 
     /// <summary>The node's account, even in a container where it has only a UID.</summary>
     public static Account NodeAccount() =>
-        Account.FindNodeUser() ?? new Account(LibC.geteuid().ToString(CultureInfo.InvariantCulture), LibC.geteuid(), LibC.getegid(), "/");
+        Account.FindNodeUser()
+        ?? new Account(LibC.geteuid().ToString(CultureInfo.InvariantCulture), LibC.geteuid(), LibC.getegid(), "/");
 }

@@ -5,7 +5,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Cron;
 
-/// <summary>The email that carries a watched line's output, with the headers and sendmail options of Debian's cron.</summary>
+/// <summary>
+/// The email that carries a watched line's output, with the headers and sendmail options of Debian's cron.
+/// </summary>
 /// <param name="Limit">Maximum bytes of output, or 0 for no limit.</param>
 internal sealed record CronMail(bool OnlyFailures, long Limit)
 {
@@ -22,18 +24,32 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
     /// <returns>Null if the run sends no mail.</returns>
     public static CronMail? ForRun(ShellWork work, Run run)
     {
-        if (run.Cron is not { Sendmail: { Length: > 0 } program } cron || OperatingSystem.IsWindows()) return null;
+        if (run.Cron is not { Sendmail: { Length: > 0 } program } cron || OperatingSystem.IsWindows())
+            return null;
         var to = work.Environment.GetValueOrDefault("MAILTO");
-        if (to?.Trim() is "") return null;
+        if (to?.Trim() is "")
+            return null;
 
         var mail = new CronMail(cron.MailsOnlyFailures, run.Rules.Allow.OutputFileLimit);
         try
         {
-            var account = CronEnvironment.Apply(work, cron).User is { } user ? Launch.FindAccount(user, Unix.Current, run.Node) : CronEnvironment.NodeAccount();
-            var recipients = (to ?? account.Name).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+            var account = CronEnvironment.Apply(work, cron).User is { } user
+                ? Launch.FindAccount(user, Unix.Current, run.Node)
+                : CronEnvironment.NodeAccount();
+            var recipients = (to ?? account.Name).Split(
+                ',',
+                StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries
+            );
             if (recipients.Length == 0 || !recipients.All(CrontabLineEnvironment.IsMailAddress))
-                return mail with { Problem = "a recipient is invalid; set MAILTO to plain addresses, separated by commas" };
-            if (!File.Exists(program)) return mail with { Problem = $"{program} does not exist; install a mail transfer agent, or set MAILTO=\"\"" };
+                return mail with
+                {
+                    Problem = "a recipient is invalid; set MAILTO to plain addresses, separated by commas",
+                };
+            if (!File.Exists(program))
+                return mail with
+                {
+                    Problem = $"{program} does not exist; install a mail transfer agent, or set MAILTO=\"\"",
+                };
             to = string.Join(',', recipients);
             // Headers use the unresolved secret references, because a short secret cannot be masked.
             var headers = FormatHeaders(run.UnresolvedWork as ShellWork ?? work, to, account, cron.Flavor);
@@ -48,8 +64,20 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
     // Omits the crontab's variables, because setpriv starts as root and sendmail is often setuid.
     private static Launch CreateSendmailLaunch(string program, string to, Account account, string node)
     {
-        var variables = new Dictionary<string, string> { ["PATH"] = CronFlavor.Debian.Path, ["HOME"] = account.Home, ["LOGNAME"] = account.Name };
-        var launch = new Launch(program, ["-FCronDaemon", "-i", "-B8BITMIME", "-oem", to], null, "/", variables, Stdin: "");
+        var variables = new Dictionary<string, string>
+        {
+            ["PATH"] = CronFlavor.Debian.Path,
+            ["HOME"] = account.Home,
+            ["LOGNAME"] = account.Name,
+        };
+        var launch = new Launch(
+            program,
+            ["-FCronDaemon", "-i", "-B8BITMIME", "-oem", to],
+            null,
+            "/",
+            variables,
+            Stdin: ""
+        );
         return account.IsNodeUser ? launch : RunAs.Wrap(launch, account, [], node);
     }
 
@@ -63,10 +91,13 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
             "MIME-Version: 1.0",
             $"Content-Type: {Variable("CONTENT_TYPE") ?? "text/plain; charset=UTF-8"}",
             $"Content-Transfer-Encoding: {Variable("CONTENT_TRANSFER_ENCODING") ?? "8bit"}",
-            .. CronEnvironment.Build(work, account, flavor, nodeVariables: []).AbovePam.Select(variable => $"X-Cron-Env: <{variable.Key}={variable.Value}>"),
+            .. CronEnvironment
+                .Build(work, account, flavor, nodeVariables: [])
+                .AbovePam.Select(variable => $"X-Cron-Env: <{variable.Key}={variable.Value}>"),
         ];
         return string.Concat(headers.Select(header => header.ReplaceLineEndings(" ") + "\n")) + "\n";
 
-        string? Variable(string name) => work.Environment.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
+        string? Variable(string name) =>
+            work.Environment.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
     }
 }

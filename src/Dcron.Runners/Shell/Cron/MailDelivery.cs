@@ -6,7 +6,9 @@ namespace Dcron.Runners.Shell.Cron;
 /// <summary>Pipes one message to sendmail.</summary>
 internal static class MailDelivery
 {
-    /// <summary>How long an attempt's result waits for sendmail, so that a failure can be added to its output.</summary>
+    /// <summary>
+    /// How long an attempt's result waits for sendmail, so that a failure can be added to its output.
+    /// </summary>
     public static readonly TimeSpan ResultWait = TimeSpan.FromSeconds(5);
 
     /// <summary>Long, because some sendmail programs have no queue and talk directly to a slow server.</summary>
@@ -25,9 +27,12 @@ internal static class MailDelivery
             var pipe = new OutputPipe(child.Output[0], new EncodedOutput(Encoding.UTF8, sendmailOutput), null, clock);
             var isComplete = await WriteAsync(child.Input!, headers, body, timeout.Token);
             var exit = await child.Exited.WaitAsync(timeout.Token);
-            await pipe.Closed.WaitAsync(exit.Code is 0 ? TimeSpan.Zero : Supervisor.OutputGrace, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await pipe
+                .Closed.WaitAsync(exit.Code is 0 ? TimeSpan.Zero : Supervisor.OutputGrace, clock)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             pipe.StopCapturing();
-            if (exit.Code is 0) return isComplete ? null : "sendmail did not read the whole message";
+            if (exit.Code is 0)
+                return isComplete ? null : "sendmail did not read the whole message";
             return $"sendmail failed ({exit.Reason}) {sendmailOutput.ToText().ReplaceLineEndings(" ")}".TrimEnd();
         }
         catch (Exception fault)
@@ -37,7 +42,12 @@ internal static class MailDelivery
         }
     }
 
-    private static async Task<bool> WriteAsync(Stream input, string headers, OutputSpool body, CancellationToken timeout)
+    private static async Task<bool> WriteAsync(
+        Stream input,
+        string headers,
+        OutputSpool body,
+        CancellationToken timeout
+    )
     {
         try
         {

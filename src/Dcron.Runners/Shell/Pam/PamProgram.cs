@@ -5,26 +5,38 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Pam;
 
-/// <summary>The <c>dcrond pam</c> process, which is the parent of one command and holds its PAM session. PAM modules modify the calling process, so neither the node nor the shim can call them. It shares the command's standard streams and talks to its shim on descriptor <see cref="Channel"/>.</summary>
+/// <summary>
+/// The <c>dcrond pam</c> process, which is the parent of one command and holds its PAM session. PAM modules modify the
+/// calling process, so neither the node nor the shim can call them. It shares the command's standard streams and talks
+/// to its shim on descriptor <see cref="Channel"/>.
+/// </summary>
 public static unsafe class PamProgram
 {
     public const string Verb = "pam";
 
     internal const int Channel = 3;
 
-    internal const string OwnService = "dcron-cron", DefaultService = "other";
+    internal const string OwnService = "dcron-cron",
+        DefaultService = "other";
 
-    /// <summary>Descriptors up to this one are reserved while the runtime starts, so that PAM modules find free ones under a low nofile limit.</summary>
+    /// <summary>
+    /// Descriptors up to this one are reserved while the runtime starts, so that PAM modules find free ones under a low
+    /// nofile limit.
+    /// </summary>
     internal const int LastReserved = 15;
 
     /// <summary>Set by the shim. Without it, <see cref="Channel"/> is one of the runtime's descriptors.</summary>
     internal const string Marker = "DCRON_PAM_WRAPPER";
 
-    /// <summary>Must run on the main thread, the only one that pam_loginuid can modify. Returns only if the process was not started by a shim.</summary>
+    /// <summary>
+    /// Must run on the main thread, the only one that pam_loginuid can modify. Returns only if the process was not
+    /// started by a shim.
+    /// </summary>
     [SupportedOSPlatform("linux")]
     public static int Run()
     {
-        if (Environment.GetEnvironmentVariable(Marker) is null) return RejectDirectInvocation();
+        if (Environment.GetEnvironmentVariable(Marker) is null)
+            return RejectDirectInvocation();
         LibC.SetThreadName("dcron-pam");
         var session = new PamSession(ReadBlock(), ReadBlock(), ReadBlock(), ReadBlock());
         ResetProcess();
@@ -34,37 +46,49 @@ public static unsafe class PamProgram
     }
 
     /// <returns>Null if PAM is not configured.</returns>
-    internal static string? FindService() => Array.Find(
-        [.. CronFlavor.Debian.PamServices, OwnService, .. CronFlavor.Cronie.PamServices, DefaultService],
-        name => File.Exists("/etc/pam.d/" + name) || File.Exists("/usr/lib/pam.d/" + name));
+    internal static string? FindService() =>
+        Array.Find(
+            [.. CronFlavor.Debian.PamServices, OwnService, .. CronFlavor.Cronie.PamServices, DefaultService],
+            name => File.Exists("/etc/pam.d/" + name) || File.Exists("/usr/lib/pam.d/" + name)
+        );
 
     private static int RejectDirectInvocation()
     {
         const int usageError = 64;
-        Console.Error.WriteLine("dcrond: the PAM wrapper is started by its node and cannot be run directly. See 'dcrond --help'.");
+        Console.Error.WriteLine(
+            "dcrond: the PAM wrapper is started by its node and cannot be run directly. See 'dcrond --help'."
+        );
         return usageError;
     }
 
-    private static nint* ReadBlock() => (nint*)PosixSpawn.AllocateStringArray(Read(BitConverter.ToInt32(Read(sizeof(int)))));
+    private static nint* ReadBlock() =>
+        (nint*)PosixSpawn.AllocateStringArray(Read(BitConverter.ToInt32(Read(sizeof(int)))));
 
     private static byte[] Read(int size)
     {
         var bytes = new byte[size];
-        for (var at = 0; at < size;)
+        for (var at = 0; at < size; )
         {
             var count = (int)LibC.read(Channel, bytes.AsSpan(at), size - at);
             // The shim has died.
-            if (count <= 0) Environment.Exit(1);
+            if (count <= 0)
+                Environment.Exit(1);
             at += count;
         }
 
         return bytes;
     }
 
-    // Matches the process state of a cron daemon under systemd. The runtime has raised the soft nofile limit, which breaks programs that use select().
+    // Matches the process state of a cron daemon under systemd. The runtime has raised the soft nofile limit, which
+    // breaks programs that use select().
     private static void ResetProcess()
     {
-        const int setFlags = 2, closeOnExec = 1, noFile = 7, usualFiles = 1024, usualMask = 0b000_010_010, capabilitiesV3 = 0x20080522;
+        const int setFlags = 2,
+            closeOnExec = 1,
+            noFile = 7,
+            usualFiles = 1024,
+            usualMask = 0b000_010_010,
+            capabilitiesV3 = 0x20080522;
         NativeFunction.FromLibC("fcntl").Call(Channel, setFlags, closeOnExec);
         NativeFunction.FromLibC("umask").Call(usualMask);
 
@@ -76,19 +100,24 @@ public static unsafe class PamProgram
         // Inheritable capabilities would survive the change of user.
         var header = stackalloc int[] { capabilitiesV3, 0 };
         var sets = stackalloc int[6];
-        if (NativeFunction.FromLibC("capget").Call((nint)header, (nint)sets) != 0) return;
+        if (NativeFunction.FromLibC("capget").Call((nint)header, (nint)sets) != 0)
+            return;
         sets[2] = sets[5] = 0;
         NativeFunction.FromLibC("capset").Call((nint)header, (nint)sets);
     }
 
-    // Grow the stack and C heap now, because an address space limit would prevent it later. Untouched heap costs no memory.
+    // Grow the stack and C heap now, because an address space limit would prevent it later. Untouched heap costs no
+    // memory.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void ReserveMemory()
     {
-        const int trimThreshold = -1, mappingsAtMost = -4, heap = 32 << 20;
+        const int trimThreshold = -1,
+            mappingsAtMost = -4,
+            heap = 32 << 20;
         Span<byte> stack = stackalloc byte[512 << 10];
         stack.Fill(1);
-        if (!NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "mallopt", out var mallopt)) return;
+        if (!NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "mallopt", out var mallopt))
+            return;
         new NativeFunction(mallopt).Call(trimThreshold, int.MaxValue);
         new NativeFunction(mallopt).Call(mappingsAtMost, 0);
         NativeMemory.Free(NativeMemory.Alloc(heap));

@@ -17,10 +17,14 @@ internal enum PamUse
 /// <param name="Wrapper">The wrapper's command line.</param>
 internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Account, PamUse Use)
 {
-    /// <summary>A <see cref="TextBlock"/> of variables that PAM's variables override. The launch's variables override both.</summary>
+    /// <summary>
+    /// A <see cref="TextBlock"/> of variables that PAM's variables override. The launch's variables override both.
+    /// </summary>
     public ReadOnlyMemory<byte> Inherited { get; init; }
 
-    /// <summary>Used if the user cannot enter the working directory. If empty, the command fails to start instead.</summary>
+    /// <summary>
+    /// Used if the user cannot enter the working directory. If empty, the command fails to start instead.
+    /// </summary>
     public string FallbackDirectory { get; init; } = "";
 
     /// <param name="account">The job's account, or null for the node's.</param>
@@ -30,22 +34,38 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
     {
         if (run.Cron is not null)
         {
-            // Use the wrapper even without PAM, because setpriv would get the user's variables and directory while still root. The wrapper also resets the limits that the runtime has raised.
-            return account is not null && !wrapper.IsDefaultOrEmpty ? new(wrapper, account, work.Pam ? PamUse.IfInstalled : PamUse.Off) : null;
+            // Use the wrapper even without PAM, because setpriv would get the user's variables and directory while
+            // still root. The wrapper also resets the limits that the runtime has raised.
+            return account is not null && !wrapper.IsDefaultOrEmpty
+                ? new(wrapper, account, work.Pam ? PamUse.IfInstalled : PamUse.Off)
+                : null;
         }
 
-        if (!work.Pam) return null;
+        if (!work.Pam)
+            return null;
         if (wrapper.IsDefaultOrEmpty)
-            throw new CannotStartException($"node {run.Node} cannot open a PAM session, which needs root on Linux; remove 'pam' or target another node");
+            throw new CannotStartException(
+                $"node {run.Node} cannot open a PAM session, which needs root on Linux; remove 'pam' or target another node"
+            );
         return new(wrapper, account ?? CronEnvironment.NodeAccount(), PamUse.Required);
     }
 
-    /// <summary>Encodes four length-prefixed <see cref="TextBlock"/>s, which the wrapper passes unchanged to the C library. Only ever append strings and blocks, because an upgrade replaces the wrapper under a running shim.</summary>
+    /// <summary>
+    /// Encodes four length-prefixed <see cref="TextBlock"/>s, which the wrapper passes unchanged to the C library. Only
+    /// ever append strings and blocks, because an upgrade replaces the wrapper under a running shim.
+    /// </summary>
     public byte[] Encode(Launch launch)
     {
         ReadOnlyMemory<byte>[] blocks =
         [
-            TextBlock.Encode([$"{(int)Use}", Account.Name, $"{Account.Uid}", $"{Account.Gid}", launch.WorkingDirectory, FallbackDirectory]),
+            TextBlock.Encode([
+                $"{(int)Use}",
+                Account.Name,
+                $"{Account.Uid}",
+                $"{Account.Gid}",
+                launch.WorkingDirectory,
+                FallbackDirectory,
+            ]),
             TextBlock.Encode([launch.Program, .. launch.Arguments]),
             Inherited,
             launch.EncodedEnvironment ?? TextBlock.Encode(launch.Environment),
@@ -61,7 +81,10 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
     }
 }
 
-/// <summary>The kind of a wrapper report. A report is this kind, a value and the data length as 32-bit integers, followed by the data.</summary>
+/// <summary>
+/// The kind of a wrapper report. A report is this kind, a value and the data length as 32-bit integers, followed by the
+/// data.
+/// </summary>
 internal enum PamReport
 {
     /// <summary>The data is the name of the PAM service.</summary>

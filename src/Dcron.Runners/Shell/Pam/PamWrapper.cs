@@ -7,8 +7,8 @@ using Dcron.Runners.Platform;
 namespace Dcron.Runners.Shell.Pam;
 
 /// <summary>
-/// Starts a command through <see cref="PamProgram"/> and reads its reports. The command leads a session of its own, so that signals, limits
-/// and usage do not involve the wrapper.
+/// Starts a command through <see cref="PamProgram"/> and reads its reports. The command leads a session of its own, so
+/// that signals, limits and usage do not involve the wrapper.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild process, NetworkStream channel)
@@ -22,7 +22,8 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
     private string? failure;
 
     /// <exception cref="CannotStartException"/>
-    public static Task<ChildProcess> StartAsync(Launch launch, PamRequest request, CancellationToken stop) => Spawn(launch, request).OpenAsync(stop);
+    public static Task<ChildProcess> StartAsync(Launch launch, PamRequest request, CancellationToken stop) =>
+        Spawn(launch, request).OpenAsync(stop);
 
     private static PamWrapper Spawn(Launch launch, PamRequest request)
     {
@@ -30,13 +31,15 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         var channel = new NetworkStream(new Socket(ours), ownsSocket: true);
         try
         {
-            var process = UnixChild.Start(new Launch(request.Wrapper[0], request.Wrapper[1..], null, "/", FixedEnvironment, launch.Stdin)
-            {
-                StreamOwner = (request.Account.Uid, request.Account.Gid),
-                MarkStderr = launch.MarkStderr,
-                SamplesMemory = false,
-                PamChannel = theirs,
-            });
+            var process = UnixChild.Start(
+                new Launch(request.Wrapper[0], request.Wrapper[1..], null, "/", FixedEnvironment, launch.Stdin)
+                {
+                    StreamOwner = (request.Account.Uid, request.Account.Gid),
+                    MarkStderr = launch.MarkStderr,
+                    SamplesMemory = false,
+                    PamChannel = theirs,
+                }
+            );
             return new PamWrapper(launch, request, process, channel);
         }
         catch
@@ -54,12 +57,31 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
     private static Dictionary<string, string> MakeEnvironment()
     {
         var variables = new Dictionary<string, string> { ["PATH"] = Programs.DefaultPath, [PamProgram.Marker] = "1" };
-        foreach (var feature in new[] { "gcServer", "gcConcurrent", "TieredCompilation", "EnableDiagnostics", "EnableWriteXorExecute" })
+        foreach (
+            var feature in new[]
+            {
+                "gcServer",
+                "gcConcurrent",
+                "TieredCompilation",
+                "EnableDiagnostics",
+                "EnableWriteXorExecute",
+            }
+        )
             variables["DOTNET_" + feature] = "0";
         // The node may need these to find its runtime.
-        foreach (var name in new[] { "DOTNET_ROOT", "DOTNET_ROOT_X64", "DOTNET_ROOT_ARM64", "DOTNET_ROLL_FORWARD", "LD_LIBRARY_PATH" })
+        foreach (
+            var name in new[]
+            {
+                "DOTNET_ROOT",
+                "DOTNET_ROOT_X64",
+                "DOTNET_ROOT_ARM64",
+                "DOTNET_ROLL_FORWARD",
+                "LD_LIBRARY_PATH",
+            }
+        )
         {
-            if (Environment.GetEnvironmentVariable(name) is { } value) variables[name] = value;
+            if (Environment.GetEnvironmentVariable(name) is { } value)
+                variables[name] = value;
         }
 
         return variables;
@@ -69,7 +91,10 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
     {
         // A module may hang, for example on a directory server.
         await using var stopping = stop.Register(process.Kill);
-        await channel.WriteAsync(request.Encode(launch), CancellationToken.None).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await channel
+            .WriteAsync(request.Encode(launch), CancellationToken.None)
+            .AsTask()
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (await ReadUntilAsync(PamReport.Started) is var (pid, _))
         {
             var command = process.TrackGrandchild(pid);
@@ -79,8 +104,11 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
 
         await channel.DisposeAsync();
         process.Dispose();
-        failure ??= stop.IsCancellationRequested ? "it was stopped while its PAM session was being opened" : await DescribeCrashAsync();
-        foreach (var unread in process.Output) await unread.DisposeAsync();
+        failure ??= stop.IsCancellationRequested
+            ? "it was stopped while its PAM session was being opened"
+            : await DescribeCrashAsync();
+        foreach (var unread in process.Output)
+            await unread.DisposeAsync();
         throw new CannotStartException(failure);
     }
 
@@ -88,8 +116,12 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
     {
         var buffer = new byte[1024];
         var reading = process.Output[^1].ReadAsync(buffer).AsTask();
-        await ((Task)reading).WaitAsync(Supervisor.OutputGrace, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var text = reading.IsCompletedSuccessfully ? Encoding.UTF8.GetString(buffer, 0, await reading).ReplaceLineEndings(" ") : "";
+        await ((Task)reading)
+            .WaitAsync(Supervisor.OutputGrace, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var text = reading.IsCompletedSuccessfully
+            ? Encoding.UTF8.GetString(buffer, 0, await reading).ReplaceLineEndings(" ")
+            : "";
         return $"the PAM wrapper failed ({(await process.Exited).Reason}); check the installation and the PAM modules. {text}".TrimEnd();
     }
 
@@ -97,7 +129,12 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
     {
         if (await ReadUntilAsync(PamReport.Ended) is var (status, used))
         {
-            var exit = failure is null ? ChildExit.FromWaitStatus(status) : ChildExit.Unknown with { StartFailure = failure };
+            var exit = failure is null
+                ? ChildExit.FromWaitStatus(status)
+                : ChildExit.Unknown with
+                {
+                    StartFailure = failure,
+                };
             command.ReportEnd(exit, MemoryMarshal.Read<Rusage>(used));
         }
         else
@@ -108,7 +145,9 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         }
 
         await channel.DisposeAsync();
-        await ((Task)process.Exited).WaitAsync(CloseTimeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)process.Exited)
+            .WaitAsync(CloseTimeout, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         process.Kill();
     }
 
@@ -122,11 +161,14 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
                 var header = new byte[3 * sizeof(int)];
                 await channel.ReadExactlyAsync(header);
                 var kind = (PamReport)BitConverter.ToInt32(header);
-var data = new byte[BitConverter.ToInt32(header, 2 * sizeof(int))];
+                var data = new byte[BitConverter.ToInt32(header, 2 * sizeof(int))];
                 await channel.ReadExactlyAsync(data);
-                if (kind == wanted) return (BitConverter.ToInt32(header, sizeof(int)), data);
-                if (kind == PamReport.Service) service = Encoding.UTF8.GetString(data);
-                else failure ??= Explain(kind, request.Account.Name, Encoding.UTF8.GetString(data));
+                if (kind == wanted)
+                    return (BitConverter.ToInt32(header, sizeof(int)), data);
+                if (kind == PamReport.Service)
+                    service = Encoding.UTF8.GetString(data);
+                else
+                    failure ??= Explain(kind, request.Account.Name, Encoding.UTF8.GetString(data));
             }
         }
         catch (IOException)
@@ -135,17 +177,22 @@ var data = new byte[BitConverter.ToInt32(header, 2 * sizeof(int))];
         }
     }
 
-    private string? Explain(PamReport kind, string user, string message) => kind switch
-    {
-        PamReport.NotInstalled => "the job sets 'pam', but its node lacks libpam.so.0 or a service in /etc/pam.d; install PAM or remove 'pam'",
-        PamReport.AccountDenied or PamReport.SessionFailed when service == PamProgram.DefaultService =>
-            $"the default PAM service '{service}' refused '{user}' ({message}), and cron's own is missing; create /etc/pam.d/{PamProgram.OwnService}",
-        PamReport.AccountDenied =>
-            $"the account '{user}' is expired or denied by the PAM service '{service}' ({message}); check 'chage -l {user}' and the authentication log",
-        PamReport.SessionFailed => $"the PAM service '{service}' could not open a session for '{user}' ({message}); check the authentication log",
-        PamReport.UserFailed => $"the node could not switch to the user '{user}' ({message}); it needs CAP_SETUID and CAP_SETGID",
-        PamReport.DirectoryFailed => $"the user '{user}' cannot enter the working directory '{launch.WorkingDirectory}': {message}",
-        PamReport.ProgramFailed => $"'{launch.Program}' could not be started as '{user}': {message}",
-        _ => null,
-    };
+    private string? Explain(PamReport kind, string user, string message) =>
+        kind switch
+        {
+            PamReport.NotInstalled =>
+                "the job sets 'pam', but its node lacks libpam.so.0 or a service in /etc/pam.d; install PAM or remove 'pam'",
+            PamReport.AccountDenied or PamReport.SessionFailed when service == PamProgram.DefaultService =>
+                $"the default PAM service '{service}' refused '{user}' ({message}), and cron's own is missing; create /etc/pam.d/{PamProgram.OwnService}",
+            PamReport.AccountDenied =>
+                $"the account '{user}' is expired or denied by the PAM service '{service}' ({message}); check 'chage -l {user}' and the authentication log",
+            PamReport.SessionFailed =>
+                $"the PAM service '{service}' could not open a session for '{user}' ({message}); check the authentication log",
+            PamReport.UserFailed =>
+                $"the node could not switch to the user '{user}' ({message}); it needs CAP_SETUID and CAP_SETGID",
+            PamReport.DirectoryFailed =>
+                $"the user '{user}' cannot enter the working directory '{launch.WorkingDirectory}': {message}",
+            PamReport.ProgramFailed => $"'{launch.Program}' could not be started as '{user}': {message}",
+            _ => null,
+        };
 }

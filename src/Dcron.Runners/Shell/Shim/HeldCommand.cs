@@ -7,17 +7,21 @@ using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>A command in its shim, from the start order until the node releases its result. The shim's lock guards the reports.</summary>
+/// <summary>
+/// A command in its shim, from the start order until the node releases its result. The shim's lock guards the reports.
+/// </summary>
 internal sealed class HeldCommand
 {
     private readonly TimeProvider clock;
     private readonly OutputBuffer output;
     private readonly Held description;
-    private readonly long startedAt, orderedAt;
+    private readonly long startedAt,
+        orderedAt;
     private readonly TimeSpan? timeout;
     private readonly Fence? fence;
     private volatile int pid;
-    private bool hasReportedPid, isOutputDropped;
+    private bool hasReportedPid,
+        isOutputDropped;
     private long reportedOutput;
 
     public HeldCommand(Start start, TimeProvider clock)
@@ -48,7 +52,11 @@ internal sealed class HeldCommand
         RunEnd end;
         try
         {
-            supervisor = new Supervisor(start.ToCommand(cgroupsIn), output, clock) { OnProcessStarted = its => pid = its, OnResourceUsage = used => usage = used };
+            supervisor = new Supervisor(start.ToCommand(cgroupsIn), output, clock)
+            {
+                OnProcessStarted = its => pid = its,
+                OnResourceUsage = used => usage = used,
+            };
             end = await supervisor.RunAsync(Stop.Requested, Stop.Killed);
         }
         catch (Exception fault)
@@ -58,18 +66,21 @@ internal sealed class HeldCommand
         }
 
         var explained = Stop.ApplyStopReason(end);
-var at = clock.Now();
+        var at = clock.Now();
         if (supervisor is not null)
         {
             await supervisor.MailAsync(explained, Stop.Killed);
             OutputClosed = supervisor.OutputClosed;
         }
 
-        if (output.Files is { } files) explained = explained with { Files = await files.CloseAsync(Stop.Killed) };
+        if (output.Files is { } files)
+            explained = explained with { Files = await files.CloseAsync(Stop.Killed) };
         return explained.ToProto(Key, at, usage);
     }
 
-    /// <summary>Builds a result for a command whose report failed. The output is omitted, because it may be the cause.</summary>
+    /// <summary>
+    /// Builds a result for a command whose report failed. The output is omitted, because it may be the cause.
+    /// </summary>
     public Ended CreateFallbackResult(Exception fault)
     {
         isOutputDropped = true;
@@ -80,42 +91,71 @@ var at = clock.Now();
 
     public void EnforceTimeout()
     {
-        if (clock.GetElapsedTime(startedAt) >= timeout) Stop.TimeOut();
+        if (clock.GetElapsedTime(startedAt) >= timeout)
+            Stop.TimeOut();
     }
 
-    /// <param name="lastHeartbeatAt">Boot-clock time of the last heartbeat from a node that the scheduler considers alive.</param>
+    /// <param name="lastHeartbeatAt">Boot-clock time of the last heartbeat from a node that the scheduler considers
+    /// alive.</param>
     public void EnforceFence(long lastHeartbeatAt, long now, string node)
     {
         var away = now - Math.Max(lastHeartbeatAt, orderedAt);
         if (away >= fence?.TerminateAfter)
-            Stop.Request(Outcome.Lost, $"terminated because node {node} did not reach a scheduler within its return grace, and the job forbids overlap");
-        if (away >= fence?.KillAfter) Stop.Kill();
+            Stop.Request(
+                Outcome.Lost,
+                $"terminated because node {node} did not reach a scheduler within its return grace, and the job forbids overlap"
+            );
+        if (away >= fence?.KillAfter)
+            Stop.Kill();
     }
 
     /// <summary>Sends the command's full state to a node that has just attached.</summary>
     public void SendFullState(ShimChannel node)
     {
         hasReportedPid = false;
-reportedOutput = 0;
+        reportedOutput = 0;
         node.Send(new Frame { Held = description });
         Report(node);
     }
 
-    /// <summary>Sends the changes since the last report. Most commands end before their first report, so they send only one.</summary>
+    /// <summary>
+    /// Sends the changes since the last report. Most commands end before their first report, so they send only one.
+    /// </summary>
     public void Report(ShimChannel node)
     {
         if (Result is null && !hasReportedPid && pid != 0 && ProcessIdentity.Find(pid) is { } process)
         {
             hasReportedPid = true;
-            node.Send(new Frame { Began = new() { Key = Key, Pid = process.Pid, Started = process.Started } });
+            node.Send(
+                new Frame
+                {
+                    Began = new()
+                    {
+                        Key = Key,
+                        Pid = process.Pid,
+                        Started = process.Started,
+                    },
+                }
+            );
         }
 
         foreach (var (offset, bytes) in isOutputDropped ? [] : output.GetChunksSince(reportedOutput))
         {
-            node.Send(new Frame { Output = new() { Key = Key, Offset = offset, Bytes = UnsafeByteOperations.UnsafeWrap(bytes) } });
+            node.Send(
+                new Frame
+                {
+                    Output = new()
+                    {
+                        Key = Key,
+                        Offset = offset,
+                        Bytes = UnsafeByteOperations.UnsafeWrap(bytes),
+                    },
+                }
+            );
             reportedOutput = offset + bytes.Length;
         }
 
-        if (Result is not null) node.Send(new Frame { Ended = Result });
+        if (Result is not null)
+            node.Send(new Frame { Ended = Result });
     }
 }

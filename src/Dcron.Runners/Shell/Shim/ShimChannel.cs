@@ -7,8 +7,8 @@ using Google.Protobuf;
 namespace Dcron.Runners.Shell.Shim;
 
 /// <summary>
-/// Length-prefixed frames between a node and a shim. Sending never blocks, even if the other process is frozen: a thread writes whatever
-/// has accumulated. Any thread may send, and one thread receives.
+/// Length-prefixed frames between a node and a shim. Sending never blocks, even if the other process is frozen: a
+/// thread writes whatever has accumulated. Any thread may send, and one thread receives.
 /// </summary>
 internal sealed class ShimChannel
 {
@@ -30,15 +30,19 @@ internal sealed class ShimChannel
     public ShimChannel(Stream input, Stream output, Action closeOutput)
     {
         this.input = new BufferedStream(input, BufferSize);
-this.output = output;
-this.closeOutput = closeOutput;
+        this.output = output;
+        this.closeOutput = closeOutput;
         new Thread(RunWriter) { IsBackground = true, Name = "shim writer" }.UnsafeStart();
     }
 
     /// <summary>Whether the peer is falling behind.</summary>
     public bool HasBacklog
     {
-        get { lock (gate) return pending.WrittenCount > BufferSize; }
+        get
+        {
+            lock (gate)
+                return pending.WrittenCount > BufferSize;
+        }
     }
 
     /// <summary>Completes after <see cref="Close"/>, once everything is written or the peer is gone.</summary>
@@ -56,7 +60,8 @@ this.closeOutput = closeOutput;
         var size = frame.CalculateSize();
         lock (gate)
         {
-            if (isClosed) return;
+            if (isClosed)
+                return;
             var into = pending.GetSpan(sizeof(int) + size);
             BinaryPrimitives.WriteInt32LittleEndian(into, size);
             frame.WriteTo(into.Slice(sizeof(int), size));
@@ -65,14 +70,17 @@ this.closeOutput = closeOutput;
         }
     }
 
-    /// <summary>Blocks until a frame arrives. Returns null if the peer closed the channel, died or sent invalid data.</summary>
+    /// <summary>
+    /// Blocks until a frame arrives. Returns null if the peer closed the channel, died or sent invalid data.
+    /// </summary>
     public Frame? Receive()
     {
         try
         {
             input.ReadExactly(received.AsSpan(0, sizeof(int)));
             var size = BinaryPrimitives.ReadInt32LittleEndian(received);
-            if (size is < 0 or > MaxFrame) throw new IOException($"{size} is not the length of a frame");
+            if (size is < 0 or > MaxFrame)
+                throw new IOException($"{size} is not the length of a frame");
             var bytes = (size <= BufferSize ? received : new byte[size]).AsSpan(0, size);
             input.ReadExactly(bytes);
             return Frame.Parser.ParseFrom(bytes);
@@ -98,7 +106,8 @@ this.closeOutput = closeOutput;
     {
         for (var writing = new ArrayBufferWriter<byte>(); Swap(ref writing); writing = Recycle(writing))
         {
-            if (!Try(() => output.Write(writing.WrittenSpan))) Close();
+            if (!Try(() => output.Write(writing.WrittenSpan)))
+                Close();
         }
 
         Try(closeOutput);
@@ -109,7 +118,8 @@ this.closeOutput = closeOutput;
     {
         lock (gate)
         {
-            while (pending.WrittenCount == 0 && !isClosed) Monitor.Wait(gate);
+            while (pending.WrittenCount == 0 && !isClosed)
+                Monitor.Wait(gate);
             (pending, empty) = (empty, pending);
             return empty.WrittenCount > 0;
         }

@@ -9,16 +9,18 @@ namespace Dcron.Runners.Shell.Shim;
 /// <summary>A command in a shim, as the node sees it.</summary>
 public sealed class ShimCommand
 {
-    private readonly TaskCompletionSource<(RunEnd End, ResourceUsage? Usage)> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<(RunEnd End, ResourceUsage? Usage)> ended = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
     private readonly Held description;
 
-    internal ShimCommand(ShimConnection shim, AttemptId id, Held description, OutputBuffer output) 
-{
-Shim = shim;
-Id = id;
-this.description = description;
-Output = output;
-}
+    internal ShimCommand(ShimConnection shim, AttemptId id, Held description, OutputBuffer output)
+    {
+        Shim = shim;
+        Id = id;
+        this.description = description;
+        Output = output;
+    }
 
     public AttemptId Id { get; }
 
@@ -47,17 +49,30 @@ Output = output;
 
     internal Action<int>? OnProcessStarted { get; init; }
 
-    /// <summary>Waits for the result and forwards stop requests to the shim. Never completes after the node has detached.</summary>
+    /// <summary>
+    /// Waits for the result and forwards stop requests to the shim. Never completes after the node has detached.
+    /// </summary>
     public async Task<RunEnd> WaitAsync(Run run, CancellationToken stop)
     {
         using var stopping = stop.Register(() =>
         {
             var (outcome, reason) = run.StopReason?.Invoke() ?? new StopReason(Outcome.Cancelled, "stopped");
-            Shim.Send(new Frame { Stop = new() { Key = Key, Outcome = (int)outcome, Reason = reason } });
+            Shim.Send(
+                new Frame
+                {
+                    Stop = new()
+                    {
+                        Key = Key,
+                        Outcome = (int)outcome,
+                        Reason = reason,
+                    },
+                }
+            );
         });
         using var killing = run.Kill.Register(() => Shim.Send(new Frame { Kill = Key }));
         var (end, usage) = await ended.Task;
-        if (usage is not null) run.OnResourceUsage?.Invoke(usage);
+        if (usage is not null)
+            run.OnResourceUsage?.Invoke(usage);
         return end;
     }
 

@@ -6,17 +6,25 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>A node's connection to one shim and its commands. If the shim dies, this kills the commands, which would otherwise run unsupervised.</summary>
+/// <summary>
+/// A node's connection to one shim and its commands. If the shim dies, this kills the commands, which would otherwise
+/// run unsupervised.
+/// </summary>
 /// <param name="killShim">Kills the shim's process.</param>
 internal sealed class ShimConnection(ShimChannel channel, Action killShim, string node, TimeProvider clock)
 {
-    /// <summary>Unanswered pings after which a shim is considered frozen. It is a count and not a timeout, because the whole machine may have been paused.</summary>
+    /// <summary>
+    /// Unanswered pings after which a shim is considered frozen. It is a count and not a timeout, because the whole
+    /// machine may have been paused.
+    /// </summary>
     public const int MaxUnanswered = 60;
 
     /// <summary>Unanswered pings after which new commands go to another shim.</summary>
     public const int MaxUnansweredBeforeStart = 3;
 
-    /// <summary>A shim that has sent a frame this recently needs no ping before a start, which saves a busy node the round trip.</summary>
+    /// <summary>
+    /// A shim that has sent a frame this recently needs no ping before a start, which saves a busy node the round trip.
+    /// </summary>
     private static readonly TimeSpan PingSkipWindow = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock gate = new();
@@ -27,13 +35,16 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     private TaskCompletionSource<bool>? pendingPing;
     private long lastFrameAt;
     private int unanswered;
-    private bool isDetached, isDead;
+    private bool isDetached,
+        isDead;
 
     public required int Pid { get; init; }
 
     public bool HasScope { get; init; }
 
-    /// <summary>Whether the node's next process can attach to the shim, which then keeps each result until the node releases it.</summary>
+    /// <summary>
+    /// Whether the node's next process can attach to the shim, which then keeps each result until the node releases it.
+    /// </summary>
     public bool IsListening { get; set; }
 
     public Incarnation Owner { get; private set; }
@@ -43,13 +54,23 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
 
     public bool IsDead
     {
-        get { lock (gate) return isDead; }
+        get
+        {
+            lock (gate)
+                return isDead;
+        }
     }
 
-    /// <summary>Whether a command started by this node is running or a ping is unanswered, so that the shim must stay monitored.</summary>
+    /// <summary>
+    /// Whether a command started by this node is running or a ping is unanswered, so that the shim must stay monitored.
+    /// </summary>
     public bool IsBusy
     {
-        get { lock (gate) return (lastKey > 0 && running.Count > 0) || pendingPing is not null; }
+        get
+        {
+            lock (gate)
+                return (lastKey > 0 && running.Count > 0) || pendingPing is not null;
+        }
     }
 
     /// <summary>Returns null if the shim has exited or did not respond in time.</summary>
@@ -66,11 +87,15 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     {
         lock (gate)
         {
-            if (isDead || isDetached) return Task.FromResult(false);
-            if (pendingPing is not null) return pendingPing.Task;
-            if (clock.GetElapsedTime(lastFrameAt) < PingSkipWindow) return Task.FromResult(true);
+            if (isDead || isDetached)
+                return Task.FromResult(false);
+            if (pendingPing is not null)
+                return pendingPing.Task;
+            if (clock.GetElapsedTime(lastFrameAt) < PingSkipWindow)
+                return Task.FromResult(true);
             pendingPing = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            if (unanswered > MaxUnansweredBeforeStart) pendingPing.SetResult(false);
+            if (unanswered > MaxUnansweredBeforeStart)
+                pendingPing.SetResult(false);
             channel.Send(new Frame { Ping = stamp });
             return pendingPing.Task;
         }
@@ -81,9 +106,13 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     {
         lock (gate)
         {
-            if (isDead || isDetached) return null;
+            if (isDead || isDetached)
+                return null;
             start.Held.Key = ++lastKey;
-            var command = running[lastKey] = new ShimCommand(this, run.Attempt.Id, start.Held, run.Output) { OnProcessStarted = run.OnProcessStarted };
+            var command = running[lastKey] = new ShimCommand(this, run.Attempt.Id, start.Held, run.Output)
+            {
+                OnProcessStarted = run.OnProcessStarted,
+            };
             channel.Send(new Frame { Start = start });
             return command;
         }
@@ -97,13 +126,17 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         int count;
         lock (gate)
         {
-            if ((running.Count == 0 && pendingPing is null) || isDetached) return;
+            if ((running.Count == 0 && pendingPing is null) || isDetached)
+                return;
             count = ++unanswered;
-            if (count > MaxUnansweredBeforeStart) pendingPing?.TrySetResult(false);
+            if (count > MaxUnansweredBeforeStart)
+                pendingPing?.TrySetResult(false);
         }
 
-        if (count > MaxUnanswered) killShim();
-        else channel.Send(new Frame { Ping = stamp });
+        if (count > MaxUnanswered)
+            killShim();
+        else
+            channel.Send(new Frame { Ping = stamp });
     }
 
     /// <summary>Leaves the commands to the shim. Completes when all pending frames have been written.</summary>
@@ -126,9 +159,10 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
             lock (gate)
             {
                 unanswered = 0;
-lastFrameAt = clock.GetTimestamp();
+                lastFrameAt = clock.GetTimestamp();
                 CompletePing(true);
-                if (!isDetached) HandleFrame(frame);
+                if (!isDetached)
+                    HandleFrame(frame);
             }
         }
 
@@ -139,11 +173,13 @@ lastFrameAt = clock.GetTimestamp();
             isDead = true;
             CompletePing(false);
             abandoned = isDetached ? [] : [.. running.Values];
-            if (!isDetached) running.Clear();
+            if (!isDetached)
+                running.Clear();
         }
 
         welcomed.TrySetResult(null);
-        if (abandoned.Count == 0) return;
+        if (abandoned.Count == 0)
+            return;
         // The shim may still be alive if it only sent invalid data. It must not start anything else.
         killShim();
         Kill(abandoned);
@@ -160,15 +196,28 @@ lastFrameAt = clock.GetTimestamp();
         switch (frame.KindCase)
         {
             case Frame.KindOneofCase.Held when AttemptId.TryParse(frame.Held.Attempt, out var id):
-                held.Add(running[frame.Held.Key] = new ShimCommand(this, id, frame.Held, new OutputBuffer(frame.Held.OutputLimit)));
+                held.Add(
+                    running[frame.Held.Key] = new ShimCommand(
+                        this,
+                        id,
+                        frame.Held,
+                        new OutputBuffer(frame.Held.OutputLimit)
+                    )
+                );
                 break;
             case Frame.KindOneofCase.Welcome:
                 Owner = new Incarnation(frame.Welcome.Owner);
                 IsListening &= frame.Welcome.WhyNoSocket.Length == 0;
                 welcomed.TrySetResult(frame.Welcome);
                 break;
-            case Frame.KindOneofCase.Began: running.GetValueOrDefault(frame.Began.Key)?.SetStarted(new(frame.Began.Pid, frame.Began.Started)); break;
-            case Frame.KindOneofCase.Output: running.GetValueOrDefault(frame.Output.Key)?.Output.Replicate(frame.Output.Offset, frame.Output.Bytes.Span); break;
+            case Frame.KindOneofCase.Began:
+                running.GetValueOrDefault(frame.Began.Key)?.SetStarted(new(frame.Began.Pid, frame.Began.Started));
+                break;
+            case Frame.KindOneofCase.Output:
+                running
+                    .GetValueOrDefault(frame.Output.Key)
+                    ?.Output.Replicate(frame.Output.Offset, frame.Output.Bytes.Span);
+                break;
             case Frame.KindOneofCase.Ended when running.Remove(frame.Ended.Key, out var command):
                 command.SetResult(frame.Ended.ToRunEnd(), frame.Ended.ToUsage());
                 break;
@@ -184,13 +233,15 @@ lastFrameAt = clock.GetTimestamp();
             try
             {
                 if ((command.Process ?? unreported.Find(command.Id)) is not { } process)
-                    reason = $"the shim of node {node} ended before it confirmed the start; the command may not have run";
+                    reason =
+                        $"the shim of node {node} ended before it confirmed the start; the command may not have run";
                 else if (Session.HasSurvivors(process, Unix.Current))
                     Session.Signal(process.Pid, LibC.SigKill, Unix.Current);
             }
             catch (IOException fault)
             {
-                reason = $"the shim of node {node} ended while it ran, and its processes could not be found: {fault.Message}";
+                reason =
+                    $"the shim of node {node} ended while it ran, and its processes could not be found: {fault.Message}";
             }
 
             command.SetResult(new RunEnd(Outcome.Lost, null, reason) { Files = [] }, null);

@@ -4,7 +4,9 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>Starts a shim in its own session. Under systemd it also gets its own scope if its commands must outlive the service.</summary>
+/// <summary>
+/// Starts a shim in its own session. Under systemd it also gets its own scope if its commands must outlive the service.
+/// </summary>
 /// <param name="died">Called with the cause if a shim that has started ends abnormally.</param>
 internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Action<string> warn, Action<string> died)
 {
@@ -26,7 +28,12 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
     /// <exception cref="CannotStartException"/>
     public async Task<ShimConnection> StartAsync()
     {
-        if (ShouldListen && SystemdService.FindCurrent() is { } service && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped) return scoped;
+        if (
+            ShouldListen
+            && SystemdService.FindCurrent() is { } service
+            && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped
+        )
+            return scoped;
         return await StartAsync(options.Program, hasScope: false);
     }
 
@@ -34,13 +41,20 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
     {
         try
         {
-            return await StartAsync([.. service.GetScopeCommandPrefix(withOomPolicy), .. options.Program], hasScope: true);
+            return await StartAsync(
+                [.. service.GetScopeCommandPrefix(withOomPolicy), .. options.Program],
+                hasScope: true
+            );
         }
         catch (CannotStartException fault)
         {
-            if (withOomPolicy) return await StartInScopeAsync(service, withOomPolicy: false);
+            if (withOomPolicy)
+                return await StartInScopeAsync(service, withOomPolicy: false);
             if (!service.KeepsChildrenOnStop())
-                warn(Problem = $"The shim has no systemd scope: {fault.Message}. To let commands survive a restart, set KillMode=process in {service.Unit}.");
+                warn(
+                    Problem =
+                        $"The shim has no systemd scope: {fault.Message}. To let commands survive a restart, set KillMode=process in {service.Unit}."
+                );
             return null;
         }
     }
@@ -48,27 +62,46 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
     private async Task<ShimConnection> StartAsync(IReadOnlyList<string> command, bool hasScope)
     {
         var environment = new NodeEnvironment(Environment.GetEnvironmentVariables()).CopyAll();
-        foreach (var (name, value) in LowMemoryRuntimeSettings) environment[name] = value;
+        foreach (var (name, value) in LowMemoryRuntimeSettings)
+            environment[name] = value;
         // A monitoring agent's output would corrupt the channel.
         environment.Remove("DOTNET_STARTUP_HOOKS");
-        var launch = new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "") { MarkStderr = true, SamplesMemory = false };
+        var launch = new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "")
+        {
+            MarkStderr = true,
+            SamplesMemory = false,
+        };
         var process = ChildProcess.Start(launch);
         var errors = ReadErrorsAsync(process.Output[1]);
         var channel = new ShimChannel(process.Output[0], process.Input!, process.Input!.Dispose);
-        var init = new Init { Node = options.Node, Owner = options.Owner.Value, SocketFolder = ShouldListen ? ChooseSocketFolder() : "", HasScope = hasScope };
+        var init = new Init
+        {
+            Node = options.Node,
+            Owner = options.Owner.Value,
+            SocketFolder = ShouldListen ? ChooseSocketFolder() : "",
+            HasScope = hasScope,
+        };
         channel.Send(new Frame { Init = init });
 
-        var connection = new ShimConnection(channel, process.Kill, options.Node, clock) { Pid = process.Pid, HasScope = hasScope, IsListening = ShouldListen };
+        var connection = new ShimConnection(channel, process.Kill, options.Node, clock)
+        {
+            Pid = process.Pid,
+            HasScope = hasScope,
+            IsListening = ShouldListen,
+        };
         if (await connection.OpenAsync(options.AttachTimeout) is not { } welcome)
         {
             process.Kill();
-            var reason = await errors is { Length: > 0 } text ? text : $"it did not respond ({(await process.Exited).Reason})";
+            var reason = await errors is { Length: > 0 } text
+                ? text
+                : $"it did not respond ({(await process.Exited).Reason})";
             throw new CannotStartException($"'{command[0]}' failed: {reason}");
         }
 
         if (welcome.WhyNoSocket.Length > 0)
         {
-            Problem = $"The shim cannot listen in {options.SocketFolder}: {welcome.WhyNoSocket.TrimEnd('.')}. "
+            Problem =
+                $"The shim cannot listen in {options.SocketFolder}: {welcome.WhyNoSocket.TrimEnd('.')}. "
                 + "Commands cannot be adopted. Fix that, and restart the node.";
             warn(Problem);
         }
@@ -93,9 +126,12 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
 
     private async Task WarnOfDeathAsync(ChildProcess process, Task<string> errors)
     {
-        if (await process.Exited is not { Code: not 0 } exit) return;
+        if (await process.Exited is not { Code: not 0 } exit)
+            return;
         died(exit.Reason);
-        warn($"The shim (process {process.Pid}) has ended: {exit.Reason}. Its commands are lost; a new shim takes its place. {await errors}".TrimEnd());
+        warn(
+            $"The shim (process {process.Pid}) has ended: {exit.Reason}. Its commands are lost; a new shim takes its place. {await errors}".TrimEnd()
+        );
     }
 
     private static async Task<string> ReadErrorsAsync(Stream errors)

@@ -8,7 +8,13 @@ namespace Dcron.Runners.Shell.Shim;
 /// <param name="Owner">The executor's incarnation.</param>
 /// <param name="SocketFolder">An absolute path, or null if the node has no data directory.</param>
 /// <param name="Adopts">Whether the node's next process should adopt the commands that this one starts.</param>
-public sealed record ShimOptions(ImmutableArray<string> Program, string Node, Incarnation Owner, string? SocketFolder, bool Adopts)
+public sealed record ShimOptions(
+    ImmutableArray<string> Program,
+    string Node,
+    Incarnation Owner,
+    string? SocketFolder,
+    bool Adopts
+)
 {
     /// <summary>How long a shim may take to start or to answer a successor.</summary>
     public TimeSpan AttachTimeout { get; init; } = TimeSpan.FromSeconds(20);

@@ -7,7 +7,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>The <c>dcrond shim</c> process. It talks to the node that started it over standard input and output.</summary>
+/// <summary>
+/// The <c>dcrond shim</c> process. It talks to the node that started it over standard input and output.
+/// </summary>
 public static class ShimProgram
 {
     public const string Verb = "shim";
@@ -23,8 +25,10 @@ public static class ShimProgram
     [UnsupportedOSPlatform("windows")]
     public static int Run()
     {
-        if (LibC.isatty(0) == 1) return RejectDirectInvocation();
-        if (OperatingSystem.IsLinux()) LibC.SetThreadName(ProcessName);
+        if (LibC.isatty(0) == 1)
+            return RejectDirectInvocation();
+        if (OperatingSystem.IsLinux())
+            LibC.SetThreadName(ProcessName);
         ThreadPool.GetMinThreads(out var threads, out var forInput);
         ThreadPool.SetMinThreads(Math.Max(threads, MinWorkerThreads), forInput);
         LoadLibraries();
@@ -32,14 +36,17 @@ public static class ShimProgram
         var server = new ShimServer(TimeProvider.System, new BootClock());
         PosixSignal[] signals = [PosixSignal.SIGTERM, PosixSignal.SIGHUP, (PosixSignal)Unix.Current.SigUsr2];
         // On macOS, the runtime uses SIGUSR1 itself.
-        if (OperatingSystem.IsLinux()) signals = [.. signals, (PosixSignal)Unix.Current.SigUsr1];
+        if (OperatingSystem.IsLinux())
+            signals = [.. signals, (PosixSignal)Unix.Current.SigUsr1];
         var registrations = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, received =>
-        {
-            received.Cancel = true;
-            if (signal == PosixSignal.SIGTERM) server.Terminate();
-        }));
+            {
+                received.Cancel = true;
+                if (signal == PosixSignal.SIGTERM)
+                    server.Terminate();
+            }));
         var node = new ShimChannel(Open(0, FileAccess.Read), Open(1, FileAccess.Write), () => LibC.RedirectToNull(1));
-        if (node.Receive()?.Init is not { } init) return RejectDirectInvocation();
+        if (node.Receive()?.Init is not { } init)
+            return RejectDirectInvocation();
         server.Run(init, node);
         GC.KeepAlive(registrations);
         return 0;
@@ -48,28 +55,42 @@ public static class ShimProgram
     private static int RejectDirectInvocation()
     {
         const int usageError = 64;
-        Console.Error.WriteLine("dcrond: a shim is started by its node and cannot be run directly. See 'dcrond --help'.");
+        Console.Error.WriteLine(
+            "dcrond: a shim is started by its node and cannot be run directly. See 'dcrond --help'."
+        );
         return usageError;
     }
 
-    // Never closed. Otherwise a command's pipe could reuse the descriptor number and be overwritten when its standard streams are set up.
-    private static FileStream Open(int descriptor, FileAccess access) => new(new SafeFileHandle(descriptor, ownsHandle: false), access, bufferSize: 0);
+    // Never closed. Otherwise a command's pipe could reuse the descriptor number and be overwritten when its standard
+    // streams are set up.
+    private static FileStream Open(int descriptor, FileAccess access) =>
+        new(new SafeFileHandle(descriptor, ownsHandle: false), access, bufferSize: 0);
 
-    // An upgrade may replace or delete the program's files while this process lives. The node's warm-up command loads the rest.
+    // An upgrade may replace or delete the program's files while this process lives. The node's warm-up command loads
+    // the rest.
     private static void LoadLibraries()
     {
         string[] needed =
         [
-            "System.Net.Sockets", "System.Net.Primitives", "System.Text.Encoding.CodePages", "System.Text.Encoding.Extensions", "System.Diagnostics.Process",
-            "System.Diagnostics.Tracing", "System.ComponentModel.Primitives", "Microsoft.Win32.Primitives", "System.Threading.ThreadPool",
+            "System.Net.Sockets",
+            "System.Net.Primitives",
+            "System.Text.Encoding.CodePages",
+            "System.Text.Encoding.Extensions",
+            "System.Diagnostics.Process",
+            "System.Diagnostics.Tracing",
+            "System.ComponentModel.Primitives",
+            "Microsoft.Win32.Primitives",
+            "System.Threading.ThreadPool",
         ];
         // Load their dependencies too, because the set that the warm-up loads depends on timing and messages.
         var pending = new Stack<Assembly>([typeof(IMessage).Assembly, .. needed.Select(name => Assembly.Load(name))]);
         var seen = new HashSet<Assembly>();
         while (pending.TryPop(out var library))
         {
-            if (!seen.Add(library)) continue;
-            foreach (var dependency in library.GetReferencedAssemblies()) pending.Push(Assembly.Load(dependency));
+            if (!seen.Add(library))
+                continue;
+            foreach (var dependency in library.GetReferencedAssemblies())
+                pending.Push(Assembly.Load(dependency));
         }
     }
 }

@@ -7,7 +7,11 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>The parent process of a node's commands, which holds their pipes, output and results in memory. Only the node process that started it can start commands. Later node processes are served one at a time, each after the previous connection has been read to its end.</summary>
+/// <summary>
+/// The parent process of a node's commands, which holds their pipes, output and results in memory. Only the node
+/// process that started it can start commands. Later node processes are served one at a time, each after the previous
+/// connection has been read to its end.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
 {
@@ -36,31 +40,34 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     /// <summary>Stops the commands, unless a node stays attached and therefore remains in control of them.</summary>
     public void Terminate()
     {
-        lock (gate) {
-terminatedAt = clock.GetTimestamp();
-isTerminated = true;
-}
+        lock (gate)
+        {
+            terminatedAt = clock.GetTimestamp();
+            isTerminated = true;
+        }
     }
 
     /// <summary>Returns when no node needs this shim and no process writes to its pipes.</summary>
     public void Run(Init given, ShimChannel owner)
     {
         init = given;
-        if (init.HasScope) LeaveScopeRoot();
+        if (init.HasScope)
+            LeaveScopeRoot();
         Serve(owner, Listen(), isOwner: true);
         while (HoldsCommands())
         {
-            if (Accept() is { } successor) Serve(ShimChannel.FromSocket(successor), "", isOwner: false);
+            if (Accept() is { } successor)
+                Serve(ShimChannel.FromSocket(successor), "", isOwner: false);
         }
 
         listener?.Dispose();
-        if (File.Exists(address?.Path)) address.Remove();
+        if (File.Exists(address?.Path))
+            address.Remove();
         // A daemon that a command left behind would die of SIGPIPE without a reader.
         Task closed;
-        lock (gate) closed = Task.WhenAll(openOutputs);
-        while (!isTerminated && !closed.Wait(PollInterval))
-        {
-        }
+        lock (gate)
+            closed = Task.WhenAll(openOutputs);
+        while (!isTerminated && !closed.Wait(PollInterval)) { }
     }
 
     // A cgroup with processes cannot have child cgroups, and a reload may enable limits at any time.
@@ -79,14 +86,19 @@ isTerminated = true;
     /// <returns>Why a later node process cannot attach. Empty if it can, or if adoption is off.</returns>
     private string Listen()
     {
-        if (init.SocketFolder.Length == 0) return "";
+        if (init.SocketFolder.Length == 0)
+            return "";
         try
         {
-            address = new ShimSocket(init.SocketFolder, ProcessIdentity.Find(Environment.ProcessId) ?? throw new IOException("/proc is not mounted"));
+            address = new ShimSocket(
+                init.SocketFolder,
+                ProcessIdentity.Find(Environment.ProcessId) ?? throw new IOException("/proc is not mounted")
+            );
             listener = address.Listen();
             return "";
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
+        catch (Exception fault)
+            when (fault is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
         {
             return fault.Message;
         }
@@ -102,9 +114,11 @@ isTerminated = true;
 
         try
         {
-            if (!listener.Poll(PollInterval, SelectMode.SelectRead)) return null;
+            if (!listener.Poll(PollInterval, SelectMode.SelectRead))
+                return null;
             var successor = listener.Accept();
-            if (ShimSocket.IsSameUser(successor)) return successor;
+            if (ShimSocket.IsSameUser(successor))
+                return successor;
             successor.Dispose();
         }
         catch (SocketException)
@@ -121,8 +135,10 @@ isTerminated = true;
         var mayBeAdopted = !isTerminated && listener is not null && File.Exists(address!.Path);
         lock (gate)
         {
-            if (!isTerminated) return (mayBeAdopted ? held.Count : running.Count) > 0;
-            foreach (var command in running.ToList()) command.Stop.Request(Outcome.Lost, CutOff.FormatReason(init.Node));
+            if (!isTerminated)
+                return (mayBeAdopted ? held.Count : running.Count) > 0;
+            foreach (var command in running.ToList())
+                command.Stop.Request(Outcome.Lost, CutOff.FormatReason(init.Node));
             return running.Count > 0;
         }
     }
@@ -131,23 +147,32 @@ isTerminated = true;
     {
         lock (gate)
         {
-            // Attaching must not lift the fence, because a successor may crash repeatedly without ever reaching a scheduler.
+            // Attaching must not lift the fence, because a successor may crash repeatedly without ever reaching a
+            // scheduler.
             node = channel;
-isConfirmed = isOwner;
-            foreach (var command in held.Values.Where(command => command.IsAdoptable)) command.SendFullState(channel);
-            channel.Send(new Frame { Welcome = new() { Owner = init.Owner, WhyNoSocket = whyNoSocket } });
+            isConfirmed = isOwner;
+            foreach (var command in held.Values.Where(command => command.IsAdoptable))
+                command.SendFullState(channel);
+            channel.Send(
+                new Frame
+                {
+                    Welcome = new() { Owner = init.Owner, WhyNoSocket = whyNoSocket },
+                }
+            );
         }
 
         while (channel.Receive() is { } frame)
         {
-            lock (gate) HandleFrame(frame, channel);
+            lock (gate)
+                HandleFrame(frame, channel);
         }
 
         lock (gate)
         {
             node = null;
-isConfirmed = false;
-            if (clock.GetElapsedTime(terminatedAt) > DetachWindow) isTerminated = false;
+            isConfirmed = false;
+            if (clock.GetElapsedTime(terminatedAt) > DetachWindow)
+                isTerminated = false;
         }
 
         channel.Close();
@@ -157,16 +182,26 @@ isConfirmed = false;
     {
         switch (frame.KindCase)
         {
-            case Frame.KindOneofCase.Start: Start(frame.Start); break;
-            case Frame.KindOneofCase.Stop: held.GetValueOrDefault(frame.Stop.Key)?.Stop.Request((Outcome)frame.Stop.Outcome, frame.Stop.Reason); break;
-            case Frame.KindOneofCase.Kill: held.GetValueOrDefault(frame.Kill)?.Stop.Kill(); break;
-            case Frame.KindOneofCase.Confirm: isConfirmed = true;
-lastHeartbeatAt = frame.Confirm; break;
+            case Frame.KindOneofCase.Start:
+                Start(frame.Start);
+                break;
+            case Frame.KindOneofCase.Stop:
+                held.GetValueOrDefault(frame.Stop.Key)?.Stop.Request((Outcome)frame.Stop.Outcome, frame.Stop.Reason);
+                break;
+            case Frame.KindOneofCase.Kill:
+                held.GetValueOrDefault(frame.Kill)?.Stop.Kill();
+                break;
+            case Frame.KindOneofCase.Confirm:
+                isConfirmed = true;
+                lastHeartbeatAt = frame.Confirm;
+                break;
             case Frame.KindOneofCase.Forget:
-                foreach (var key in frame.Forget.Keys) held.Remove(key);
+                foreach (var key in frame.Forget.Keys)
+                    held.Remove(key);
                 break;
             case Frame.KindOneofCase.Ping:
-                if (isConfirmed) lastHeartbeatAt = frame.Ping;
+                if (isConfirmed)
+                    lastHeartbeatAt = frame.Ping;
                 from.Send(new Frame { Pong = true });
                 break;
         }
@@ -178,7 +213,8 @@ lastHeartbeatAt = frame.Confirm; break;
         held.Add(command.Key, command);
         running.Add(command);
         tick ??= clock.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        if (!isTicking) ScheduleTick();
+        if (!isTicking)
+            ScheduleTick();
         // This process may have been frozen since the order was sent, and the scheduler may have abandoned the attempt.
         command.EnforceFence(lastHeartbeatAt, bootClock.Milliseconds, init.Node);
         // Starting a process blocks its thread, indefinitely on a hung file system.
@@ -198,9 +234,11 @@ lastHeartbeatAt = frame.Confirm; break;
         }
     }
 
-    private void ScheduleTick() => isTicking = running.Count > 0 && tick!.Change(TickInterval, Timeout.InfiniteTimeSpan);
+    private void ScheduleTick() =>
+        isTicking = running.Count > 0 && tick!.Change(TickInterval, Timeout.InfiniteTimeSpan);
 
-    private Cgroups GetCgroups(string folder) => cgroups.GetOrAdd(folder, static its => Cgroups.FromOpenedFolder(its.Length > 0 ? its : Cgroups.FindCurrent()));
+    private Cgroups GetCgroups(string folder) =>
+        cgroups.GetOrAdd(folder, static its => Cgroups.FromOpenedFolder(its.Length > 0 ? its : Cgroups.FindCurrent()));
 
     private void Finish(HeldCommand command, Ended result)
     {
@@ -208,9 +246,12 @@ lastHeartbeatAt = frame.Confirm; break;
         {
             command.Result = result;
             running.Remove(command);
-            if (!command.IsAdoptable) held.Remove(command.Key);
-            if (node is not null) command.Report(node);
-            if (command.OutputClosed.IsCompleted) return;
+            if (!command.IsAdoptable)
+                held.Remove(command.Key);
+            if (node is not null)
+                command.Report(node);
+            if (command.OutputClosed.IsCompleted)
+                return;
             openOutputs.RemoveWhere(closed => closed.IsCompleted);
             openOutputs.Add(command.OutputClosed);
         }
@@ -226,8 +267,10 @@ lastHeartbeatAt = frame.Confirm; break;
             foreach (var command in running.ToList())
             {
                 command.EnforceTimeout();
-                if (!isConfirmed) command.EnforceFence(lastHeartbeatAt, now, init.Node);
-                if (command.Result is null && listening is not null) command.Report(listening);
+                if (!isConfirmed)
+                    command.EnforceFence(lastHeartbeatAt, now, init.Node);
+                if (command.Result is null && listening is not null)
+                    command.Report(listening);
             }
 
             ScheduleTick();

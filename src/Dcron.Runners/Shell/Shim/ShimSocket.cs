@@ -6,7 +6,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>The socket on which a shim waits for the next process of its node. Its name identifies the shim's process.</summary>
+/// <summary>
+/// The socket on which a shim waits for the next process of its node. Its name identifies the shim's process.
+/// </summary>
 internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
 {
     private const string Extension = ".sock";
@@ -18,16 +20,28 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
 
     private string Name => string.Create(CultureInfo.InvariantCulture, $"{Shim.Pid}-{Shim.Started}{Extension}");
 
-    public static IReadOnlyList<ShimSocket> FindAll(string folder) => !Directory.Exists(folder) ? [] :
-    [
-        .. from file in Directory.EnumerateFiles(folder, "*" + Extension)
-           let parts = System.IO.Path.GetFileNameWithoutExtension(file).Split('-')
-           where parts.Length == 2 && int.TryParse(parts[0], out _) && long.TryParse(parts[1], out _)
-           select new ShimSocket(folder, new(int.Parse(parts[0], CultureInfo.InvariantCulture), long.Parse(parts[1], CultureInfo.InvariantCulture))),
-    ];
+    public static IReadOnlyList<ShimSocket> FindAll(string folder) =>
+        !Directory.Exists(folder)
+            ? []
+            :
+            [
+                .. from file in Directory.EnumerateFiles(folder, "*" + Extension)
+                let parts = System.IO.Path.GetFileNameWithoutExtension(file).Split('-')
+                where parts.Length == 2 && int.TryParse(parts[0], out _) && long.TryParse(parts[1], out _)
+                select new ShimSocket(
+                    folder,
+                    new(
+                        int.Parse(parts[0], CultureInfo.InvariantCulture),
+                        long.Parse(parts[1], CultureInfo.InvariantCulture)
+                    )
+                ),
+            ];
 
-    /// <summary>Whether the peer runs as this process's user. Outside Linux, only the directory's mode restricts access.</summary>
-    public static bool IsSameUser(Socket connected) => !OperatingSystem.IsLinux() || PeerCredentials.GetUserId(connected) == LibC.geteuid();
+    /// <summary>
+    /// Whether the peer runs as this process's user. Outside Linux, only the directory's mode restricts access.
+    /// </summary>
+    public static bool IsSameUser(Socket connected) =>
+        !OperatingSystem.IsLinux() || PeerCredentials.GetUserId(connected) == LibC.geteuid();
 
     [UnsupportedOSPlatform("windows")]
     public Socket Listen()
@@ -35,11 +49,13 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
         const UnixFileMode ownerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
         Directory.CreateDirectory(Folder, ownerOnly);
         File.SetUnixFileMode(Folder, ownerOnly);
-        return Open((socket, address) =>
-        {
-            socket.Bind(address);
-            socket.Listen();
-        });
+        return Open(
+            (socket, address) =>
+            {
+                socket.Bind(address);
+                socket.Listen();
+            }
+        );
     }
 
     /// <summary>Returns null, and removes the socket file, if the shim has exited.</summary>
@@ -49,7 +65,8 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
         {
             return Open((socket, address) => socket.Connect(address));
         }
-        catch (SocketException refused) when (refused.SocketErrorCode == SocketError.ConnectionRefused || !File.Exists(Path))
+        catch (SocketException refused)
+            when (refused.SocketErrorCode == SocketError.ConnectionRefused || !File.Exists(Path))
         {
             Remove();
             return null;
@@ -70,8 +87,11 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
 
     private Socket Open(Action<Socket, UnixDomainSocketEndPoint> use)
     {
-        using var folder = Encoding.UTF8.GetByteCount(Path) > MaxPathBytes && Unix.Current.HasProc ? LibC.OpenFolder(Folder) : null;
-        var address = new UnixDomainSocketEndPoint(folder is null ? Path : $"/proc/self/fd/{folder.DangerousGetHandle()}/{Name}");
+        using var folder =
+            Encoding.UTF8.GetByteCount(Path) > MaxPathBytes && Unix.Current.HasProc ? LibC.OpenFolder(Folder) : null;
+        var address = new UnixDomainSocketEndPoint(
+            folder is null ? Path : $"/proc/self/fd/{folder.DangerousGetHandle()}/{Name}"
+        );
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {

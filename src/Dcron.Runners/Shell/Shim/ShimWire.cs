@@ -15,20 +15,30 @@ internal static class ShimWire
 {
     public static long Milliseconds(this TimeSpan duration) => (long)duration.TotalMilliseconds;
 
-    /// <param name="hasScope">Whether the shim has its own systemd scope, and so creates cgroups there instead of under the node's.</param>
+    /// <param name="hasScope">Whether the shim has its own systemd scope, and so creates cgroups there instead of under
+    /// the node's.</param>
     public static Proto.Start ToProto(this Command command, bool hasScope)
     {
         var start = new Proto.Start { Launch = ToProto(command.Launch), KillGrace = command.KillGrace.Milliseconds() };
         if (command.Limits is var limits && limits != AttemptLimits.None)
         {
-            start.Limits = new() { Memory = limits.Memory, CpuPercent = limits.CpuPercent, CpuTime = limits.CpuTime.Milliseconds() };
+            start.Limits = new()
+            {
+                Memory = limits.Memory,
+                CpuPercent = limits.CpuPercent,
+                CpuTime = limits.CpuTime.Milliseconds(),
+            };
             start.Limits.Processes = limits.Processes;
-            if (limits.Cgroups is { } cgroups) start.Limits.Cgroup = hasScope && cgroups.IsOfThisProcess ? "" : cgroups.Folder;
+            if (limits.Cgroups is { } cgroups)
+                start.Limits.Cgroup = hasScope && cgroups.IsOfThisProcess ? "" : cgroups.Folder;
         }
 
-        if (command.OutputFiles.Count > 0) start.OutputFiles.AddRange(command.OutputFiles.Select(ToProto));
-        if (command.Mail is { } mail) start.Mail = ToProto(mail);
-        if (command.Masking is not { } masking) return start;
+        if (command.OutputFiles.Count > 0)
+            start.OutputFiles.AddRange(command.OutputFiles.Select(ToProto));
+        if (command.Mail is { } mail)
+            start.Mail = ToProto(mail);
+        if (command.Masking is not { } masking)
+            return start;
         start.Secrets.AddRange(masking.Forms.Select(ByteString.CopyFrom));
         start.MaskingNotice = masking.Notice;
         return start;
@@ -37,14 +47,17 @@ internal static class ShimWire
     /// <param name="cgroupsIn">Resolves <see cref="Proto.Limits.Cgroup"/> to its cgroups.</param>
     public static Command ToCommand(this Proto.Start start, Func<string, Cgroups> cgroupsIn)
     {
-        var limits = start.Limits is not { } given ? AttemptLimits.None
+        var limits = start.Limits is not { } given
+            ? AttemptLimits.None
             : new(given.Memory, given.CpuPercent, TimeSpan.FromMilliseconds(given.CpuTime), given.Processes)
             {
                 Cgroups = given.HasCgroup ? cgroupsIn(given.Cgroup) : null,
             };
         return new Command(ToLaunch(start.Launch), limits, TimeSpan.FromMilliseconds(start.KillGrace))
         {
-            Masking = start.HasMaskingNotice ? new Masking([.. start.Secrets.Select(form => form.ToByteArray())], start.MaskingNotice) : null,
+            Masking = start.HasMaskingNotice
+                ? new Masking([.. start.Secrets.Select(form => form.ToByteArray())], start.MaskingNotice)
+                : null,
             OutputFiles = start.OutputFiles.Count == 0 ? [] : start.OutputFiles.Select(ToOutputFile).ToArray(),
             Mail = start.Mail is { } mail ? ToMail(mail) : null,
         };
@@ -52,11 +65,21 @@ internal static class ShimWire
 
     public static Proto.Ended ToProto(this RunEnd end, ulong key, DateTimeOffset at, ResourceUsage? usage)
     {
-        var ended = new Proto.Ended { Key = key, Outcome = (int)end.Outcome, Reason = end.Reason, At = at.ToUnixTimeMilliseconds() };
-        if (end.ExitCode is { } code) ended.ExitCode = code;
-        if (usage is not null) ended.Cpu = usage.Cpu.Milliseconds();
-        if (usage?.PeakMemory is { } peak) ended.PeakMemory = peak;
-        if (end.Files is { } files) ended.Files.AddRange(files.Select(ToProto));
+        var ended = new Proto.Ended
+        {
+            Key = key,
+            Outcome = (int)end.Outcome,
+            Reason = end.Reason,
+            At = at.ToUnixTimeMilliseconds(),
+        };
+        if (end.ExitCode is { } code)
+            ended.ExitCode = code;
+        if (usage is not null)
+            ended.Cpu = usage.Cpu.Milliseconds();
+        if (usage?.PeakMemory is { } peak)
+            ended.PeakMemory = peak;
+        if (end.Files is { } files)
+            ended.Files.AddRange(files.Select(ToProto));
         return ended;
     }
 
@@ -69,60 +92,91 @@ internal static class ShimWire
 
     public static ResourceUsage? ToUsage(this Proto.Ended ended)
     {
-        if (!ended.HasCpu) return null;
+        if (!ended.HasCpu)
+            return null;
         return new ResourceUsage(TimeSpan.FromMilliseconds(ended.Cpu), ended.HasPeakMemory ? ended.PeakMemory : null);
     }
 
     private static Proto.FileCopy ToProto(OutputFile file)
     {
-        var proto = new Proto.FileCopy { Job = file.Job.Value, Folder = file.Folder, FullPath = file.FullPath, RealFolder = file.RealFolder };
+        var proto = new Proto.FileCopy
+        {
+            Job = file.Job.Value,
+            Folder = file.Folder,
+            FullPath = file.FullPath,
+            RealFolder = file.RealFolder,
+        };
         proto.Limit = file.Limit;
-proto.IsPrivate = file.IsPrivate;
-proto.AppearsComplete = file.AppearsComplete;
-        if (file.Owner is var (user, group)) {
-proto.OwnerUser = user;
-proto.OwnerGroup = group;
-}
+        proto.IsPrivate = file.IsPrivate;
+        proto.AppearsComplete = file.AppearsComplete;
+        if (file.Owner is var (user, group))
+        {
+            proto.OwnerUser = user;
+            proto.OwnerGroup = group;
+        }
         return proto;
     }
 
-    private static OutputFile ToOutputFile(Proto.FileCopy proto) => new(JobId.Of(proto.Job), proto.Folder, proto.FullPath, proto.RealFolder)
-    {
-        Limit = proto.Limit,
-        IsPrivate = proto.IsPrivate,
-        AppearsComplete = proto.AppearsComplete,
-        Owner = proto.HasOwnerUser ? (proto.OwnerUser, proto.OwnerGroup) : null,
-    };
+    private static OutputFile ToOutputFile(Proto.FileCopy proto) =>
+        new(JobId.Of(proto.Job), proto.Folder, proto.FullPath, proto.RealFolder)
+        {
+            Limit = proto.Limit,
+            IsPrivate = proto.IsPrivate,
+            AppearsComplete = proto.AppearsComplete,
+            Owner = proto.HasOwnerUser ? (proto.OwnerUser, proto.OwnerGroup) : null,
+        };
 
     private static Proto.FileResult ToProto(OutputFileResult result)
     {
         var proto = new Proto.FileResult { Folder = result.Folder, FullPath = result.FullPath };
-        if (result.Failure is { } failure) proto.Failure = failure;
+        if (result.Failure is { } failure)
+            proto.Failure = failure;
         return proto;
     }
 
-    private static OutputFileResult ToResult(Proto.FileResult proto) => new(proto.Folder, proto.FullPath, proto.HasFailure ? proto.Failure : null);
+    private static OutputFileResult ToResult(Proto.FileResult proto) =>
+        new(proto.Folder, proto.FullPath, proto.HasFailure ? proto.Failure : null);
 
     private static Proto.Launch ToProto(Launch launch)
     {
-        var proto = new Proto.Launch { Program = launch.Program, WorkingDirectory = launch.WorkingDirectory, MarkStderr = launch.MarkStderr };
-        foreach (var argument in launch.Arguments) proto.Arguments.Add(argument);
+        var proto = new Proto.Launch
+        {
+            Program = launch.Program,
+            WorkingDirectory = launch.WorkingDirectory,
+            MarkStderr = launch.MarkStderr,
+        };
+        foreach (var argument in launch.Arguments)
+            proto.Arguments.Add(argument);
         proto.Environment = UnsafeByteOperations.UnsafeWrap(TextBlock.Encode(launch.Environment));
-        if (launch.Stdin is { } stdin) proto.Stdin = stdin;
-        if (launch.RunAsUser is { } account) proto.RunAsUser = account;
-        if (launch.StreamOwner is var (user, group)) {
-proto.StreamsUser = user;
-proto.StreamsGroup = group;
-}
-        if (launch.MemoryLimit is { } limit) proto.MemoryLimit = limit;
-        if (launch.OutputEncoding is not UTF8Encoding) proto.OutputEncoding = launch.OutputEncoding.WebName;
-        if (launch.Pam is { } pam) proto.Pam = ToProto(pam);
-        if (!launch.SuccessExitCodes.IsEmpty) proto.SuccessExitCodes.AddRange(launch.SuccessExitCodes);
+        if (launch.Stdin is { } stdin)
+            proto.Stdin = stdin;
+        if (launch.RunAsUser is { } account)
+            proto.RunAsUser = account;
+        if (launch.StreamOwner is var (user, group))
+        {
+            proto.StreamsUser = user;
+            proto.StreamsGroup = group;
+        }
+        if (launch.MemoryLimit is { } limit)
+            proto.MemoryLimit = limit;
+        if (launch.OutputEncoding is not UTF8Encoding)
+            proto.OutputEncoding = launch.OutputEncoding.WebName;
+        if (launch.Pam is { } pam)
+            proto.Pam = ToProto(pam);
+        if (!launch.SuccessExitCodes.IsEmpty)
+            proto.SuccessExitCodes.AddRange(launch.SuccessExitCodes);
         return proto;
     }
 
     private static Launch ToLaunch(Proto.Launch proto) =>
-        new(proto.Program, [.. proto.Arguments], null, proto.WorkingDirectory, ImmutableDictionary<string, string>.Empty, proto.HasStdin ? proto.Stdin : null)
+        new(
+            proto.Program,
+            [.. proto.Arguments],
+            null,
+            proto.WorkingDirectory,
+            ImmutableDictionary<string, string>.Empty,
+            proto.HasStdin ? proto.Stdin : null
+        )
         {
             EncodedEnvironment = proto.Environment.Memory,
             RunAsUser = proto.HasRunAsUser ? proto.RunAsUser : null,
@@ -134,16 +188,17 @@ proto.StreamsGroup = group;
             Pam = proto.Pam is { } pam ? ToPamRequest(pam) : null,
         };
 
-    private static Proto.PamRequest ToProto(PamRequest pam) => new()
-    {
-        Wrapper = { pam.Wrapper },
-        User = pam.Account.Name,
-        Uid = pam.Account.Uid,
-        Gid = pam.Account.Gid,
-        Use = (int)pam.Use,
-        Inherited = UnsafeByteOperations.UnsafeWrap(pam.Inherited),
-        FallbackDirectory = pam.FallbackDirectory,
-    };
+    private static Proto.PamRequest ToProto(PamRequest pam) =>
+        new()
+        {
+            Wrapper = { pam.Wrapper },
+            User = pam.Account.Name,
+            Uid = pam.Account.Uid,
+            Gid = pam.Account.Gid,
+            Use = (int)pam.Use,
+            Inherited = UnsafeByteOperations.UnsafeWrap(pam.Inherited),
+            FallbackDirectory = pam.FallbackDirectory,
+        };
 
     private static PamRequest ToPamRequest(Proto.PamRequest proto) =>
         new([.. proto.Wrapper], new Account(proto.User, proto.Uid, proto.Gid, Home: ""), (PamUse)proto.Use)
@@ -152,19 +207,21 @@ proto.StreamsGroup = group;
             FallbackDirectory = proto.FallbackDirectory,
         };
 
-    private static Proto.Mail ToProto(CronMail mail) => new()
-    {
-        Sendmail = mail.Sendmail is { } sendmail ? ToProto(sendmail) : null,
-        Headers = mail.Headers,
-        Problem = mail.Problem,
-        OnlyFailures = mail.OnlyFailures,
-        Limit = mail.Limit,
-    };
+    private static Proto.Mail ToProto(CronMail mail) =>
+        new()
+        {
+            Sendmail = mail.Sendmail is { } sendmail ? ToProto(sendmail) : null,
+            Headers = mail.Headers,
+            Problem = mail.Problem,
+            OnlyFailures = mail.OnlyFailures,
+            Limit = mail.Limit,
+        };
 
-    private static CronMail ToMail(Proto.Mail proto) => new(proto.OnlyFailures, proto.Limit)
-    {
-        Sendmail = proto.Sendmail is { } sendmail ? ToLaunch(sendmail) : null,
-        Headers = proto.Headers,
-        Problem = proto.Problem,
-    };
+    private static CronMail ToMail(Proto.Mail proto) =>
+        new(proto.OnlyFailures, proto.Limit)
+        {
+            Sendmail = proto.Sendmail is { } sendmail ? ToLaunch(sendmail) : null,
+            Headers = proto.Headers,
+            Problem = proto.Problem,
+        };
 }

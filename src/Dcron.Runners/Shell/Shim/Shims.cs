@@ -8,7 +8,11 @@ using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>The shims of one executor process: its own, which starts all its commands, and its predecessors' until their results are acknowledged. A shim is never upgraded or reconfigured, because each executor process starts a new one. Thread-safe.</summary>
+/// <summary>
+/// The shims of one executor process: its own, which starts all its commands, and its predecessors' until their results
+/// are acknowledged. A shim is never upgraded or reconfigured, because each executor process starts a new one.
+/// Thread-safe.
+/// </summary>
 public sealed class Shims
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -34,23 +38,39 @@ public sealed class Shims
     public Shims(ShimOptions options, TimeProvider clock, IBootClock bootClock, Action<string> warn)
     {
         this.options = options;
-this.clock = clock;
-this.bootClock = bootClock;
-this.warn = warn;
-        pings = clock.CreateTimer(_ => GetConnections().ForEach(shim => shim.Ping(bootClock.Milliseconds)), null, Second, Second);
+        this.clock = clock;
+        this.bootClock = bootClock;
+        this.warn = warn;
+        pings = clock.CreateTimer(
+            _ => GetConnections().ForEach(shim => shim.Ping(bootClock.Milliseconds)),
+            null,
+            Second,
+            Second
+        );
     }
 
     /// <summary>The number of running commands that the node's next process could adopt.</summary>
     public int AdoptableCount
     {
-        get { lock (gate) return unsettled.Values.Count(command => !command.HasEnded); }
+        get
+        {
+            lock (gate)
+                return unsettled.Values.Count(command => !command.HasEnded);
+        }
     }
 
     /// <inheritdoc cref="Dcron.Core.Executor.PulseRequest.ShimProblem"/>
-    public string? Problem => problem ?? (lastDeath is { } death && clock.GetElapsedTime(death.Timestamp) < CrashReportDuration ? death.Problem : null);
+    public string? Problem =>
+        problem
+        ?? (
+            lastDeath is { } death && clock.GetElapsedTime(death.Timestamp) < CrashReportDuration ? death.Problem : null
+        );
 
     /// <summary>The pid of the shim that starts new commands, or null if none is running.</summary>
-    public int? OwnPid => Volatile.Read(ref currentShim) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim } ? shim.Pid : null;
+    public int? OwnPid =>
+        Volatile.Read(ref currentShim) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim }
+            ? shim.Pid
+            : null;
 
     /// <inheritdoc cref="ShimOptions.Program"/>
     internal ImmutableArray<string> Program => options.Program;
@@ -58,16 +78,20 @@ this.warn = warn;
     /// <summary>Whether the attempt is running and the node's next process could adopt it.</summary>
     public bool IsAdoptable(AttemptId id)
     {
-        lock (gate) return unsettled.TryGetValue(id, out var command) && !command.HasEnded;
+        lock (gate)
+            return unsettled.TryGetValue(id, out var command) && !command.HasEnded;
     }
 
-    /// <summary>Stops the commands of a node that will not return. The node process must already have detached.</summary>
+    /// <summary>
+    /// Stops the commands of a node that will not return. The node process must already have detached.
+    /// </summary>
     public static void TerminateAll(string socketFolder)
     {
         foreach (var socket in ShimSocket.FindAll(socketFolder))
         {
             using var connected = socket.Connect();
-            if (connected is not null && socket.Shim.IsAlive) _ = LibC.kill(socket.Shim.Pid, LibC.SigTerm);
+            if (connected is not null && socket.Shim.IsAlive)
+                _ = LibC.kill(socket.Shim.Pid, LibC.SigTerm);
         }
     }
 
@@ -76,11 +100,15 @@ this.warn = warn;
     public static int ReleaseAll(string socketFolder)
     {
         var sockets = ShimSocket.FindAll(socketFolder);
-        foreach (var socket in sockets) File.Delete(socket.Path);
+        foreach (var socket in sockets)
+            File.Delete(socket.Path);
         return sockets.Count(socket => socket.Shim.IsAlive);
     }
 
-    /// <summary>Attaches to the shims of earlier processes and starts a new one. The caller must hold the lock of the node's start ledger.</summary>
+    /// <summary>
+    /// Attaches to the shims of earlier processes and starts a new one. The caller must hold the lock of the node's
+    /// start ledger.
+    /// </summary>
     public async Task OpenAsync()
     {
         string?[] folders = [options.SocketFolder, options.Fallback?.Find()];
@@ -88,29 +116,41 @@ this.warn = warn;
         lock (gate)
         {
             previousShims.AddRange(attached.OfType<ShimConnection>());
-            foreach (var command in previousShims.SelectMany(shim => shim.InheritedCommands)) unsettled[command.Id] = command;
+            foreach (var command in previousShims.SelectMany(shim => shim.InheritedCommands))
+                unsettled[command.Id] = command;
             adopted = [.. unsettled.Values];
         }
 
         TryGetOrStartShim(out _);
     }
 
-    /// <summary>Returns the running and ended commands of earlier processes. Later calls return an empty list.</summary>
+    /// <summary>
+    /// Returns the running and ended commands of earlier processes. Later calls return an empty list.
+    /// </summary>
     public IReadOnlyList<ShimCommand> TakeAdopted() => Interlocked.Exchange(ref adopted, []);
 
-    /// <summary>Reports that the scheduler has confirmed the adoption, so the shims need not fence the commands.</summary>
-    public void Confirm() => GetConnections().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
+    /// <summary>
+    /// Reports that the scheduler has confirmed the adoption, so the shims need not fence the commands.
+    /// </summary>
+    public void Confirm() =>
+        GetConnections().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
 
-    /// <summary>Marks a result as acknowledged by the scheduler and the history. <see cref="ForgetSettled"/> then notifies its shim.</summary>
+    /// <summary>
+    /// Marks a result as acknowledged by the scheduler and the history. <see cref="ForgetSettled"/> then notifies its
+    /// shim.
+    /// </summary>
     public void Settle(AttemptId id)
     {
         lock (gate)
         {
-            if (unsettled.Count > 0 && unsettled.Remove(id, out var command)) settled.Add(command);
+            if (unsettled.Count > 0 && unsettled.Remove(id, out var command))
+                settled.Add(command);
         }
     }
 
-    /// <summary>Lets the shims drop acknowledged results, and detaches from earlier shims that hold nothing else.</summary>
+    /// <summary>
+    /// Lets the shims drop acknowledged results, and detaches from earlier shims that hold nothing else.
+    /// </summary>
     public void ForgetSettled()
     {
         lock (gate)
@@ -118,7 +158,11 @@ this.warn = warn;
             foreach (var ofShim in settled.GroupBy(command => command.Shim))
                 ofShim.Key.Send(new Frame { Forget = new() { Keys = { ofShim.Select(command => command.Key) } } });
             settled.Clear();
-            foreach (var done in previousShims.FindAll(shim => !shim.IsBusy && !unsettled.Values.Any(command => command.Shim == shim)))
+            foreach (
+                var done in previousShims.FindAll(shim =>
+                    !shim.IsBusy && !unsettled.Values.Any(command => command.Shim == shim)
+                )
+            )
             {
                 previousShims.Remove(done);
                 _ = done.Detach();
@@ -126,50 +170,67 @@ this.warn = warn;
         }
     }
 
-    /// <summary>Leaves all commands to their shims. No further orders or results are exchanged. Completes when the channels are flushed.</summary>
+    /// <summary>
+    /// Leaves all commands to their shims. No further orders or results are exchanged. Completes when the channels are
+    /// flushed.
+    /// </summary>
     public Task DetachAsync()
     {
         ForgetSettled();
         pings.Dispose();
-        lock (gate) isDetached = true;
-        _ = currentShim?.ContinueWith(started => started.IsCompletedSuccessfully ? started.Result.Detach() : Task.CompletedTask, TaskScheduler.Default);
+        lock (gate)
+            isDetached = true;
+        _ = currentShim?.ContinueWith(
+            started => started.IsCompletedSuccessfully ? started.Result.Detach() : Task.CompletedTask,
+            TaskScheduler.Default
+        );
         return Task.WhenAll(GetConnections().ConvertAll(shim => shim.Detach()));
     }
 
     /// <exception cref="CannotStartException"/>
     internal async Task<RunEnd> RunAsync(Command command, Run run, CancellationToken stop)
     {
-        if (!TryGetOrStartShim(out var starting)) return new RunEnd(Outcome.Lost, null, CutOff.FormatReason(run.Node));
+        if (!TryGetOrStartShim(out var starting))
+            return new RunEnd(Outcome.Lost, null, CutOff.FormatReason(run.Node));
         var responding = GetResponsiveShimAsync(starting);
         await ((Task)responding).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
-        if (await responding is not { } shim) return await RunAsync(command, run, stop);
+        if (stop.IsCancellationRequested)
+            return RunEnd.Failed("stopped before it was started");
+        if (await responding is not { } shim)
+            return await RunAsync(command, run, stop);
         var start = command.ToProto(shim.HasScope);
         AddAttemptDetails(start, run, shim.IsListening);
         ShimCommand? started;
         lock (gate)
         {
             started = shim.Start(start, run);
-            if (started is not null && shim.IsListening && run.Handover is not null) unsettled[started.Id] = started;
+            if (started is not null && shim.IsListening && run.Handover is not null)
+                unsettled[started.Id] = started;
         }
 
         return await (started?.WaitAsync(run, stop) ?? RunAsync(command, run, stop));
     }
 
-    /// <summary>Returns null if the shim is dead or frozen. A frozen shim gets no orders, because they could not be revoked.</summary>
+    /// <summary>
+    /// Returns null if the shim is dead or frozen. A frozen shim gets no orders, because they could not be revoked.
+    /// </summary>
     private async Task<ShimConnection?> GetResponsiveShimAsync(Task<ShimConnection> starting)
     {
         var shim = await starting;
-        if (await shim.IsResponsiveAsync(bootClock.Milliseconds)) return shim;
+        if (await shim.IsResponsiveAsync(bootClock.Milliseconds))
+            return shim;
         lock (gate)
         {
-            if (currentShim != starting || isDetached || shim.IsDead) return null;
+            if (currentShim != starting || isDetached || shim.IsDead)
+                return null;
             // It may only be slow, so its commands get more time.
             previousShims.Add(shim);
             currentShim = null;
         }
 
-        warn($"The shim (process {shim.Pid}) does not respond. New commands start in a new shim. Unless it recovers, it is killed with its commands.");
+        warn(
+            $"The shim (process {shim.Pid}) does not respond. New commands start in a new shim. Unless it recovers, it is killed with its commands."
+        );
         return null;
     }
 
@@ -177,12 +238,16 @@ this.warn = warn;
     {
         start.Stamp = bootClock.Milliseconds;
         start.Held = new Held { OutputLimit = run.Output.Capacity };
-        if (run.Attempt.Timeout is { } timeout) start.Timeout = timeout.Milliseconds();
-        if (run.Handover is not { } handover) return;
-        if (handover.Fence is { } grace) start.Fence = grace.Milliseconds();
-        if (!isAdoptable) return;
+        if (run.Attempt.Timeout is { } timeout)
+            start.Timeout = timeout.Milliseconds();
+        if (run.Handover is not { } handover)
+            return;
+        if (handover.Fence is { } grace)
+            start.Fence = grace.Milliseconds();
+        if (!isAdoptable)
+            return;
         start.Held.Attempt = run.Attempt.Id.ToString();
-start.Held.StartedAt = handover.StartedAt.ToUnixTimeMilliseconds();
+        start.Held.StartedAt = handover.StartedAt.ToUnixTimeMilliseconds();
         start.Held.Context = UnsafeByteOperations.UnsafeWrap(handover.Context);
     }
 
@@ -191,7 +256,11 @@ start.Held.StartedAt = handover.StartedAt.ToUnixTimeMilliseconds();
     {
         lock (gate)
         {
-            if (!isDetached && currentShim is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.IsDead: true }) currentShim = Task.Run(StartShimAsync);
+            if (
+                !isDetached
+                && currentShim is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.IsDead: true }
+            )
+                currentShim = Task.Run(StartShimAsync);
             shim = currentShim;
             return !isDetached && shim is not null;
         }
@@ -208,30 +277,45 @@ start.Held.StartedAt = handover.StartedAt.ToUnixTimeMilliseconds();
         }
         catch (CannotStartException fault)
         {
-            warn(problem = $"Cannot start the shim, so commands fail on this node: {fault.Message}. Check the installation, and restart the node.");
+            warn(
+                problem =
+                    $"Cannot start the shim, so commands fail on this node: {fault.Message}. Check the installation, and restart the node."
+            );
             throw new CannotStartException($"node {options.Node} cannot start its shim: {fault.Message}", fault);
         }
     }
 
-    private void RecordCrash(string cause) => lastDeath = new Death(
-        clock.GetTimestamp(),
-        $"The shim died at {Instants.Text(clock.GetUtcNow())} ({cause}), and any commands in it were lost. "
-        + "Check the node's log, and the kernel's log for an out-of-memory kill.");
+    private void RecordCrash(string cause) =>
+        lastDeath = new Death(
+            clock.GetTimestamp(),
+            $"The shim died at {Instants.Text(clock.GetUtcNow())} ({cause}), and any commands in it were lost. "
+                + "Check the node's log, and the kernel's log for an out-of-memory kill."
+        );
 
     private async Task<ShimConnection?> AttachAsync(ShimSocket socket)
     {
         try
         {
-            if (socket.Connect() is not { } connected) return null;
-            var shim = new ShimConnection(ShimChannel.FromSocket(connected), KillShim, options.Node, clock) { Pid = socket.Shim.Pid, IsListening = true };
-            if (await shim.OpenAsync(options.AttachTimeout) is not null) return shim;
-            if (shim.IsDead) return null;
-            warn($"The shim of an earlier process (process {socket.Shim.Pid}) does not respond. Killing it; its commands are lost.");
+            if (socket.Connect() is not { } connected)
+                return null;
+            var shim = new ShimConnection(ShimChannel.FromSocket(connected), KillShim, options.Node, clock)
+            {
+                Pid = socket.Shim.Pid,
+                IsListening = true,
+            };
+            if (await shim.OpenAsync(options.AttachTimeout) is not null)
+                return shim;
+            if (shim.IsDead)
+                return null;
+            warn(
+                $"The shim of an earlier process (process {socket.Shim.Pid}) does not respond. Killing it; its commands are lost."
+            );
             await shim.Detach();
             KillShim();
             socket.Remove();
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
+        catch (Exception fault)
+            when (fault is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
         {
             warn($"Cannot attach to the shim at {socket.Path}: {fault.Message}. Its commands are lost.");
         }
@@ -240,13 +324,17 @@ start.Held.StartedAt = handover.StartedAt.ToUnixTimeMilliseconds();
 
         void KillShim()
         {
-            if (socket.Shim.IsAlive) _ = LibC.kill(socket.Shim.Pid, LibC.SigKill);
+            if (socket.Shim.IsAlive)
+                _ = LibC.kill(socket.Shim.Pid, LibC.SigKill);
         }
     }
 
     private List<ShimConnection> GetConnections()
     {
-        lock (gate) return currentShim is { IsCompletedSuccessfully: true } ? [.. previousShims, currentShim.Result] : [.. previousShims];
+        lock (gate)
+            return currentShim is { IsCompletedSuccessfully: true }
+                ? [.. previousShims, currentShim.Result]
+                : [.. previousShims];
     }
 
     private sealed record Death(long Timestamp, string Problem);

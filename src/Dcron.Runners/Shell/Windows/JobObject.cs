@@ -5,12 +5,16 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>The Windows equivalent of a Unix session: a process and all its descendants, including orphans that a tree walk would miss. Disposing it kills nothing.</summary>
+/// <summary>
+/// The Windows equivalent of a Unix session: a process and all its descendants, including orphans that a tree walk
+/// would miss. Disposing it kills nothing.
+/// </summary>
 public sealed class JobObject(SafeHandle handle) : IDisposable
 {
     public const int KilledExitCode = -1;
 
-    private const uint MayQuery = 0x4, MayTerminate = 0x8;
+    private const uint MayQuery = 0x4,
+        MayTerminate = 0x8;
     private const nint ThisProcess = -1;
 
     /// <param name="process">Must be suspended, so that it has no children yet.</param>
@@ -20,10 +24,14 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
         var job = Kernel32.CreateJobObjectW(0, ProcessIdentity.Find(pid) is { } first ? NameOf(first) : null);
         try
         {
-            if (job.IsInvalid) throw new Win32Exception();
+            if (job.IsInvalid)
+                throw new Win32Exception();
             Kernel32.Check(Kernel32.AssignProcessToJobObject(job, process));
-            // A name exists only while a handle is open. Giving one to the process lets the node find the job object after a crash.
-            Kernel32.Check(Kernel32.DuplicateHandle(ThisProcess, job, process, out _, MayQuery, inherit: 0, options: 0));
+            // A name exists only while a handle is open. Giving one to the process lets the node find the job object
+            // after a crash.
+            Kernel32.Check(
+                Kernel32.DuplicateHandle(ThisProcess, job, process, out _, MayQuery, inherit: 0, options: 0)
+            );
             return new JobObject(job);
         }
         catch (Win32Exception)
@@ -37,14 +45,18 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
     public static void KillOrphan(ProcessIdentity first)
     {
         using var job = Kernel32.OpenJobObjectW(MayTerminate, inherit: 0, NameOf(first));
-        if (!job.IsInvalid && Kernel32.TerminateJobObject(job, KilledExitCode) != 0) return;
+        if (!job.IsInvalid && Kernel32.TerminateJobObject(job, KilledExitCode) != 0)
+            return;
         try
         {
-            // It was started by an older release or in another logon session. Verify its identity, because Windows reuses pids quickly.
+            // It was started by an older release or in another logon session. Verify its identity, because Windows
+            // reuses pids quickly.
             using var found = Process.GetProcessById(first.Pid);
-            if (first.IsAlive) found.Kill(entireProcessTree: true);
+            if (first.IsAlive)
+                found.Kill(entireProcessTree: true);
         }
-        catch (Exception gone) when (gone is ArgumentException or InvalidOperationException or Win32Exception or AggregateException)
+        catch (Exception gone)
+            when (gone is ArgumentException or InvalidOperationException or Win32Exception or AggregateException)
         {
             // The process has already exited.
         }

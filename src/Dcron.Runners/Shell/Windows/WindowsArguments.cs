@@ -8,9 +8,10 @@ public static partial class WindowsArguments
     public static string Join(IEnumerable<string> arguments) => string.Join(' ', arguments.Select(Quoted));
 
     // Follows the C runtime's rules: backslashes are literal except before a quote.
-    private static string Quoted(string argument) => argument.Length > 0 && !argument.Any(c => c == '"' || char.IsWhiteSpace(c))
-        ? argument
-        : $"\"{BackslashesBeforeQuote().Replace(argument, "$0$0").Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+    private static string Quoted(string argument) =>
+        argument.Length > 0 && !argument.Any(c => c == '"' || char.IsWhiteSpace(c))
+            ? argument
+            : $"\"{BackslashesBeforeQuote().Replace(argument, "$0$0").Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     [GeneratedRegex("""(?<!\\)(?>\\+)(?="|\z)""", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex BackslashesBeforeQuote();

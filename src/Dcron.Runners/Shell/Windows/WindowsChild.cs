@@ -5,7 +5,11 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>A Windows process in a <see cref="JobObject"/>. Windows has no graceful termination, so terminating kills it. <c>Process</c> is unsuitable because it cannot start a process suspended, and its pipes block two pool threads for the whole run.</summary>
+/// <summary>
+/// A Windows process in a <see cref="JobObject"/>. Windows has no graceful termination, so terminating kills it.
+/// <c>Process</c> is unsuitable because it cannot start a process suspended, and its pipes block two pool threads for
+/// the whole run.
+/// </summary>
 internal sealed class WindowsChild : ChildProcess
 {
     private const int PipeBytes = 64 * 1024;
@@ -16,10 +20,10 @@ internal sealed class WindowsChild : ChildProcess
     private WindowsChild(ProcessHandle process, int pid, JobObject job, Stream[] output, Stream? input)
     {
         this.process = process;
-Pid = pid;
-this.job = job;
-Output = output;
-Input = input;
+        Pid = pid;
+        this.job = job;
+        Output = output;
+        Input = input;
         Exited = WaitAsync();
     }
 
@@ -31,29 +35,38 @@ Input = input;
     public static new WindowsChild Start(Launch launch)
     {
         // Standard input, standard output and, if it must be marked, standard error.
-        List<PipeStream> ours = [], theirs = [];
+        List<PipeStream> ours = [],
+            theirs = [];
         try
         {
-            for (var stream = 0; stream < (launch.MarkStderr ? 3 : 2); stream++) AddPipe(ours, theirs, isInput: stream == 0);
-            if (launch.Stdin is null) ours[0].Dispose();
+            for (var stream = 0; stream < (launch.MarkStderr ? 3 : 2); stream++)
+                AddPipe(ours, theirs, isInput: stream == 0);
+            if (launch.Stdin is null)
+                ours[0].Dispose();
             var started = CreateSuspended(launch, [.. theirs.Select(pipe => pipe.SafePipeHandle.DangerousGetHandle())]);
             var child = Resume(started, [.. ours[1..]], launch.Stdin is null ? null : ours[0]);
             ours.Clear();
             return child;
         }
-        catch (Exception fault) when (fault is Win32Exception or IOException or UnauthorizedAccessException or TimeoutException)
+        catch (Exception fault)
+            when (fault is Win32Exception or IOException or UnauthorizedAccessException or TimeoutException)
         {
-            throw new CannotStartException($"'{launch.Program}' could not be started: {fault.Message.Replace("%1", "it", StringComparison.Ordinal)}", fault);
+            throw new CannotStartException(
+                $"'{launch.Program}' could not be started: {fault.Message.Replace("%1", "it", StringComparison.Ordinal)}",
+                fault
+            );
         }
         finally
         {
-            foreach (var pipe in ours.Concat(theirs)) pipe.Dispose();
+            foreach (var pipe in ours.Concat(theirs))
+                pipe.Dispose();
         }
     }
 
     public override bool Terminate()
     {
-        if (process.WaitOne(0)) return false;
+        if (process.WaitOne(0))
+            return false;
         job.Kill();
         return true;
     }
@@ -68,16 +81,31 @@ Input = input;
         _ = Exited.ContinueWith(_ => process.Dispose(), TaskScheduler.Default);
     }
 
-    // Only named pipes support asynchronous I/O. The pipe accepts one client, so connecting fails if another process got there first.
+    // Only named pipes support asynchronous I/O. The pipe accepts one client, so connecting fails if another process
+    // got there first.
     private static void AddPipe(List<PipeStream> ours, List<PipeStream> theirs, bool isInput)
     {
         var name = $"dcron-{Guid.NewGuid():N}";
-var here = isInput ? PipeDirection.Out : PipeDirection.In;
-var there = isInput ? PipeDirection.In : PipeDirection.Out;
+        var here = isInput ? PipeDirection.Out : PipeDirection.In;
+        var there = isInput ? PipeDirection.In : PipeDirection.Out;
         var server = new NamedPipeServerStream(
-            name, here, 1, PipeTransmissionMode.Byte, PipeOptions.Asynchronous | PipeOptions.CurrentUserOnly, PipeBytes, PipeBytes);
+            name,
+            here,
+            1,
+            PipeTransmissionMode.Byte,
+            PipeOptions.Asynchronous | PipeOptions.CurrentUserOnly,
+            PipeBytes,
+            PipeBytes
+        );
         ours.Add(server);
-        var client = new NamedPipeClientStream(".", name, there, PipeOptions.None, default, HandleInheritability.Inheritable);
+        var client = new NamedPipeClientStream(
+            ".",
+            name,
+            there,
+            PipeOptions.None,
+            default,
+            HandleInheritability.Inheritable
+        );
         theirs.Add(client);
         client.Connect(timeout: 1);
         server.WaitForConnection();
@@ -85,10 +113,17 @@ var there = isInput ? PipeDirection.In : PipeDirection.Out;
 
     private static unsafe Kernel32.ProcessInformation CreateSuspended(Launch launch, nint[] streams)
     {
-        const uint suspended = 0x4, unicodeEnvironment = 0x400, withAttributes = 0x80000, noWindow = 0x08000000;
-        const int useStreams = 0x100, handleList = 0x20002, words = 32;
+        const uint suspended = 0x4,
+            unicodeEnvironment = 0x400,
+            withAttributes = 0x80000,
+            noWindow = 0x08000000;
+        const int useStreams = 0x100,
+            handleList = 0x20002,
+            words = 32;
         var (program, line) = WindowsCommand.BuildCommandLine(launch);
-        var environment = string.Concat(launch.Environment.OrderBy(e => e.Key, StringComparer.OrdinalIgnoreCase).Select(e => $"{e.Key}={e.Value}\0"));
+        var environment = string.Concat(
+            launch.Environment.OrderBy(e => e.Key, StringComparer.OrdinalIgnoreCase).Select(e => $"{e.Key}={e.Value}\0")
+        );
         var attributes = stackalloc nint[words];
         nint size = words * sizeof(nint);
         Kernel32.Check(Kernel32.InitializeProcThreadAttributeList(attributes, 1, 0, ref size));
@@ -96,14 +131,42 @@ var there = isInput ? PipeDirection.In : PipeDirection.Out;
         {
             try
             {
-                // Inherit only these handles. Otherwise the child would keep open the pipes of other jobs that start at the same time.
-                Kernel32.Check(Kernel32.UpdateProcThreadAttribute(attributes, 0, handleList, inherited, streams.Length * sizeof(nint), 0, 0));
-                var startup = new Kernel32.StartupInfo { Size = sizeof(Kernel32.StartupInfo), Flags = useStreams, Attributes = attributes };
+                // Inherit only these handles. Otherwise the child would keep open the pipes of other jobs that start at
+                // the same time.
+                Kernel32.Check(
+                    Kernel32.UpdateProcThreadAttribute(
+                        attributes,
+                        0,
+                        handleList,
+                        inherited,
+                        streams.Length * sizeof(nint),
+                        0,
+                        0
+                    )
+                );
+                var startup = new Kernel32.StartupInfo
+                {
+                    Size = sizeof(Kernel32.StartupInfo),
+                    Flags = useStreams,
+                    Attributes = attributes,
+                };
                 startup.Input = streams[0];
-startup.Output = streams[1];
-startup.Errors = streams[^1];
-                Kernel32.Check(Kernel32.CreateProcessW(program, $"{line}\0".ToCharArray(), 0, 0, inheritHandles: 1,
-                    suspended | unicodeEnvironment | withAttributes | noWindow, environment, launch.WorkingDirectory, startup, out var started));
+                startup.Output = streams[1];
+                startup.Errors = streams[^1];
+                Kernel32.Check(
+                    Kernel32.CreateProcessW(
+                        program,
+                        $"{line}\0".ToCharArray(),
+                        0,
+                        0,
+                        inheritHandles: 1,
+                        suspended | unicodeEnvironment | withAttributes | noWindow,
+                        environment,
+                        launch.WorkingDirectory,
+                        startup,
+                        out var started
+                    )
+                );
                 return started;
             }
             finally
@@ -121,7 +184,9 @@ startup.Errors = streams[^1];
         try
         {
             job = JobObject.CreateForProcess(process.SafeWaitHandle, started.Pid);
-            return Kernel32.ResumeThread(thread) < 0 ? throw new Win32Exception() : new WindowsChild(process, started.Pid, job, output, input);
+            return Kernel32.ResumeThread(thread) < 0
+                ? throw new Win32Exception()
+                : new WindowsChild(process, started.Pid, job, output, input);
         }
         catch (Win32Exception)
         {
@@ -135,10 +200,18 @@ startup.Errors = streams[^1];
     private async Task<ChildExit> WaitAsync()
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var waiting = ThreadPool.RegisterWaitForSingleObject(process, (_, _) => ended.SetResult(), null, Timeout.Infinite, executeOnlyOnce: true);
+        var waiting = ThreadPool.RegisterWaitForSingleObject(
+            process,
+            (_, _) => ended.SetResult(),
+            null,
+            Timeout.Infinite,
+            executeOnlyOnce: true
+        );
         await ended.Task;
         waiting.Unregister(null);
-        return Kernel32.GetExitCodeProcess(process.SafeWaitHandle, out var code) == 0 ? ChildExit.Unknown : new ChildExit(code, null);
+        return Kernel32.GetExitCodeProcess(process.SafeWaitHandle, out var code) == 0
+            ? ChildExit.Unknown
+            : new ChildExit(code, null);
     }
 
     private sealed class ProcessHandle : WaitHandle;

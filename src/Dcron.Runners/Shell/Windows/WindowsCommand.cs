@@ -2,7 +2,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>Resolves programs and builds command lines on Windows, where each process parses its own command line.</summary>
+/// <summary>
+/// Resolves programs and builds command lines on Windows, where each process parses its own command line.
+/// </summary>
 internal static class WindowsCommand
 {
     private static readonly string[] Extensions = [".com", ".exe", ".bat", ".cmd"];
@@ -14,15 +16,30 @@ internal static class WindowsCommand
     public static string Find(string name, string directory, string path, string node)
     {
         var isPath = Path.GetFileName(name) != name;
-        string[] folders = isPath ? [""] : [.. path.Split(';', StringSplitOptions.RemoveEmptyEntries), Environment.SystemDirectory, AppContext.BaseDirectory];
+        string[] folders = isPath
+            ? [""]
+            :
+            [
+                .. path.Split(';', StringSplitOptions.RemoveEmptyEntries),
+                Environment.SystemDirectory,
+                AppContext.BaseDirectory,
+            ];
         string[] endings = Path.HasExtension(name) ? ["", .. Extensions] : Extensions;
-        var files = from folder in folders from ending in endings select Path.GetFullPath(Path.Combine(folder.Trim('"'), name + ending), directory);
-        return files.FirstOrDefault(File.Exists) ?? throw new CannotStartException(isPath
-            ? $"the program '{Path.GetFullPath(name, directory)}' does not exist on node {node}"
-            : $"the program '{name}' was not found on node {node} (PATH is {path})");
+        var files =
+            from folder in folders
+            from ending in endings
+            select Path.GetFullPath(Path.Combine(folder.Trim('"'), name + ending), directory);
+        return files.FirstOrDefault(File.Exists)
+            ?? throw new CannotStartException(
+                isPath
+                    ? $"the program '{Path.GetFullPath(name, directory)}' does not exist on node {node}"
+                    : $"the program '{name}' was not found on node {node} (PATH is {path})"
+            );
     }
 
-    /// <summary>Returns the verbatim arguments for the shell, or null if it takes <c>-c</c> like a Unix shell.</summary>
+    /// <summary>
+    /// Returns the verbatim arguments for the shell, or null if it takes <c>-c</c> like a Unix shell.
+    /// </summary>
     /// <exception cref="CannotStartException">The shell would not run the command as specified.</exception>
     public static string? GetRawShellArguments(string shell, string command, bool hasArguments, string node)
     {
@@ -30,13 +47,19 @@ internal static class WindowsCommand
         // PowerShell would run the arguments as part of the command.
         if (hasArguments && name is "cmd" or "powershell" or "pwsh")
         {
-            throw new CannotStartException($"node {node} runs on Windows, whose {name}.exe gives a command no arguments; "
-                + "run it without them, or give the job 'arguments' in place of its command");
+            throw new CannotStartException(
+                $"node {node} runs on Windows, whose {name}.exe gives a command no arguments; "
+                    + "run it without them, or give the job 'arguments' in place of its command"
+            );
         }
 
-        if (name != "cmd") return null;
-        return command.Trim() is var line && !line.Contains('\n') ? $"/d /s /c \"{line}\"" : throw new CannotStartException(
-            $"node {node} runs on Windows, whose cmd.exe would run only the first line of the command; join the lines with &&, or set 'shell' to powershell");
+        if (name != "cmd")
+            return null;
+        return command.Trim() is var line && !line.Contains('\n')
+            ? $"/d /s /c \"{line}\""
+            : throw new CannotStartException(
+                $"node {node} runs on Windows, whose cmd.exe would run only the first line of the command; join the lines with &&, or set 'shell' to powershell"
+            );
     }
 
     /// <summary>The file to start, and its whole command line.</summary>
@@ -50,15 +73,22 @@ internal static class WindowsCommand
         }
 
         if (launch.RawArguments is not null && launch.WorkingDirectory.StartsWith(@"\\", StringComparison.Ordinal))
-            throw new CannotStartException($"cmd.exe cannot work in '{launch.WorkingDirectory}' and would take the Windows folder; go there with pushd");
-        return (launch.Program, $"\"{launch.Program}\" {launch.RawArguments ?? WindowsArguments.Join(launch.Arguments)}");
+            throw new CannotStartException(
+                $"cmd.exe cannot work in '{launch.WorkingDirectory}' and would take the Windows folder; go there with pushd"
+            );
+        return (
+            launch.Program,
+            $"\"{launch.Program}\" {launch.RawArguments ?? WindowsArguments.Join(launch.Arguments)}"
+        );
     }
 
     // Batch arguments pass through cmd.exe, which interprets these characters even inside quotes.
     private static string QuotedForBatch(string argument)
     {
         if (argument.AsSpan().ContainsAny("\"%\r\n"))
-            throw new CannotStartException("a batch file cannot be given \", % or a line break, which cmd.exe would act on; pass that text in a variable");
+            throw new CannotStartException(
+                "a batch file cannot be given \", % or a line break, which cmd.exe would act on; pass that text in a variable"
+            );
         var isPlain = argument.Length > 0 && argument.All(c => char.IsLetterOrDigit(c) || @"-_./\:".Contains(c));
         return isPlain ? argument : $"\"{argument}\"";
     }

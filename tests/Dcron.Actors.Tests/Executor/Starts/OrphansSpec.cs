@@ -50,8 +50,19 @@ public sealed class OrphansSpec
     public async Task Finds_an_unrecorded_orphan_by_its_environment_variables()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "elsewhere a process does not show its environment");
-        var attempt = Attempt(null) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of("unnoted"), DateTimeOffset.UnixEpoch), "n1", 3) };
-        using var work = StartSessionLeader("echo; sleep 1000", new() { ["DCRON_EXECUTION_ID"] = "unnoted.19700101T000000Z", ["DCRON_NODE"] = "n1", ["DCRON_ATTEMPT"] = "3" });
+        var attempt = Attempt(null) with
+        {
+            Id = new AttemptId(ExecutionId.Scheduled(JobId.Of("unnoted"), DateTimeOffset.UnixEpoch), "n1", 3),
+        };
+        using var work = StartSessionLeader(
+            "echo; sleep 1000",
+            new()
+            {
+                ["DCRON_EXECUTION_ID"] = "unnoted.19700101T000000Z",
+                ["DCRON_NODE"] = "n1",
+                ["DCRON_ATTEMPT"] = "3",
+            }
+        );
         await work.StandardOutput.ReadLineAsync();
         using var orphans = new Orphans(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult);
 
@@ -114,7 +125,14 @@ public sealed class OrphansSpec
         using var orphans = new Orphans(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult);
 
         Assert.NotNull(orphans.Watch(Attempt(null)));
-        Assert.NotNull(orphans.Watch(Attempt(new ProcessIdentity(Environment.ProcessId, 1)) with { Id = Attempt(null).Id with { Number = 2 } }));
+        Assert.NotNull(
+            orphans.Watch(
+                Attempt(new ProcessIdentity(Environment.ProcessId, 1)) with
+                {
+                    Id = Attempt(null).Id with { Number = 2 },
+                }
+            )
+        );
     }
 
     // Like all shell work, the script runs in its own session.
@@ -123,14 +141,26 @@ public sealed class OrphansSpec
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Unix sessions and the setsid program of Linux");
         var start = new ProcessStartInfo("/usr/bin/setsid", ["sh", "-c", script])
         {
-            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true,
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
         };
-        foreach (var (name, value) in environment ?? []) start.Environment[name] = value;
+        foreach (var (name, value) in environment ?? [])
+            start.Environment[name] = value;
         return Process.Start(start)!;
     }
 
     private static StartedAttempt Attempt(ProcessIdentity? process) =>
-        new(new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch), "n1", 1), DateTimeOffset.UnixEpoch, Trigger.Schedule, 1, HistoryPolicy.Default) { Process = process };
+        new(
+            new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch), "n1", 1),
+            DateTimeOffset.UnixEpoch,
+            Trigger.Schedule,
+            1,
+            HistoryPolicy.Default
+        )
+        {
+            Process = process,
+        };
 
     /// <summary>Its wall time runs a hundred times as fast as its timers.</summary>
     private sealed class FastClock : TimeProvider

@@ -26,7 +26,8 @@ public sealed class StartLedgerSpec : IDisposable
     public void Dispose()
     {
         // Windows cannot delete an open file.
-        foreach (var ledger in successors) ledger.Dispose();
+        foreach (var ledger in successors)
+            ledger.Dispose();
         Directory.Delete(directory, recursive: true);
     }
 
@@ -60,7 +61,14 @@ public sealed class StartLedgerSpec : IDisposable
     {
         // Either program waits for input until it is killed.
         var program = OperatingSystem.IsWindows() ? "cmd.exe" : "cat";
-        using var work = Process.Start(new ProcessStartInfo(program) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        using var work = Process.Start(
+            new ProcessStartInfo(program)
+            {
+                UseShellExecute = false,
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            }
+        )!;
         using var ledger = Open(First);
         ledger.TryRecordStarts([CreateDueStart("a")]);
         ledger.RecordProcess(Attempt("a").Id, work.Id);
@@ -76,7 +84,8 @@ public sealed class StartLedgerSpec : IDisposable
     [Fact]
     public void Ignores_a_partially_written_start_record()
     {
-        using (var ledger = Open(First)) ledger.TryRecordStarts([CreateDueStart("a")]);
+        using (var ledger = Open(First))
+            ledger.TryRecordStarts([CreateDueStart("a")]);
         System.IO.File.AppendAllText(LedgerPath, "S\tb.20261124T120000Z/n1/1\t17");
 
         Assert.Equal([Attempt("a")], OpenAsSuccessor().Unsettled);
@@ -85,8 +94,10 @@ public sealed class StartLedgerSpec : IDisposable
     [Fact]
     public void Discards_records_from_an_earlier_boot()
     {
-        using (var ledger = Open(First)) ledger.TryRecordStarts([CreateDueStart("a")]);
-        using (var ledger = Open(Second, boot: "another")) Assert.Empty(ledger.Predecessors);
+        using (var ledger = Open(First))
+            ledger.TryRecordStarts([CreateDueStart("a")]);
+        using (var ledger = Open(Second, boot: "another"))
+            Assert.Empty(ledger.Predecessors);
 
         using var third = Open(new Incarnation(9), boot: "another");
 
@@ -128,8 +139,10 @@ public sealed class StartLedgerSpec : IDisposable
         for (var i = 0; i < 40_000; i++)
         {
             ledger.TryRecordStarts([CreateDueStart($"a{i}")]);
-            if (i < 39_990) ledger.RecordSettled(Attempt($"a{i}").Id);
-            if (i % 1000 == 0) ledger.Flush();
+            if (i < 39_990)
+                ledger.RecordSettled(Attempt($"a{i}").Id);
+            if (i % 1000 == 0)
+                ledger.Flush();
         }
 
         ledger.Flush();
@@ -175,8 +188,17 @@ public sealed class StartLedgerSpec : IDisposable
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
         var disk = new MemoryStream();
-var fallback = new FallbackFolder(directory) { Parent = directory };
-        using (var ledger = StartLedger.Open(LedgerPath, First, "boot", NoLogger.Instance, to => to == LedgerPath ? disk : new FileStream(to, FileMode.Append), fallback))
+        var fallback = new FallbackFolder(directory) { Parent = directory };
+        using (
+            var ledger = StartLedger.Open(
+                LedgerPath,
+                First,
+                "boot",
+                NoLogger.Instance,
+                to => to == LedgerPath ? disk : new FileStream(to, FileMode.Append),
+                fallback
+            )
+        )
         {
             ledger.TryRecordStarts([CreateDueStart("a")]);
             disk.Dispose();
@@ -213,12 +235,31 @@ var fallback = new FallbackFolder(directory) { Parent = directory };
     private static AttemptResult Result => new(Outcome.Failed, 3, "it said:\n\t100 % wrong", Noon, Noon.AddSeconds(2));
 
     private static StartedAttempt Attempt(string job) =>
-        new(new AttemptId(new ExecutionId(JobId.Of(job), Noon, job == "b" ? "m1" : ""), "n1", 2), Noon, Trigger.CatchUp, 4, new HistoryPolicy(10, TimeSpan.FromDays(2)));
+        new(
+            new AttemptId(new ExecutionId(JobId.Of(job), Noon, job == "b" ? "m1" : ""), "n1", 2),
+            Noon,
+            Trigger.CatchUp,
+            4,
+            new HistoryPolicy(10, TimeSpan.FromDays(2))
+        );
 
     private static DueStart CreateDueStart(string job) =>
-        new(new ArmedAttempt(Attempt(job).Id, Noon, Attempt(job).Trigger, Attempt(job).Revision, new NoopWork(), null, TimeSpan.Zero, Attempt(job).Retention), Noon);
+        new(
+            new ArmedAttempt(
+                Attempt(job).Id,
+                Noon,
+                Attempt(job).Trigger,
+                Attempt(job).Revision,
+                new NoopWork(),
+                null,
+                TimeSpan.Zero,
+                Attempt(job).Retention
+            ),
+            Noon
+        );
 
-    private StartLedger Open(Incarnation self, string boot = "boot") => StartLedger.Open(LedgerPath, self, boot, NoLogger.Instance);
+    private StartLedger Open(Incarnation self, string boot = "boot") =>
+        StartLedger.Open(LedgerPath, self, boot, NoLogger.Instance);
 
     private StartLedger OpenAsSuccessor()
     {

@@ -8,14 +8,25 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>Injects each fault into a cluster job, a per-node line and a <c>once</c> line. Either every due time runs exactly once, or within a minute the job has a finding and an alert names the cause. After the remedy, work resumes and all alerts clear. NodeAccidentsSpec covers the faults that need a real node, and WatchedJobsApiSpec checks that every view renders a finding.</summary>
+/// <summary>
+/// Injects each fault into a cluster job, a per-node line and a <c>once</c> line. Either every due time runs exactly
+/// once, or within a minute the job has a finding and an alert names the cause. After the remedy, work resumes and all
+/// alerts clear. NodeAccidentsSpec covers the faults that need a real node, and WatchedJobsApiSpec checks that every
+/// view renders a finding.
+/// </summary>
 public sealed class AccidentMatrixSpec
 {
     /// <summary>Used instead of a cause when every due time is expected to run.</summary>
     private const string Ran = "";
 
-    private const string Mode = "insecure mode", Typo = "bad minute", SetBack = "clock was set back", Hung = "has not finished";
-    private const string NoStart = "has not reported a start", NoNode = "no eligible node", Gone = "unreachable for", NoRecord = "neither started nor skipped";
+    private const string Mode = "insecure mode",
+        Typo = "bad minute",
+        SetBack = "clock was set back",
+        Hung = "has not finished";
+    private const string NoStart = "has not reported a start",
+        NoNode = "no eligible node",
+        Gone = "unreachable for",
+        NoRecord = "neither started nor skipped";
 
     private static readonly Line PerNodeLine = new("plain", "*/5 * * * * *") { Overlap = OverlapPolicy.Skip };
     private static readonly Line OnceLine = PerNodeLine with { Name = "once", IsOnce = true };
@@ -24,23 +35,72 @@ public sealed class AccidentMatrixSpec
     private static readonly Dictionary<string, FaultCase> Faults = new()
     {
         ["none"] = new(_ => { }, Ran, Ran, Ran),
-        ["wrong file mode"] = new(a => SetCrontabError(a, Mode), Ran, Mode, Mode) { Advice = "Correct the crontab", Remedy = a => SetCrontabError(a, null) },
-        ["typo, then a restart"] = new(a => Restart(SetCrontabError(a, Typo)), Ran, Typo, Typo) { Advice = "Correct the crontab", Remedy = a => SetCrontabError(a, null) },
-        ["clock a day ahead"] = new(a => RunWithClockAhead(a, TimeSpan.FromDays(1)), SetBack, SetBack, SetBack) { Advice = "reset-clock", Remedy = ResetClock },
-        ["clock an hour ahead, then a restart"] = new(a => Restart(RunWithClockAhead(a, TimeSpan.FromHours(1))), SetBack, SetBack, SetBack)
+        ["wrong file mode"] = new(a => SetCrontabError(a, Mode), Ran, Mode, Mode)
+        {
+            Advice = "Correct the crontab",
+            Remedy = a => SetCrontabError(a, null),
+        },
+        ["typo, then a restart"] = new(a => Restart(SetCrontabError(a, Typo)), Ran, Typo, Typo)
+        {
+            Advice = "Correct the crontab",
+            Remedy = a => SetCrontabError(a, null),
+        },
+        ["clock a day ahead"] = new(a => RunWithClockAhead(a, TimeSpan.FromDays(1)), SetBack, SetBack, SetBack)
         {
             Advice = "reset-clock",
             Remedy = ResetClock,
         },
-        ["slots taken by a hung line"] = new(FillSlots, Ran, "slots-full", Ran) { Advice = "dcron doctor", Remedy = KillAll },
-        ["commands hang"] = new(a => a.CommandOverride = "hang", Hung, Hung, Hung) { Advice = "dcron job kill", Remedy = KillAll },
-        ["commands fail"] = new(a => a.CommandOverride = "fail", "failed", "failed", "failed") { Advice = "the cause", Remedy = a => a.CommandOverride = null },
-        ["one start is dropped"] = new(a => a.DropsNextStart.UnionWith(JobIds), NoStart, NoStart, NoStart) { Advice = "restart", Remedy = a => Restart(a) },
-        ["executors freeze"] = new(a => a.AreExecutorsFrozen = true, NoStart, NoStart, NoStart) { Advice = "restart", Remedy = a => Restart(a) },
-        ["line planner freezes"] = new(a => a.IsPlannerFrozen = true, Ran, "has not reported the runs", Ran) { Advice = "restart", Remedy = a => Restart(a) },
-        ["scheduler forgets its jobs"] = new(MakeSchedulerForgetJobs, NoRecord, Ran, Ran) { Advice = "restart", Remedy = a => a.World.FailOver() },
+        ["clock an hour ahead, then a restart"] = new(
+            a => Restart(RunWithClockAhead(a, TimeSpan.FromHours(1))),
+            SetBack,
+            SetBack,
+            SetBack
+        )
+        {
+            Advice = "reset-clock",
+            Remedy = ResetClock,
+        },
+        ["slots taken by a hung line"] = new(FillSlots, Ran, "slots-full", Ran)
+        {
+            Advice = "dcron doctor",
+            Remedy = KillAll,
+        },
+        ["commands hang"] = new(a => a.CommandOverride = "hang", Hung, Hung, Hung)
+        {
+            Advice = "dcron job kill",
+            Remedy = KillAll,
+        },
+        ["commands fail"] = new(a => a.CommandOverride = "fail", "failed", "failed", "failed")
+        {
+            Advice = "the cause",
+            Remedy = a => a.CommandOverride = null,
+        },
+        ["one start is dropped"] = new(a => a.DropsNextStart.UnionWith(JobIds), NoStart, NoStart, NoStart)
+        {
+            Advice = "restart",
+            Remedy = a => Restart(a),
+        },
+        ["executors freeze"] = new(a => a.AreExecutorsFrozen = true, NoStart, NoStart, NoStart)
+        {
+            Advice = "restart",
+            Remedy = a => Restart(a),
+        },
+        ["line planner freezes"] = new(a => a.IsPlannerFrozen = true, Ran, "has not reported the runs", Ran)
+        {
+            Advice = "restart",
+            Remedy = a => Restart(a),
+        },
+        ["scheduler forgets its jobs"] = new(MakeSchedulerForgetJobs, NoRecord, Ran, Ran)
+        {
+            Advice = "restart",
+            Remedy = a => a.World.FailOver(),
+        },
         ["results are lost"] = new(a => a.LosesResults = true, Ran, Ran, Ran) { Remedy = a => a.LosesResults = false },
-        ["network partition"] = new(a => a.SetOnline(false), NoNode, Ran, NoNode) { Advice = "Start or undrain", Remedy = a => a.SetOnline(true) },
+        ["network partition"] = new(a => a.SetOnline(false), NoNode, Ran, NoNode)
+        {
+            Advice = "Start or undrain",
+            Remedy = a => a.SetOnline(true),
+        },
         ["power loss"] = new(a => a.LosePower(), NoNode, Gone, NoNode) { Remedy = a => a.Start() },
         ["crash and restart"] = new(a => Restart(a), Ran, Ran, Ran),
         ["crash after saving a start"] = new(CrashAfterSaving, Ran, Ran, Ran),
@@ -48,7 +108,15 @@ public sealed class AccidentMatrixSpec
         ["full disk"] = new(a => a.IsDiskFull = true, Ran, Ran, Ran) { Remedy = a => a.IsDiskFull = false },
         ["failover"] = new(a => a.World.FailOver(written: true), Ran, Ran, Ran),
         ["an answer is lost"] = new(a => a.LosesNextAnswer = true, Ran, Ran, Ran),
-        ["suspended for ten minutes"] = new(a => a.World.Now += TimeSpan.FromMinutes(10), "misfire", "misfire", "misfire") { RecoversImmediately = true },
+        ["suspended for ten minutes"] = new(
+            a => a.World.Now += TimeSpan.FromMinutes(10),
+            "misfire",
+            "misfire",
+            "misfire"
+        )
+        {
+            RecoversImmediately = true,
+        },
     };
 
     public static TheoryData<string> FaultNames => [.. Faults.Keys];
@@ -58,8 +126,8 @@ public sealed class AccidentMatrixSpec
     {
         using var world = new CrontabWorld();
         var accident = Faults[row];
-var machine = Start(world);
-var health = world.Health!;
+        var machine = Start(world);
+        var health = world.Health!;
         var began = world.Now;
 
         accident.Inject(machine);
@@ -68,16 +136,21 @@ var health = world.Health!;
         {
             world.Run(5);
             foreach (var job in JobIds)
-                if (health.GetFinding(job, world.Now) is { } finding) findings[job] = finding;
+                if (health.GetFinding(job, world.Now) is { } finding)
+                    findings[job] = finding;
         }
 
         foreach (var (job, cause) in JobIds.Zip([accident.Cluster, accident.Plain, accident.Once]))
         {
             Assert.Equal((job, cause == Ran), (job, RanEveryDueTimeOnce(world, job, began)));
-            if (cause == Ran) continue;
-            var alerts = health.Raised.Where(alert => alert.Subject == job.Value || !alert.IsAboutJob).Select(alert => $"{alert.Kind} {alert.Cause}");
+            if (cause == Ran)
+                continue;
+            var alerts = health
+                .Raised.Where(alert => alert.Subject == job.Value || !alert.IsAboutJob)
+                .Select(alert => $"{alert.Kind} {alert.Cause}");
             Assert.Contains(alerts, alert => alert.Contains(cause, StringComparison.OrdinalIgnoreCase));
-            if (!accident.RecoversImmediately) Assert.Contains(accident.Advice, findings[job].Remedy, StringComparison.Ordinal);
+            if (!accident.RecoversImmediately)
+                Assert.Contains(accident.Advice, findings[job].Remedy, StringComparison.Ordinal);
         }
 
         accident.Remedy(machine);
@@ -85,7 +158,9 @@ var health = world.Health!;
         var resumed = world.Now;
         world.Run(30);
 
-        Assert.All(JobIds, job => Assert.Equal((true, null), (RanEveryDueTimeOnce(world, job, resumed), health.GetFinding(job, world.Now))));
+        Assert.All(JobIds, job =>
+            Assert.Equal((true, null), (RanEveryDueTimeOnce(world, job, resumed), health.GetFinding(job, world.Now)))
+        );
         Assert.Empty(health.Stalls);
         Assert.Empty(health.Firing);
         world.CheckRecovery();
@@ -103,8 +178,12 @@ var health = world.Health!;
         world.Run(5);
         foreach (var stops in new[] { true, false })
         {
-            if (drains) world.Scheduler.Tell(stops ? Drains.None.With(new Drain("a", "", "", world.Now)) : Drains.None);
-            else Array.ForEach(JobIds, job => world.SendCommand(stops ? new JobCommand.Pause(job, "") : new JobCommand.Resume(job)));
+            if (drains)
+                world.Scheduler.Tell(stops ? Drains.None.With(new Drain("a", "", "", world.Now)) : Drains.None);
+            else
+                Array.ForEach(JobIds, job =>
+                    world.SendCommand(stops ? new JobCommand.Pause(job, "") : new JobCommand.Resume(job))
+                );
             for (var second = 0; second < 180; second += 5)
             {
                 world.Run(5);
@@ -130,7 +209,9 @@ var health = world.Health!;
 
         var gap = Assert.Single(world.Events.OfType<JobEvent.DueTimesSkipped>(), skip => skip.Job == JobIds[1]);
         Assert.Equal(2, DueTimes.Between(PerNodeLine.ToWatchedLine("a").Job, gap.After, gap.Through).Count());
-        Assert.Contains(world.Health!.Raised, alert => alert.Subject == JobIds[1].Value && alert.Reason == MissReason.NoRecord);
+        Assert.Contains(world.Health!.Raised, alert =>
+            alert.Subject == JobIds[1].Value && alert.Reason == MissReason.NoRecord
+        );
     }
 
     // Only every second pass reads all jobs.
@@ -144,7 +225,8 @@ var health = world.Health!;
         world.Health = null;
         machine.AreExecutorsFrozen = true;
         var monitor = world.Scheduler.Partition.Outcomes;
-        for (var pass = 0; pass < earlierPasses; pass++) Assert.Empty(monitor.Review(world.Now));
+        for (var pass = 0; pass < earlierPasses; pass++)
+            Assert.Empty(monitor.Review(world.Now));
         world.Run(60);
 
         var passes = Enumerable.Range(0, 5).Select(_ => monitor.Review(world.Now)).ToList();
@@ -157,23 +239,31 @@ var health = world.Health!;
     {
         world.Health = new HealthObserver(world.Now);
         var machine = world.AddMachine("a", PerNodeLine, OnceLine);
-        world.SendCommand(new JobCommand.Put(new JobDefinition
-        {
-            Name = JobIds[0],
-            Schedule = ScheduleParser.Parse(PerNodeLine.Schedule, null, JobIds[0]),
-            Work = new ShellWork { Command = "sync" },
-            Overlap = OverlapPolicy.Skip,
-            Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
-        }));
+        world.SendCommand(
+            new JobCommand.Put(
+                new JobDefinition
+                {
+                    Name = JobIds[0],
+                    Schedule = ScheduleParser.Parse(PerNodeLine.Schedule, null, JobIds[0]),
+                    Work = new ShellWork { Command = "sync" },
+                    Overlap = OverlapPolicy.Skip,
+                    Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+                }
+            )
+        );
         world.Run(12);
         return machine;
     }
 
     private static bool RanEveryDueTimeOnce(CrontabWorld world, JobId job, DateTimeOffset since)
     {
-        var worked = world.Starts.Where(start => start.Id.Execution.Job == job && start.Command is "work" or "sync")
-            .CountBy(start => start.Id.Execution.Due).ToDictionary();
-        return DueTimes.Between(PerNodeLine.ToWatchedLine("a").Job, since, world.Now).All(due => worked.GetValueOrDefault(due) == 1);
+        var worked = world
+            .Starts.Where(start => start.Id.Execution.Job == job && start.Command is "work" or "sync")
+            .CountBy(start => start.Id.Execution.Due)
+            .ToDictionary();
+        return DueTimes
+            .Between(PerNodeLine.ToWatchedLine("a").Job, since, world.Now)
+            .All(due => worked.GetValueOrDefault(due) == 1);
     }
 
     private static Machine SetCrontabError(Machine machine, string? cause)
@@ -198,7 +288,8 @@ var health = world.Health!;
         return machine;
     }
 
-    private static void ResetClock(Machine machine) => Array.ForEach(JobIds, job => machine.World.SendCommand(new JobCommand.ResetClock(job)));
+    private static void ResetClock(Machine machine) =>
+        Array.ForEach(JobIds, job => machine.World.SendCommand(new JobCommand.ResetClock(job)));
 
     private static void FillSlots(Machine machine)
     {
@@ -210,7 +301,11 @@ var health = world.Health!;
     {
         machine.CommandOverride = null;
         machine.WriteCrontab(PerNodeLine, OnceLine);
-        foreach (var open in machine.World.Scheduler.Partition.Jobs.All.SelectMany(job => job.Open).Where(open => open.Due <= machine.World.Now))
+        foreach (
+            var open in machine
+                .World.Scheduler.Partition.Jobs.All.SelectMany(job => job.Open)
+                .Where(open => open.Due <= machine.World.Now)
+        )
             machine.World.SendCommand(new JobCommand.Kill(open.Id, "killed"));
     }
 
@@ -230,7 +325,8 @@ var health = world.Health!;
         machine.Start();
     }
 
-    /// <param name="Cluster">Expected substring of the cluster job's alert, or <see cref="Ran"/>. The next two parameters do the same for the lines.</param>
+    /// <param name="Cluster">Expected substring of the cluster job's alert, or <see cref="Ran"/>. The next two
+    /// parameters do the same for the lines.</param>
     private sealed record FaultCase(Action<Machine> Inject, string Cluster, string Plain, string Once)
     {
         /// <summary>Expected substring of the finding's remedy, which <see cref="Remedy"/> carries out.</summary>

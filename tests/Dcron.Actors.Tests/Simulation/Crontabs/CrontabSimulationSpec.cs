@@ -4,7 +4,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>Per-node and <c>once</c> lines under seeded edits, pauses, crashes, power cuts, network partitions, lost replies and failovers.</summary>
+/// <summary>
+/// Per-node and <c>once</c> lines under seeded edits, pauses, crashes, power cuts, network partitions, lost replies and
+/// failovers.
+/// </summary>
 [Collection(nameof(SchedulingSpec))]
 public sealed class CrontabSimulationSpec
 {
@@ -18,21 +21,22 @@ public sealed class CrontabSimulationSpec
     public void Keeps_its_promises_whatever_happens() => RunSeeds(Random.Shared.Next(1_000_000_000), 1000);
 
     private static void RunSeeds(int first, int count) => Parallel.For(first, first + count, seed =>
-    {
-        try
         {
-            Run(new Random(seed));
-        }
-        catch (Exception e)
-        {
-            throw new InvalidOperationException($"Seed {seed}: {e.Message}", e);
-        }
-    });
+            try
+            {
+                Run(new Random(seed));
+            }
+            catch (Exception e)
+            {
+                throw new InvalidOperationException($"Seed {seed}: {e.Message}", e);
+            }
+        });
 
     private static void Run(Random random)
     {
         using var world = new CrontabWorld();
-        for (var i = 0; i < 3; i++) world.AddMachine($"n{i}", RandomCrontab(random));
+        for (var i = 0; i < 3; i++)
+            world.AddMachine($"n{i}", RandomCrontab(random));
         world.Run(0.25);
         for (var step = 0; step < 50; step++)
         {
@@ -45,60 +49,101 @@ public sealed class CrontabSimulationSpec
         CheckHealth(world, random);
     }
 
-    // A settled cluster is healthy even with a paused line, and a silently dropped start raises a finding and an alert (P10).
+    // A settled cluster is healthy even with a paused line, and a silently dropped start raises a finding and an alert
+    // (P10).
     private static void CheckHealth(CrontabWorld world, Random random)
     {
         var machine = world.Machines[random.Next(3)];
-var health = world.Health!;
+        var health = world.Health!;
         var victim = machine.Lines[random.Next(machine.Lines.Count)].IdOn(machine.Name);
-var paused = Steady.IdOn(world.Machines[random.Next(3)].Name);
+        var paused = Steady.IdOn(world.Machines[random.Next(3)].Name);
         Assert.Empty(world.Scheduler.Partition.Outcomes.Jobs);
         Assert.Empty(health.Stalls);
-        if (paused != victim) world.SendCommand(new JobCommand.Pause(paused, ""));
+        if (paused != victim)
+            world.SendCommand(new JobCommand.Pause(paused, ""));
         world.Machines.ForEach(each => each.DropsNextStart.Add(victim));
 
-        for (var i = 0; i < 12 && !health.Firing.Any(alert => alert.Subject == victim.Value && alert.IsOngoing); i++) world.Run(5);
+        for (var i = 0; i < 12 && !health.Firing.Any(alert => alert.Subject == victim.Value && alert.IsOngoing); i++)
+            world.Run(5);
 
         Assert.Equal([victim], world.Scheduler.Partition.Outcomes.Jobs);
         Assert.NotNull(health.GetFinding(victim, world.Now));
         Assert.Contains(health.Firing, alert => alert.Subject == victim.Value);
-        Assert.All(world.Machines.Select(each => Steady.IdOn(each.Name)).Except([victim]), job => Assert.Null(health.GetFinding(job, world.Now)));
+        Assert.All(world.Machines.Select(each => Steady.IdOn(each.Name)).Except([victim]), job =>
+            Assert.Null(health.GetFinding(job, world.Now))
+        );
     }
 
     private static Line[] RandomCrontab(Random random) =>
-    [
-        Steady,
-        RandomLine("edited", random),
-        RandomLine("shared", random) with { IsOnce = true },
-        .. random.Next(3) == 0 ? [] : new[] { RandomLine("fleeting", random) with { IsOnce = random.Next(2) == 0 } },
-    ];
+        [
+            Steady,
+            RandomLine("edited", random),
+            RandomLine("shared", random) with
+            {
+                IsOnce = true,
+            },
+            .. random.Next(3) == 0
+                ? []
+                : new[] { RandomLine("fleeting", random) with { IsOnce = random.Next(2) == 0 } },
+        ];
 
-    private static Line RandomLine(string name, Random random) => random.Next(3) switch
-    {
-        0 => new Line(name),
-        1 => new Line(name, "*/3 * * * * *", "fail") { Attempts = 2, Overlap = OverlapPolicy.Skip },
-        _ => new Line(name, "* * * * * *", "other") { Overlap = OverlapPolicy.Replace },
-    };
+    private static Line RandomLine(string name, Random random) =>
+        random.Next(3) switch
+        {
+            0 => new Line(name),
+            1 => new Line(name, "*/3 * * * * *", "fail") { Attempts = 2, Overlap = OverlapPolicy.Skip },
+            _ => new Line(name, "* * * * * *", "other") { Overlap = OverlapPolicy.Replace },
+        };
 
     private static void InjectRandomEvent(CrontabWorld world, Machine machine, Random random)
     {
         var job = machine.Lines[random.Next(machine.Lines.Count)].IdOn(machine.Name);
         switch (random.Next(20))
         {
-            case 0: machine.Crash(); break;
-            case 1: machine.LosePower(); break;
-            case 2: machine.CrashesAfterSaving = true; break;
-            case 3: machine.SetOnline(false); break;
-            case 4: machine.LosesNextAnswer = true; break;
-            case 5: world.FailOver(written: random.Next(2) == 0); break;
-            case 6 or 7: world.SendCommand(new JobCommand.Pause(job, "")); break;
-            case 8: world.SendCommand(new JobCommand.Resume(job)); break;
-            case 9: world.SendCommand(new JobCommand.Run(job, $"m{world.NextNumber()}")); break;
-            case 10 when world.FindJob(job)?.Open is [var open, ..]: world.SendCommand(new JobCommand.Kill(open.Id, "killed")); break;
-            case 11: world.Scheduler.Tell(random.Next(2) == 0 ? Drains.None : Drains.None.With(new Drain(machine.Name, "", "", world.Now))); break;
-            case 12 or 13 or 14: machine.WriteCrontab(RandomCrontab(random)); break;
-            case 15 or 16: machine.SetOnline(true); break;
-            default: machine.Start(); break;
+            case 0:
+                machine.Crash();
+                break;
+            case 1:
+                machine.LosePower();
+                break;
+            case 2:
+                machine.CrashesAfterSaving = true;
+                break;
+            case 3:
+                machine.SetOnline(false);
+                break;
+            case 4:
+                machine.LosesNextAnswer = true;
+                break;
+            case 5:
+                world.FailOver(written: random.Next(2) == 0);
+                break;
+            case 6 or 7:
+                world.SendCommand(new JobCommand.Pause(job, ""));
+                break;
+            case 8:
+                world.SendCommand(new JobCommand.Resume(job));
+                break;
+            case 9:
+                world.SendCommand(new JobCommand.Run(job, $"m{world.NextNumber()}"));
+                break;
+            case 10 when world.FindJob(job)?.Open is [var open, ..]:
+                world.SendCommand(new JobCommand.Kill(open.Id, "killed"));
+                break;
+            case 11:
+                world.Scheduler.Tell(
+                    random.Next(2) == 0 ? Drains.None : Drains.None.With(new Drain(machine.Name, "", "", world.Now))
+                );
+                break;
+            case 12 or 13 or 14:
+                machine.WriteCrontab(RandomCrontab(random));
+                break;
+            case 15 or 16:
+                machine.SetOnline(true);
+                break;
+            default:
+                machine.Start();
+                break;
         }
     }
 
@@ -113,7 +158,8 @@ var paused = Steady.IdOn(world.Machines[random.Next(3)].Name);
         }
 
         world.Run(30);
-        foreach (var job in world.Scheduler.Partition.Jobs.Snapshot()) world.SendCommand(new JobCommand.Resume(job.Name));
+        foreach (var job in world.Scheduler.Partition.Jobs.Snapshot())
+            world.SendCommand(new JobCommand.Resume(job.Name));
         world.Health = new HealthObserver(world.Now);
         world.Run(35);
     }
@@ -124,18 +170,29 @@ var paused = Steady.IdOn(world.Machines[random.Next(3)].Name);
         var jobs = world.Scheduler.Partition.Jobs.Snapshot();
         var lines = world.Machines.SelectMany(machine => machine.Lines, (machine, line) => line.IdOn(machine.Name));
         Assert.Equal(lines.Distinct().Order(), jobs.Select(job => job.Name).Order());
-        Assert.All(jobs, job => Assert.Contains(world.Starts, start => start.Id.Execution.Job == job.Name && start.Id.Execution.Due > recently));
+        Assert.All(jobs, job =>
+            Assert.Contains(world.Starts, start =>
+                start.Id.Execution.Job == job.Name && start.Id.Execution.Due > recently
+            )
+        );
         Assert.DoesNotContain(jobs.SelectMany(job => job.Open), open => open.Due < recently);
 
-        // Each start is reported exactly once, and each due time of an unedited line has one execution or one skip (P2).
+        // Each start is reported exactly once, and each due time of an unedited line has one execution or one skip
+        // (P2).
         var ends = world.Events.OfType<JobEvent.ExecutionEnded>().ToLookup(end => end.Execution);
-        var started = world.Starts.Select(start => start.Id.Execution).Where(id => id.Due < recently && !id.Job.Value.StartsWith('f'));
+        var started = world
+            .Starts.Select(start => start.Id.Execution)
+            .Where(id => id.Due < recently && !id.Job.Value.StartsWith('f'));
         Assert.All(started, id => Assert.Single(ends[id]));
         foreach (var job in world.Machines.Select(machine => Steady.ToWatchedLine(machine.Name).Job))
         {
             var skips = world.Events.OfType<JobEvent.DueTimesSkipped>().Where(skip => skip.Job == job.Name).ToList();
             Assert.All(DueTimes.Between(job, CrontabWorld.Origin, recently), due =>
-                Assert.Equal(1, ends[new(job.Name, due, "")].Count() + skips.Count(skip => skip.After < due && due <= skip.Through)));
+                Assert.Equal(
+                    1,
+                    ends[new(job.Name, due, "")].Count() + skips.Count(skip => skip.After < due && due <= skip.Through)
+                )
+            );
         }
 
         world.CheckRecovery();

@@ -9,8 +9,8 @@ using Dcron.Core.Rules;
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
 /// <summary>
-/// Machines with watched crontabs and a scheduler, in one thread. At every start it checks that nothing runs twice (P1), and that nothing
-/// runs after its pause was acknowledged (P5).
+/// Machines with watched crontabs and a scheduler, in one thread. At every start it checks that nothing runs twice
+/// (P1), and that nothing runs after its pause was acknowledged (P5).
 /// </summary>
 internal sealed class CrontabWorld : IDisposable
 {
@@ -51,7 +51,12 @@ internal sealed class CrontabWorld : IDisposable
 
     /// <summary>The due times that started, in seconds since <see cref="Origin"/>.</summary>
     public int[] GetStartedSeconds(JobId job) =>
-        [.. Starts.Select(start => start.Id.Execution).Where(id => id.Job == job).Select(id => (int)(id.Due - Origin).TotalSeconds)];
+        [
+            .. Starts
+                .Select(start => start.Id.Execution)
+                .Where(id => id.Job == job)
+                .Select(id => (int)(id.Due - Origin).TotalSeconds),
+        ];
 
     public Machine AddMachine(string name, params Line[] lines) => AddMachine(name, isOnline: true, lines);
 
@@ -67,13 +72,15 @@ internal sealed class CrontabWorld : IDisposable
 
     public void Run(double seconds)
     {
-        for (var until = Now.AddSeconds(seconds); Now < until;)
+        for (var until = Now.AddSeconds(seconds); Now < until; )
         {
             Now = Now.AddMilliseconds(250);
             Scheduler.Decide(Now);
             Scheduler.Persist(Now);
-            foreach (var machine in Machines) machine.Tick();
-            if (Health?.IsDue(Now) == true) Observe(Health);
+            foreach (var machine in Machines)
+                machine.Tick();
+            if (Health?.IsDue(Now) == true)
+                Observe(Health);
         }
     }
 
@@ -86,18 +93,26 @@ internal sealed class CrontabWorld : IDisposable
         }
 
         Scheduler.Tell(new RoutedCommand(command, new CallbackActorRef("client", reply =>
-        {
-            var isLatest = command is JobCommand.Pause { Until: null } && ReferenceEquals(lastCommands.GetValueOrDefault(command.Job), command);
-            if (isLatest && reply is JobReply.Accepted { Unreached.Count: 0 } && FindJob(command.Job) is { Deleted: false }) acknowledgedPauses.Add(command.Job);
-            answered?.Invoke((JobReply)reply);
-        })));
+                {
+                    var isLatest =
+                        command is JobCommand.Pause { Until: null }
+                        && ReferenceEquals(lastCommands.GetValueOrDefault(command.Job), command);
+                    if (
+                        isLatest
+                        && reply is JobReply.Accepted { Unreached.Count: 0 }
+                        && FindJob(command.Job) is { Deleted: false }
+                    )
+                        acknowledgedPauses.Add(command.Job);
+                    answered?.Invoke((JobReply)reply);
+                })));
     }
 
     public JobReply Ask(JobCommand command)
     {
         List<JobReply> replies = [];
         SendCommand(command, replies.Add);
-        for (var i = 0; i < 100 && replies.Count == 0; i++) Run(0.25);
+        for (var i = 0; i < 100 && replies.Count == 0; i++)
+            Run(0.25);
         return Assert.Single(replies);
     }
 
@@ -105,32 +120,61 @@ internal sealed class CrontabWorld : IDisposable
     /// <param name="restored">Whether the store is replaced by an empty one.</param>
     public void FailOver(bool written = false, bool restored = false)
     {
-        if (written && Scheduler.Decide(Now)) Scheduler.Persist(Now, conclude: false);
-        if (restored) journal.Clear();
+        if (written && Scheduler.Decide(Now))
+            Scheduler.Persist(Now, conclude: false);
+        if (restored)
+            journal.Clear();
         Scheduler = NewScheduler(Scheduler.Term + 1);
-        foreach (var machine in Machines) machine.Connect();
+        foreach (var machine in Machines)
+            machine.Connect();
         Scheduler.Tell(new NodesKnown([.. Members]));
     }
 
     public void RecordStart(AttemptId id, string command)
     {
-        var isFirstOrRetry = !lastStarts.TryGetValue(id.Execution, out var last) || (last.Command == "fail" && last.Number < id.Number);
+        var isFirstOrRetry =
+            !lastStarts.TryGetValue(id.Execution, out var last) || (last.Command == "fail" && last.Number < id.Number);
         Assert.True(isFirstOrRetry, $"{id} runs its due time a second time.");
-        Assert.False(id.Execution.Suffix.Length == 0 && acknowledgedPauses.Contains(id.Execution.Job), $"{id} starts although its job is paused.");
+        Assert.False(
+            id.Execution.Suffix.Length == 0 && acknowledgedPauses.Contains(id.Execution.Job),
+            $"{id} starts although its job is paused."
+        );
         lastStarts[id.Execution] = (id.Number, command);
         Starts.Add((id, command));
     }
 
     public void CheckRecovery() =>
-        Assert.Equal(SimulatedScheduler.Describe(Scheduler.Partition), SimulatedScheduler.Describe(NewScheduler(Scheduler.Term).Partition));
+        Assert.Equal(
+            SimulatedScheduler.Describe(Scheduler.Partition),
+            SimulatedScheduler.Describe(NewScheduler(Scheduler.Term).Partition)
+        );
 
     // Always include the scheduler's own node, because an empty list would mean that the nodes are unknown.
     private void Observe(HealthObserver health)
     {
-        var own = new NodeView("scheduler", "", [NodeRoles.Scheduler], Target.AnyOneNode.Tags, "up", null, null, null, null);
-        var up = Machines.Where(machine => machine is { IsUp: true, IsOnline: true }).ToDictionary(machine => machine.Name);
-        health.Evaluate(Scheduler.Partition, Events, [own, .. up.Values.Select(machine => machine.View)], node => up.GetValueOrDefault(node)?.Attempts, Now);
+        var own = new NodeView(
+            "scheduler",
+            "",
+            [NodeRoles.Scheduler],
+            Target.AnyOneNode.Tags,
+            "up",
+            null,
+            null,
+            null,
+            null
+        );
+        var up = Machines
+            .Where(machine => machine is { IsUp: true, IsOnline: true })
+            .ToDictionary(machine => machine.Name);
+        health.Evaluate(
+            Scheduler.Partition,
+            Events,
+            [own, .. up.Values.Select(machine => machine.View)],
+            node => up.GetValueOrDefault(node)?.Attempts,
+            Now
+        );
     }
 
-    private SimulatedScheduler NewScheduler(long term) => new(term, journal, [], pauses, new DependencyGraph(), Now, Formats);
+    private SimulatedScheduler NewScheduler(long term) =>
+        new(term, journal, [], pauses, new DependencyGraph(), Now, Formats);
 }

@@ -15,7 +15,11 @@ public sealed class DuplicateLinesSpec : IDisposable
     [Theory]
     [InlineData("s", 1, "which runs instead of this line")]
     [InlineData("a", 2, "and both run when the whole cluster starts")]
-    public void A_reboot_line_yields_to_its_imported_job_only_on_a_lone_scheduler_node(string node, int starts, string effect)
+    public void A_reboot_line_yields_to_its_imported_job_only_on_a_lone_scheduler_node(
+        string node,
+        int starts,
+        string effect
+    )
     {
         var vpn = new Line("vpn", "@reboot");
         var machine = world.AddMachine(node, vpn);
@@ -39,9 +43,14 @@ public sealed class DuplicateLinesSpec : IDisposable
     {
         var imported = Tick.ToWatchedLine("a").Job with { Name = JobId.Of("imported"), Crontab = null };
         var a = world.AddMachine("a", Tick);
-        if (machines > 1) world.AddMachine("b", Tick);
+        if (machines > 1)
+            world.AddMachine("b", Tick);
         world.Run(2);
-        world.Ask(new JobCommand.Put(source is null ? imported : imported with { Labels = imported.Labels.Add("crontab-source", source) }));
+        world.Ask(
+            new JobCommand.Put(
+                source is null ? imported : imported with { Labels = imported.Labels.Add("crontab-source", source) }
+            )
+        );
         world.Run(20);
         Assert.StartsWith("/etc/cron.d/app:1: duplicate of the job imported", Assert.Single(a.Problems));
 

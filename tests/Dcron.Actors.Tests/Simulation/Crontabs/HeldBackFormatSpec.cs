@@ -4,20 +4,24 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>An earlier release would treat a watched line as an ordinary job, so the storage format must be upgraded before a line is stored.</summary>
+/// <summary>
+/// An earlier release would treat a watched line as an ordinary job, so the storage format must be upgraded before a
+/// line is stored.
+/// </summary>
 public sealed class HeldBackFormatSpec : IFormatMark
 {
     private StoreFormat format = StoreFormat.V2;
 
     Task<StoreFormat> IFormatMark.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
 
-    Task IFormatMark.RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => Task.FromResult(this.format = format);
+    Task IFormatMark.RaiseFormatAsync(StoreFormat format, CancellationToken cancel) =>
+        Task.FromResult(this.format = format);
 
     [Fact]
     public async Task Per_node_lines_run_before_the_storage_upgrade_and_are_recorded_after_it()
     {
         var plain = new Line("plain", "*/10 * * * * *");
-var once = new Line("once", "*/10 * * * * *") { IsOnce = true };
+        var once = new Line("once", "*/10 * * * * *") { IsOnce = true };
         HashSet<string> roles = ["scheduler", "name:old"];
         var gate = new FormatGate(this, () => [roles], NullLogger.Instance, TimeProvider.System);
         using var world = new CrontabWorld { Formats = gate };

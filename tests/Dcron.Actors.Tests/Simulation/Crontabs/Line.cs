@@ -6,7 +6,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>A named crontab line. The command <c>fail</c> fails, <c>hang</c> runs until it is killed, and any other takes 700 ms.</summary>
+/// <summary>
+/// A named crontab line. The command <c>fail</c> fails, <c>hang</c> runs until it is killed, and any other takes 700
+/// ms.
+/// </summary>
 internal sealed record Line(string Name, string Schedule = "*/2 * * * * *", string Command = "work")
 {
     public bool IsOnce { get; init; }
@@ -22,14 +25,27 @@ internal sealed record Line(string Name, string Schedule = "*/2 * * * * *", stri
     public WatchedLine ToWatchedLine(string node)
     {
         var digest = $"{StableHash.Compute(ToString())}";
-        var source = new CrontabSource { File = "/etc/cron.d/app", Line = 1, Key = Name, Digest = digest, Nodes = [node], IsLocal = !IsOnce };
+        var source = new CrontabSource
+        {
+            File = "/etc/cron.d/app",
+            Line = 1,
+            Key = Name,
+            Digest = digest,
+            Nodes = [node],
+            IsLocal = !IsOnce,
+        };
         var id = WatchedNames.Create(Name, source, "root");
         var job = new JobDefinition
         {
             Name = id,
             Crontab = source,
             Schedule = ScheduleParser.Parse(Schedule, Zone, id).WithCronDaylightSaving(),
-            Work = new ShellWork { Command = Command, User = "root", Stdin = "password" },
+            Work = new ShellWork
+            {
+                Command = Command,
+                User = "root",
+                Stdin = "password",
+            },
             Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
             Retry = RetryPolicy.None with { Attempts = Attempts, Delay = TimeSpan.FromSeconds(3) },
             Overlap = Overlap,

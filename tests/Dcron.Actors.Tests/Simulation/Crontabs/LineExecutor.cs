@@ -8,7 +8,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>One of a machine's two executors, with its link. It uses the real ledger, and its commands survive a process restart.</summary>
+/// <summary>
+/// One of a machine's two executors, with its link. It uses the real ledger, and its commands survive a process
+/// restart.
+/// </summary>
 internal sealed class LineExecutor
 {
     private readonly Machine machine;
@@ -20,11 +23,16 @@ internal sealed class LineExecutor
     /// <param name="before">The executor of the previous process, or null after a boot.</param>
     public LineExecutor(Machine machine, long incarnation, LineExecutor? before)
     {
-        (this.machine, Node) = (machine, new NodeInfo(machine.Name, new Incarnation(incarnation), ImmutableSortedDictionary<string, string>.Empty));
-        if (before is null) return;
+        (this.machine, Node) = (
+            machine,
+            new NodeInfo(machine.Name, new Incarnation(incarnation), ImmutableSortedDictionary<string, string>.Empty)
+        );
+        if (before is null)
+            return;
         predecessors = before.predecessors.Add(before.Node.Incarnation);
-started = before.started;
-        foreach (var (attempt, result) in started.Values) ledger.Adopt(attempt, result.StartedAt!.Value, supervised: true);
+        started = before.started;
+        foreach (var (attempt, result) in started.Values)
+            ledger.Adopt(attempt, result.StartedAt!.Value, supervised: true);
     }
 
     public NodeInfo Node { get; }
@@ -41,10 +49,17 @@ started = before.started;
         var link = new CallbackActorRef("link", message =>
         {
             if (ReferenceEquals(partition, to))
-                foreach (var order in ((SendOrders)message).Orders) HandleOrder(order);
+                foreach (var order in ((SendOrders)message).Orders)
+                    HandleOrder(order);
         });
-        to(new NodeReady(Node, link, [.. ledger.Entries()], 0, 0, predecessors) { WatchesCrontabs = machine.WatchesCrontabs });
-        foreach (var report in ledger.GetUnacknowledged(DateTimeOffset.MaxValue)) Send(report);
+        to(
+            new NodeReady(Node, link, [.. ledger.Entries()], 0, 0, predecessors)
+            {
+                WatchesCrontabs = machine.WatchesCrontabs,
+            }
+        );
+        foreach (var report in ledger.GetUnacknowledged(DateTimeOffset.MaxValue))
+            Send(report);
     }
 
     public void Disconnect() => partition = null;
@@ -53,11 +68,20 @@ started = before.started;
     public void Tick()
     {
         var now = machine.Clock;
-        foreach (var (id, (_, result)) in started.Where(one => ledger.IsRunning(one.Key) && one.Value.Result.FinishedAt <= now)) Finish(id, result);
-        if (!IsConnected || machine.AreExecutorsFrozen) return;
-        if (ledger.Capacity.Limit != machine.MaxRunning) ledger.Capacity = new ExecutorCapacity(machine.MaxRunning, 0, SoleJobMayUseAll: true);
-        foreach (var end in ledger.DecideOverlaps(now)) TerminateAttempt(end.Attempt.Id, end.Outcome, end.Reason);
-        while (ledger.StartNextDue(now)?.Attempt is { } attempt) Start(attempt, now);
+        foreach (
+            var (id, (_, result)) in started.Where(one =>
+                ledger.IsRunning(one.Key) && one.Value.Result.FinishedAt <= now
+            )
+        )
+            Finish(id, result);
+        if (!IsConnected || machine.AreExecutorsFrozen)
+            return;
+        if (ledger.Capacity.Limit != machine.MaxRunning)
+            ledger.Capacity = new ExecutorCapacity(machine.MaxRunning, 0, SoleJobMayUseAll: true);
+        foreach (var end in ledger.DecideOverlaps(now))
+            TerminateAttempt(end.Attempt.Id, end.Outcome, end.Reason);
+        while (ledger.StartNextDue(now)?.Attempt is { } attempt)
+            Start(attempt, now);
     }
 
     private void Start(ArmedAttempt attempt, DateTimeOffset now)
@@ -77,7 +101,10 @@ started = before.started;
 
         var command = machine.CommandOverride ?? ((ShellWork)work).Command!;
         var end = command == "hang" ? now.AddYears(1) : now.AddMilliseconds(700);
-        started[attempt.Id] = (attempt, new AttemptResult(command == "fail" ? Outcome.Failed : Outcome.Succeeded, null, "", now, end));
+        started[attempt.Id] = (
+            attempt,
+            new AttemptResult(command == "fail" ? Outcome.Failed : Outcome.Succeeded, null, "", now, end)
+        );
         machine.World.RecordStart(attempt.Id, command);
         Send(new Report.Started(attempt.Id, now));
     }
@@ -86,20 +113,39 @@ started = before.started;
     {
         switch (order)
         {
-            case Order.Arm x when machine.DropsNextStart.Remove(x.Attempt.Id.Execution.Job): break;
-            case Order.Arm x: ledger.Arm(x.Attempt); break;
-            case Order.Disarm x: Send(ledger.Disarm(x.Attempt, x.Revocation)); break;
-            case Order.Kill x: TerminateAttempt(x.Attempt, Outcome.Cancelled, x.Reason); break;
-            case Order.CutOff x: TerminateAttempt(x.Attempt, Outcome.Lost, "cut off"); break;
-            case Order.Acknowledge x: if (ledger.RecordSchedulerAck(x.Attempt)) started.Remove(x.Attempt); break;
-            default: machine.Tell(order); break;
+            case Order.Arm x when machine.DropsNextStart.Remove(x.Attempt.Id.Execution.Job):
+                break;
+            case Order.Arm x:
+                ledger.Arm(x.Attempt);
+                break;
+            case Order.Disarm x:
+                Send(ledger.Disarm(x.Attempt, x.Revocation));
+                break;
+            case Order.Kill x:
+                TerminateAttempt(x.Attempt, Outcome.Cancelled, x.Reason);
+                break;
+            case Order.CutOff x:
+                TerminateAttempt(x.Attempt, Outcome.Lost, "cut off");
+                break;
+            case Order.Acknowledge x:
+                if (ledger.RecordSchedulerAck(x.Attempt))
+                    started.Remove(x.Attempt);
+                break;
+            default:
+                machine.Tell(order);
+                break;
         }
     }
 
     private void TerminateAttempt(AttemptId id, Outcome outcome, string reason)
     {
-        if (ledger.IsRunning(id)) started[id] = (started[id].Attempt, new AttemptResult(outcome, null, reason, ledger.GetStartTime(id), machine.Clock));
-        else if (ledger.FindArmed(id) is not null) Finish(id, new AttemptResult(outcome, null, reason, null, machine.Clock));
+        if (ledger.IsRunning(id))
+            started[id] = (
+                started[id].Attempt,
+                new AttemptResult(outcome, null, reason, ledger.GetStartTime(id), machine.Clock)
+            );
+        else if (ledger.FindArmed(id) is not null)
+            Finish(id, new AttemptResult(outcome, null, reason, null, machine.Clock));
     }
 
     private void Finish(AttemptId id, AttemptResult result)

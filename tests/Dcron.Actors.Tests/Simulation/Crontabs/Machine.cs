@@ -12,7 +12,9 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>A machine that watches a crontab, with the real local planner and sync protocol and an in-memory disk.</summary>
+/// <summary>
+/// A machine that watches a crontab, with the real local planner and sync protocol and an in-memory disk.
+/// </summary>
 internal sealed class Machine(string name, CrontabWorld world)
 {
     /// <summary>Small, so that a backlog needs several reports.</summary>
@@ -49,7 +51,10 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public bool IsDiskFull { get; set; }
 
-    /// <summary>The reason why the crontab is rejected, or null if it is valid. Takes effect with the next <see cref="WriteCrontab"/>.</summary>
+    /// <summary>
+    /// The reason why the crontab is rejected, or null if it is valid. Takes effect with the next
+    /// <see cref="WriteCrontab"/>.
+    /// </summary>
     public string? CrontabError { get; set; }
 
     /// <summary>A command that replaces the command of every line, or null for no override.</summary>
@@ -70,11 +75,14 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public NodeAttempts Attempts => new([], local!.Running + member!.Running, local.Queued + member.Queued, 0);
 
-    public NodeView View => new(name, "", [NodeRoles.Executor], Target.AnyOneNode.Tags, "up", 0, Attempts.Running, Attempts.Queued, null)
-    {
-        MaxRunning = MaxRunning,
-        Drain = world.Scheduler.Partition.Nodes.IsDrained(member!.Node.Incarnation) ? new Drain(name, "", "", world.Now) : null,
-    };
+    public NodeView View =>
+        new(name, "", [NodeRoles.Executor], Target.AnyOneNode.Tags, "up", 0, Attempts.Running, Attempts.Queued, null)
+        {
+            MaxRunning = MaxRunning,
+            Drain = world.Scheduler.Partition.Nodes.IsDrained(member!.Node.Incarnation)
+                ? new Drain(name, "", "", world.Now)
+                : null,
+        };
 
     public bool LosesNextAnswer { get; set; }
 
@@ -93,15 +101,22 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public void Start(bool cronHasRun = false)
     {
-        if (IsUp) return;
+        if (IsUp)
+            return;
         inbox.Clear();
         IsPlannerFrozen = false;
-AreExecutorsFrozen = false;
-        var planner = new LocalPlanner(SimulatedScheduler.Settings, SavedState?.ToProto().ToCore(), $"boot {boot}", Clock, new FailOnErrorLogger());
+        AreExecutorsFrozen = false;
+        var planner = new LocalPlanner(
+            SimulatedScheduler.Settings,
+            SavedState?.ToProto().ToCore(),
+            $"boot {boot}",
+            Clock,
+            new FailOnErrorLogger()
+        );
         process = (planner, new CrontabSync(name, world.NextNumber() << 20));
         ScanCrontab(isBoot: local is null, cronHasRun);
         local = new LineExecutor(this, world.NextNumber(), local);
-member = new LineExecutor(this, world.NextNumber(), member);
+        member = new LineExecutor(this, world.NextNumber(), member);
         local.Connect(Tell);
         Connect();
     }
@@ -116,16 +131,18 @@ member = new LineExecutor(this, world.NextNumber(), member);
     {
         Crash();
         local = null;
-member = null;
-boot = boot + 1;
+        member = null;
+        boot = boot + 1;
     }
 
     public void SetOnline(bool isOnline)
     {
-        if (IsOnline == isOnline) return;
+        if (IsOnline == isOnline)
+            return;
         IsOnline = isOnline;
         LeaveCluster();
-        if (!IsUp || !isOnline) return;
+        if (!IsUp || !isOnline)
+            return;
         member = new LineExecutor(this, world.NextNumber(), member);
         Connect();
     }
@@ -133,20 +150,29 @@ boot = boot + 1;
     /// <summary>Answers the hello of the active scheduler.</summary>
     public void Connect()
     {
-        if (!IsUp || !IsOnline) return;
+        if (!IsUp || !IsOnline)
+            return;
         member!.Connect(world.Scheduler.Tell);
-        session = new SchedulerSession(world.Scheduler.Term, member.Node.Incarnation, world.NextNumber(), ActorRefs.Nobody);
+        session = new SchedulerSession(
+            world.Scheduler.Term,
+            member.Node.Incarnation,
+            world.NextNumber(),
+            ActorRefs.Nobody
+        );
         world.Members.Add(member.Node.Incarnation);
     }
 
     public void Tick()
     {
-        if (process is not var (planner, sync)) return;
+        if (process is not var (planner, sync))
+            return;
         member!.Tick();
-        if (!WatchesCrontabs || IsPlannerFrozen) return;
+        if (!WatchesCrontabs || IsPlannerFrozen)
+            return;
         var round = planner.RunRound(inbox.FindAll(sync.FilterMessage), Clock);
         inbox.Clear();
-        if (!round.Results.IsEmpty && !LosesResults) outbox.Add(round.Results.ToProto().ToCore());
+        if (!round.Results.IsEmpty && !LosesResults)
+            outbox.Add(round.Results.ToProto().ToCore());
         if (round.HasChanged)
         {
             SavedState = IsDiskFull ? null : planner.State;
@@ -162,31 +188,48 @@ boot = boot + 1;
         Crontabs.Duplicates = planner.Duplicates;
         round.Round.Complete(ActorRefs.Nobody);
         local!.Tick();
-        if (session is not null && sync.IsDue(session, Clock)) SendReport(session, planner, sync);
+        if (session is not null && sync.IsDue(session, Clock))
+            SendReport(session, planner, sync);
     }
 
     private void SendReport(SchedulerSession current, LocalPlanner planner, CrontabSync sync)
     {
         recorded = Math.Max(recorded, (int)sync.RecordedThrough);
         var entries = outbox.Skip(recorded).Take(EntriesPerReport).ToList();
-        var head = new OutboxHead(LocalResults.Concat(entries), recorded + entries.Count, 0, recorded + entries.Count == outbox.Count);
-        var report = CrontabExchange.Sanitize(sync.CreateReport(current, planner, head, isSaved: SavedState is not null, Clock).ToProto().ToCore(), name);
+        var head = new OutboxHead(
+            LocalResults.Concat(entries),
+            recorded + entries.Count,
+            0,
+            recorded + entries.Count == outbox.Count
+        );
+        var report = CrontabExchange.Sanitize(
+            sync.CreateReport(current, planner, head, isSaved: SavedState is not null, Clock).ToProto().ToCore(),
+            name
+        );
         world.Scheduler.Tell(new CrontabsReported(member!.Node, report, 1, new CallbackActorRef("link", answer =>
-        {
-            var orders = ((CrontabsAnswered)answer).Orders;
-            if (session == current && !LosesNextAnswer) Tell((orders with { IsRecorded = !orders.IsRejected }).ToProto().ToCore());
-            LosesNextAnswer = false;
-        })));
+                {
+                    var orders = ((CrontabsAnswered)answer).Orders;
+                    if (session == current && !LosesNextAnswer)
+                        Tell((orders with { IsRecorded = !orders.IsRejected }).ToProto().ToCore());
+                    LosesNextAnswer = false;
+                })));
     }
 
     private void ScanCrontab(bool isBoot, bool cronHasRun)
     {
         var scan = new WatchedCrontabs([.. Lines.Select(line => line.ToWatchedLine(name))], [])
         {
-            RebootLines = [.. Lines.Where(line => isBoot && line.Schedule == "@reboot").Select(line => line.IdOn(name))],
+            RebootLines =
+            [
+                .. Lines.Where(line => isBoot && line.Schedule == "@reboot").Select(line => line.IdOn(name)),
+            ],
             CronHasRun = cronHasRun,
         };
-        if (CrontabError is { } cause) scan = WatchedCrontabs.None with { Inactive = [.. Lines.Select(line => new InactiveLine(line.IdOn(name), cause))] };
+        if (CrontabError is { } cause)
+            scan = WatchedCrontabs.None with
+            {
+                Inactive = [.. Lines.Select(line => new InactiveLine(line.IdOn(name), cause))],
+            };
         Crontabs.Publish(scan);
         Tell(scan);
     }
@@ -194,7 +237,8 @@ boot = boot + 1;
     private void LeaveCluster()
     {
         session = null;
-        if (member is not { IsConnected: true }) return;
+        if (member is not { IsConnected: true })
+            return;
         member.Disconnect();
         world.Members.Remove(member.Node.Incarnation);
         world.Scheduler.Tell(new NodeGone(member.Node.Incarnation, Instants.Later(Clock, world.Now)));

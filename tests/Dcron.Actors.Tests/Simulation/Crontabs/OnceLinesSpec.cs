@@ -15,7 +15,8 @@ public sealed class OnceLinesSpec : IDisposable
 
     public OnceLinesSpec()
     {
-        foreach (var name in new[] { "a", "b", "c" }) world.AddMachine(name, Old);
+        foreach (var name in new[] { "a", "b", "c" })
+            world.AddMachine(name, Old);
         world.AddMachine("without");
         world.Run(5);
     }
@@ -101,7 +102,9 @@ public sealed class OnceLinesSpec : IDisposable
         {
             machine.WriteCrontab(New);
             world.Run(2);
-            var reporting = world.Machines.Where(one => one.Problems.Any(text => text.Contains("another version is active", StringComparison.Ordinal)));
+            var reporting = world.Machines.Where(one =>
+                one.Problems.Any(text => text.Contains("another version is active", StringComparison.Ordinal))
+            );
             Assert.Equal(outvoted, string.Concat(reporting.Select(one => one.Name)));
         }
     }
@@ -119,12 +122,27 @@ public sealed class OnceLinesSpec : IDisposable
     public void A_node_can_declare_only_its_own_lines_and_only_crontab_fields()
     {
         var once = Old.ToWatchedLine("a").DeclaredJob;
-var plain = (Old with { IsOnce = false }).ToWatchedLine("b").DeclaredJob;
+        var plain = (Old with { IsOnce = false }).ToWatchedLine("b").DeclaredJob;
 
         Assert.Null(WatchedJobs.SanitizeDeclaration(plain, "a"));
-        Assert.Null(WatchedJobs.SanitizeDeclaration(plain with { Crontab = plain.Crontab! with { Nodes = ["a"] } }, "a"));
+        Assert.Null(
+            WatchedJobs.SanitizeDeclaration(plain with { Crontab = plain.Crontab! with { Nodes = ["a"] } }, "a")
+        );
         Assert.Null(WatchedJobs.SanitizeDeclaration(once with { Name = JobId.Of("payroll") }, "a"));
-        Assert.Null(WatchedJobs.SanitizeDeclaration(once with { Work = (ShellWork)once.Work with { User = "eve" } }, "a"));
-        Assert.Equal(once, WatchedJobs.SanitizeDeclaration(once with { Priority = 100, OnLost = OnLost.Rerun, Target = once.Target with { Nodes = null } }, "a"));
+        Assert.Null(
+            WatchedJobs.SanitizeDeclaration(once with { Work = (ShellWork)once.Work with { User = "eve" } }, "a")
+        );
+        Assert.Equal(
+            once,
+            WatchedJobs.SanitizeDeclaration(
+                once with
+                {
+                    Priority = 100,
+                    OnLost = OnLost.Rerun,
+                    Target = once.Target with { Nodes = null },
+                },
+                "a"
+            )
+        );
     }
 }

@@ -34,14 +34,17 @@ public sealed class PlainLinesSpec : IDisposable
         world.Scheduler.Tell(new ClusterStarted());
         world.Run(2);
         Assert.Equal([0], world.GetStartedSeconds(vpn.IdOn("a")));
-        Assert.Equal((1, 0), (world.FindJob(vpn.IdOn("a"))!.Counters.Succeeded, world.FindJob(vpn.IdOn("a"))!.Open.Length));
+        Assert.Equal(
+            (1, 0),
+            (world.FindJob(vpn.IdOn("a"))!.Counters.Succeeded, world.FindJob(vpn.IdOn("a"))!.Open.Length)
+        );
     }
 
     [Fact]
     public void Even_a_renamed_line_repeats_nothing_when_a_reboot_sets_the_clock_back()
     {
         var a = world.AddMachine("a", Tick);
-var renamed = Tick with { Name = "renamed" };
+        var renamed = Tick with { Name = "renamed" };
         world.Run(30);
         a.LosePower();
         a.ClockError = TimeSpan.FromSeconds(-25);
@@ -59,13 +62,20 @@ var renamed = Tick with { Name = "renamed" };
     [InlineData("reboot", 10, new int[0])]
     [InlineData("cron", 10, new int[0])]
     [InlineData("no state", 10, new int[0])]
-    public void Only_a_process_restart_catches_up_due_times_under_a_minute_old(string outage, int seconds, int[] expected)
+    public void Only_a_process_restart_catches_up_due_times_under_a_minute_old(
+        string outage,
+        int seconds,
+        int[] expected
+    )
     {
         var a = world.AddMachine("a", Tick);
         world.Run(5);
-        if (outage == "reboot") a.LosePower();
-        else a.Crash();
-        if (outage == "no state") a.SavedState = null;
+        if (outage == "reboot")
+            a.LosePower();
+        else
+            a.Crash();
+        if (outage == "no state")
+            a.SavedState = null;
         world.Run(seconds);
         a.Start(cronHasRun: outage == "cron");
         world.Run(3);
@@ -77,7 +87,11 @@ var renamed = Tick with { Name = "renamed" };
     [InlineData("20,40 10 * * *", 50, new[] { 2400 })]
     [InlineData("20,40 * * * *", 50, new int[0])]
     [InlineData("20,40 10 * * *", 190, new int[0])]
-    public void A_clock_jump_of_up_to_three_hours_runs_a_fixed_time_line_once(string schedule, int minutes, int[] expected)
+    public void A_clock_jump_of_up_to_three_hours_runs_a_fixed_time_line_once(
+        string schedule,
+        int minutes,
+        int[] expected
+    )
     {
         world.AddMachine("a", Tick with { Schedule = schedule });
         world.Run(2);
@@ -129,7 +143,12 @@ var renamed = Tick with { Name = "renamed" };
         b.SetOnline(false);
         List<object> answers = [];
 
-        world.Scheduler.Tell(new ApplyPauses(PauseRules.None.With(new PauseRule(null, "", "", world.Now, null)), new CallbackActorRef("pauses", answers.Add)));
+        world.Scheduler.Tell(
+            new ApplyPauses(
+                PauseRules.None.With(new PauseRule(null, "", "", world.Now, null)),
+                new CallbackActorRef("pauses", answers.Add)
+            )
+        );
         world.Run(12);
 
         Assert.Equal(["b"], Assert.IsType<PausesApplied>(Assert.Single(answers)).Unreached);
@@ -164,7 +183,10 @@ var renamed = Tick with { Name = "renamed" };
         world.Run(3);
 
         Assert.Equal(run, Assert.Single(world.Starts).Id.Execution);
-        Assert.Equal((run, Outcome.Cancelled), (world.FindJob(Id)!.Last[0].Execution, world.FindJob(Id)!.Last[0].Outcome));
+        Assert.Equal(
+            (run, Outcome.Cancelled),
+            (world.FindJob(Id)!.Last[0].Execution, world.FindJob(Id)!.Last[0].Outcome)
+        );
     }
 
     [Fact]
@@ -195,7 +217,9 @@ var renamed = Tick with { Name = "renamed" };
             new JobCommand.Backfill(Id, "b1", 1, world.Now, world.Now, [CrontabWorld.Origin], 1),
         ];
 
-        Assert.All(commands, command => Assert.Contains("/etc/cron.d/app:1 on a", Assert.IsType<JobReply.Refused>(world.Ask(command)).Reason));
+        Assert.All(commands, command =>
+            Assert.Contains("/etc/cron.d/app:1 on a", Assert.IsType<JobReply.Refused>(world.Ask(command)).Reason)
+        );
         Assert.IsType<JobReply.Refused>(world.Ask(new JobCommand.Put(Tick.ToWatchedLine("b").Job)));
     }
 
@@ -249,7 +273,9 @@ var renamed = Tick with { Name = "renamed" };
     [Fact]
     public void A_line_cannot_replace_an_ordinary_job_with_the_same_name()
     {
-        world.Ask(new JobCommand.Put((Tick with { Schedule = "@daily" }).ToWatchedLine("a").Job with { Crontab = null }));
+        world.Ask(
+            new JobCommand.Put((Tick with { Schedule = "@daily" }).ToWatchedLine("a").Job with { Crontab = null })
+        );
         var a = world.AddMachine("a", Tick);
         world.Run(12);
 

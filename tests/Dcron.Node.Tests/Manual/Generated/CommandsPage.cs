@@ -18,9 +18,24 @@ internal static class CommandsPage
 
     public static string Render()
     {
-        var terminal = new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System);
+        var terminal = new Terminal(
+            () => Stream.Null,
+            TextWriter.Null,
+            TextWriter.Null,
+            false,
+            false,
+            _ => null,
+            TimeProvider.System
+        );
         var dcrond = new NodeSyntax(new Dictionary<string, string>(), TimeProvider.System).Root;
-        return string.Join('\n', [Introduction, .. RenderSections(global::Dcron.Cli.CommandLine.Build(terminal), "dcron"), .. RenderSections(dcrond, "dcrond")]);
+        return string.Join(
+            '\n',
+            [
+                Introduction,
+                .. RenderSections(global::Dcron.Cli.CommandLine.Build(terminal), "dcron"),
+                .. RenderSections(dcrond, "dcrond"),
+            ]
+        );
     }
 
     private static List<string> RenderSections(Command command, string path)
@@ -28,29 +43,57 @@ internal static class CommandsPage
         List<string> lines = [$"{(command is RootCommand ? "##" : "###")} {path}", ""];
         // Indented lines are aligned columns, which only a fence preserves.
         var isFormatted = command.Description?.Contains("\n  ", StringComparison.Ordinal) == true;
-        lines.AddRange(isFormatted ? ["```text", command.Description!, "```", ""] : [Markdown.Text(command.Description), ""]);
-        if (command.Aliases.Count > 0) lines.AddRange([$"Alias: {string.Join(", ", command.Aliases.Order(StringComparer.Ordinal).Select(Markdown.Code))}", ""]);
-        if (command is Verb verb) lines.AddRange(["```sh", verb.Example, "```", ""]);
-        lines.AddRange(Markdown.Table(
-            ["Argument or option", "Description"],
-            [.. command.Arguments.Where(argument => !argument.Hidden).Select(RenderRow), .. command.Options.Where(option => !option.Hidden).Select(RenderRow)]));
-        lines.AddRange(command.Subcommands.Where(inner => !inner.Hidden).SelectMany(inner => RenderSections(inner, $"{path} {inner.Name}")));
+        lines.AddRange(
+            isFormatted ? ["```text", command.Description!, "```", ""] : [Markdown.Text(command.Description), ""]
+        );
+        if (command.Aliases.Count > 0)
+            lines.AddRange([
+                $"Alias: {string.Join(", ", command.Aliases.Order(StringComparer.Ordinal).Select(Markdown.Code))}",
+                "",
+            ]);
+        if (command is Verb verb)
+            lines.AddRange(["```sh", verb.Example, "```", ""]);
+        lines.AddRange(
+            Markdown.Table(
+                ["Argument or option", "Description"],
+                [
+                    .. command.Arguments.Where(argument => !argument.Hidden).Select(RenderRow),
+                    .. command.Options.Where(option => !option.Hidden).Select(RenderRow),
+                ]
+            )
+        );
+        lines.AddRange(
+            command
+                .Subcommands.Where(inner => !inner.Hidden)
+                .SelectMany(inner => RenderSections(inner, $"{path} {inner.Name}"))
+        );
         return lines;
     }
 
     private static string RenderRow(Argument argument)
     {
         var name = argument.Arity.MaximumNumberOfValues > 1 ? argument.Name + "..." : argument.Name;
-        return Markdown.Row(Markdown.Code(argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name), Markdown.Text(argument.Description));
+        return Markdown.Row(
+            Markdown.Code(argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name),
+            Markdown.Text(argument.Description)
+        );
     }
 
     private static string RenderRow(Option option)
     {
-        var names = string.Join(", ", option.Aliases.Where(alias => alias.StartsWith('-')).Order(StringComparer.Ordinal).Append(option.Name));
+        var names = string.Join(
+            ", ",
+            option.Aliases.Where(alias => alias.StartsWith('-')).Order(StringComparer.Ordinal).Append(option.Name)
+        );
         var isSwitch = option.Arity.MaximumNumberOfValues == 0 || option is Option<bool> or Option<bool?>;
         var value = isSwitch ? "" : " " + (option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant());
-        var defaultValue = !isSwitch && option.HasDefaultValue && option.GetDefaultValue() is (string or ValueType) and var given ? $"{given}" : "";
-        var notes = (option.Required ? " (required)" : "") + (defaultValue.Length > 0 ? $" (default: {Markdown.Code(defaultValue)})" : "");
+        var defaultValue =
+            !isSwitch && option.HasDefaultValue && option.GetDefaultValue() is (string or ValueType) and var given
+                ? $"{given}"
+                : "";
+        var notes =
+            (option.Required ? " (required)" : "")
+            + (defaultValue.Length > 0 ? $" (default: {Markdown.Code(defaultValue)})" : "");
         return Markdown.Row(Markdown.Code(names + value), Markdown.Text(option.Description) + notes);
     }
 }

@@ -28,7 +28,10 @@ public sealed class GeneratedPagesSpec
     {
         var listed = SettingsPage.Entries().Where(entry => !entry.IsSection).ToList();
 
-        Assert.Equal(ConfigLayers.LoadReferences().Select(setting => setting.Path).Order(), listed.Select(entry => entry.Path).Order());
+        Assert.Equal(
+            ConfigLayers.LoadReferences().Select(setting => setting.Path).Order(),
+            listed.Select(entry => entry.Path).Order()
+        );
         Assert.Empty(listed.Where(entry => entry.Description.Length == 0).Select(entry => entry.Path));
     }
 
@@ -36,8 +39,12 @@ public sealed class GeneratedPagesSpec
     {
         var path = Path.Combine(Repository.Root, "docs", "reference", name);
         var text = generated.ReplaceLineEndings("\n").TrimEnd() + "\n";
-        if (Environment.GetEnvironmentVariable("DCRON_GOLDEN") == "write") File.WriteAllText(path, text);
+        if (Environment.GetEnvironmentVariable("DCRON_GOLDEN") == "write")
+            File.WriteAllText(path, text);
 
-        Assert.True(File.ReadAllText(path).ReplaceLineEndings("\n") == text, $"docs/reference/{name} is outdated. Run: DCRON_GOLDEN=write ./build.sh test");
+        Assert.True(
+            File.ReadAllText(path).ReplaceLineEndings("\n") == text,
+            $"docs/reference/{name} is outdated. Run: DCRON_GOLDEN=write ./build.sh test"
+        );
     }
 }

@@ -8,7 +8,8 @@ internal static class Markdown
     public static string Text(string? plain)
     {
         var text = new StringBuilder();
-        foreach (var c in (plain ?? "").ReplaceLineEndings(" ")) text.Append(c is '\\' or '*' or '<' or '|' or '`' ? $"\\{c}" : $"{c}");
+        foreach (var c in (plain ?? "").ReplaceLineEndings(" "))
+            text.Append(c is '\\' or '*' or '<' or '|' or '`' ? $"\\{c}" : $"{c}");
         return text.ToString();
     }
 

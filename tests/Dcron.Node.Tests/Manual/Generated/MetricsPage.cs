@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
-/// <summary>Renders docs/reference/metrics.md from the calls that create instruments. It reads the source because no single process has every instrument: they depend on the node's roles, store and certificate.</summary>
+/// <summary>
+/// Renders docs/reference/metrics.md from the calls that create instruments. It reads the source because no single
+/// process has every instrument: they depend on the node's roles, store and certificate.
+/// </summary>
 internal static partial class MetricsPage
 {
     private const string Introduction = """
@@ -32,27 +35,46 @@ internal static partial class MetricsPage
         var calls = (
             from file in Page.Files("src", "*.cs")
             from Match call in Instrument().Matches(Page.Load(file).Text)
-            select (File: Path.GetFileName(file), Call: call)).ToLookup(found => found.File, found => found.Call);
+            select (File: Path.GetFileName(file), Call: call)
+        ).ToLookup(found => found.File, found => found.Call);
         Assert.Equal(calls.Select(file => file.Key).Order(), Reporters.SelectMany(reporter => reporter.Files).Order());
 
         List<string> lines = [Introduction];
         foreach (var (heading, files) in Reporters)
-            lines.AddRange([$"## {heading}", "", .. Markdown.Table(["Metric", "Type", "Description"], [.. files.SelectMany(file => calls[file]).Select(RenderRow)])]);
+            lines.AddRange([
+                $"## {heading}",
+                "",
+                .. Markdown.Table(
+                    ["Metric", "Type", "Description"],
+                    [.. files.SelectMany(file => calls[file]).Select(RenderRow)]
+                ),
+            ]);
         return string.Join('\n', lines);
     }
 
     private static string RenderRow(Match call)
     {
         Assert.True(call.Groups["description"].Success, $"Cannot read the name, unit and description of {call.Value}.");
-        var type = call.Groups["kind"].Value switch { "Counter" => "counter", "Histogram" => "histogram", _ => "gauge" };
-        var unit = call.Groups["unit"].Value switch { "s" => "_seconds", "By" => "_bytes", _ => "" };
+        var type = call.Groups["kind"].Value switch
+        {
+            "Counter" => "counter",
+            "Histogram" => "histogram",
+            _ => "gauge",
+        };
+        var unit = call.Groups["unit"].Value switch
+        {
+            "s" => "_seconds",
+            "By" => "_bytes",
+            _ => "",
+        };
         var name = call.Groups["name"].Value.Replace('.', '_') + unit + (type == "counter" ? "_total" : "");
         return Markdown.Row(Markdown.Code(name), type, Markdown.Text(call.Groups["description"].Value));
     }
 
     // The second half is optional so that a call of another shape fails the test instead of being left out.
-    private const string InstrumentPattern = @"\.Create(Observable)?(?<kind>Counter|UpDownCounter|Histogram|Gauge)(<\w+>)?\(" +
-        @"(\s*""(?<name>[\w.]+)"",[^;]*?(unit: null|""(?<unit>s|By|\{\w+\})""),\s*""(?<description>[^""]+)""[,)])?";
+    private const string InstrumentPattern =
+        @"\.Create(Observable)?(?<kind>Counter|UpDownCounter|Histogram|Gauge)(<\w+>)?\("
+        + @"(\s*""(?<name>[\w.]+)"",[^;]*?(unit: null|""(?<unit>s|By|\{\w+\})""),\s*""(?<description>[^""]+)""[,)])?";
 
     [GeneratedRegex(InstrumentPattern, RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Instrument();

@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
-/// <summary>docs/reference/settings.md, from the comments in the reference.conf files. A comment describes the keys up to the next empty line.</summary>
+/// <summary>
+/// docs/reference/settings.md, from the comments in the reference.conf files. A comment describes the keys up to the
+/// next empty line.
+/// </summary>
 internal static partial class SettingsPage
 {
     private const string Introduction = """
@@ -31,25 +34,44 @@ internal static partial class SettingsPage
     public static string Render()
     {
         List<string> lines = [Introduction];
-        foreach (var group in Entries().Where(entry => entry.Path != "dcron").GroupBy(entry => entry.Group).OrderBy(g => g.Key, StringComparer.Ordinal))
+        foreach (
+            var group in Entries()
+                .Where(entry => entry.Path != "dcron")
+                .GroupBy(entry => entry.Group)
+                .OrderBy(g => g.Key, StringComparer.Ordinal)
+        )
         {
             lines.AddRange([$"## {group.Key}", ""]);
-            var described = group.Where(entry => entry.Description.Length > 0).ToLookup(entry => entry.IsSection && entry.Path == group.Key);
+            var described = group
+                .Where(entry => entry.Description.Length > 0)
+                .ToLookup(entry => entry.IsSection && entry.Path == group.Key);
             lines.AddRange(described[true].SelectMany(section => new[] { Describe(section), "" }));
-            lines.AddRange(Markdown.Table(["Setting", "Default", "Description"], [.. described[false].GroupBy(GetRowKey).Select(RenderRow)]));
+            lines.AddRange(
+                Markdown.Table(
+                    ["Setting", "Default", "Description"],
+                    [.. described[false].GroupBy(GetRowKey).Select(RenderRow)]
+                )
+            );
         }
 
         return string.Join('\n', lines);
     }
 
-    private static (string Section, string Description) GetRowKey(Entry entry) => (entry.Path[..entry.Path.LastIndexOf('.')], entry.Description);
+    private static (string Section, string Description) GetRowKey(Entry entry) =>
+        (entry.Path[..entry.Path.LastIndexOf('.')], entry.Description);
 
-    private static string RenderRow(IEnumerable<Entry> entries) => Markdown.Row(
-        string.Join("<br>", entries.Select(entry => entry.IsSection ? $"**{entry.Path}**" : Markdown.Code(entry.Path))),
-        string.Join("<br>", entries.Select(entry => entry.Default is { } value ? Markdown.Code(value) : "")),
-        Describe(entries.First()));
+    private static string RenderRow(IEnumerable<Entry> entries) =>
+        Markdown.Row(
+            string.Join(
+                "<br>",
+                entries.Select(entry => entry.IsSection ? $"**{entry.Path}**" : Markdown.Code(entry.Path))
+            ),
+            string.Join("<br>", entries.Select(entry => entry.Default is { } value ? Markdown.Code(value) : "")),
+            Describe(entries.First())
+        );
 
-    private static string Describe(Entry entry) => ManualPage().Replace(Markdown.Text(entry.Description), "[${page}](../${page})");
+    private static string Describe(Entry entry) =>
+        ManualPage().Replace(Markdown.Text(entry.Description), "[${page}](../${page})");
 
     private static IEnumerable<Entry> Read(string hocon)
     {
@@ -63,7 +85,8 @@ internal static partial class SettingsPage
             }
             else if (line is "" or "}")
             {
-                if (line == "}") sections.Pop();
+                if (line == "}")
+                    sections.Pop();
                 comment = "";
             }
             else if (line.EndsWith('{'))
@@ -82,14 +105,21 @@ internal static partial class SettingsPage
 
     private static IEnumerable<(string Key, string Value)> ParseAssignments(string line)
     {
-        if (InlineSection().Match(line) is not { Success: true } section) return [(line.Split(" = ")[0], line.Split(" = ", 2)[1])];
+        if (InlineSection().Match(line) is not { Success: true } section)
+            return [(line.Split(" = ")[0], line.Split(" = ", 2)[1])];
 
         var name = section.Groups["name"].Value;
-var body = section.Groups["body"].Value.Trim();
-        return body.Length == 0 ? [(name, "{}")] : body.Split(", ").SelectMany(ParseAssignments).Select(inner => ($"{name}.{inner.Key}", inner.Value));
+        var body = section.Groups["body"].Value.Trim();
+        return body.Length == 0
+            ? [(name, "{}")]
+            : body.Split(", ").SelectMany(ParseAssignments).Select(inner => ($"{name}.{inner.Key}", inner.Value));
     }
 
-    [GeneratedRegex(@"^(?<name>[\w.-]+) \{(?<body>.*)\}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        @"^(?<name>[\w.-]+) \{(?<body>.*)\}$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex InlineSection();
 
     [GeneratedRegex(@"docs/(?<page>[\w/-]+\.md)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]

@@ -9,7 +9,9 @@ public sealed partial class DebSpec
     {
         await AssertJobAndDaemonSurviveAsync(machine, "dpkg --configure -a", NodePidCommand);
 
-        await machine.RunScriptAsync($"dpkg --verify dcron; test /proc/$({NodePidCommand})/exe -ef /usr/lib/dcron/unpacked/dcrond");
+        await machine.RunScriptAsync(
+            $"dpkg --verify dcron; test /proc/$({NodePidCommand})/exe -ef /usr/lib/dcron/unpacked/dcrond"
+        );
         // The daemon's shim still runs the previous version.
         Assert.Equal("2", await machine.RunScriptAsync(CountVersionsCommand));
         await machine.RunFailingScriptAsync("readlink /proc/[0-9]*/exe | grep deleted");
@@ -65,10 +67,14 @@ public sealed partial class DebSpec
         Assert.Equal("1", await machine.RunScriptAsync(CountVersionsCommand));
     }
 
-    /// <summary>The running node is an older release, which SIGUSR2 and SIGHUP would kill. Its unit is given the signal handling of the packaged unit.</summary>
+    /// <summary>
+    /// The running node is an older release, which SIGUSR2 and SIGHUP would kill. Its unit is given the signal handling
+    /// of the packaged unit.
+    /// </summary>
     private static async Task AssertUnitDoesNotKillOlderReleaseAsync(Sandbox machine, string restart)
     {
-        var node = await machine.RunScriptAsync($"""
+        var node = await machine.RunScriptAsync(
+            $"""
             mkdir /etc/systemd/system/dcrond.service.d
             (
               echo '[Service]'
@@ -77,7 +83,8 @@ public sealed partial class DebSpec
             ) >/etc/systemd/system/dcrond.service.d/signals.conf
             systemctl daemon-reload
             {NodePidCommand}
-            """);
+            """
+        );
 
         Assert.Matches("Job for dcrond.service failed", await machine.RunFailingScriptAsync("systemctl reload dcrond"));
         Assert.Equal(node, await machine.RunScriptAsync(NodePidCommand));
@@ -87,14 +94,19 @@ public sealed partial class DebSpec
 
     // Like an older release, sleep has no SIGUSR2 handler. The start that follows fails, because no node is set up.
     private static async Task AssertInitScriptDoesNotKillOlderReleaseAsync(Sandbox machine) =>
-        Assert.Matches("(?s)too old to reload.*ended by TERM$", await machine.RunScriptAsync("""
-            cp /bin/sleep /usr/lib/dcron/dcrond
-            /usr/lib/dcron/dcrond 600 &
-            echo $! >/run/dcrond.pid
-            until grep -qx dcrond /proc/$!/comm; do sleep 0.1; done
-            service dcrond reload || service dcrond restart || rm /usr/lib/dcron/dcrond
-            wait $! || echo "ended by $(kill -l $?)"
-            """));
+        Assert.Matches(
+            "(?s)too old to reload.*ended by TERM$",
+            await machine.RunScriptAsync(
+                """
+                cp /bin/sleep /usr/lib/dcron/dcrond
+                /usr/lib/dcron/dcrond 600 &
+                echo $! >/run/dcrond.pid
+                until grep -qx dcrond /proc/$!/comm; do sleep 0.1; done
+                service dcrond reload || service dcrond restart || rm /usr/lib/dcron/dcrond
+                wait $! || echo "ended by $(kill -l $?)"
+                """
+            )
+        );
 
     private static async Task<string> StartJobAsync(Sandbox machine, string job) =>
         (await machine.RunScriptAsync($"dcron job run {job} -o json")).Split("\"executionId\"")[1].Split('"')[1];

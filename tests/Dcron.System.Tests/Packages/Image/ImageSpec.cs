@@ -11,13 +11,25 @@ public sealed class ImageSpec
     {
         Sandbox.SkipUnlessPossible();
         using var layout = new Scratch(inMemory: true);
-        await new Command("tar", "-xf", await BuiltPackages.FindPackageAsync("dcron-*.oci.tar"), "-C", layout.Folder).OutputAsync();
+        await new Command(
+            "tar",
+            "-xf",
+            await BuiltPackages.FindPackageAsync("dcron-*.oci.tar"),
+            "-C",
+            layout.Folder
+        ).OutputAsync();
         var image = Read("manifest.json")[0]!;
         var config = Read((string)image["Config"]!)["config"]!;
         string[] health = [.. config["Healthcheck"]!["Test"]!.AsArray().GetValues<string>().Skip(1)];
         using var unpacked = new Scratch();
         var bundle = unpacked.PathOf("bundle");
-        await new Command("umoci", "unpack", "--image", $"{layout.Folder}:{image["RepoTags"]![0]}", bundle).OutputAsync();
+        await new Command(
+            "umoci",
+            "unpack",
+            "--image",
+            $"{layout.Folder}:{image["RepoTags"]![0]}",
+            bundle
+        ).OutputAsync();
         // A container engine provides this file.
         await File.WriteAllTextAsync(Path.Combine(bundle, "rootfs/etc/hosts"), "127.0.0.1 localhost\n");
 
@@ -36,19 +48,28 @@ public sealed class ImageSpec
         await node.WaitForOutputAsync("is not ready until its crontab has a valid line");
         Assert.Equal(1, (await container.Exec(health).RunAsync()).ExitCode);
 
-        await File.WriteAllTextAsync(crontab, """
+        await File.WriteAllTextAsync(
+            crontab,
+            """
             # dcron: overlap=skip
             @every 1s echo "user $(id -u) under $(cat /proc/1/comm)"; touch /usr/file; until [ -e /tmp/go ]; do sleep 0.2; done; echo drained
 
-            """);
+            """
+        );
         await node.WaitForOutputAsync("user 10001 under dcrond");
         await node.WaitForOutputAsync("Read-only file system");
         await node.WaitForOutputAsync("dcron is ready");
-        await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended => ended.ExitCode == 0);
+        await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended =>
+            ended.ExitCode == 0
+        );
 
         // Process 1 inherits the orphan. A zombie would keep its entry in /proc.
         var orphan = (await container.Exec("sh", "-c", "sleep 0.3 >/dev/null 2>&1 & echo $!").OutputAsync()).Trim();
-        await Until.SeenAsync("the orphan to be reaped", container.Exec("test", "-e", $"/proc/{orphan}").RunAsync, ended => ended.ExitCode == 1);
+        await Until.SeenAsync(
+            "the orphan to be reaped",
+            container.Exec("test", "-e", $"/proc/{orphan}").RunAsync,
+            ended => ended.ExitCode == 1
+        );
 
         await container.SignalAsync(stopSignal);
         await node.WaitForOutputAsync("is still running (/app/crontab:2)");
@@ -61,20 +82,32 @@ public sealed class ImageSpec
     private static async Task RunSecuredNodeAsync(string bundle, string[] health)
     {
         await using var container = new Container(bundle, user: 54321);
-        var manual = Manual.ReadCodeBlocks("docs/start/installation.md", "sh").Single(block => block.StartsWith("docker load", StringComparison.Ordinal));
-        var init = await (await container.StartAsync(["init", .. manual.Split(" init ")[1].Split('\n')[0].Split(' ')])).WaitForExitAsync();
+        var manual = Manual
+            .ReadCodeBlocks("docs/start/installation.md", "sh")
+            .Single(block => block.StartsWith("docker load", StringComparison.Ordinal));
+        var init = await (
+            await container.StartAsync(["init", .. manual.Split(" init ")[1].Split('\n')[0].Split(' ')])
+        ).WaitForExitAsync();
         Assert.True(init.ExitCode == 0, init.CombinedOutput);
         await (await container.StartAsync()).WaitForOutputAsync("dcron is ready");
-        await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended => ended.ExitCode == 0);
+        await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended =>
+            ended.ExitCode == 0
+        );
 
-        var output = await container.Exec("bash", "-ec", """
-            dcron crontab import - <<'END'
-            CRON_TZ=Asia/Tokyo
-            # dcron: name=look
-            0 4 29 2 * id -u; TZ=Asia/Tokyo date -d @0 | awk '{ print $4, $5 }'; openssl verify /usr/share/ca-certificates/mozilla/ISRG_Root_X1.crt
-            END
-            dcron job run look --follow
-            """).OutputAsync();
+        var output = await container
+            .Exec(
+                "bash",
+                "-ec",
+                """
+                dcron crontab import - <<'END'
+                CRON_TZ=Asia/Tokyo
+                # dcron: name=look
+                0 4 29 2 * id -u; TZ=Asia/Tokyo date -d @0 | awk '{ print $4, $5 }'; openssl verify /usr/share/ca-certificates/mozilla/ISRG_Root_X1.crt
+                END
+                dcron job run look --follow
+                """
+            )
+            .OutputAsync();
         Assert.Matches("54321\n09:00:00 JST\n.*: OK", output);
     }
 }

@@ -28,14 +28,18 @@ public sealed partial class PluginSpec
     {
         await using var package = await ZipFile.OpenReadAsync(await BuiltPackages.FindPackageAsync($"{Name}.*.nupkg"));
         await using var nuspec = await package.GetEntry($"{Name}.nuspec")!.OpenAsync();
-        var fields = (await XDocument.LoadAsync(nuspec, LoadOptions.None, CancellationToken.None)).Descendants().ToLookup(e => e.Name.LocalName, e => e.Value);
+        var fields = (await XDocument.LoadAsync(nuspec, LoadOptions.None, CancellationToken.None))
+            .Descendants()
+            .ToLookup(e => e.Name.LocalName, e => e.Value);
 
         Assert.NotNull(package.GetEntry("README.md"));
         Assert.Equal(("README.md", "Apache-2.0"), (fields["readme"].Single(), fields["license"].Single()));
         Assert.All((string[])["description", "authors", "tags"], name => Assert.NotEqual("", fields[name].Single()));
     }
 
-    /// <summary>Targets .NET 8, because no other test runs that build of the library. It rolls forward to the installed runtime.</summary>
+    /// <summary>
+    /// Targets .NET 8, because no other test runs that build of the library. It rolls forward to the installed runtime.
+    /// </summary>
     [Fact]
     public async Task The_readme_examples_work_in_a_new_project()
     {
@@ -43,58 +47,97 @@ public sealed partial class PluginSpec
         var package = await BuiltPackages.FindPackageAsync($"{Name}.*.nupkg");
         await ZipFile.ExtractToDirectoryAsync(package, scratch.PathOf("package"));
         var open = NextUrl();
-var guarded = NextUrl();
+        var guarded = NextUrl();
         await using var etcd = StartEtcd(open, scratch.PathOf("open"));
         await using var withUsers = StartEtcd(guarded, scratch.PathOf("guarded"));
 
-        var around = (await File.ReadAllTextAsync(Repository.PathOf("tests/Dcron.System.Tests/Packages/NuGet/Consumer.cs.txt"))).Split("SNIPPET");
-        var snippets = Manual.ReadCodeBlocks(scratch.PathOf("package/README.md"), "csharp")
-            .Select(text => Endpoints().Replace(text, $"[\"{(text.Contains("Credentials", StringComparison.Ordinal) ? guarded : open)}\"]")).ToList();
+        var around = (
+            await File.ReadAllTextAsync(Repository.PathOf("tests/Dcron.System.Tests/Packages/NuGet/Consumer.cs.txt"))
+        ).Split("SNIPPET");
+        var snippets = Manual
+            .ReadCodeBlocks(scratch.PathOf("package/README.md"), "csharp")
+            .Select(text =>
+                Endpoints()
+                    .Replace(text, $"[\"{(text.Contains("Credentials", StringComparison.Ordinal) ? guarded : open)}\"]")
+            )
+            .ToList();
         Assert.Equal(around.Length - 1, snippets.Count);
         Directory.CreateDirectory(scratch.PathOf("project"));
-        await File.WriteAllTextAsync(scratch.PathOf("project/Program.cs"), string.Concat(around.Zip(snippets.Append(""), (own, theirs) => own + theirs)));
+        await File.WriteAllTextAsync(
+            scratch.PathOf("project/Program.cs"),
+            string.Concat(around.Zip(snippets.Append(""), (own, theirs) => own + theirs))
+        );
         await File.WriteAllTextAsync(scratch.PathOf("project/Orders.csproj"), CreateProjectFile(package));
         await ConsumerProject.DotnetAsync(scratch, "build", "--output", "out");
 
-        await Task.WhenAll(etcd.WaitForOutputAsync("ready to serve client requests"), withUsers.WaitForOutputAsync("ready to serve client requests"));
-        await new Command("sh", "-ec", $$"""
+        await Task.WhenAll(
+            etcd.WaitForOutputAsync("ready to serve client requests"),
+            withUsers.WaitForOutputAsync("ready to serve client requests")
+        );
+        await new Command(
+            "sh",
+            "-ec",
+            $$"""
             ask() { until etcdctl --endpoints {{guarded}} "$@" 2>&1 | grep -Ei 'created|granted|enabled|already|name is empty'; do sleep 1; done; }
             for user in root orders; do ask user add $user:secret; ask user grant-role $user root; done
             ask auth enable
-            """).OutputAsync();
-        await using var program = new Command("dotnet", "Orders.dll") { Folder = scratch.PathOf("project/out") }.Start();
+            """
+        ).OutputAsync();
+        await using var program = new Command("dotnet", "Orders.dll")
+        {
+            Folder = scratch.PathOf("project/out"),
+        }.Start();
         await program.WaitForOutputAsync("read Ordered { What = tea }");
         Assert.Matches("(?s)stored tea.*stored cake.*stored milk", program.CombinedOutput);
     }
 
     private static string NextUrl() => $"http://127.0.0.1:{FreePorts.Next()}";
 
-    private static RunningCommand StartEtcd(string url, string folder) => new Command(
-        "etcd", "--data-dir", folder, "--listen-client-urls", url, "--advertise-client-urls", url, "--listen-peer-urls", NextUrl(),
-        "--bcrypt-cost", "4").Start();
+    private static RunningCommand StartEtcd(string url, string folder) =>
+        new Command(
+            "etcd",
+            "--data-dir",
+            folder,
+            "--listen-client-urls",
+            url,
+            "--advertise-client-urls",
+            url,
+            "--listen-peer-urls",
+            NextUrl(),
+            "--bcrypt-cost",
+            "4"
+        ).Start();
 
     // The plugin's dependencies come from the machine's NuGet cache where possible.
-    private static string CreateProjectFile(string package) => $"""
-        <Project Sdk="Microsoft.NET.Sdk.Worker">
-          <PropertyGroup>
-            <TargetFramework>net8.0</TargetFramework>
-            <RollForward>Major</RollForward>
-            <ImplicitUsings>enable</ImplicitUsings>
-            <UseAppHost>false</UseAppHost>
-            <RunAnalyzers>false</RunAnalyzers>
-            <NuGetAudit>false</NuGetAudit>
-            <RestoreAdditionalProjectSources>{Path.GetDirectoryName(package)}</RestoreAdditionalProjectSources>
-            <RestoreAdditionalProjectFallbackFolders>{GetNuGetCachePath()}</RestoreAdditionalProjectFallbackFolders>
-          </PropertyGroup>
-          <ItemGroup>
-            <PackageReference Include="{Name}" Version="{Path.GetFileNameWithoutExtension(package)[(Name.Length + 1)..]}" />
-            <PackageReference Include="Microsoft.Extensions.Hosting" Version="10.0.14" />
-          </ItemGroup>
-        </Project>
-        """;
+    private static string CreateProjectFile(string package) =>
+        $"""
+            <Project Sdk="Microsoft.NET.Sdk.Worker">
+              <PropertyGroup>
+                <TargetFramework>net8.0</TargetFramework>
+                <RollForward>Major</RollForward>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <UseAppHost>false</UseAppHost>
+                <RunAnalyzers>false</RunAnalyzers>
+                <NuGetAudit>false</NuGetAudit>
+                <RestoreAdditionalProjectSources>{Path.GetDirectoryName(package)}</RestoreAdditionalProjectSources>
+                <RestoreAdditionalProjectFallbackFolders>{GetNuGetCachePath()}</RestoreAdditionalProjectFallbackFolders>
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="{Name}" Version="{Path.GetFileNameWithoutExtension(package)[
+                (Name.Length + 1)..
+            ]}" />
+                <PackageReference Include="Microsoft.Extensions.Hosting" Version="10.0.14" />
+              </ItemGroup>
+            </Project>
+            """;
 
     private static string GetNuGetCachePath() =>
-        JsonNode.Parse(File.ReadAllText(Repository.PathOf("tests/Dcron.System.Tests/obj/project.assets.json")))!["packageFolders"]!.AsObject().First().Key;
+        JsonNode.Parse(File.ReadAllText(Repository.PathOf("tests/Dcron.System.Tests/obj/project.assets.json")))![
+            "packageFolders"
+        ]!
+            .AsObject()
+            .First()
+            .Key;
 
     [GeneratedRegex("""\["https?://etcd[^\]]*\]""", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Endpoints();

@@ -13,25 +13,50 @@ public sealed class ToolSpec
         using var scratch = new Scratch(inMemory: true);
         var archive = await BuiltPackages.FindPackageAsync($"dcron-?.*-{RuntimeInformation.RuntimeIdentifier}.tar.gz");
         await new Command("tar", "-xf", archive, "--strip-components=1", "-C", scratch.Folder).OutputAsync();
-        await ConsumerProject.DotnetAsync(scratch, "tool", "install", "dcron", "--tool-path", scratch.PathOf("tools"), "--source", await BuiltPackages.GetPackagesDirectoryAsync());
+        await ConsumerProject.DotnetAsync(
+            scratch,
+            "tool",
+            "install",
+            "dcron",
+            "--tool-path",
+            scratch.PathOf("tools"),
+            "--source",
+            await BuiltPackages.GetPackagesDirectoryAsync()
+        );
 
         var api = new NodeApi(FreePorts.Next());
-        string[] ports = ["--set", $"dcron.http.port={api.Port}", "--set", $"akka.remote.dot-netty.tcp.port={FreePorts.Next()}"];
+        string[] ports =
+        [
+            "--set",
+            $"dcron.http.port={api.Port}",
+            "--set",
+            $"akka.remote.dot-netty.tcp.port={FreePorts.Next()}",
+        ];
         await using var node = new Command(scratch.PathOf("dcrond"), ports) { Folder = scratch.Folder }.Start();
         await node.WaitForOutputAsync("dcron is ready");
         await api.UntilReadyAsync();
         Assert.NotEmpty(await api.SendAsync(HttpMethod.Get, "/_framework/blazor.web.js"));
 
         var manual = Directory.GetFiles(scratch.PathOf("tools"), "README.md", SearchOption.AllDirectories).Single();
-        var output = await new Command("sh", "-ec", "PATH=$PWD/tools:$PATH\n" + Assert.Single(Manual.ReadCodeBlocks(manual, "sh")))
+        var output = await new Command(
+            "sh",
+            "-ec",
+            "PATH=$PWD/tools:$PATH\n" + Assert.Single(Manual.ReadCodeBlocks(manual, "sh"))
+        )
         {
-            Folder = scratch.Folder, Variables = { ["DCRON_ENDPOINT"] = api.Url },
+            Folder = scratch.Folder,
+            Variables = { ["DCRON_ENDPOINT"] = api.Url },
         }.OutputAsync();
         Assert.Matches("(?m)^good morning$", output);
-        Assert.Matches(@"^report\.\w+\.\w+: \w+\nreport is paused: maintenance\s*$", await RunClientExampleAsync(scratch, api.Url));
+        Assert.Matches(
+            @"^report\.\w+\.\w+: \w+\nreport is paused: maintenance\s*$",
+            await RunClientExampleAsync(scratch, api.Url)
+        );
 
-        var bare = await new Command(scratch.PathOf("tools/dcron"), "--version") { Variables = { ["DOTNET_ROOT_X64"] = null, ["DOTNET_ROOT"] = CreateDotnetRootWithoutRuntime() } }
-            .RunAsync();
+        var bare = await new Command(scratch.PathOf("tools/dcron"), "--version")
+        {
+            Variables = { ["DOTNET_ROOT_X64"] = null, ["DOTNET_ROOT"] = CreateDotnetRootWithoutRuntime() },
+        }.RunAsync();
         Assert.Matches("You must install or update .NET", bare.Errors);
 
         string CreateDotnetRootWithoutRuntime()
@@ -49,8 +74,13 @@ public sealed class ToolSpec
         await ZipFile.ExtractToDirectoryAsync(package, scratch.PathOf("client"));
         Assert.True(File.Exists(scratch.PathOf($"client/lib/net10.0/{name}.xml")));
         var example = Assert.Single(Manual.ReadCodeBlocks(scratch.PathOf("client/README.md"), "csharp"));
-        await File.WriteAllTextAsync(scratch.PathOf("project/Program.cs"), example.Replace("http://127.0.0.1:8080", url, StringComparison.Ordinal));
-        await File.WriteAllTextAsync(scratch.PathOf("project/Example.csproj"), $"""
+        await File.WriteAllTextAsync(
+            scratch.PathOf("project/Program.cs"),
+            example.Replace("http://127.0.0.1:8080", url, StringComparison.Ordinal)
+        );
+        await File.WriteAllTextAsync(
+            scratch.PathOf("project/Example.csproj"),
+            $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
@@ -61,12 +91,22 @@ public sealed class ToolSpec
                 <NuGetAudit>false</NuGetAudit>
               </PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="{name}" Version="{Path.GetFileNameWithoutExtension(package)[(name.Length + 1)..]}" />
+                <PackageReference Include="{name}" Version="{Path.GetFileNameWithoutExtension(package)[
+                (name.Length + 1)..
+            ]}" />
               </ItemGroup>
             </Project>
-            """);
+            """
+        );
         // With no other source, the restore also proves that the package has no dependencies.
-        await ConsumerProject.DotnetAsync(scratch, "build", "--output", "out", "--source", await BuiltPackages.GetPackagesDirectoryAsync());
+        await ConsumerProject.DotnetAsync(
+            scratch,
+            "build",
+            "--output",
+            "out",
+            "--source",
+            await BuiltPackages.GetPackagesDirectoryAsync()
+        );
         return await ConsumerProject.DotnetAsync(scratch, "out/Example.dll");
     }
 }

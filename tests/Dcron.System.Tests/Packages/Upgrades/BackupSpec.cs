@@ -11,7 +11,12 @@ public sealed class BackupSpec : IDisposable
     // Enough jobs for more than one backup page per partition.
     private const int IdleJobCount = 1200;
 
-    private static readonly string[] ComparedPaths = ["/api/jobs:export?full=true", "/api/jobs/broken/revisions", "/api/jobs:deleted"];
+    private static readonly string[] ComparedPaths =
+    [
+        "/api/jobs:export?full=true",
+        "/api/jobs/broken/revisions",
+        "/api/jobs:deleted",
+    ];
 
     private readonly Scratch files = new();
     private readonly Ticks ticks = new();
@@ -20,10 +25,13 @@ public sealed class BackupSpec : IDisposable
     public async Task Restores_everything_to_other_stores_and_catches_up_only_on_request()
     {
         var today = await Machine.GetCurrentReleaseAsync();
-var backup = files.PathOf("backup.json");
-        await using Store sqlite = await Store.StartAsync(Store.Sqlite), etcd = await Store.StartAsync(Store.Etcd);
+        var backup = files.PathOf("backup.json");
+        await using Store sqlite = await Store.StartAsync(Store.Sqlite),
+            etcd = await Store.StartAsync(Store.Etcd);
         await using var postgres = await Store.StartAsync(Store.PostgreSql);
-        await using Machine first = new("first", sqlite), second = new("second", etcd), third = new("third", postgres);
+        await using Machine first = new("first", sqlite),
+            second = new("second", etcd),
+            third = new("third", postgres);
 
         await StartAsync(first, today);
         var token = await PopulateAsync(first);
@@ -32,7 +40,10 @@ var backup = files.PathOf("backup.json");
         Assert.Contains($"saved {all} in", await first.DcronOutputAsync("backup", "create", backup));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(backup));
         Assert.Contains("already exists", (await first.DcronAsync("backup", "create", backup)).Errors);
-        Assert.Contains("The cluster is not empty: it has the job 'broken'", (await first.DcronAsync("backup", "restore", backup)).Errors);
+        Assert.Contains(
+            "The cluster is not empty: it has the job 'broken'",
+            (await first.DcronAsync("backup", "restore", backup)).Errors
+        );
         // The cluster runs more due times, which the backup does not contain.
         await ticks.UntilNextRunAsync("follower", first);
         await first.StopAsync();
@@ -61,7 +72,10 @@ var backup = files.PathOf("backup.json");
         // Restart to recover from the journal, and authenticate with the first cluster's token.
         await StartAsync(third, today, "dcron.auth.mode=required");
         third.Token = token;
-        Assert.Contains("1203 jobs, 1 deleted job, 1 calendar, 2 pauses, 1 drained node, 1 token", await third.DcronOutputAsync("backup", "create", backup, "--force"));
+        Assert.Contains(
+            "1203 jobs, 1 deleted job, 1 calendar, 2 pauses, 1 drained node, 1 token",
+            await third.DcronOutputAsync("backup", "create", backup, "--force")
+        );
         Assert.Contains("it moves", await third.DcronOutputAsync("cluster", "show"));
         Assert.Empty(ticks.ReadDueTimes(null, third));
         var resumedFrom = Ticks.Now;
@@ -80,26 +94,38 @@ var backup = files.PathOf("backup.json");
     // Alerts are only evaluated if a channel exists. This channel points at the node itself, which rejects them.
     private static async Task StartAsync(Machine machine, string release, params string[] settings)
     {
-        await machine.StartAsync(release, [$"dcron.alerts.webhook.url={machine.Api.Url}/api/none", "dcron.audit.mode=on", .. settings]);
+        await machine.StartAsync(
+            release,
+            [$"dcron.alerts.webhook.url={machine.Api.Url}/api/none", "dcron.audit.mode=on", .. settings]
+        );
         await machine.Api.UntilReadyAsync();
     }
 
     private static async Task<string[]> GetStateAsync(Machine on) =>
-    [
-        .. await Task.WhenAll(ComparedPaths.Select(path => on.SendAsync(HttpMethod.Get, path))),
-        (await on.Api.GetAsync("/api/jobs/broken")).ToJsonString(),
-        (await on.Api.GetAsync("/api/alerts/status"))["open"]!.ToJsonString(),
-        (await on.Api.GetAsync("/api/pauses"))["items"]!.AsArray().Single()!["reason"]!.ToString(),
-    ];
+        [
+            .. await Task.WhenAll(ComparedPaths.Select(path => on.SendAsync(HttpMethod.Get, path))),
+            (await on.Api.GetAsync("/api/jobs/broken")).ToJsonString(),
+            (await on.Api.GetAsync("/api/alerts/status"))["open"]!.ToJsonString(),
+            (await on.Api.GetAsync("/api/pauses"))["items"]!.AsArray().Single()!["reason"]!.ToString(),
+        ];
 
     // Creates the state that a restore leaves if it is interrupted after its first writes.
     private static async Task SimulateInterruptedRestoreAsync(Machine on, string backup)
     {
         var head = JsonNode.Parse(File.ReadAllText(backup))!;
         var made = ((DateTimeOffset)head["createdAt"]!).ToString("s", CultureInfo.InvariantCulture);
-        var reason = $"the restore of backup {head["sha256"]!.ToString()[..12]} of {made}Z, with catch-up, is not finished";
-        await on.SendAsync(HttpMethod.Post, "/api/cluster/pause", $$"""{"by": "backup restore", "reason": "{{reason}}"}""");
-        await on.SendAsync(HttpMethod.Put, "/api/jobs/idle-0", """{"schedule": "@manually", "work": {"kind": "noop"}}""");
+        var reason =
+            $"the restore of backup {head["sha256"]!.ToString()[..12]} of {made}Z, with catch-up, is not finished";
+        await on.SendAsync(
+            HttpMethod.Post,
+            "/api/cluster/pause",
+            $$"""{"by": "backup restore", "reason": "{{reason}}"}"""
+        );
+        await on.SendAsync(
+            HttpMethod.Put,
+            "/api/jobs/idle-0",
+            """{"schedule": "@manually", "work": {"kind": "noop"}}"""
+        );
     }
 
     private async Task AssertNothingChangesAsync(Machine on, string backup)
@@ -109,26 +135,40 @@ var backup = files.PathOf("backup.json");
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("The backup is truncated", refused.Errors);
         Assert.StartsWith("would restore", await on.DcronOutputAsync("backup", "restore", backup, "--dry-run"));
-        foreach (var list in (string[])["jobs", "calendars", "pauses", "tokens"]) Assert.Empty((await on.Api.GetAsync($"/api/{list}"))["items"]!.AsArray());
+        foreach (var list in (string[])["jobs", "calendars", "pauses", "tokens"])
+            Assert.Empty((await on.Api.GetAsync($"/api/{list}"))["items"]!.AsArray());
     }
 
     /// <returns>An administrator's token.</returns>
     private async Task<string> PopulateAsync(Machine on)
     {
         await on.SendAsync(HttpMethod.Put, "/api/calendars/holidays", """{"dates": ["12-25"]}""");
-        var idle = Enumerable.Range(0, IdleJobCount + 1).Select(
-            i => $$$"""{"name": "idle-{{{i}}}", "labels": {"n": "{{{i}}}"}, "schedule": "0 0 29 2 *", "calendars": ["holidays"], "work": {"kind": "noop"}}""");
+        var idle = Enumerable
+            .Range(0, IdleJobCount + 1)
+            .Select(i =>
+                $$$"""{"name": "idle-{{{i}}}", "labels": {"n": "{{{i}}}"}, "schedule": "0 0 29 2 *", "calendars": ["holidays"], "work": {"kind": "noop"}}"""
+            );
         await on.SendAsync(HttpMethod.Post, "/api/jobs:apply", $"[{string.Join(',', idle)}]");
         await on.SendAsync(HttpMethod.Delete, $"/api/jobs/idle-{IdleJobCount}");
         await on.SendAsync(HttpMethod.Post, "/api/pauses", """{"label": "n=7", "reason": "unlucky"}""");
         foreach (var command in (string[])["exit 2", "exit 3"])
-            await on.SendAsync(HttpMethod.Put, "/api/jobs/broken", $$$"""{"schedule": "@manually", "work": {"kind": "shell", "command": "{{{command}}}"}}""");
+            await on.SendAsync(
+                HttpMethod.Put,
+                "/api/jobs/broken",
+                $$$"""{"schedule": "@manually", "work": {"kind": "shell", "command": "{{{command}}}"}}"""
+            );
         await on.SendAsync(HttpMethod.Post, "/api/jobs/broken/run");
-        await Until.SeenAsync("an open alert", () => on.Api.GetAsync("/api/alerts/status"), status => status["open"]!.AsArray().Count == 1);
+        await Until.SeenAsync(
+            "an open alert",
+            () => on.Api.GetAsync("/api/alerts/status"),
+            status => status["open"]!.AsArray().Count == 1
+        );
         await on.SendAsync(HttpMethod.Post, "/api/jobs/broken/pause", """{"reason": "until it is mended"}""");
         await ticks.PutJobAsync(on, "tick", Ticks.EachSecond);
         await ticks.PutJobAsync(on, "follower", """{"after": {"jobs": ["tick"]}}""");
         await ticks.UntilNextRunAsync("follower", on);
-        return JsonNode.Parse(await on.SendAsync(HttpMethod.Post, "/api/tokens", """{"name": "deploy", "role": "administrator"}"""))!["token"]!.ToString();
+        return JsonNode.Parse(
+            await on.SendAsync(HttpMethod.Post, "/api/tokens", """{"name": "deploy", "role": "administrator"}""")
+        )!["token"]!.ToString();
     }
 }

@@ -7,20 +7,29 @@ namespace Dcron.SystemTests.Packages.Upgrades;
 internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 {
     /// <summary>The output of doctor once every node runs this release.</summary>
-    public static readonly string AllUpgraded = $"{typeof(Machine).Assembly.GetName().Version!.ToString(fieldCount: 3)} on all nodes";
+    public static readonly string AllUpgraded =
+        $"{typeof(Machine).Assembly.GetName().Version!.ToString(fieldCount: 3)} on all nodes";
 
     // Long timeouts, so that a busy machine causes no downed node and no skipped due time.
     private static readonly string[] LongTimeoutSettings =
     [
-        TestNode.ToleratesPauses, "akka.coordinated-shutdown.default-phase-timeout=30s",
-        "akka.coordinated-shutdown.phases.cluster-exiting.timeout=1m", "dcron.node.drain-timeout=2m", "dcron.scheduler.no-node-grace=5m",
-        "dcron.scheduler.doubt-grace=5m", "dcron.client.timeout=60s", "dcron.executor.warrant=10s",
+        TestNode.ToleratesPauses,
+        "akka.coordinated-shutdown.default-phase-timeout=30s",
+        "akka.coordinated-shutdown.phases.cluster-exiting.timeout=1m",
+        "dcron.node.drain-timeout=2m",
+        "dcron.scheduler.no-node-grace=5m",
+        "dcron.scheduler.doubt-grace=5m",
+        "dcron.client.timeout=60s",
+        "dcron.executor.warrant=10s",
     ];
 
     // These processes are too short-lived to benefit from tiered recompilation.
     private static readonly Dictionary<string, string?> RuntimeTuning = new()
     {
-        ["DOTNET_TieredPGO"] = "0", ["DOTNET_TC_CallCountThreshold"] = "ffff", ["DOTNET_gcServer"] = "0", ["DOTNET_gcConcurrent"] = "0",
+        ["DOTNET_TieredPGO"] = "0",
+        ["DOTNET_TC_CallCountThreshold"] = "ffff",
+        ["DOTNET_gcServer"] = "0",
+        ["DOTNET_gcConcurrent"] = "0",
     };
 
     private readonly Scratch scratch = new();
@@ -48,24 +57,46 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     public static Task<string> GetCurrentReleaseAsync() => BuiltPackages.GetLayoutDirectoryAsync("linux-x64");
 
     private string[] NodeSettings =>
-    [
-        $"dcron.node.name={name}", $"dcron.data-dir={DataDirectory}", $"akka.remote.dot-netty.tcp.port={port}", $"dcron.http.port={Api.Port}",
-        "dcron.log.format=text", "dcron.scheduler.partitions=2", .. LongTimeoutSettings,
-    ];
+        [
+            $"dcron.node.name={name}",
+            $"dcron.data-dir={DataDirectory}",
+            $"akka.remote.dot-netty.tcp.port={port}",
+            $"dcron.http.port={Api.Port}",
+            "dcron.log.format=text",
+            "dcron.scheduler.partitions=2",
+            .. LongTimeoutSettings,
+        ];
 
-    public Command CreateNodeCommand(string release, params string[] settings) => store is null
-        ? Dcrond(release, ["--config", Path.Combine(DataDirectory, "node.conf")], settings)
-        : Dcrond(release, ["--config", Path.Combine(release, "hocon", store.Config)], [.. NodeSettings, .. store.Settings, .. settings]);
+    public Command CreateNodeCommand(string release, params string[] settings) =>
+        store is null
+            ? Dcrond(release, ["--config", Path.Combine(DataDirectory, "node.conf")], settings)
+            : Dcrond(
+                release,
+                ["--config", Path.Combine(release, "hocon", store.Config)],
+                [.. NodeSettings, .. store.Settings, .. settings]
+            );
 
-    /// <summary>Runs <c>init</c> or <c>join</c>, and returns its output. The node gets its name as the tag <c>name</c>.</summary>
+    /// <summary>
+    /// Runs <c>init</c> or <c>join</c>, and returns its output. The node gets its name as the tag <c>name</c>.
+    /// </summary>
     public Task<string> SetUpAsync(string release, string[] verb, string[] settings)
     {
-        string[] etcd = [$"dcron.store.etcd.client-port={FreePorts.Next()}", $"dcron.store.etcd.peer-port={FreePorts.Next()}"];
-        return Dcrond(release, [.. verb, "--address", "127.0.0.1"], [.. NodeSettings, .. etcd, $"dcron.node.tags.name={name}", .. settings]).OutputAsync();
+        string[] etcd =
+        [
+            $"dcron.store.etcd.client-port={FreePorts.Next()}",
+            $"dcron.store.etcd.peer-port={FreePorts.Next()}",
+        ];
+        return Dcrond(
+                release,
+                [.. verb, "--address", "127.0.0.1"],
+                [.. NodeSettings, .. etcd, $"dcron.node.tags.name={name}", .. settings]
+            )
+            .OutputAsync();
     }
 
     /// <summary>Makes the API client and the command line use HTTPS and this token.</summary>
-    public void Authenticate(string token) => (Token, Api) = (token, Api.WithTls(Path.Combine(DataDirectory, "trust", "authorities.pem"), token));
+    public void Authenticate(string token) =>
+        (Token, Api) = (token, Api.WithTls(Path.Combine(DataDirectory, "trust", "authorities.pem"), token));
 
     public Task StartAsync(string release, params string[] settings)
     {
@@ -83,8 +114,19 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 
     public async Task<ProcessResult> DcronAsync(params string[] arguments)
     {
-        var variables = new Dictionary<string, string?> { ["DCRON_ENDPOINT"] = Api.Url, ["DCRON_TOKEN"] = Token, ["XDG_CONFIG_HOME"] = DataDirectory };
-        return await new Command(Path.Combine(await GetCurrentReleaseAsync(), "dcron"), [.. arguments, "--timeout", "2m"]) { Variables = variables }.RunAsync();
+        var variables = new Dictionary<string, string?>
+        {
+            ["DCRON_ENDPOINT"] = Api.Url,
+            ["DCRON_TOKEN"] = Token,
+            ["XDG_CONFIG_HOME"] = DataDirectory,
+        };
+        return await new Command(
+            Path.Combine(await GetCurrentReleaseAsync(), "dcron"),
+            [.. arguments, "--timeout", "2m"]
+        )
+        {
+            Variables = variables,
+        }.RunAsync();
     }
 
     /// <summary>Runs <c>dcron</c>, asserts that it succeeds, and returns its output.</summary>
@@ -96,22 +138,32 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     }
 
     public Task UntilDoctorReportsAsync(params string[] all) =>
-        Until.SeenAsync($"doctor to say {string.Join(" and ", all)}", () => DcronAsync("doctor"), doctor => all.All(doctor.CombinedOutput.Contains));
+        Until.SeenAsync(
+            $"doctor to say {string.Join(" and ", all)}",
+            () => DcronAsync("doctor"),
+            doctor => all.All(doctor.CombinedOutput.Contains)
+        );
 
-    /// <summary>Retries until the request succeeds, for example after a failover. The request must be safe to repeat.</summary>
+    /// <summary>
+    /// Retries until the request succeeds, for example after a failover. The request must be safe to repeat.
+    /// </summary>
     public Task<string> SendAsync(HttpMethod method, string path, string? json = null) =>
         Until.SeenAsync($"{name} to answer {method} {path}", () => Api.SendAsync(method, path, json), _ => true);
 
     public async ValueTask DisposeAsync()
     {
         TestContext.Current.TestOutputHelper?.WriteLine($"---- {name}\n{Log}");
-        foreach (var node in Enumerable.Reverse(nodes)) await node.DisposeAsync();
+        foreach (var node in Enumerable.Reverse(nodes))
+            await node.DisposeAsync();
         scratch.Dispose();
     }
 
     // Init writes a CLI context, which must not end up in the real home directory.
     private Command Dcrond(string release, string[] arguments, string[] settings) =>
-        new(Path.Combine(release, "dcrond"), [.. arguments, .. settings.SelectMany(setting => new[] { "--set", setting })])
+        new(
+            Path.Combine(release, "dcrond"),
+            [.. arguments, .. settings.SelectMany(setting => new[] { "--set", setting })]
+        )
         {
             Variables = new(RuntimeTuning) { ["XDG_CONFIG_HOME"] = DataDirectory },
         };

@@ -2,14 +2,22 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>The node of an earlier release, built from the repository's history and kept in the <see cref="TestCache"/>.</summary>
+/// <summary>
+/// The node of an earlier release, built from the repository's history and kept in the <see cref="TestCache"/>.
+/// </summary>
 internal sealed class OldRelease
 {
-    // Disables analysis and documentation, so that a newer SDK's warning or a new advisory cannot break the build of a released commit.
+    // Disables analysis and documentation, so that a newer SDK's warning or a new advisory cannot break the build of a
+    // released commit.
     private static readonly string[] BuildOptions =
     [
-        "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false", "-p:CompressionEnabled=false",
-        "-p:GenerateDocumentationFile=false", "-p:ProduceReferenceAssembly=false",
+        "-p:RunAnalyzers=false",
+        "-p:EnforceCodeStyleInBuild=false",
+        "-p:TreatWarningsAsErrors=false",
+        "-p:NuGetAudit=false",
+        "-p:CompressionEnabled=false",
+        "-p:GenerateDocumentationFile=false",
+        "-p:ProduceReferenceAssembly=false",
     ];
 
     private readonly Lazy<Task<string?>> built;
@@ -26,19 +34,26 @@ internal sealed class OldRelease
 
     private string Commit { get; }
 
-    /// <summary>Returns the directory with a framework-dependent dcrond. Skips the test if the clone lacks the commit.</summary>
+    /// <summary>
+    /// Returns the directory with a framework-dependent dcrond. Skips the test if the clone lacks the commit.
+    /// </summary>
     public async Task<string> GetDirectoryAsync()
     {
         var folder = await built.Value;
-        Assert.SkipWhen(folder is null, $"This clone lacks commit {Commit}, from which release {Version} is built. 'git fetch --unshallow' gets it.");
+        Assert.SkipWhen(
+            folder is null,
+            $"This clone lacks commit {Commit}, from which release {Version} is built. 'git fetch --unshallow' gets it."
+        );
         return folder!;
     }
 
     private async Task<string?> BuildAsync()
     {
         var kept = TestCache.PathOf($"releases/{Commit}/dcrond");
-        if (Directory.Exists(kept)) return kept;
-        if ((await new Command("sh", "-c", $"git cat-file -e '{Commit}^{{commit}}'").RunAsync()).ExitCode != 0) return null;
+        if (Directory.Exists(kept))
+            return kept;
+        if ((await new Command("sh", "-c", $"git cat-file -e '{Commit}^{{commit}}'").RunAsync()).ExitCode != 0)
+            return null;
 
         using var source = new Scratch();
         await new Command("git", "archive", "--output", source.PathOf("source.tar"), Commit).OutputAsync();
@@ -47,9 +62,23 @@ internal sealed class OldRelease
         try
         {
             var publish = new Command(
-                "dotnet", ["publish", "src/Dcron.Node", "--configuration", "Release", "--output", part, "--verbosity", "quiet", "-m:1", .. BuildOptions]);
+                "dotnet",
+                [
+                    "publish",
+                    "src/Dcron.Node",
+                    "--configuration",
+                    "Release",
+                    "--output",
+                    part,
+                    "--verbosity",
+                    "quiet",
+                    "-m:1",
+                    .. BuildOptions,
+                ]
+            );
             await (publish with { Folder = source.Folder, ExitTimeout = TimeSpan.FromMinutes(20) }).OutputAsync();
-            if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published) Suite.Precompiled.CopyInto(part, published);
+            if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published)
+                Suite.Precompiled.CopyInto(part, published);
             Directory.Move(part, kept);
         }
         catch (IOException) when (Directory.Exists(kept))
@@ -58,7 +87,8 @@ internal sealed class OldRelease
         }
         finally
         {
-            if (Directory.Exists(part)) Directory.Delete(part, recursive: true);
+            if (Directory.Exists(part))
+                Directory.Delete(part, recursive: true);
         }
 
         return kept;

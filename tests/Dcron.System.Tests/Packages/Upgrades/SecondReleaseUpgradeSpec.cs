@@ -1,6 +1,8 @@
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>The rolling upgrade from release 0.2.0 on managed etcd, and the rollback with <c>keep-way-back</c>.</summary>
+/// <summary>
+/// The rolling upgrade from release 0.2.0 on managed etcd, and the rollback with <c>keep-way-back</c>.
+/// </summary>
 [Trait("tier", "release")]
 public sealed class SecondReleaseUpgradeSpec : IAsyncDisposable
 {
@@ -10,11 +12,11 @@ public sealed class SecondReleaseUpgradeSpec : IAsyncDisposable
     public async Task Rolling_upgrade_and_rollback_lose_or_duplicate_no_run()
     {
         var old = await OldRelease.Second.GetDirectoryAsync();
-var today = await Machine.GetCurrentReleaseAsync();
+        var today = await Machine.GetCurrentReleaseAsync();
         var a = cluster.Schedulers[0];
-var b = cluster.Schedulers[1];
-var c = cluster.Schedulers[2];
-var worker = cluster.Worker;
+        var b = cluster.Schedulers[1];
+        var c = cluster.Schedulers[2];
+        var worker = cluster.Worker;
         await cluster.FormAsync(old);
         var from = Ticks.Now + 1;
 
@@ -27,7 +29,11 @@ var worker = cluster.Worker;
         await SwitchReleaseAsync(b, today);
         await SwitchReleaseAsync(a, today);
         await cluster.AssertWorksAsync(scheduler: c, a);
-        await a.UntilDoctorReportsAsync(Machine.AllUpgraded, "rollback to 0.2.0", "is possible; format 3 is held back by c");
+        await a.UntilDoctorReportsAsync(
+            Machine.AllUpgraded,
+            "rollback to 0.2.0",
+            "is possible; format 3 is held back by c"
+        );
 
         await SwitchReleaseAsync(worker, old);
         await SwitchReleaseAsync(a, old);

@@ -7,12 +7,16 @@ namespace Dcron.SystemTests.Packages.Upgrades;
 /// <param name="Settings">Settings in <c>--set</c> syntax.</param>
 internal sealed record Store(string Config, string[] Settings, IAsyncDisposable? Server) : IAsyncDisposable
 {
-    public const string Sqlite = "single.conf", Etcd = "etcd.conf", PostgreSql = "postgresql.conf";
+    public const string Sqlite = "single.conf",
+        Etcd = "etcd.conf",
+        PostgreSql = "postgresql.conf";
 
     private static readonly string[] LongEtcdTimeouts =
     [
-        "akka.persistence.etcd.deadline=25s", "akka.persistence.etcd.attempt-timeout=20s",
-        "akka.persistence.etcd.connect-timeout=15s", "akka.persistence.etcd.keep-alive-timeout=20s",
+        "akka.persistence.etcd.deadline=25s",
+        "akka.persistence.etcd.attempt-timeout=20s",
+        "akka.persistence.etcd.connect-timeout=15s",
+        "akka.persistence.etcd.keep-alive-timeout=20s",
     ];
 
     public static async Task<Store> StartAsync(string config)
@@ -24,7 +28,11 @@ internal sealed record Store(string Config, string[] Settings, IAsyncDisposable?
                 return new(config, [etcd.EndpointsSetting, .. LongEtcdTimeouts], etcd);
             case PostgreSql:
                 var postgres = await PostgresServer.StartAsync();
-                return new(config, [$"dcron.postgresql.connection-string={JsonSerializer.Serialize(postgres.ConnectionString())}"], postgres);
+                return new(
+                    config,
+                    [$"dcron.postgresql.connection-string={JsonSerializer.Serialize(postgres.ConnectionString())}"],
+                    postgres
+                );
             default:
                 return new(config, [], null);
         }

@@ -2,18 +2,27 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>A cluster as <c>init</c> and <c>join</c> set it up: TLS, tokens, etcd and a linked executor. It runs the jobs of <see cref="Ticks"/>.</summary>
+/// <summary>
+/// A cluster as <c>init</c> and <c>join</c> set it up: TLS, tokens, etcd and a linked executor. It runs the jobs of
+/// <see cref="Ticks"/>.
+/// </summary>
 internal sealed class TlsCluster : IAsyncDisposable
 {
-    // A short arm-ahead makes each scheduler plan runs. Frequent snapshots and history compression make each release read the other's data.
+    // A short arm-ahead makes each scheduler plan runs. Frequent snapshots and history compression make each release
+    // read the other's data.
     private static readonly string[] Settings =
-        ["dcron.scheduler.arm-ahead=3s", "dcron.scheduler.snapshot-after-events=100", "dcron.history.pack-above=0"];
+    [
+        "dcron.scheduler.arm-ahead=3s",
+        "dcron.scheduler.snapshot-after-events=100",
+        "dcron.history.pack-above=0",
+    ];
 
     private readonly List<string> executions = [];
     private readonly Store? etcd;
     private int manualRuns;
 
-    /// <param name="etcd">An external etcd, which saves one scheduler node. If null, the nodes run managed etcd and need three voters for a quorum.</param>
+    /// <param name="etcd">An external etcd, which saves one scheduler node. If null, the nodes run managed etcd and
+    /// need three voters for a quorum.</param>
     public TlsCluster(Store? etcd)
     {
         this.etcd = etcd;
@@ -47,7 +56,9 @@ internal sealed class TlsCluster : IAsyncDisposable
 
         async Task JoinAsync(Machine machine, string roles, string[] own)
         {
-            var invitation = JsonNode.Parse(await First.SendAsync(HttpMethod.Post, "/api/invitations", $$"""{"roles": "{{roles}}"}"""))!;
+            var invitation = JsonNode.Parse(
+                await First.SendAsync(HttpMethod.Post, "/api/invitations", $$"""{"roles": "{{roles}}"}""")
+            )!;
             await machine.SetUpAsync(release, ["join", $"{invitation["address"]}", $"{invitation["token"]}"], own);
             machine.Authenticate(token);
             await machine.StartAsync(release);
@@ -55,40 +66,67 @@ internal sealed class TlsCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until all nodes are up and the store has all its voters. Only then may the next node stop.</summary>
+    /// <summary>
+    /// Waits until all nodes are up and the store has all its voters. Only then may the next node stop.
+    /// </summary>
     public async Task UntilHealthyAsync()
     {
         await Until.SeenAsync(
-            "all nodes to be up", () => First.Api.GetAsync("/api/nodes"),
-            nodes => nodes["items"]!.AsArray().Count(node => (string?)node!["status"] == "up") == Nodes.Length);
-        if (etcd is not null) return;
+            "all nodes to be up",
+            () => First.Api.GetAsync("/api/nodes"),
+            nodes => nodes["items"]!.AsArray().Count(node => (string?)node!["status"] == "up") == Nodes.Length
+        );
+        if (etcd is not null)
+            return;
         await Until.SeenAsync(
-            "the store to have three voters", () => First.Api.SendAsync(HttpMethod.Get, "/health/ready"),
+            "the store to have three voters",
+            () => First.Api.SendAsync(HttpMethod.Get, "/health/ready"),
             // Release 0.2.0 has the second wording.
-            ready => ready.Contains("can tolerate 1 failure", StringComparison.Ordinal) || ready.Contains("survives the loss of 1", StringComparison.Ordinal));
+            ready =>
+                ready.Contains("can tolerate 1 failure", StringComparison.Ordinal)
+                || ready.Contains("survives the loss of 1", StringComparison.Ordinal)
+        );
     }
 
-    /// <summary>Through each given node, saves a job, runs it to a failure on the linked executor, and reads the results of all earlier steps.</summary>
+    /// <summary>
+    /// Through each given node, saves a job, runs it to a failure on the linked executor, and reads the results of all
+    /// earlier steps.
+    /// </summary>
     public async Task AssertWorksAsync(Machine scheduler, params Machine[] asked)
     {
         foreach (var machine in asked)
         {
             await Until.SeenAsync(
-                $"{machine.Name} to see {scheduler.Name} schedule", () => machine.Api.GetAsync("/api/cluster"),
-                cluster => (string?)cluster["scheduler"]!["node"] == scheduler.Name);
-            executions.Add(await RunNewJobAsync(machine, """
-                {"schedule": "@manually", "target": {"tags": {"name": "worker"}}, "work": {"kind": "shell", "command": "echo $DCRON_NODE; exit 3"}}
-                """));
+                $"{machine.Name} to see {scheduler.Name} schedule",
+                () => machine.Api.GetAsync("/api/cluster"),
+                cluster => (string?)cluster["scheduler"]!["node"] == scheduler.Name
+            );
+            executions.Add(
+                await RunNewJobAsync(
+                    machine,
+                    """
+                    {"schedule": "@manually", "target": {"tags": {"name": "worker"}}, "work": {"kind": "shell", "command": "echo $DCRON_NODE; exit 3"}}
+                    """
+                )
+            );
 
             foreach (var id in executions)
             {
                 var ended = await Until.SeenAsync(
-                    $"{id} to be recorded", () => machine.Api.GetAsync($"/api/executions/{id}"),
-                    run => run["outcome"] is not null && $"{run["attempts"]![0]!["output"]}".Length > 0);
-                Assert.Equal(("Failed", "worker\n"), ((string?)ended["outcome"], (string?)ended["attempts"]![0]!["output"]));
+                    $"{id} to be recorded",
+                    () => machine.Api.GetAsync($"/api/executions/{id}"),
+                    run => run["outcome"] is not null && $"{run["attempts"]![0]!["output"]}".Length > 0
+                );
+                Assert.Equal(
+                    ("Failed", "worker\n"),
+                    ((string?)ended["outcome"], (string?)ended["attempts"]![0]!["output"])
+                );
             }
 
-            foreach (var path in (string[])["jobs", "nodes/worker", "timeline", "alerts/status", "tokens", "certificates", "jobs/anywhere/why"])
+            foreach (
+                var path in (string[])
+                    ["jobs", "nodes/worker", "timeline", "alerts/status", "tokens", "certificates", "jobs/anywhere/why"]
+            )
                 await machine.SendAsync(HttpMethod.Get, $"/api/{path}");
         }
     }
@@ -101,18 +139,24 @@ internal sealed class TlsCluster : IAsyncDisposable
         return $"{JsonNode.Parse(await asked.Api.SendAsync(HttpMethod.Post, $"/api/jobs/{job}/run"))!["executionId"]}";
     }
 
-    /// <summary>Asserts that each job ran once for every second of the period, and that the audit log has every manual run.</summary>
+    /// <summary>
+    /// Asserts that each job ran once for every second of the period, and that the audit log has every manual run.
+    /// </summary>
     public async Task AssertNothingLostAsync(long from, long through)
     {
-        foreach (var job in Ticks.Jobs) await Ticks.AssertRanEverySecondAsync(job, from, through);
+        foreach (var job in Ticks.Jobs)
+            await Ticks.AssertRanEverySecondAsync(job, from, through);
         await Until.SeenAsync(
-            "the audit to have every run", () => First.Api.GetAsync("/api/audit?action=job.run&outcome=Done"),
-            audit => audit["items"]!.AsArray().Count == manualRuns);
+            "the audit to have every run",
+            () => First.Api.GetAsync("/api/audit?action=job.run&outcome=Done"),
+            audit => audit["items"]!.AsArray().Count == manualRuns
+        );
     }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var machine in Nodes) await machine.DisposeAsync();
+        foreach (var machine in Nodes)
+            await machine.DisposeAsync();
         Ticks.Dispose();
     }
 }

@@ -3,20 +3,27 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>The only rolling upgrade in CI: two scheduler nodes on an external etcd and a linked executor, with nine node starts in total.</summary>
+/// <summary>
+/// The only rolling upgrade in CI: two scheduler nodes on an external etcd and a linked executor, with nine node starts
+/// in total.
+/// </summary>
 public sealed class TlsUpgradeSpec() : TlsUpgrade(managedEtcd: false);
 
 [Trait("tier", "release")]
 public sealed class TlsUpgradeOnManagedEtcdSpec() : TlsUpgrade(managedEtcd: true);
 
-/// <summary>Tests a rolling upgrade from the latest release, and the rollback. Nodes are not drained: each adopts its commands and watches a crontab.</summary>
+/// <summary>
+/// Tests a rolling upgrade from the latest release, and the rollback. Nodes are not drained: each adopts its commands
+/// and watches a crontab.
+/// </summary>
 public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
 {
     private const int MisfireSeconds = 60;
 
     private readonly Scratch gates = new();
 
-    // Due times that a crontab line may skip for being a minute late. Empty unless a node takes that long to restart on a busy machine.
+    // Due times that a crontab line may skip for being a minute late. Empty unless a node takes that long to restart on
+    // a busy machine.
     private readonly List<long> misfires = [];
     private Store? etcd;
     private TlsCluster cluster = null!;
@@ -31,16 +38,18 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
     public async Task Rolling_upgrade_and_rollback_lose_or_duplicate_no_command_or_due_time()
     {
         var old = await OldRelease.Third.GetDirectoryAsync();
-var today = await Machine.GetCurrentReleaseAsync();
+        var today = await Machine.GetCurrentReleaseAsync();
         var ticks = cluster.Ticks;
-var first = cluster.Schedulers[0];
-var second = cluster.Schedulers[1];
-var last = cluster.Schedulers[^1];
+        var first = cluster.Schedulers[0];
+        var second = cluster.Schedulers[1];
+        var last = cluster.Schedulers[^1];
         await cluster.FormAsync(old, $"dcron.crontabs.file={ticks.WriteCrontab()}", "dcron.executor.return-grace=10m");
         await Until.TrueAsync("all crontab lines to run", () =>
-            ticks.ReadDueTimes(Ticks.OnceLine).Count > 0 && cluster.Nodes.All(node => ticks.ReadDueTimes(Ticks.PerNodeLine, node).Count > 0));
+            ticks.ReadDueTimes(Ticks.OnceLine).Count > 0
+            && cluster.Nodes.All(node => ticks.ReadDueTimes(Ticks.PerNodeLine, node).Count > 0)
+        );
         var throughout = await StartCommandsAsync("throughout");
-var acrossUpgrade = await StartCommandsAsync("upgrade");
+        var acrossUpgrade = await StartCommandsAsync("upgrade");
         var from = Ticks.Now + 1;
 
         // This order makes each release schedule for the other release's API nodes and executors.
@@ -59,19 +68,24 @@ var acrossUpgrade = await StartCommandsAsync("upgrade");
         await cluster.AssertWorksAsync(scheduler: last, first, second);
         await RestartWithReleaseAsync(old, cluster.Schedulers[1..]);
         await cluster.AssertWorksAsync(scheduler: first, last);
-        await Task.WhenAll(FinishCommandsAsync(throughout, shimRelease: old), FinishCommandsAsync(acrossRollback, shimRelease: today));
+        await Task.WhenAll(
+            FinishCommandsAsync(throughout, shimRelease: old),
+            FinishCommandsAsync(acrossRollback, shimRelease: today)
+        );
 
         var through = Ticks.Now;
         await cluster.AssertNothingLostAsync(from, through);
         await ticks.AssertRanEverySecondAsync(Ticks.OnceLine, from, through, optional: misfires);
-        foreach (var node in cluster.Nodes) await ticks.AssertRanEverySecondAsync(Ticks.PerNodeLine, from, through, node, misfires);
+        foreach (var node in cluster.Nodes)
+            await ticks.AssertRanEverySecondAsync(Ticks.PerNodeLine, from, through, node, misfires);
         await AssertLinesKeptTheirJobsAsync(from, through);
     }
 
     public async ValueTask DisposeAsync()
     {
         await cluster.DisposeAsync();
-        if (etcd is not null) await etcd.DisposeAsync();
+        if (etcd is not null)
+            await etcd.DisposeAsync();
         gates.Dispose();
         GC.SuppressFinalize(this);
     }
@@ -92,7 +106,11 @@ var acrossUpgrade = await StartCommandsAsync("upgrade");
     private static async Task AssertNewApiWorksWithOldSchedulerAsync(Machine upgraded)
     {
         const string job = "/api/jobs/disabled";
-        await upgraded.SendAsync(HttpMethod.Put, job, """{"schedule": "@daily", "misfire": {"policy": "all"}, "work": {"kind": "noop"}}""");
+        await upgraded.SendAsync(
+            HttpMethod.Put,
+            job,
+            """{"schedule": "@daily", "misfire": {"policy": "all"}, "work": {"kind": "noop"}}"""
+        );
         await upgraded.Api.SendAsync(HttpMethod.Post, "/v1/jobs/disabled/toggle");
         Assert.NotNull((await upgraded.Api.GetAsync(job))["paused"]);
 
@@ -101,19 +119,30 @@ var acrossUpgrade = await StartCommandsAsync("upgrade");
         var enabled = await upgraded.Api.GetAsync(job);
         Assert.Equal((null, "all"), (enabled["paused"], $"{enabled["misfire"]!["policy"]}"));
 
-        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => upgraded.Api.SendAsync(HttpMethod.Delete, $"{job}/output"));
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() =>
+            upgraded.Api.SendAsync(HttpMethod.Delete, $"{job}/output")
+        );
         Assert.Contains("Upgrade it first", refusal.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Starts a command on every node. Each waits for the gate file, then prints the executable of its parent, the shim.</summary>
+    /// <summary>
+    /// Starts a command on every node. Each waits for the gate file, then prints the executable of its parent, the
+    /// shim.
+    /// </summary>
     private async Task<Commands> StartCommandsAsync(string name)
     {
         var gate = gates.PathOf(name);
-        var command = $"echo begun; echo $DCRON_NODE >>{gate}.started; until [ -e {gate} ]; do sleep 0.5; done; readlink /proc/$PPID/exe";
-        var id = await cluster.RunNewJobAsync(cluster.Schedulers[0], $$$"""
+        var command =
+            $"echo begun; echo $DCRON_NODE >>{gate}.started; until [ -e {gate} ]; do sleep 0.5; done; readlink /proc/$PPID/exe";
+        var id = await cluster.RunNewJobAsync(
+            cluster.Schedulers[0],
+            $$$"""
             {"schedule": "@manually", "overlap": "skip", "target": {"nodes": "all"}, "work": {"kind": "shell", "command": "{{{command}}}"}}
-            """);
-        await Until.TrueAsync($"{id} to run on all nodes", () => File.ReadAllLines($"{gate}.started").Length >= cluster.Nodes.Length);
+            """
+        );
+        await Until.TrueAsync($"{id} to run on all nodes", () =>
+            File.ReadAllLines($"{gate}.started").Length >= cluster.Nodes.Length
+        );
         return new Commands(id, gate);
     }
 
@@ -122,13 +151,21 @@ var acrossUpgrade = await StartCommandsAsync("upgrade");
         var shim = await new Command("realpath", Path.Combine(shimRelease, "dcrond")).OutputAsync();
         await File.WriteAllTextAsync(commands.Gate, "");
         var ended = await Until.SeenAsync(
-            $"{commands.Id} to be recorded", () => cluster.Schedulers[0].Api.GetAsync($"/api/executions/{commands.Id}"),
-            run => run["outcome"] is not null && Attempts(run).All(attempt => $"{attempt["outcome"]}" != "Succeeded" || $"{attempt["output"]}".Length > 0));
+            $"{commands.Id} to be recorded",
+            () => cluster.Schedulers[0].Api.GetAsync($"/api/executions/{commands.Id}"),
+            run =>
+                run["outcome"] is not null
+                && Attempts(run)
+                    .All(attempt => $"{attempt["outcome"]}" != "Succeeded" || $"{attempt["output"]}".Length > 0)
+        );
 
         var nodes = cluster.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal).ToList();
         Assert.Equal(
             nodes.Select(node => $"{node} Succeeded begun\n{shim}"),
-            Attempts(ended).Select(attempt => $"{attempt["node"]} {attempt["outcome"]} {attempt["output"]}").Order(StringComparer.Ordinal));
+            Attempts(ended)
+                .Select(attempt => $"{attempt["node"]} {attempt["outcome"]} {attempt["output"]}")
+                .Order(StringComparer.Ordinal)
+        );
         Assert.Equal(nodes, (await File.ReadAllLinesAsync($"{commands.Gate}.started")).Order(StringComparer.Ordinal));
 
         static IEnumerable<JsonNode> Attempts(JsonNode run) => run["attempts"]!.AsArray().OfType<JsonNode>();
@@ -138,18 +175,26 @@ var acrossUpgrade = await StartCommandsAsync("upgrade");
     private async Task AssertLinesKeptTheirJobsAsync(long from, long through)
     {
         var api = cluster.Schedulers[0].Api;
-        var lines = (await api.GetAsync("/api/jobs"))["items"]!.AsArray().Where(job => job!["crontab"] is not null).Select(job => $"{job!["name"]}").ToList();
+        var lines = (await api.GetAsync("/api/jobs"))["items"]!
+            .AsArray()
+            .Where(job => job!["crontab"] is not null)
+            .Select(job => $"{job!["name"]}")
+            .ToList();
         Assert.Equal(cluster.Nodes.Length + 1, lines.Count);
         foreach (var job in lines)
         {
             await Until.SeenAsync(
                 $"the due times that the history of {job} lacks",
-                async () => string.Join(' ', Ticks.Seconds(from, through).Except(misfires).Except(await SucceededAsync(job))), lacking => lacking.Length == 0);
+                async () =>
+                    string.Join(' ', Ticks.Seconds(from, through).Except(misfires).Except(await SucceededAsync(job))),
+                lacking => lacking.Length == 0
+            );
         }
 
         async Task<IEnumerable<long>> SucceededAsync(string job) =>
-            (await api.GetAsync($"/api/executions?job={job}&outcome=Succeeded&limit=1000"))["items"]!.AsArray()
-            .Select(run => ((DateTimeOffset)run!["due"]!).ToUnixTimeSeconds());
+            (await api.GetAsync($"/api/executions?job={job}&outcome=Succeeded&limit=1000"))["items"]!
+                .AsArray()
+                .Select(run => ((DateTimeOffset)run!["due"]!).ToUnixTimeSeconds());
     }
 
     private sealed record Commands(string Id, string Gate);

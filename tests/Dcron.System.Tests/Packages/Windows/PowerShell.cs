@@ -8,7 +8,8 @@ internal static class PowerShell
     public static string Executable => Path.Combine(Folder, "pwsh");
 
     /// <summary>Disables telemetry and update checks.</summary>
-    public static Dictionary<string, string?> OfflineVariables => new() { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1", ["POWERSHELL_UPDATECHECK"] = "Off" };
+    public static Dictionary<string, string?> OfflineVariables =>
+        new() { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1", ["POWERSHELL_UPDATECHECK"] = "Off" };
 
     /// <summary>Installs PowerShell under Wine. Its package has no .NET runtime, so it uses Dcron's.</summary>
     /// <returns>The environment variables that a job needs to run it.</returns>
@@ -16,17 +17,30 @@ internal static class PowerShell
     {
         var own = Path.GetDirectoryName(Directory.GetFiles(Folder, "pwsh.exe", SearchOption.AllDirectories).Single())!;
         var dcron = wine.PathOf(Wine.InstallDirectory);
-var folder = Directory.CreateDirectory(wine.PathOf(to)).FullName;
+        var folder = Directory.CreateDirectory(wine.PathOf(to)).FullName;
         string[] sources =
         [
-            $"{own}/runtimes/win-x64/native", $"{own}/runtimes/win-x64/lib/netstandard1.6", $"{own}/runtimes/win/lib/net10.0", own, dcron,
+            $"{own}/runtimes/win-x64/native",
+            $"{own}/runtimes/win-x64/lib/netstandard1.6",
+            $"{own}/runtimes/win/lib/net10.0",
+            own,
+            dcron,
             // Assemblies that PowerShell expects from the Windows Desktop runtime.
-            $"{own}/../unix/runtimes/win/lib/net10.0", $"{own}/../unix",
+            $"{own}/../unix/runtimes/win/lib/net10.0",
+            $"{own}/../unix",
         ];
-        foreach (var file in sources.SelectMany(Directory.GetFileSystemEntries).DistinctBy(Path.GetFileName).Where(file => Path.GetExtension(file) != ".json"))
+        foreach (
+            var file in sources
+                .SelectMany(Directory.GetFileSystemEntries)
+                .DistinctBy(Path.GetFileName)
+                .Where(file => Path.GetExtension(file) != ".json")
+        )
             File.CreateSymbolicLink(Path.Combine(folder, Path.GetFileName(file)), file);
         File.Copy(Path.Combine(dcron, "dcron.runtimeconfig.json"), Path.Combine(folder, "pwsh.runtimeconfig.json"));
-        File.Copy($"{dcron}/hostfxr.dll", $"{Directory.CreateDirectory($"{folder}/host/fxr/10.0.0").FullName}/hostfxr.dll");
+        File.Copy(
+            $"{dcron}/hostfxr.dll",
+            $"{Directory.CreateDirectory($"{folder}/host/fxr/10.0.0").FullName}/hostfxr.dll"
+        );
         return new(OfflineVariables) { ["Path"] = to, ["DOTNET_ROOT_X64"] = to };
     }
 }

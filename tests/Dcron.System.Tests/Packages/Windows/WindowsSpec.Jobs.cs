@@ -5,7 +5,11 @@ public sealed partial class WindowsSpec
     [Fact]
     public async Task Passes_a_command_to_cmd_verbatim_and_keeps_output_order()
     {
-        var work = new { command = "echo \"a & b\"& echo %who% 1>&2 & echo %DCRON_TRIGGER%\n", environment = new { WHO = "Jürgen" } };
+        var work = new
+        {
+            command = "echo \"a & b\"& echo %who% 1>&2 & echo %DCRON_TRIGGER%\n",
+            environment = new { WHO = "Jürgen" },
+        };
 
         Assert.Equal(["\"a & b\"", "Jürgen", "manual"], await node.RunAndReadLinesAsync(work));
     }
@@ -13,7 +17,13 @@ public sealed partial class WindowsSpec
     [Fact]
     public async Task Feeds_stdin_and_marks_stderr_lines()
     {
-        var work = new { command = "find \"pay\" & echo late 1>&2", shell = "CMD.EXE", stdin = "rent\r\npayroll\r\n", markStderr = true };
+        var work = new
+        {
+            command = "find \"pay\" & echo late 1>&2",
+            shell = "CMD.EXE",
+            stdin = "rent\r\npayroll\r\n",
+            markStderr = true,
+        };
 
         Assert.Equal(["payroll", "stderr: late"], (await node.RunAndReadLinesAsync(work)).Order());
     }
@@ -34,7 +44,14 @@ public sealed partial class WindowsSpec
             exit 7
             """;
 
-        var attempt = await node.RunAsync(new { shell = "pwsh", command, environment });
+        var attempt = await node.RunAsync(
+            new
+            {
+                shell = "pwsh",
+                command,
+                environment,
+            }
+        );
 
         Assert.Equal(new Attempt("Failed", 7, "exit code 7", "Grüße: 10, True, manual, C:\\\r\n"), attempt);
     }
@@ -43,7 +60,11 @@ public sealed partial class WindowsSpec
     public async Task Finds_a_batch_file_in_the_working_directory_and_passes_arguments_literally()
     {
         node.Write(@"Lohn und Gehalt\pay.cmd", "@cd\n@echo %1\n@echo %2\n");
-        var work = new { arguments = new[] { @".\pay", "/all", "R&D" }, workingDirectory = "C:/Büro Nord/Lohn und Gehalt" };
+        var work = new
+        {
+            arguments = new[] { @".\pay", "/all", "R&D" },
+            workingDirectory = "C:/Büro Nord/Lohn und Gehalt",
+        };
 
         Assert.Equal([@"C:\Büro Nord\Lohn und Gehalt", "/all", "\"R&D\""], await node.RunAndReadLinesAsync(work));
     }
@@ -55,7 +76,10 @@ public sealed partial class WindowsSpec
 
         await node.RunAndReadLinesAsync(new { command = "cd", workingDirectory = @"~\AppData" }, job);
 
-        Assert.Matches(@"^C:\\users\\.+\\AppData", File.ReadAllText(Assert.Single(Directory.GetFiles(node.Wine.PathOf(@"C:\Job logs")))));
+        Assert.Matches(
+            @"^C:\\users\\.+\\AppData",
+            File.ReadAllText(Assert.Single(Directory.GetFiles(node.Wine.PathOf(@"C:\Job logs"))))
+        );
     }
 
     [Fact]
@@ -72,7 +96,8 @@ public sealed partial class WindowsSpec
             (new { command = "cd", memoryLimit = "1GiB" }, "cannot limit memory"),
         ];
 
-        foreach (var (work, why) in all) Assert.Contains(why, (await node.RunAsync(work)).Reason);
+        foreach (var (work, why) in all)
+            Assert.Contains(why, (await node.RunAsync(work)).Reason);
     }
 
     [Fact]
@@ -82,7 +107,10 @@ public sealed partial class WindowsSpec
 
         // On a busy machine the timeout may expire before the tree exists, so retry with a longer one.
         var attempt = await Until.SeenAsync(
-            "a tree", () => node.RunAsync(new { command = "tree.cmd never" }, new { timeout = $"{seconds *= 2}s" }), seen => seen.Output.Contains("grown"));
+            "a tree",
+            () => node.RunAsync(new { command = "tree.cmd never" }, new { timeout = $"{seconds *= 2}s" }),
+            seen => seen.Output.Contains("grown")
+        );
 
         Assert.Equal("TimedOut", attempt.Outcome);
         await node.UntilWaitingAsync("never", 0);
@@ -93,17 +121,24 @@ public sealed partial class WindowsSpec
     {
         node.Write("behind.cmd", $"@{WindowsNode.WaitCommand("later")}\n@echo unheard\n@mkdir lived\n");
 
-        Assert.Equal(["left"], await node.RunAndReadLinesAsync(new { command = "start /b cmd /c behind.cmd & echo left" }));
+        Assert.Equal(
+            ["left"],
+            await node.RunAndReadLinesAsync(new { command = "start /b cmd /c behind.cmd & echo left" })
+        );
 
         await node.UntilWaitingAsync("later", 1);
         await node.OpenGateAsync("later");
-        await Until.TrueAsync("its work", () => Task.FromResult(Directory.Exists(node.Wine.PathOf($@"{Wine.Home}\lived"))));
+        await Until.TrueAsync("its work", () =>
+            Task.FromResult(Directory.Exists(node.Wine.PathOf($@"{Wine.Home}\lived")))
+        );
     }
 
     [Fact]
     public async Task Keeps_the_output_of_simultaneous_commands_separate()
     {
-        var all = await Task.WhenAll(Enumerable.Range(0, 8).Select(n => node.RunAndReadLinesAsync(new { command = $"echo number {n}" })));
+        var all = await Task.WhenAll(
+            Enumerable.Range(0, 8).Select(n => node.RunAndReadLinesAsync(new { command = $"echo number {n}" }))
+        );
 
         Assert.All(all, (lines, n) => Assert.Equal([$"number {n}"], lines));
     }
@@ -114,6 +149,9 @@ public sealed partial class WindowsSpec
         var answered = await node.RunAsync(new { kind = "http", url = $"{node.Api.Url}/health/live" });
         var missing = await node.RunAsync(new { kind = "http", url = $"{node.Api.Url}/api/jobs/none" });
 
-        Assert.Equal(("Succeeded", 200, "Failed", 404), (answered.Outcome, answered.ExitCode, missing.Outcome, missing.ExitCode));
+        Assert.Equal(
+            ("Succeeded", 200, "Failed", 404),
+            (answered.Outcome, answered.ExitCode, missing.Outcome, missing.ExitCode)
+        );
     }
 }

@@ -23,8 +23,14 @@ public sealed partial class WindowsSpec
 
         node.Write("second.conf", "dcron.http.prot = 1");
         await AssertServiceCommandAsync(78, "dcron.http.prot", ["start", .. second]);
-        await Until.SeenAsync("it to give up", () => node.Wine.CreateCommand("sc", "query", "second").OutputAsync(), said => said.Contains("STOPPED"));
-        await Until.TrueAsync("its process to end", () => Task.FromResult(node.Wine.FindProcesses("second.conf") is []));
+        await Until.SeenAsync(
+            "it to give up",
+            () => node.Wine.CreateCommand("sc", "query", "second").OutputAsync(),
+            said => said.Contains("STOPPED")
+        );
+        await Until.TrueAsync("its process to end", () =>
+            Task.FromResult(node.Wine.FindProcesses("second.conf") is [])
+        );
 
         node.Write("second.conf", "include \"node.conf\"");
         await AssertServiceCommandAsync(75, $"{node.Api.Port} is in use", ["start", .. second]);
@@ -33,7 +39,11 @@ public sealed partial class WindowsSpec
     [Fact]
     public async Task Survives_a_crash_and_drains_on_Ctrl_C_and_service_stop()
     {
-        await node.Api.SendAsync(HttpMethod.Put, "/api/jobs/tick", """{"schedule": "*/2 * * * * *", "timezone": "Europe/Berlin", "work": {"kind": "noop"}}""");
+        await node.Api.SendAsync(
+            HttpMethod.Put,
+            "/api/jobs/tick",
+            """{"schedule": "*/2 * * * * *", "timezone": "Europe/Berlin", "work": {"kind": "noop"}}"""
+        );
         var orphan = await CrashAsync();
 
         await node.StartInConsoleAsync();
@@ -49,14 +59,22 @@ public sealed partial class WindowsSpec
         await StopServiceAsync();
 
         await AssertServiceCommandAsync(0, "was removed", "uninstall");
-        await Until.SeenAsync("it to be gone", () => node.Wine.Dcrond("service", "status").RunAsync(), ended => ended.CombinedOutput.Contains("does not exist"));
+        await Until.SeenAsync(
+            "it to be gone",
+            () => node.Wine.Dcrond("service", "status").RunAsync(),
+            ended => ended.CombinedOutput.Contains("does not exist")
+        );
     }
 
     private async Task<string> CrashAsync()
     {
         var orphan = await node.StartJobAsync(new { command = "tree.cmd orphan" });
         // The node reads output only after it has recorded the process in the start ledger.
-        await Until.SeenAsync("its output", () => node.Api.SendAsync(HttpMethod.Get, $"/api/executions/{orphan}/output"), text => text.Contains("grown"));
+        await Until.SeenAsync(
+            "its output",
+            () => node.Api.SendAsync(HttpMethod.Get, $"/api/executions/{orphan}/output"),
+            text => text.Contains("grown")
+        );
         await node.UntilWaitingAsync("orphan", 2);
 
         await new Command("sh", "-c", $"kill -KILL {node.ConsoleProcess!.Id}").OutputAsync();
@@ -89,14 +107,26 @@ public sealed partial class WindowsSpec
 
     private async Task StartWaitingJobAsync(string gate)
     {
-        var execution = await node.StartJobAsync(new { command = $"{WindowsNode.WaitCommand(gate)} & mkdir {gate}-done" });
-        await Until.SeenAsync($"work to wait for {gate}", () => node.Api.GetAsync($"/api/executions/{execution}"), _ => node.CountWaiting(gate) == 1);
+        var execution = await node.StartJobAsync(
+            new { command = $"{WindowsNode.WaitCommand(gate)} & mkdir {gate}-done" }
+        );
+        await Until.SeenAsync(
+            $"work to wait for {gate}",
+            () => node.Api.GetAsync($"/api/executions/{execution}"),
+            _ => node.CountWaiting(gate) == 1
+        );
     }
 
-    private async Task<DateTimeOffset?> GetLastTickAsync() => (await node.Api.GetAsync("/api/jobs/tick/executions"))["items"]!.AsArray()
-        .Where(tick => (string?)tick!["outcome"] == "Succeeded").Max(tick => (DateTimeOffset?)tick!["due"]);
+    private async Task<DateTimeOffset?> GetLastTickAsync() =>
+        (await node.Api.GetAsync("/api/jobs/tick/executions"))["items"]!
+            .AsArray()
+            .Where(tick => (string?)tick!["outcome"] == "Succeeded")
+            .Max(tick => (DateTimeOffset?)tick!["due"]);
 
-    private string ReadServiceLog() => string.Concat(Directory.GetFiles(node.Wine.PathOf($@"{Wine.Home}\Daten für Dcron\logs")).Select(File.ReadAllText));
+    private string ReadServiceLog() =>
+        string.Concat(
+            Directory.GetFiles(node.Wine.PathOf($@"{Wine.Home}\Daten für Dcron\logs")).Select(File.ReadAllText)
+        );
 
     private async Task AssertServiceCommandAsync(int code, string text, params string[] arguments)
     {
@@ -109,6 +139,10 @@ public sealed partial class WindowsSpec
     {
         public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases)
             where T : notnull, ITestCase =>
-            [.. testCases.OrderBy(test => test.TestMethodName == nameof(Survives_a_crash_and_drains_on_Ctrl_C_and_service_stop))];
+            [
+                .. testCases.OrderBy(test =>
+                    test.TestMethodName == nameof(Survives_a_crash_and_drains_on_Ctrl_C_and_service_stop)
+                ),
+            ];
     }
 }

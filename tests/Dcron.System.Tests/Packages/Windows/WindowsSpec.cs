@@ -6,7 +6,9 @@ using Dcron.Core.Documents;
 
 namespace Dcron.SystemTests.Packages.Windows;
 
-/// <summary>Tests the win-x64 programs under Wine. All tests share one node, because it is slow to start there.</summary>
+/// <summary>
+/// Tests the win-x64 programs under Wine. All tests share one node, because it is slow to start there.
+/// </summary>
 public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
 {
     private readonly WindowsNode node;
@@ -30,7 +32,9 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
     [InlineData("Antarctica/Troll", "2027-03-27T12:00:00Z", "2027-03-28T10:00:00Z")]
     public async Task Supports_IANA_time_zones(string zone, string first, string second)
     {
-        var due = await node.Api.GetAsync($"/api/schedule/preview?schedule=0+12+*+*+*&timezone={zone}&from=2027-03-27T00:00:00Z");
+        var due = await node.Api.GetAsync(
+            $"/api/schedule/preview?schedule=0+12+*+*+*&timezone={zone}&from=2027-03-27T00:00:00Z"
+        );
 
         Assert.Matches($"{first}.*{second}", due["items"]!.ToJsonString());
     }
@@ -50,15 +54,23 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
     [InlineData("broken", "Out of coffee")]
     public async Task Runs_the_examples_of_the_build_script(string name, string output)
     {
-        var examples = CrontabReader.Read(File.ReadAllText(Repository.PathOf("docs/examples/windows.crontab")), new CrontabOptions());
+        var examples = CrontabReader.Read(
+            File.ReadAllText(Repository.PathOf("docs/examples/windows.crontab")),
+            new CrontabOptions()
+        );
         var job = examples.Jobs.Single(line => line.Definition.Name.Value == name).Definition;
 
         var id = await node.StartJobAsync(JsonNode.Parse(JobDocument.ToJson(job))!["work"]!);
 
         Assert.Empty(examples.Notes);
-        await Until.SeenAsync("its output", () => node.Api.SendAsync(HttpMethod.Get, $"/api/executions/{id}/output"), text => IsMatch(text, output));
+        await Until.SeenAsync(
+            "its output",
+            () => node.Api.SendAsync(HttpMethod.Get, $"/api/executions/{id}/output"),
+            text => IsMatch(text, output)
+        );
 
-        static bool IsMatch(string text, string pattern) => Regex.IsMatch(text, pattern, RegexOptions.None, Timeout.InfiniteTimeSpan);
+        static bool IsMatch(string text, string pattern) =>
+            Regex.IsMatch(text, pattern, RegexOptions.None, Timeout.InfiniteTimeSpan);
     }
 
     [Fact]
@@ -67,7 +79,9 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
         // UTF-16, as the > operator of Windows PowerShell writes it.
         File.WriteAllText(node.Wine.PathOf($@"{Wine.Home}\crontab.txt"), "0 3 1 1 * echo Grüße\r\n", Encoding.Unicode);
         await node.CliCommand("crontab", "import", @".\crontab.txt").OutputAsync();
-        var job = (await node.Api.GetAsync("/api/jobs"))["items"]!.AsArray().Single(job => (string?)job!["schedule"] == "0 3 1 1 *")!;
+        var job = (await node.Api.GetAsync("/api/jobs"))["items"]!
+            .AsArray()
+            .Single(job => (string?)job!["schedule"] == "0 3 1 1 *")!;
         var name = (string)job["name"]!;
         Assert.Equal("America/New_York", (string?)job["timezone"]);
 

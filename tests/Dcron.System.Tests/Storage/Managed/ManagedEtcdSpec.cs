@@ -40,7 +40,9 @@ public sealed class ManagedEtcdSpec
         foreach (var days in new[] { 1, 2, 70 })
         {
             node.ClockOffset = TimeSpan.FromDays(days);
-            await node.UntilAsync("the day has its snapshot", () => node.Log.Contains($"{node.GetUtcNow():yyyy-MM-dd}.db", StringComparison.Ordinal));
+            await node.UntilAsync("the day has its snapshot", () =>
+                node.Log.Contains($"{node.GetUtcNow():yyyy-MM-dd}.db", StringComparison.Ordinal)
+            );
         }
 
         Assert.Equal(2, EtcdMaintenance.ListSnapshots(node.Folder).Length);
@@ -51,13 +53,17 @@ public sealed class ManagedEtcdSpec
         await node.PutAsync("second");
         await node.StopAsync();
         node.ClockOffset = TimeSpan.Zero;
-        await AssertStartFailsAsync(NodeExitCode.Usage, "Nothing was changed", () => node.RecoverAsync(snapshot, agrees: false));
+        await AssertStartFailsAsync(NodeExitCode.Usage, "Nothing was changed", () =>
+            node.RecoverAsync(snapshot, agrees: false)
+        );
         await AssertStartFailsAsync(NodeExitCode.Store, "cannot restore", () => node.RecoverAsync(node.Folder.Log));
         node.MoveToOtherPorts();
         await node.StartAsync();
         Assert.Equal("second", await node.GetAsync());
         using var admin = new EtcdAdmin(node.Settings);
-        await Until.TrueAsync("it has moved", async () => (await admin.ListMembersAsync(default))?[0].PeerUrl == node.Settings.PeerUrl);
+        await Until.TrueAsync("it has moved", async () =>
+            (await admin.ListMembersAsync(default))?[0].PeerUrl == node.Settings.PeerUrl
+        );
 
         await node.StopAsync();
         Directory.Delete(node.Folder.Data, recursive: true);
@@ -80,12 +86,15 @@ public sealed class ManagedEtcdSpec
         var revision = 0L;
         var full = await Assert.ThrowsAsync<EtcdException>(async () =>
         {
-            while (true) revision = (await node.PutAsync(new string('x', 100_000))).Header.Revision;
+            while (true)
+                revision = (await node.PutAsync(new string('x', 100_000))).Header.Revision;
         });
         Assert.Equal(EtcdFault.NoSpace, full.Fault);
 
         // The plugin compacts like this every five minutes.
-        await node.Client.CallAsync("Compact", (e, o) => e.Kv.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, o));
+        await node.Client.CallAsync("Compact", (e, o) =>
+            e.Kv.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, o)
+        );
         await Until.TrueAsync("it takes writes again", async () =>
         {
             node.ClockOffset += TimeSpan.FromMinutes(1);
@@ -100,7 +109,10 @@ public sealed class ManagedEtcdSpec
     [InlineData("hello", "does not appear to be etcd")]
     [InlineData("etcd Version: 3.4.23", "is etcd 3.4, but the cluster's store runs etcd 3.5")]
     [InlineData("etcd Version: 3.7.0", "is etcd 3.7, but the cluster's store runs etcd 3.5")]
-    public async Task An_unsuitable_etcd_binary_is_rejected_before_anything_is_written(string? versionOutput, string expected)
+    public async Task An_unsuitable_etcd_binary_is_rejected_before_anything_is_written(
+        string? versionOutput,
+        string expected
+    )
     {
         await using var first = new StoreNode("a");
         StoreSetup.Write(first.Config.Storage, StoreSetup.CreateInitialGrant());
@@ -133,7 +145,9 @@ public sealed class ManagedEtcdSpec
         await File.WriteAllTextAsync(node.Folder.Members, "{}");
         await AssertStartFailsAsync(NodeExitCode.Store, "members.json is corrupt", node.StartAsync);
         Directory.CreateDirectory(Path.Combine(node.Folder.Data, "member", "wal"));
-        await AssertStartFailsAsync(NodeExitCode.Store, "data from a previous member", () => StoreSetup.CheckAsync(node.Config.Storage, joins: true, null));
+        await AssertStartFailsAsync(NodeExitCode.Store, "data from a previous member", () =>
+            StoreSetup.CheckAsync(node.Config.Storage, joins: true, null)
+        );
     }
 
     [Theory]
@@ -145,7 +159,11 @@ public sealed class ManagedEtcdSpec
     {
         using var loading = new TestConfigLoader();
 
-        Assert.Contains(expected, Assert.Single(loading.Set("dcron.store.etcd.run=on", setting).Problems()), StringComparison.Ordinal);
+        Assert.Contains(
+            expected,
+            Assert.Single(loading.Set("dcron.store.etcd.run=on", setting).Problems()),
+            StringComparison.Ordinal
+        );
     }
 
     private static async Task AssertStartFailsAsync(NodeExitCode code, string words, Func<Task> act)
@@ -182,7 +200,9 @@ public sealed class ManagedEtcdSpec
         async Task<string> VersionAsync(string url, StoreNode? caller)
         {
             var tls = StoreCertificates.CreateClientOptions(node.Folder);
-            tls.LocalCertificateSelectionCallback = caller is null ? null : StoreCertificates.CreateClientOptions(caller.Folder).LocalCertificateSelectionCallback;
+            tls.LocalCertificateSelectionCallback = caller is null
+                ? null
+                : StoreCertificates.CreateClientOptions(caller.Folder).LocalCertificateSelectionCallback;
             using var http = new HttpClient(new SocketsHttpHandler { SslOptions = tls, UseProxy = false });
             return await http.GetStringAsync(url + "/version");
         }

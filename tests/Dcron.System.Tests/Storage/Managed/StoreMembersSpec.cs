@@ -10,34 +10,53 @@ public sealed class StoreMembersSpec
     [Fact]
     public async Task Grows_to_three_cold_starts_replaces_dead_members_and_recovers_from_one()
     {
-        await using StoreNode a = new("a"), b = new("b"), c = new("c"), d = new("d");
+        await using StoreNode a = new("a"),
+            b = new("b"),
+            c = new("c"),
+            d = new("d");
         Assert.Contains("cannot tolerate a failure yet", await a.JoinAsync(null), StringComparison.Ordinal);
         await a.PutAsync("of one");
 
         await b.JoinAsync(a);
-        await a.UntilReportContainsAsync("1 voting member (a) and cannot tolerate a failure yet: that requires three scheduler nodes. b is a learner");
+        await a.UntilReportContainsAsync(
+            "1 voting member (a) and cannot tolerate a failure yet: that requires three scheduler nodes. b is a learner"
+        );
         Assert.Equal("of one", await b.GetAsync());
 
-        // A learner that was updated in place would be listed as a voter, and the store would not survive the loss of a below.
+        // A learner that was updated in place would be listed as a voter, and the store would not survive the loss of a
+        // below.
         await b.UntilAllKeysRegisteredAsync();
         await b.StopAsync();
         b.MoveToOtherPorts();
         await b.StartAsync();
         using (var admin = new EtcdAdmin(a.Settings))
         {
-            await Until.TrueAsync("b is a learner at its new address", async () =>
-                await admin.ListMembersAsync(default) is [_, { IsVoter: false, IsHealthy: true } moved] && moved.PeerUrl == b.Settings.PeerUrl, () => b.Log);
+            await Until.TrueAsync(
+                "b is a learner at its new address",
+                async () =>
+                    await admin.ListMembersAsync(default) is [_, { IsVoter: false, IsHealthy: true } moved]
+                    && moved.PeerUrl == b.Settings.PeerUrl,
+                () => b.Log
+            );
         }
 
         await a.UntilAsync("has seen b again", () => a.Settings.Known.Last.Members == 2);
 
         Assert.DoesNotContain("cannot tolerate", await c.JoinAsync(a), StringComparison.Ordinal);
-        await Task.WhenAll(new[] { a, b, c }.Select(n => n.UntilReportContainsAsync("3 voting members (a, b, c) and can tolerate 1 failure.")));
+        await Task.WhenAll(
+            new[] { a, b, c }.Select(n =>
+                n.UntilReportContainsAsync("3 voting members (a, b, c) and can tolerate 1 failure.")
+            )
+        );
 
         // b's client was opened when a was the only member.
         await a.StopAsync();
         await b.PutAsync("of three");
-        Assert.Contains("does not need recovery", (await Assert.ThrowsAsync<StartException>(() => a.RecoverAsync())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "does not need recovery",
+            (await Assert.ThrowsAsync<StartException>(() => a.RecoverAsync())).Message,
+            StringComparison.Ordinal
+        );
 
         await Task.WhenAll(b.StopAsync(), c.StopAsync());
         Assert.Equal(NodeExitCode.Store, (await b.RunAsync("status")).Code);
@@ -52,11 +71,17 @@ public sealed class StoreMembersSpec
         await c.StartAsync();
         Assert.Equal("of three", await waiting);
         Assert.Equal(NodeExitCode.Store, (await a.RunAsync("status")).Code);
-        await Until.TrueAsync("b tells", async () => (await b.RunAsync("status")).Said.Contains("no answer", StringComparison.Ordinal));
+        await Until.TrueAsync("b tells", async () =>
+            (await b.RunAsync("status")).Said.Contains("no answer", StringComparison.Ordinal)
+        );
 
         await b.UntilReportContainsAsync("If it is permanently gone, run 'dcron node revoke a'");
         await Until.TrueAsync("c cannot be spared", async () =>
-            (await Revocations.WhyNotRevocableAsync(b.Config.Storage, "c", default))?.Contains("Start or revoke a first", StringComparison.Ordinal) == true);
+            (await Revocations.WhyNotRevocableAsync(b.Config.Storage, "c", default))?.Contains(
+                "Start or revoke a first",
+                StringComparison.Ordinal
+            ) == true
+        );
         await d.JoinAsync(b);
         Assert.Equal("of three", await d.GetAsync());
         a.Revoke();
@@ -82,7 +107,9 @@ public sealed class StoreMembersSpec
     [Fact]
     public async Task A_learner_replaces_a_revoked_voter_and_can_be_recovered_without_a_dead_one()
     {
-        await using StoreNode a = new("a"), b = new("b"), c = new("c");
+        await using StoreNode a = new("a"),
+            b = new("b"),
+            c = new("c");
         await a.JoinAsync(null);
         await a.PutAsync("kept");
         b.SnapshotFrequently();
@@ -97,7 +124,8 @@ public sealed class StoreMembersSpec
         await c.JoinAsync(b);
         await c.UntilReportContainsAsync("c is a learner");
         await c.UntilAllKeysRegisteredAsync();
-        for (var i = 0; i < 5; i++) await b.PutAsync("kept");
+        for (var i = 0; i < 5; i++)
+            await b.PutAsync("kept");
         await Task.WhenAll(b.StopAsync(), c.StopAsync());
         await c.RecoverAsync();
         await c.StartAsync();
@@ -106,9 +134,12 @@ public sealed class StoreMembersSpec
         // b and c are separate etcd clusters after the recovery, and no client may connect to both.
         using var former = new EtcdAdmin(b.Settings);
         b.Settings.Known.Save(c.Settings.Known.Last);
-        await Until.TrueAsync("b refuses c", async () => await former.ListMembersAsync(default) is null && former.CertificateError is not null);
+        await Until.TrueAsync("b refuses c", async () =>
+            await former.ListMembersAsync(default) is null && former.CertificateError is not null
+        );
 
-        // Recovery is refused while another member's port is open, because it may be healthy even if its status cannot be read.
+        // Recovery is refused while another member's port is open, because it may be healthy even if its status cannot
+        // be read.
         await Assert.ThrowsAsync<StartException>(() => b.RecoverAsync());
 
         // The opposite case: the learner is lost, and the voter recovers.

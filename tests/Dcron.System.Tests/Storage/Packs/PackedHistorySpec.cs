@@ -16,7 +16,8 @@ using static Dcron.Fixtures.Records;
 namespace Dcron.SystemTests.Storage.Packs;
 
 public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStoreSpec.EtcdFixture etcd)
-    : IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>, IAsyncDisposable
+    : IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>,
+        IAsyncDisposable
 {
     public static readonly TheoryData<string> Kinds = ["sqlite", "postgresql", "etcd"];
 
@@ -66,7 +67,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     {
         await using var one = WithPacking(await OpenAsync(kind));
         var other = WithPacking(one.Rows);
-var third = WithPacking(one.Rows);
+        var third = WithPacking(one.Rows);
         var jobs = Enumerable.Range(0, 100).Select(i => JobId.Of($"job-{i}")).ToArray();
         var keep = new Dictionary<JobId, HistoryPolicy> { [jobs[0]] = new(2, null) };
         for (var second = 1; second <= 4; second++)
@@ -75,13 +76,21 @@ var third = WithPacking(one.Rows);
             await one.WriteAsync(ends, [], default);
             var read = Task.Run(() => third.ListAsync(jobs[1], null, 10, default));
             await Task.WhenAll(
-                Task.Run(() => one.RunMaintenanceAsync(default)), Task.Run(() => other.RunMaintenanceAsync(default)),
-                Task.Run(() => other.WriteAsync(ends, [], default)), Task.Run(() => third.TrimAsync(keep, Noon, 10, default)));
+                Task.Run(() => one.RunMaintenanceAsync(default)),
+                Task.Run(() => other.RunMaintenanceAsync(default)),
+                Task.Run(() => other.WriteAsync(ends, [], default)),
+                Task.Run(() => third.TrimAsync(keep, Noon, 10, default))
+            );
             Assert.Equal(second, (await read).Items.Length);
         }
 
         await third.TrimAsync(keep, Noon, 10, default);
-        Assert.Equal((99 * 4) + 2, (await one.ChartAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromHours(1), null), default)).Steps[0].Total);
+        Assert.Equal(
+            (99 * 4) + 2,
+            (await one.ChartAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromHours(1), null), default))
+                .Steps[0]
+                .Total
+        );
         Assert.Empty(await one.Rows.ListIdsAsync(jobs, Pack.Earliest, Pack.Latest, default));
     }
 
@@ -90,7 +99,11 @@ var third = WithPacking(one.Rows);
     public async Task Does_not_replace_a_pack_that_was_changed_concurrently(string kind)
     {
         await using var rows = await OpenAsync(kind);
-        await rows.Packs.ReplaceAsync([], [.. Enumerable.Range(0, IPackStore.MaxReplaced).Select(id => new Pack(7, 1, 2, id, new byte[1]))], default);
+        await rows.Packs.ReplaceAsync(
+            [],
+            [.. Enumerable.Range(0, IPackStore.MaxReplaced).Select(id => new Pack(7, 1, 2, id, new byte[1]))],
+            default
+        );
         var read = await ReadPacksAsync(rows, 7);
         Assert.True(await rows.Packs.ReplaceAsync([read[^1]], [read[^1] with { Data = new byte[2] }], default));
 
@@ -120,7 +133,8 @@ var third = WithPacking(one.Rows);
 
         async Task<(int, int)> VersionAndRowsAfterAsync(int second, int ends)
         {
-            const string both = "SELECT version, (SELECT count(*)::int FROM dcron_attempts) FROM dcron_schema WHERE part = 'history'";
+            const string both =
+                "SELECT version, (SELECT count(*)::int FROM dcron_attempts) FROM dcron_schema WHERE part = 'history'";
             clock.Advance(TimeSpan.FromSeconds(20));
             await history.InitializeAsync(default);
             await history.WriteAsync([.. Enumerable.Range(second, ends).Select(s => PackableAttempt(s))], [], default);
@@ -134,7 +148,15 @@ var third = WithPacking(one.Rows);
     {
         await using var history = WithPacking(await OpenAsync(kind, maxBytes: 10_000));
         var monthly = PackableAttempt(0, JobId.Of("monthly"));
-        await history.WriteAsync([Attempt(Noon, JobId.Of("payroll")), monthly, .. Enumerable.Range(0, 5_000).Select(s => PackableAttempt(s))], [], default);
+        await history.WriteAsync(
+            [
+                Attempt(Noon, JobId.Of("payroll")),
+                monthly,
+                .. Enumerable.Range(0, 5_000).Select(s => PackableAttempt(s)),
+            ],
+            [],
+            default
+        );
 
         await history.RunMaintenanceAsync(default);
 
@@ -154,7 +176,8 @@ var third = WithPacking(one.Rows);
     {
         const int ends = 130_000;
         await using var history = WithPacking(await OpenAsync("sqlite"));
-        foreach (var some in Enumerable.Range(1, ends).Select(s => PackableAttempt(s)).Chunk(10_000)) await history.WriteAsync(some, [], default);
+        foreach (var some in Enumerable.Range(1, ends).Select(s => PackableAttempt(s)).Chunk(10_000))
+            await history.WriteAsync(some, [], default);
 
         var folded = await ReadPacksAsync(history.Rows, Shelves.BucketOf(Backup));
         Assert.InRange(folded.Sum(pack => pack.Data.Length), ends / 2, 10 * ends);
@@ -162,29 +185,46 @@ var third = WithPacking(one.Rows);
         var oldest = (await history.ReadRangeAsync(Backup, Noon, Noon.AddHours(4), default)).Executions;
         Assert.Equal((Accounting.MaxEntries + 1, PackableAttempt(1)), (oldest.Length, oldest[0].Attempts[0]));
 
-        await history.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Backup] = HistoryPolicy.Default }, Noon, 1, default);
+        await history.TrimAsync(
+            new Dictionary<JobId, HistoryPolicy> { [Backup] = HistoryPolicy.Default },
+            Noon,
+            1,
+            default
+        );
         Assert.Equal(1_000, (await history.ListAsync(Backup, null, 2_000, default)).Items.Length);
         Assert.True(history.ShouldPostponeTrimming(Backup));
         clock.Advance(TimeSpan.FromMinutes(5));
         Assert.False(history.ShouldPostponeTrimming(Backup));
     }
 
-    // A new field must be packed, or PackEntry.IsPlain must require a row for results that have it. RecordBatches must carry it too.
+    // A new field must be packed, or PackEntry.IsPlain must require a row for results that have it. RecordBatches must
+    // carry it too.
     [Fact]
-    public void Packing_accounts_for_every_record_field() => Assert.Equal(
-        "ExitCode FinishedAt Id Keep Outcome Output OutputCut PlannedAt Reason Request Result Revision StartedAt ToStartAt Trigger Usage".Split(' '),
-        typeof(AttemptRecord).GetProperties().Concat(typeof(AttemptResult).GetProperties()).Select(p => p.Name).Order(StringComparer.Ordinal));
+    public void Packing_accounts_for_every_record_field() =>
+        Assert.Equal(
+            "ExitCode FinishedAt Id Keep Outcome Output OutputCut PlannedAt Reason Request Result Revision StartedAt ToStartAt Trigger Usage".Split(
+                ' '
+            ),
+            typeof(AttemptRecord)
+                .GetProperties()
+                .Concat(typeof(AttemptResult).GetProperties())
+                .Select(p => p.Name)
+                .Order(StringComparer.Ordinal)
+        );
 
-    private static AttemptRecord PackableAttempt(int second, JobId? job = null) => Attempt(Noon.AddSeconds(second), job, output: "");
+    private static AttemptRecord PackableAttempt(int second, JobId? job = null) =>
+        Attempt(Noon.AddSeconds(second), job, output: "");
 
     private static async Task<List<Pack>> ReadPacksAsync(IRowStore rows, int shelf)
     {
         var packs = new List<Pack>();
-        await foreach (var pack in rows.Packs.ReadAsync(shelf, Pack.Earliest, Pack.Latest, default)) packs.Add(pack);
+        await foreach (var pack in rows.Packs.ReadAsync(shelf, Pack.Earliest, Pack.Latest, default))
+            packs.Add(pack);
         return packs;
     }
 
-    private PackedHistory WithPacking(IRowStore rows) => new(rows, clock) { Rule = new PackingRule(0, () => Task.FromResult(true), clock) };
+    private PackedHistory WithPacking(IRowStore rows) =>
+        new(rows, clock) { Rule = new PackingRule(0, () => Task.FromResult(true), clock) };
 
     private async Task<IRowStore> OpenAsync(string kind, long maxBytes = 100_000_000)
     {
@@ -194,7 +234,11 @@ var third = WithPacking(one.Rows);
         {
             "sqlite" => SqlExecutionStore.OnSqlite(folder.CreateSubdirectory(name).FullName, maxBytes),
             "postgresql" => SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync(), maxBytes),
-            _ => new EtcdExecutionStore(EtcdStore.Read(ConfigurationFactory.ParseString(inEtcd)), maxBytes, TimeProvider.System),
+            _ => new EtcdExecutionStore(
+                EtcdStore.Read(ConfigurationFactory.ParseString(inEtcd)),
+                maxBytes,
+                TimeProvider.System
+            ),
         };
         await rows.InitializeAsync(default);
         return rows;

@@ -35,10 +35,14 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     [Fact]
     public async Task An_editor_is_limited_to_their_labels_and_keeps_a_draft_after_revocation()
     {
-        await using var page = await cluster.OpenAsync("new", await cluster.CreateTokenAsync("drafter", "editor", "web"));
+        await using var page = await cluster.OpenAsync(
+            "new",
+            await cluster.CreateTokenAsync("drafter", "editor", "web")
+        );
         var yaml = page.Page.Locator(".yaml textarea");
         Assert.Contains("labels:\n  team: web", await yaml.InputValueAsync(), StringComparison.Ordinal);
-        const string Draft = "name: drafted\nlabels: {team: db}\nschedule: '@yearly'\nwork: {kind: shell, command: 'true'}\n";
+        const string Draft =
+            "name: drafted\nlabels: {team: db}\nschedule: '@yearly'\nwork: {kind: shell, command: 'true'}\n";
         await yaml.FillAsync(Draft);
         await Expect(page.Page.GetByLabel("Name").First).ToHaveValueAsync("drafted");
         await ClickAsync(page, "Create job");
@@ -139,8 +143,14 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
         await page.WaitForAddressAsync("audit?who=ada&action=token.create&from=2020-01-01");
         await Expect(page.Page.Locator(".audit .what a")).ToHaveTextAsync(["token/deploy"]);
 
-        var export = await page.Page.RunAndWaitForDownloadAsync(() => page.FindByRole(AriaRole.Link, "Export CSV").ClickAsync());
-        Assert.Contains("token/deploy", Assert.Single((await File.ReadAllLinesAsync(await export.PathAsync()))[1..]), StringComparison.Ordinal);
+        var export = await page.Page.RunAndWaitForDownloadAsync(() =>
+            page.FindByRole(AriaRole.Link, "Export CSV").ClickAsync()
+        );
+        Assert.Contains(
+            "token/deploy",
+            Assert.Single((await File.ReadAllLinesAsync(await export.PathAsync()))[1..]),
+            StringComparison.Ordinal
+        );
     }
 
     private async Task LogInAndOutAsync(string token)
@@ -160,8 +170,16 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
         async Task RunAsync(string line, string input, int exitCode, string says)
         {
             var home = CliRun.WithVariables(("XDG_CONFIG_HOME", Path.Combine(cluster.Folder, "ada")));
-            var run = await CliRun.RunAsync(line.Split(' '), input, change: terminal => home(terminal) with { Clock = TimeProvider.System });
-            Assert.True(run.ExitCode == exitCode && (run.Out + run.Error).Contains(says, StringComparison.Ordinal), $"dcron {line}: {run}");
+            var run = await CliRun.RunAsync(line.Split(' '), input, change: terminal =>
+                home(terminal) with
+                {
+                    Clock = TimeProvider.System,
+                }
+            );
+            Assert.True(
+                run.ExitCode == exitCode && (run.Out + run.Error).Contains(says, StringComparison.Ordinal),
+                $"dcron {line}: {run}"
+            );
         }
     }
 
@@ -171,13 +189,17 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     private static async Task AssertLayoutAndAccessibilityAsync(UiPage page, string name, bool dark = false)
     {
         var colours = dark ? "dark" : "light";
-        await page.Page.EmulateMediaAsync(new() { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light, ReducedMotion = ReducedMotion.Reduce });
+        await page.Page.EmulateMediaAsync(
+            new() { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light, ReducedMotion = ReducedMotion.Reduce }
+        );
         await Expect(page.Page.Locator("html")).ToHaveCSSAsync("--mud-native-html-color-scheme", colours);
         await page.Page.SetViewportSizeAsync(390, 900);
         Assert.InRange(await page.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"), 0, 390);
         await page.Page.SetViewportSizeAsync(1440, 900);
         await page.TakeScreenshotAsync($"{name}-1440-{colours}");
         await page.AssertAccessibleAsync();
-        await page.Page.EvaluateAsync("() => { for (const note of document.querySelectorAll('#away, #blazor-error-ui')) note.style.display = ''; }");
+        await page.Page.EvaluateAsync(
+            "() => { for (const note of document.querySelectorAll('#away, #blazor-error-ui')) note.style.display = ''; }"
+        );
     }
 }

@@ -54,9 +54,14 @@ public sealed class CalendarPageSpec(UiCluster ui)
         await page.WaitForTextAsync($"{year}: 0 days excluded");
         await ImportAsync(page, "day;name", "Import failed:");
         var ascension = $"BEGIN:VEVENT\r\nUID:1\r\nDTSTART;VALUE=DATE:{year}0506\r\nEND:VEVENT";
-        await ImportAsync(page, $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\n{ascension}\r\nEND:VCALENDAR\r\n", "Imported 1 day");
+        await ImportAsync(
+            page,
+            $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\n{ascension}\r\nEND:VCALENDAR\r\n",
+            "Imported 1 day"
+        );
         await page.FindByRole(AriaRole.Button, "Next year").FocusAsync();
-        foreach (var key in new[] { "Tab", "ArrowDown", "ArrowLeft", "Space" }) await page.Page.Keyboard.PressAsync(key);
+        foreach (var key in new[] { "Tab", "ArrowDown", "ArrowLeft", "Space" })
+            await page.Page.Keyboard.PressAsync(key);
         await page.FillAndSubmitAsync("Month and day", "01-01, 12-25");
         await page.WaitForTextAsync("4 days excluded");
         await page.ReloadAsync();
@@ -69,7 +74,9 @@ public sealed class CalendarPageSpec(UiCluster ui)
         await page.WaitForTextAsync("2 has no unit; use 2s, 2m or 2h");
         await page.FillAndSubmitAsync("Duration", "2h");
         await page.FillAndSubmitAsync("Description", "When the bank takes no transfers");
-        using var theirs = await ui.Cluster.Nodes[0].Http.PutAsJsonAsync("/api/calendars/bank-holidays", new { dates = new[] { "05-01" } });
+        using var theirs = await ui
+            .Cluster.Nodes[0]
+            .Http.PutAsJsonAsync("/api/calendars/bank-holidays", new { dates = new[] { "05-01" } });
         await page.FindByRole(AriaRole.Button, "Save").PressAsync("Enter");
         await page.WaitForTextAsync("Someone else changed this calendar");
         await page.FindByRole(AriaRole.Button, "Save").PressAsync("Enter");
@@ -81,7 +88,12 @@ public sealed class CalendarPageSpec(UiCluster ui)
 
     private static async Task ImportAsync(UiPage page, string text, string expectedText)
     {
-        var file = new FilePayload { Name = "holidays.ics", MimeType = "text/calendar", Buffer = Encoding.UTF8.GetBytes(text) };
+        var file = new FilePayload
+        {
+            Name = "holidays.ics",
+            MimeType = "text/calendar",
+            Buffer = Encoding.UTF8.GetBytes(text),
+        };
         await page.Page.GetByLabel("iCalendar file").SetInputFilesAsync(file);
         await page.WaitForTextAsync(expectedText);
     }

@@ -14,9 +14,27 @@ public sealed class ByHandSpec(UiCluster ui)
     [Fact]
     public async Task Inputs_defined_in_the_editor_reach_the_process_as_literal_text()
     {
-        const string command = """echo "$DCRON_INPUT_DAY $DCRON_INPUT_REGION $DCRON_INPUT_NOTE"; echo sent $(seq 4100 4160); echo 'two have no address' >&2""";
-        object[] inputs = [new { name = "region", choices = new[] { "eu", "us" }, @default = "eu" }, new { name = "note", @default = "" }];
-        await Node.PutJobAsync("resend", new { schedule = "@manually", work = new { kind = "shell", command }, inputs });
+        const string command =
+            """echo "$DCRON_INPUT_DAY $DCRON_INPUT_REGION $DCRON_INPUT_NOTE"; echo sent $(seq 4100 4160); echo 'two have no address' >&2""";
+        object[] inputs =
+        [
+            new
+            {
+                name = "region",
+                choices = new[] { "eu", "us" },
+                @default = "eu",
+            },
+            new { name = "note", @default = "" },
+        ];
+        await Node.PutJobAsync(
+            "resend",
+            new
+            {
+                schedule = "@manually",
+                work = new { kind = "shell", command },
+                inputs,
+            }
+        );
         await using var page = await ui.OpenAsync("jobs/resend/edit");
         await page.OpenSectionsAsync();
         await page.Page.GetByLabel("Mark stderr lines").PressAsync("Space");
@@ -29,7 +47,10 @@ public sealed class ByHandSpec(UiCluster ui)
         await page.WaitForAddressAsync("jobs/resend");
         await page.NavigateInAppAsync("jobs/resend?tab=definition", "kind: date");
 
-        using var refused = await Node.Http.PostAsJsonAsync("/api/jobs/resend/run", new { inputs = new { region = "mars" } });
+        using var refused = await Node.Http.PostAsJsonAsync(
+            "/api/jobs/resend/run",
+            new { inputs = new { region = "mars" } }
+        );
         Assert.Equal(HttpStatusCode.Conflict, refused.StatusCode);
         Assert.Contains("must be one of eu, us", await refused.Content.ReadAsStringAsync());
 
@@ -41,7 +62,10 @@ public sealed class ByHandSpec(UiCluster ui)
         var output = page.Page.GetByRole(AriaRole.Log);
         await Expect(output).ToContainTextAsync("2027-01-31 us $(date); <b>");
         await Expect(output.Locator(".stderr")).ToContainTextAsync("two have no address");
-        Assert.True(await output.EvaluateAsync<bool>("o => o.scrollWidth <= o.clientWidth && o.clientHeight < 160"), "Not wrapped, or higher than its lines.");
+        Assert.True(
+            await output.EvaluateAsync<bool>("o => o.scrollWidth <= o.clientWidth && o.clientHeight < 160"),
+            "Not wrapped, or higher than its lines."
+        );
         await Expect(page.Page.Locator("[data-label=CPU]")).ToContainTextAsync("s");
         await page.AssertAllLayoutsAsync("execution-ended");
 
@@ -53,7 +77,16 @@ public sealed class ByHandSpec(UiCluster ui)
     public async Task A_scheduled_run_gets_default_inputs_and_long_output_shows_its_tail()
     {
         var work = new { kind = "shell", command = "seq -f 'row %g.' \"$DCRON_INPUT_ROWS\"" };
-        await Node.PutJobAsync("rows", new { schedule = "@every 1s", ephemeral = true, work, inputs = new[] { new { name = "rows", @default = 600 } } });
+        await Node.PutJobAsync(
+            "rows",
+            new
+            {
+                schedule = "@every 1s",
+                ephemeral = true,
+                work,
+                inputs = new[] { new { name = "rows", @default = 600 } },
+            }
+        );
         var id = "";
         await Until.TrueAsync("it has run", async () =>
         {
@@ -72,10 +105,26 @@ public sealed class ByHandSpec(UiCluster ui)
     public async Task A_queued_backfill_is_partly_cancelled_and_appears_on_the_timeline()
     {
         var labels = new { pool = "warehouse" };
-var day = $"{TimeProvider.System.GetUtcNow().AddDays(-3):yyyy-MM-dd}";
-        await Node.PutJobAsync("vacuum", new { schedule = "@manually", labels, work = new { kind = "shell", command = "sleep 600" } });
+        var day = $"{TimeProvider.System.GetUtcNow().AddDays(-3):yyyy-MM-dd}";
+        await Node.PutJobAsync(
+            "vacuum",
+            new
+            {
+                schedule = "@manually",
+                labels,
+                work = new { kind = "shell", command = "sleep 600" },
+            }
+        );
         var work = new { kind = "shell", command = "case $DCRON_DUE_TIME in *T10*) exit 1; esac" };
-        await Node.PutJobAsync("stock", new { schedule = $"0 9-13 {day[^2..]} * *", labels, work });
+        await Node.PutJobAsync(
+            "stock",
+            new
+            {
+                schedule = $"0 9-13 {day[^2..]} * *",
+                labels,
+                work,
+            }
+        );
         using var holding = await Node.Http.PostAsync("/api/jobs/vacuum/run", null);
         await using var page = await ui.OpenAsync("jobs/stock?tab=backfill");
 
@@ -107,7 +156,15 @@ var day = $"{TimeProvider.System.GetUtcNow().AddDays(-3):yyyy-MM-dd}";
     [Fact]
     public async Task Pauses_and_resumes_a_label_and_all_jobs()
     {
-        await Node.PutJobAsync("to-archive", new { schedule = "0 3 * * *", work = new { kind = "noop" }, labels = new { pool = "archive" } });
+        await Node.PutJobAsync(
+            "to-archive",
+            new
+            {
+                schedule = "0 3 * * *",
+                work = new { kind = "noop" },
+                labels = new { pool = "archive" },
+            }
+        );
         await using var page = await ui.OpenAsync("jobs?state=paused", width: 390);
         await page.FindByRole(AriaRole.Button, "Pause by label").PressAsync("Enter");
         await page.FillAndSubmitAsync("For example team", "archive");
