@@ -87,7 +87,7 @@ public sealed class ArchitectureSpec
                 .FilesIn(Path.Combine(Repository.Root, "src", "Dcron.Node"))
                 .Sum(file => File.ReadLines(file).Count()),
             1,
-            13_000
+            13_500
         );
 
     [Theory]

@@ -120,8 +120,10 @@ internal sealed class Tiers(Report report)
         Environment.SetEnvironmentVariable("TEST_DEPTH", "ci");
         var installing = InstallDependenciesAsync();
         var isPublished =
-            await report.RunStageAsync("Build with analyzers", () =>
-                RunSetupStepAsync(new Step("build", "dotnet", ["build", "Dcron.sln", .. ReleaseBuildOptions]))
+            await report.RunStageAsync(
+                "Build with analyzers",
+                () => RunSetupStepAsync(new Step("build", "dotnet", ["build", "Dcron.sln", .. ReleaseBuildOptions])),
+                CheckFormatAsync
             )
             && await report.RunStageAsync(
                 "Publish",
@@ -154,6 +156,12 @@ internal sealed class Tiers(Report report)
         await report.RunStageAsync("System tests", () =>
             RunSequentiallyAsync([TestProject.System], ["-class-", PackageTestClasses, .. NoReleaseTests])
         );
+    }
+
+    private async Task CheckFormatAsync()
+    {
+        if (await RunSetupStepAsync(new Step("tools", "dotnet", ["tool", "restore"])))
+            await RunSetupStepAsync(new Step("format", "dotnet", ["csharpier", "check", "."]));
     }
 
     private Task<bool> PublishAsync(string project, string program) =>
