@@ -16,16 +16,6 @@ internal sealed class CrontabTable(JobTable jobs)
     // Built on demand, because most clusters watch no crontabs.
     private MultiMap<LineKey, JobId>? ordinaryJobs;
 
-    /// <summary>
-    /// The <c>once</c> lines that differ between nodes. The active variant depends on which nodes are up.
-    /// </summary>
-    public HashSet<JobId> Contested { get; } = [];
-
-    /// <summary>For each job, the time since which none of its nodes has been connected.</summary>
-    public Dictionary<JobId, DateTimeOffset> AbsentSince { get; set; } = [];
-
-    public DateTimeOffset NextSweep { get; set; }
-
     public IEnumerable<JobId> AllJobs => jobsByNode.Values.Distinct();
 
     public WatchingNode? Find(string node) => nodes.GetValueOrDefault(node);

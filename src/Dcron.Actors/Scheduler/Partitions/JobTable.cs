@@ -61,6 +61,16 @@ internal sealed class JobTable
 
     public JobState? Find(JobId id) => FindSteady(id)?.State ?? jobs.GetValueOrDefault(id);
 
+    public OpenAttempt? FindOpenAttempt(AttemptId id)
+    {
+        if (Find(id.Execution.Job)?.Find(id.Execution) is not { } open)
+            return null;
+        foreach (var attempt in open.Attempts)
+            if (attempt.Id == id)
+                return attempt;
+        return null;
+    }
+
     public SteadyJob? FindSteady(JobId id) => steady.TryGetValue(id, out var job) ? job : null;
 
     /// <summary>

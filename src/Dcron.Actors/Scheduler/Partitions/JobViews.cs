@@ -142,7 +142,7 @@ internal static class JobViews
             _ => throw new InvalidOperationException($"Unknown attempt phase {attempt.Phase}."),
         };
         var awaited = attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking
-            ? partition.AwaitedUntil(attempt.On)
+            ? partition.Adoption.AwaitedUntil(attempt.On)
             : null;
         return new AttemptView(attempt.Id, state, attempt.StartAt, started, attempt.Result)
         {
@@ -159,11 +159,7 @@ internal static class JobViews
                 return waits;
             if (attempt.Phase == AttemptPhase.Unplaced)
                 return PendingPlacement.WhyUnplaced(job, partition.CreateContext(now), open, attempt);
-            if (
-                attempt.Phase == AttemptPhase.Armed
-                && started is null
-                && partition.UncertainNodes.IsAwaited(attempt.On)
-            )
+            if (attempt.Phase == AttemptPhase.Armed && started is null && partition.Adoption.IsAwaited(attempt.On))
                 return InDoubtReason;
             if (job.Definition.IsLocal && !attempt.IsFinished && !partition.Crontabs.HasDeclared(attempt.Id.Node))
                 return UnreportedReason;

@@ -7,7 +7,10 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>The state of a partition. Only <see cref="PartitionRound"/> and recovery change it.</summary>
+/// <summary>
+/// The state of a partition, and the components that own parts of it. Only a <see cref="PartitionRound"/> and recovery
+/// change it.
+/// </summary>
 internal sealed class Partition(
     DcronSettings settings,
     ILoggingAdapter log,
@@ -34,6 +37,8 @@ internal sealed class Partition(
     public JobTable Jobs { get; } = new();
 
     public CrontabTable Crontabs => field ??= new(Jobs);
+
+    public CrontabReconciler CrontabReconciler => field ??= new(this, Crontabs);
 
     public KnownNodes Nodes { get; } = new();
 
@@ -71,7 +76,9 @@ internal sealed class Partition(
     public bool WantsLoads { get; private set; }
 
     /// <summary>Slot usage under concurrency limits.</summary>
-    public SlotState Slots { get; } = new(settings.Limits);
+    public PartitionSlots SlotUsage => field ??= new(Settings.Limits, Jobs, Quarantine, Feed);
+
+    public SlotState Slots => SlotUsage.State;
 
     public HeldReplies HeldReplies { get; } = new();
 
@@ -81,42 +88,36 @@ internal sealed class Partition(
     /// <summary>All calendars, for the snapshot. Null if there has never been one.</summary>
     public CalendarEntry? Calendars => Jobs.Calendars.Version == 0 ? null : CalendarEntry.FromCatalogue(Jobs.Calendars);
 
-    /// <summary>The calendar that is being deleted, if any. Jobs may not start using it.</summary>
-    public CalendarId? CalendarBeingDeleted { get; set; }
+    public PartitionCalendars CalendarChanges => field ??= new(this);
 
     /// <summary>The latest pause rules that this partition has received.</summary>
     public PauseRules PauseRules { get; set; } = PauseRules.None;
 
-    /// <summary>Results that dependent jobs have not acknowledged yet.</summary>
-    public UndeliveredEnds UndeliveredEnds { get; } = new();
+    public PartitionDependencies Dependencies => field ??= new(Jobs, Quarantine);
 
-    /// <summary>The jobs that wait for their parents.</summary>
-    public Inquiries Inquiries { get; } = new();
+    public UndeliveredEnds UndeliveredEnds => Dependencies.UndeliveredEnds;
 
-    /// <summary>The dependents of each job in the whole cluster.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; set; } =
-        ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
+    public Inquiries Inquiries => Dependencies.Inquiries;
 
-    /// <summary>The parents of each dependent job of this partition.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents =>
-        Jobs.All.Where(j => !j.Deleted && !j.Parents.IsEmpty).ToImmutableDictionary(j => j.Name, j => j.Parents);
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents
+    {
+        get => Dependencies.Dependents;
+        set => Dependencies.Dependents = value;
+    }
 
     public FiringAlerts Alerts { get; set; } = FiringAlerts.None;
 
     public Quarantine Quarantine { get; } = new(log);
 
-    public UncertainNodes UncertainNodes { get; } = new();
+    public PartitionAdoption Adoption => field ??= new(Nodes, Settings.DoubtGrace, Options.ReturnGraceLog, Log);
 
-    public ReturnGraces ReturnGraces { get; } = new();
+    public ReturnGraces ReturnGraces => Adoption.ReturnGraces;
 
     public WorkSampler Sampler { get; } = new(new StallTimes(settings.StallAfter));
 
     public OutcomeMonitor Outcomes => field ??= new(this);
 
-    public PresumedResults PresumedResults { get; } = new();
-
-    /// <summary>Processes that reported an attempt that they do not own, so that each case is logged once.</summary>
-    public HashSet<(Incarnation On, AttemptId Attempt)> UnknownAttempts { get; } = [];
+    public AttemptReports Reports => field ??= new(this);
 
     /// <summary>Jobs that are overdue only because no node could run them. A new node wakes them.</summary>
     public HashSet<JobId> Waiting { get; } = [];
@@ -180,12 +181,6 @@ internal sealed class Partition(
     public long NextRevocation() => ++lastRevocation;
 
     public bool HasStarted(AttemptId id) => Started.ContainsKey(id);
-
-    /// <summary>
-    /// Until when a departed process's attempts stay open for a successor to adopt. Null if they are not awaited.
-    /// </summary>
-    public DateTimeOffset? AwaitedUntil(Incarnation on) =>
-        UncertainNodes.GetDeadline(on) is { } until && ReturnGraces.GetGrace(on) > TimeSpan.Zero ? until : null;
 
     /// <summary>
     /// Builds the journal entry for the events, including the state that must be durable no later than they are.
@@ -296,7 +291,7 @@ internal sealed class Partition(
         var jobs = Jobs.OpenSince(Sampler.Cutoff(now))
             .Where(job => job.Definition.Crontab is not { IsLocal: true } line || Outcomes.IsWorking(line.Nodes[0]))
             .Where(job => Quarantine.FaultOf(job.Name) is null);
-        var context = new SampleContext(now, ActiveSince, Started, Nodes.Eligible, Jobs.Find, UncertainNodes.IsAwaited);
+        var context = new SampleContext(now, ActiveSince, Started, Nodes.Eligible, Jobs.Find, Adoption.IsAwaited);
         return Sampler.Sample(jobs, context) with
         {
             Quarantined = [.. Quarantine.Jobs.Where(id => Jobs.Find(id) is { Pause: null, Deleted: false })],
@@ -307,8 +302,7 @@ internal sealed class Partition(
     public void Requeue(JobId id, JobState? job, PlanningContext context)
     {
         Waiting.Remove(id);
-        UndeliveredEnds.Track(id, job);
-        Inquiries.Track(id, job, context.Now);
+        Dependencies.Track(id, job, context.Now);
         if (job is null)
         {
             Queue.Set(id, null);

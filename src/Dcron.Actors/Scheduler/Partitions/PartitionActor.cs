@@ -156,7 +156,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
             partition.BeginTerm(clock.Now());
             if (partition.Slots.IsInUse)
                 scheduler.Tell(BuildSlotReport());
-            scheduler.Tell(new PartitionUp(index) { Parents = partition.Parents });
+            scheduler.Tell(new PartitionUp(index) { Parents = partition.Dependencies.Parents });
             RequestRound();
         });
 
@@ -398,7 +398,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
                 partition.Queue.Next,
                 partition.Feed.Next,
                 partition.HeldReplies.NextDeadline,
-                partition.UncertainNodes.Next,
+                partition.Adoption.NextDeadline,
                 partition.Outbox.Count > 0 ? now + HistoryOutbox.AcknowledgementTimeout : null,
                 repeatRevocationsAt,
                 partition.UndeliveredEnds.RepeatAt,

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Scheduler.Partitions;
@@ -7,183 +8,174 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>
 /// One round of a partition. It handles all queued messages with the pure rules, and collects the events to persist and
 /// the messages to send. Nothing is sent before <see cref="Complete"/>, which the actor calls once the events are
-/// durable.
+/// durable. A partition has one round at a time.
 /// </summary>
-internal sealed partial class PartitionRound(Partition partition, DateTimeOffset now)
+internal sealed class PartitionRound
 {
     private static readonly TimeSpan SettledAfter = TimeSpan.FromSeconds(5);
 
-    private PlanningContext context = partition.CreateContext(now);
-    private readonly List<JobEvent> events = [];
+    private readonly Partition partition;
+    private readonly CalendarCatalogue calendarsBefore;
     private readonly List<Update> updates = [];
     private readonly List<Action<IActorRef>> replies = [];
+    private readonly List<object> toScheduler = [];
+    private NodeChanges? nodeChanges;
 
-    public List<JobEvent> Events => events;
+    public PartitionRound(Partition partition, DateTimeOffset now)
+    {
+        this.partition = partition;
+        calendarsBefore = partition.Jobs.Calendars;
+        Now = now;
+        Context = partition.CreateContext(now);
+        Spans = partition.Options.Traces is { } traces ? new RoundSpans(traces) : null;
+        partition.CrontabReconciler.BeginRound();
+        partition.SlotUsage.BeginRound();
+    }
+
+    public DateTimeOffset Now { get; }
+
+    public PlanningContext Context { get; private set; }
+
+    /// <summary>Created on demand, because most rounds change no node.</summary>
+    public NodeChanges NodeChanges => nodeChanges ??= new(partition, this);
+
+    public List<JobEvent> Events { get; } = [];
+
+    /// <summary>
+    /// Persisted after the events. If it is lost, the calendars are resent, and applying them again is idempotent.
+    /// </summary>
+    public CalendarEntry? Calendars { get; private set; }
+
+    /// <summary>
+    /// Rules to persist, or null if unchanged. They follow the events, so that a partial write causes the rules to be
+    /// applied again.
+    /// </summary>
+    public PauseRules? NewRules { get; private set; }
+
+    /// <summary>
+    /// Messages for the scheduler, or for other partitions through it, to send once the events are durable.
+    /// </summary>
+    public IReadOnlyList<object> ToScheduler => toScheduler;
+
+    /// <summary>The slot report to send once the round is durable, if any.</summary>
+    public SlotsReported? SlotReport => partition.SlotUsage.BuildReport(partition.Index, partition.StartSequenceNr);
 
     /// <summary>Null if tracing is disabled.</summary>
-    public RoundSpans? Spans { get; } = partition.Options.Traces is { } traces ? new RoundSpans(traces) : null;
+    public RoundSpans? Spans { get; }
 
     /// <summary>Whether this round sent a revocation that needs confirmation.</summary>
-    public bool Revoked { get; private set; }
+    public bool Revoked { get; set; }
 
-    private void HandleCommand(RoutedCommand asked)
+    /// <summary>Handles a message. Returns false for an unknown type.</summary>
+    public bool Handle(object message)
     {
-        var known = context with { Fault = partition.Quarantine.FaultOf(asked.Command.Job) };
-        var reply = LabelLimits.CheckScope(
-            asked.Command,
-            partition.Jobs.Find(asked.Command.Job)?.Definition,
-            partition.Deleted.Find(asked.Command.Job, now)
-        )
-            ?? WatchedJobs.RefuseIfRestricted(
-                asked.Command,
-                partition.Jobs.Find(asked.Command.Job),
-                Crontabs.HasDeclared
-            )
-            ?? AskToResetClock(asked.Command)
-            ?? RefuseIfCalendarIsBeingDeleted(asked.Command)
-            ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
-        var answer = reply
-            ?? new JobReply.Refused(
-                $"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log"
-            );
-        if (asked.Reservation > 0)
-            toScheduler.Add(
-                new ParentsSaved(
-                    asked.Command.Job,
-                    asked.Reservation,
-                    ParentsOf(partition.Jobs.Find(asked.Command.Job))
-                )
-            );
-        // Wait even if the command changed nothing: it may be a retry of one whose revocations are still unconfirmed.
-        if (
-            answer is JobReply.Accepted accepted
-            && partition.GetUnconfirmedNodes(partition.Jobs.Find(asked.Command.Job)).Any()
-        )
-            replies.Add(_ =>
-                partition.HeldReplies.Hold(
-                    [asked.Command.Job],
-                    now + partition.Settings.RevocationTimeout,
-                    (unreached, self) => asked.Asker.Tell(accepted with { Unreached = unreached }, self)
-                )
-            );
-        else
-            replies.Add(self => asked.Asker.Tell(answer, self));
+        switch (message)
+        {
+            case RoutedCommand m:
+                HandleCommand(m);
+                break;
+            case NodeReports m:
+                partition.Reports.HandleReports(this, m);
+                break;
+            case CrontabsReported m:
+                partition.CrontabReconciler.HandleReport(this, m);
+                break;
+            case NodeReady m:
+                NodeChanges.HandleNodeReady(m);
+                break;
+            case NodeUnavailable m:
+                NodeChanges.HandleNodeUnavailable(m);
+                break;
+            case NodeLeaving m:
+                NodeChanges.HandleNodeLeaving(m);
+                break;
+            case NodeGone m:
+                NodeChanges.HandleNodeGone(m);
+                break;
+            case DownNodes m:
+                partition.Adoption.HandleDownNodes(this, m);
+                break;
+            case Drains m:
+                NodeChanges.HandleDrains(m);
+                break;
+            case NodesAwaited m:
+                NodeChanges.HandleNodesAwaited(m);
+                break;
+            case NodesKnown m:
+                NodeChanges.HandleNodesKnown(m);
+                break;
+            case ParentResults m:
+                partition.Dependencies.HandleParentResults(this, m);
+                break;
+            case ParentResultsAcknowledged m:
+                partition.Dependencies.HandleResultsAcknowledged(this, m);
+                break;
+            case UpstreamProbe m:
+                partition.Dependencies.HandleInquiry(this, m);
+                break;
+            case ClusterStarted m:
+                HandleClusterStarted(m);
+                break;
+            case CalendarsUpdate m:
+                partition.CalendarChanges.HandleCalendarsUpdate(this, m);
+                break;
+            case AskCalendarUsers m:
+                partition.CalendarChanges.HandleAskCalendarUsers(this, m);
+                break;
+            case SlotsGranted m when m.Began != partition.StartSequenceNr:
+                break; // granted before this partition restarted
+            case SlotsGranted m:
+                partition.SlotUsage.HandleSlotsGranted(this, m);
+                break;
+            case LimitsChanged m:
+                partition.SlotUsage.HandleLimitsChanged(this, m);
+                break;
+            case ApplyPauses m:
+                HandleApplyPauses(m);
+                break;
+            case FiringAlerts m:
+                m.ApplyTo(partition);
+                break;
+            // Answered at the end of the round, so that it sees only durable state.
+            case PartitionQuery m:
+                replies.Add(self =>
+                    m.Asker.Tell(AnswerLimit.FitForRecipient(m.Asker, m.Answer(partition, Now), partition.Log), self)
+                );
+                break;
+            default:
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <inheritdoc cref="CrontabReconciler.Review"/>
+    public void ReviewCrontabs() => partition.CrontabReconciler.Review(this);
+
+    /// <summary>
+    /// Runs after the round's messages. Plans waiting jobs on new nodes, and marks attempts as lost if their node did
+    /// not return in time.
+    /// </summary>
+    public void ProcessNodeWaits()
+    {
+        nodeChanges?.PlanWaitingJobs();
+        partition.Adoption.ExpireWaits(this);
     }
 
     public void PlanDueJobs(IReadOnlyCollection<JobId> due)
     {
-        events.EnsureCapacity(events.Count + due.Count);
+        Events.EnsureCapacity(Events.Count + due.Count);
         foreach (var job in due)
         {
             if (TryPlanFast(job))
                 continue;
             Decide(job, before =>
             {
-                var decision = new Decision(before, context);
+                var decision = new Decision(before, Context);
                 Planning.Plan(decision);
                 return decision;
             });
         }
-    }
-
-    private void HandleClusterStarted(ClusterStarted _)
-    {
-        foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
-            RunAtStart(job.Name);
-    }
-
-    /// <summary>Runs an <c>@reboot</c> job.</summary>
-    public void RunAtStart(JobId id)
-    {
-        if (partition.Jobs.Find(id) is { } job)
-            Decide(id, _ => JobDecisions.ClusterStarted(job, context, GetLongestGracePeriod(job) + SettledAfter));
-    }
-
-    public void Apply(JobId id, Action<Decision> rule) => Decide(id, before => ApplyRuleAndPlan(before, rule));
-
-    private void HandleReports(NodeReports reports)
-    {
-        events.EnsureCapacity(events.Count + (2 * reports.Reports.Length));
-        updates.EnsureCapacity(updates.Count + reports.Reports.Length);
-        foreach (var report in reports.Reports)
-        {
-            partition.Sampler.RecordReport(reports.On, report, now);
-            if (TryHandleReportFast(reports.On, report))
-                continue;
-            switch (report)
-            {
-                case Report.Started x:
-                    HandleStarted(reports.On, x);
-                    break;
-                case Report.Finished x:
-                    HandleFinished(reports.On, x);
-                    break;
-                case Report.Disarmed x:
-                    HandleDisarmed(x);
-                    break;
-                case Report.DisarmRefused x:
-                    ApplyToAttempt(x.Attempt, d => Results.HandleRevocationRefused(d, x.Attempt));
-                    break;
-                default:
-                    throw new InvalidOperationException($"Unknown report {report.GetType().Name}.");
-            }
-        }
-    }
-
-    /// <summary>Reconciles an executor's ledger with the partition's plans.</summary>
-    private void HandleNodeReady(NodeReady ready)
-    {
-        var jobsOnNode = ready
-            .Predecessors.Prepend(ready.Node.Incarnation)
-            .SelectMany(ByNode.GetJobsOn)
-            .DistinctBy(job => job.Name)
-            .ToList();
-        partition.Nodes.MarkReady(ready.Node, ready.Link, ready.Session, ready.Predecessors);
-        partition.Stopped.MarkReady(ready.Node);
-        RecordStanding(ready.Node.Incarnation);
-        UpdateReturnGraces(ready, jobsOnNode);
-        context = partition.CreateContext(now);
-        var held = ready.Entries.ToDictionary(e => e.Id);
-        DisarmForgotten(ready);
-        CutOffUnwanted(ready);
-        foreach (var job in jobsOnNode)
-        {
-            foreach (var attempt in job.Open.SelectMany(o => o.Attempts))
-            {
-                if (attempt.IsFinished)
-                    continue;
-                if (attempt.On == ready.Node.Incarnation)
-                {
-                    held.Remove(attempt.Id, out var entry);
-                    Reconcile(job, attempt, entry);
-                }
-                else if (
-                    ready.Predecessors.Contains(attempt.On)
-                    && held.GetValueOrDefault(attempt.Id) is { Phase: LedgerPhase.Running, StartedAt: { } at }
-                )
-                {
-                    partition.Started[attempt.Id] = at;
-                    partition.Feed.MarkChanged(job.Name);
-                    Effects.SendKillIfKilled(partition, job.Find(attempt.Id.Execution)!, attempt);
-                    // The predecessor cannot answer the revocation, and the job is not planned until it is answered.
-                    if (attempt.Phase == AttemptPhase.Revoking)
-                        ApplyToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
-                }
-            }
-        }
-
-        RevokeIfDrained(ready.Node.Incarnation);
-        RevokeMismatched(ready.Node, jobsOnNode);
-        var knownThere = ready.Entries.Select(e => e.Id).ToHashSet();
-        foreach (var predecessor in ready.Predecessors)
-        {
-            partition.UncertainNodes.CancelWait(predecessor);
-            ApplyToJobsOn(predecessor, d => Results.HandleNodeReturned(d, predecessor, knownThere.Contains));
-        }
-
-        if (!ready.WatchesCrontabs)
-            DropCrontabsOf(ready.Node);
-        hasNewNodes = true;
     }
 
     /// <summary>Resends unconfirmed revocations. Returns false if there are none.</summary>
@@ -207,69 +199,52 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         partition.Nodes.SendOrders(self);
         foreach (var reply in replies)
             reply(self);
-        partition.HeldReplies.Release(partition, now, self);
+        partition.HeldReplies.Release(partition, Now, self);
         return updates;
     }
 
-    private void HandleDisarmed(Report.Disarmed report)
+    /// <summary>Runs an <c>@reboot</c> job.</summary>
+    public void RunAtStart(JobId id)
     {
-        // Ignore a late answer to an earlier revocation: the attempt may have been armed and revoked again since.
-        if (partition.Revocations.TryGetValue(report.Attempt, out var latest) && latest == report.Revocation)
-            ApplyToAttempt(report.Attempt, d => Results.HandleDisarmed(d, report.Attempt));
+        if (partition.Jobs.Find(id) is { } job)
+            Decide(id, _ =>
+                JobDecisions.ClusterStarted(job, Context, partition.Adoption.GetLongestGracePeriod(job) + SettledAfter)
+            );
     }
 
-    private void HandleStarted(Incarnation on, Report.Started report)
+    /// <summary>Creates or updates the job of a line. A line that reappears gets its pause back.</summary>
+    public void SaveLineJob(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
     {
-        if (partition.Jobs.Find(report.Attempt.Execution.Job)?.Find(report.Attempt.Execution) is null)
+        var job = partition.Jobs.Find(line.Name);
+        if (job is { Definition.Crontab: null } || (job is { Deleted: false } && job.Definition.Equals(line)))
             return;
-        if (FindOpenAttempt(report.Attempt) is { } attempt && !MayReportOn(on, attempt, null))
-            return;
-        partition.Feed.MarkChanged(report.Attempt.Execution.Job);
-        RecordStart(report);
+        var trashed = job is { Deleted: false } ? null : partition.Deleted.Find(line.Name, Now);
+        var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed?.Pause ?? onNode };
+        Decide(line.Name, before => JobDecisions.Decide(before, put, Context with { Now = at }));
     }
 
-    private void RecordStart(Report.Started report)
-    {
-        partition.Started[report.Attempt] = report.At;
-        updates.Add(new Update.AttemptStarted(report.At, report.Attempt));
-    }
+    public void DeleteJob(JobId id) =>
+        Decide(id, before => JobDecisions.Decide(before, new JobCommand.Delete(id), Context));
 
-    private void HandleFinished(Incarnation on, Report.Finished report)
-    {
-        // A lagging scheduler receives many duplicates, so skip the rules for known results.
-        if (FindOpenAttempt(report.Attempt) is { IsFinished: false } open)
-        {
-            // Do not acknowledge: the process must report again in case it turns out to own the attempt.
-            if (!MayReportOn(on, open, report.Result))
-                return;
-            ApplyToAttempt(report.Attempt, d => Results.Finish(d, report.Attempt, report.Result), byExecutor: true);
-        }
-        else
-        {
-            LogLateResult(on, report);
-        }
+    public void Apply(JobId id, Action<Decision> rule) => Decide(id, before => ApplyRuleAndPlan(before, rule));
 
-        // Acknowledge duplicates too, or the executor resends them.
-        partition.Nodes.QueueOrder(on, new Order.Acknowledge(report.Attempt));
-    }
-
-    private void ApplyToAttempt(AttemptId attempt, Action<Decision> rule, bool byExecutor = false)
+    public void ApplyToAttempt(AttemptId attempt, Action<Decision> rule, bool byExecutor = false)
     {
         if (partition.Jobs.Find(attempt.Execution.Job) is null)
             return;
         Decide(attempt.Execution.Job, before => ApplyRuleAndPlan(before, rule), byExecutor ? attempt : null);
     }
 
-    private Decision ApplyRuleAndPlan(JobState? before, Action<Decision> rule)
+    public Decision ApplyRuleAndPlan(JobState? before, Action<Decision> rule)
     {
-        var decision = new Decision(before, context);
+        var decision = new Decision(before, Context);
         rule(decision);
         // Due times that were blocked by an open attempt or an unconfirmed revocation may be plannable now.
         Planning.Plan(decision);
         return decision;
     }
 
-    private JobReply? Decide(JobId id, Func<JobState?, Decision> rule, AttemptId? reported = null)
+    public JobReply? Decide(JobId id, Func<JobState?, Decision> rule, AttemptId? reported = null)
     {
         var before = partition.Jobs.Find(id);
         Decision decision;
@@ -287,12 +262,210 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         return decision.Reply;
     }
 
+    public void RecordStart(Report.Started report)
+    {
+        partition.Started[report.Attempt] = report.At;
+        updates.Add(new Update.AttemptStarted(report.At, report.Attempt));
+    }
+
+    public void Commit(in SteadyEnd end)
+    {
+        var (finished, ended) = end.ToEvents();
+        Events.Add(finished);
+        Events.Add(ended);
+        Spans?.Add(end);
+        updates.Add(Effects.ToUpdate(finished)!);
+        ClearAttemptTracking(finished);
+        partition.Closed.Add(end);
+    }
+
+    /// <summary>Call it after a change of the partition's state that the rules depend on.</summary>
+    public void RefreshContext() => Context = partition.CreateContext(Now);
+
+    public void SetCalendars(CalendarCatalogue catalogue)
+    {
+        Calendars = CalendarEntry.Between(calendarsBefore, catalogue);
+        partition.Jobs.Calendars = catalogue;
+        RefreshContext();
+    }
+
+    /// <summary>Queues a reply, which is called with its sender once the events are durable.</summary>
+    public void Reply(Action<IActorRef> reply) => replies.Add(reply);
+
+    public void SendToScheduler(object message) => toScheduler.Add(message);
+
+    public void ReserveForReports(int count)
+    {
+        Events.EnsureCapacity(Events.Count + (2 * count));
+        updates.EnsureCapacity(updates.Count + count);
+    }
+
+    private void HandleCommand(RoutedCommand asked)
+    {
+        var known = Context with { Fault = partition.Quarantine.FaultOf(asked.Command.Job) };
+        var reply = LabelLimits.CheckScope(
+            asked.Command,
+            partition.Jobs.Find(asked.Command.Job)?.Definition,
+            partition.Deleted.Find(asked.Command.Job, Now)
+        )
+            ?? WatchedJobs.RefuseIfRestricted(
+                asked.Command,
+                partition.Jobs.Find(asked.Command.Job),
+                partition.Crontabs.HasDeclared
+            )
+            ?? partition.CrontabReconciler.AskToResetClock(asked.Command)
+            ?? partition.CalendarChanges.RefuseIfCalendarIsBeingDeleted(asked.Command)
+            ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
+        var answer = reply
+            ?? new JobReply.Refused(
+                $"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log"
+            );
+        partition.Dependencies.SettleReservation(this, asked);
+        // Wait even if the command changed nothing: it may be a retry of one whose revocations are still unconfirmed.
+        if (
+            answer is JobReply.Accepted accepted
+            && partition.GetUnconfirmedNodes(partition.Jobs.Find(asked.Command.Job)).Any()
+        )
+            replies.Add(_ =>
+                partition.HeldReplies.Hold(
+                    [asked.Command.Job],
+                    Now + partition.Settings.RevocationTimeout,
+                    (unreached, self) => asked.Asker.Tell(accepted with { Unreached = unreached }, self)
+                )
+            );
+        else
+            replies.Add(self => asked.Asker.Tell(answer, self));
+    }
+
+    private void HandleClusterStarted(ClusterStarted _)
+    {
+        foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
+            RunAtStart(job.Name);
+    }
+
+    /// <summary>
+    /// Applies the pause rules to every job, and replies once the affected armed attempts are revoked.
+    /// </summary>
+    private void HandleApplyPauses(ApplyPauses request)
+    {
+        if (request.Rules.Version > partition.PauseRules.Version)
+        {
+            NewRules = partition.PauseRules = request.Rules;
+            RefreshContext();
+        }
+
+        // Only affected jobs: this runs in every term, and deciding on all of 100,000 jobs would take a quarter of a
+        // restart.
+        foreach (
+            var job in partition
+                .Jobs.All.Where(j => j.Pause is not null || partition.PauseRules.FindFor(j.Definition) is not null)
+                .ToList()
+        )
+            Decide(job.Name, before => DecidePauses(before!));
+        replies.Add(_ =>
+            partition.HeldReplies.Hold(
+                [.. partition.Jobs.All.Where(j => partition.GetUnconfirmedNodes(j).Any()).Select(j => j.Name)],
+                Now + partition.Settings.RevocationTimeout,
+                (unreached, self) =>
+                    request.Asker.Tell(new PausesApplied(partition.Index, request.Rules.Version, unreached), self)
+            )
+        );
+    }
+
+    private Decision DecidePauses(JobState job)
+    {
+        var decision = new Decision(job, Context);
+        Pauses.ApplyPauseRules(decision);
+        return decision;
+    }
+
+    // The fast path for steady jobs, which bypasses the rules. A result of false means that the rules continue from the
+    // current state.
+    private bool TryPlanFast(JobId id)
+    {
+        if (Context.AwaitsNodes)
+            return false;
+        try
+        {
+            return partition.Quarantine.FaultOf(id) is null
+                && partition.Jobs.MakeSteady(id, Context) is { } job
+                && TryPlanFast(id, job);
+        }
+        catch (Exception e)
+        {
+            Quarantine(id, e);
+            return true;
+        }
+    }
+
+    private bool TryPlanFast(JobId id, SteadyJob job)
+    {
+        while (job.Plan(Context) is { } planned)
+        {
+            Events.Add(planned);
+            Spans?.Add(job.InitialState, planned);
+            Effects.ArmFirst(partition, job.InitialState, planned);
+            partition.Feed.MarkSteadyChanged(id);
+        }
+
+        if (job.NextDue is not { } next || next <= Context.Horizon)
+            return false;
+        partition.Waiting.Remove(id);
+        partition.Queue.Set(id, next - Context.ArmAhead);
+        return true;
+    }
+
+    private void Commit(JobId id, Decision decision, AttemptId? reported)
+    {
+        for (var i = 0; i < decision.Steps.Count; i++)
+        {
+            var (before, e) = decision.Steps[i];
+            var startedAt = partition.Adoption.GetStartOfExpiredAttempt(e, partition.Started);
+            ClearAttemptTracking(e);
+            if (e is JobEvent.AttemptFinished given && given.Attempt != reported)
+                partition.Reports.Presume(given.Attempt, given.Result);
+            if (before is not null)
+                Effects.QueueHistoryRecords(partition, e, before, startedAt);
+            if (before is not null)
+                partition.Closed.Apply(before, e);
+            partition.Deleted.Apply(before, e);
+            // If the decision removed the job, it has no attempts left to send orders for.
+            if (decision.State is not null)
+                Effects.QueueOrders(partition, e, decision.State);
+            if (Effects.ToUpdate(e) is { } update)
+                updates.Add(update);
+            Revoked |= e is JobEvent.AttemptsRevoked;
+            partition.CrontabReconciler.AskAffectedToSync(before, e);
+            LogAutomaticPause(e);
+            Spans?.Add(before, e);
+            Events.Add(e);
+        }
+
+        if (decision.Steps.Count > 0 && decision.State?.Definition.Target.Place == PlacementPolicy.LeastRunning)
+            RefreshLoads();
+        PartitionDependencies.ReportParentChanges(this, id, partition.Jobs.Find(id), decision.State);
+        partition.Crontabs.UpdateIndexes(partition.Jobs.Find(id)?.Definition, decision.State?.Definition);
+        partition.Jobs.Set(id, decision.State);
+        if (decision.Steps.Count > 0 || partition.Quarantine.FaultOf(id) is not null)
+            partition.Feed.MarkChanged(id);
+        partition.Quarantine.Release(id);
+        partition.Requeue(id, decision.State, Context);
+        partition.SlotUsage.Track(id, decision.State, Context);
+    }
+
+    // Makes this decision's placements visible to the round's next decision.
+    private void RefreshLoads()
+    {
+        partition.Nodes.Recount();
+        RefreshContext();
+    }
+
     private void Quarantine(JobId id, Exception cause)
     {
         partition.Queue.Set(id, null);
         partition.Quarantine.Add(id, cause);
         partition.Feed.MarkChanged(id);
-        TrackSlotChanges(id, partition.Jobs.Find(id));
+        partition.SlotUsage.Track(id, partition.Jobs.Find(id), Context);
     }
 
     private void LogAutomaticPause(JobEvent e)
@@ -316,43 +489,5 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
                 partition.Revocations.Remove(x.Attempt);
                 break;
         }
-    }
-
-    private void Commit(JobId id, Decision decision, AttemptId? reported)
-    {
-        for (var i = 0; i < decision.Steps.Count; i++)
-        {
-            var (before, e) = decision.Steps[i];
-            var startedAt = GetStartOfExpiredAttempt(e);
-            ClearAttemptTracking(e);
-            if (e is JobEvent.AttemptFinished given && given.Attempt != reported)
-                partition.PresumedResults.Add(given.Attempt, given.Result);
-            if (before is not null)
-                Effects.QueueHistoryRecords(partition, e, before, startedAt);
-            if (before is not null)
-                partition.Closed.Apply(before, e);
-            partition.Deleted.Apply(before, e);
-            // If the decision removed the job, it has no attempts left to send orders for.
-            if (decision.State is not null)
-                Effects.QueueOrders(partition, e, decision.State);
-            if (Effects.ToUpdate(e) is { } update)
-                updates.Add(update);
-            Revoked |= e is JobEvent.AttemptsRevoked;
-            AskAffectedToSync(before, e);
-            LogAutomaticPause(e);
-            Spans?.Add(before, e);
-            events.Add(e);
-        }
-
-        if (decision.Steps.Count > 0 && decision.State?.Definition.Target.Place == PlacementPolicy.LeastRunning)
-            RefreshLoads();
-        ReportParentChanges(id, partition.Jobs.Find(id), decision.State);
-        Crontabs.UpdateIndexes(partition.Jobs.Find(id)?.Definition, decision.State?.Definition);
-        partition.Jobs.Set(id, decision.State);
-        if (decision.Steps.Count > 0 || partition.Quarantine.FaultOf(id) is not null)
-            partition.Feed.MarkChanged(id);
-        partition.Quarantine.Release(id);
-        partition.Requeue(id, decision.State, context);
-        TrackSlotChanges(id, decision.State);
     }
 }

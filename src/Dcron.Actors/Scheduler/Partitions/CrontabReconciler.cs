@@ -1,25 +1,30 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-// Synchronizes the jobs of watched crontab lines with their nodes' reports.
-internal sealed partial class PartitionRound
+/// <summary>Synchronizes the jobs of watched crontab lines with their nodes' reports.</summary>
+internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
 {
     private static readonly TimeSpan DeclarationTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan AbsentNodeRetention = TimeSpan.FromDays(7);
 
-    private HashSet<Incarnation>? askedToSync;
+    private readonly HashSet<Incarnation> askedInRound = [];
 
-    private CrontabTable Crontabs => partition.Crontabs;
+    // The once lines that differ between nodes. The active variant depends on which nodes are up.
+    private readonly HashSet<JobId> contested = [];
 
-    private bool AwaitsDeclarations => !now.HasReached(partition.ActiveSince + DeclarationTimeout, DeclarationTimeout);
+    // For each job, the time since which none of its nodes has been connected.
+    private Dictionary<JobId, DateTimeOffset> absentSince = [];
+    private DateTimeOffset nextSweep;
 
-    private void HandleCrontabsReported(CrontabsReported reported)
+    public void BeginRound() => askedInRound.Clear();
+
+    public void HandleReport(PartitionRound round, CrontabsReported reported)
     {
-        var answer = ProcessCrontabReport(reported);
-        replies.Add(self => reported.Asker.Tell(answer, self));
+        var answer = ProcessReport(round, reported);
+        round.Reply(self => reported.Asker.Tell(answer, self));
     }
 
-    private CrontabsAnswered ProcessCrontabReport(CrontabsReported reported)
+    private CrontabsAnswered ProcessReport(PartitionRound round, CrontabsReported reported)
     {
         var node = reported.Node;
         var report = reported.Report;
@@ -35,12 +40,12 @@ internal sealed partial class PartitionRound
             );
         }
 
-        if (Crontabs.Find(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation)
+        if (table.Find(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation)
             return CrontabAnswers.Rejection(report);
         watching.SuspendedUntil = report.IsClockSetBack ? report.Clock : null;
         watching.MustResetClock &= report.IsClockSetBack;
-        Reconcile(watching, report);
-        var answer = new CrontabAnswers(partition, watching, now).Build(report, AwaitsDeclarations);
+        Reconcile(round, watching, report);
+        var answer = new CrontabAnswers(partition, watching, round.Now).Build(report, AwaitsDeclarations(round.Now));
         watching.Paused = [.. answer.Orders.Pauses.Select(pause => pause.Job).Intersect(report.Paused)];
         return answer;
     }
@@ -52,76 +57,76 @@ internal sealed partial class PartitionRound
         {
             if (
                 ImportedLines.KeyOf(line.Job) is { } key
-                && Crontabs.OrdinaryJobsLike(key).Count > 0
-                && Crontabs.NodesWith(key) is { Count: 1 } alone
+                && table.OrdinaryJobsLike(key).Count > 0
+                && table.NodesWith(key) is { Count: 1 } alone
             )
                 AskToSync(alone.First());
         }
 
-        Crontabs.Declare(node);
+        table.Declare(node);
     }
 
-    private void Reconcile(WatchingNode node, CrontabReport report)
+    private void Reconcile(PartitionRound round, WatchingNode node, CrontabReport report)
     {
         var name = node.Node.Name;
-        var latest = Instants.Later(now, report.Clock);
+        var latest = Instants.Later(round.Now, report.Clock);
         foreach (
             var line in node.Own.Values.Where(line =>
                 line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }
             )
         )
-            SaveLineJob(line.Job, Instants.Earlier(line.Since, now), GetOwnPause(node, line));
+            round.SaveLineJob(line.Job, Instants.Earlier(line.Since, round.Now), GetOwnPause(round, node, line));
         // The node's clock was reset, or its state was lost.
         foreach (
-            var id in Crontabs
+            var id in table
                 .JobsOf(name)
                 .Where(id => IsMirrorOn(name, id) && ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest))
                 .ToList()
         )
-            Apply(id, decision => ClockResets.Rewind(decision, report.Clock));
+            round.Apply(id, decision => ClockResets.Rewind(decision, report.Clock));
         foreach (
             var skip in report
                 .Results.Skips.Where(skip => IsMirrorOn(name, skip.Job))
                 .Concat(FindGaps(node, report))
                 .OrderBy(skip => skip.Through)
         )
-            Apply(skip.Job, decision => Mirrors.Record(decision, skip));
+            round.Apply(skip.Job, decision => Mirrors.Record(decision, skip));
         foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job)))
-            RecordLocalRun(run, report.Clock);
+            RecordLocalRun(round, run, report.Clock);
 
         var known = report.Results.Runs.Select(run => run.Execution.Id).ToHashSet();
         var paused = report.Paused.ToHashSet();
-        foreach (var id in Crontabs.JobsOf(name).Union(node.Own.Keys).ToList())
+        foreach (var id in table.JobsOf(name).Union(node.Own.Keys).ToList())
         {
             var line = node.Own.GetValueOrDefault(id)?.Job;
             if ((line ?? partition.Jobs.Find(id)?.Definition) is { IsLocal: false })
-                ElectOnceLine(id);
+                ElectOnceLine(round, id);
             // An edit moves the cursor, so it waits for the older results.
             if (!report.IsComplete || !IsMirrorOn(name, id))
                 continue;
-            Apply(id, decision =>
+            round.Apply(id, decision =>
                 Mirrors.EndUnknown(
                     decision,
-                    open => !known.Contains(open.Id) && (line is null || !Mirrors.IsRequested(open, now)),
+                    open => !known.Contains(open.Id) && (line is null || !Mirrors.IsRequested(open, round.Now)),
                     report.Clock
                 )
             );
             if (line is null)
-                DeleteJob(id);
+                round.DeleteJob(id);
             else
-                SaveLineJob(line, now);
-            Apply(id, decision => Mirrors.SettleUnreported(decision, report.Clock, paused.Contains(id)));
+                round.SaveLineJob(line, round.Now);
+            round.Apply(id, decision => Mirrors.SettleUnreported(decision, report.Clock, paused.Contains(id)));
         }
     }
 
     // A node cannot distinguish a job's own pause from a drain or a pause rule. Exclude those two: they apply to a new
     // job anyway, and must end with their cause.
-    private Pause? GetOwnPause(WatchingNode node, DeclaredLine line) =>
+    private Pause? GetOwnPause(PartitionRound round, WatchingNode node, DeclaredLine line) =>
         line.Pause switch
         {
             { Reason: CrontabAnswers.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
             { } pause
-                when context.PauseRules.FindFor(line.Job) is { } rule
+                when round.Context.PauseRules.FindFor(line.Job) is { } rule
                     && (rule.Reason, rule.By, rule.Until) == (pause.Reason, pause.By, pause.Until) => null,
             var own => own,
         };
@@ -148,123 +153,113 @@ internal sealed partial class PartitionRound
     /// Asks the node to reset the clock of all its per-node lines. The mirrors follow with its next report. Null unless
     /// the command resets a job of a suspended node.
     /// </summary>
-    private JobReply.Accepted? AskToResetClock(JobCommand command)
+    public JobReply.Accepted? AskToResetClock(JobCommand command)
     {
         if (
             command is not JobCommand.ResetClock
             || partition.Jobs.Find(command.Job) is not { Definition.IsLocal: true } job
         )
             return null;
-        if (Crontabs.Find(job.Definition.Crontab!.Nodes[0]) is not { SuspendedUntil: not null } node)
+        if (table.Find(job.Definition.Crontab!.Nodes[0]) is not { SuspendedUntil: not null } node)
             return null;
         node.MustResetClock = true;
         AskToSync(node);
         return new JobReply.Accepted(JobChange.Updated, job.Revision, []);
     }
 
-    private void RecordLocalRun(LocalRun run, DateTimeOffset nodeClock)
+    private void RecordLocalRun(PartitionRound round, LocalRun run, DateTimeOffset nodeClock)
     {
-        Apply(run.Job, decision => Mirrors.Record(decision, run, nodeClock));
+        round.Apply(run.Job, decision => Mirrors.Record(decision, run, nodeClock));
         if (run.Execution.Attempts is [.., var last] && (run.StartedAt ?? last.Result?.StartedAt) is { } start)
-            partition.Sampler.RecordReport(Incarnation.Local, new Report.Started(last.Id, start), now);
+            partition.Sampler.RecordReport(Incarnation.Local, new Report.Started(last.Id, start), round.Now);
         if (
             run.StartedAt is not { } at
             || partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsFinished: false } attempt]
         )
             return;
         if (!partition.HasStarted(attempt.Id))
-            HandleStarted(Incarnation.Local, new Report.Started(attempt.Id, at));
+            partition.Reports.HandleStarted(round, Incarnation.Local, new Report.Started(attempt.Id, at));
     }
 
     // The node no longer watches crontabs, for example because cron was reinstalled, so remove its lines.
-    private void DropCrontabsOf(NodeInfo node)
+    public void DropCrontabsOf(PartitionRound round, NodeInfo node)
     {
-        if (Crontabs.JobsOf(node.Name).Count == 0 || partition.Nodes.HasSuccessor(node.Incarnation))
+        if (table.JobsOf(node.Name).Count == 0 || partition.Nodes.HasSuccessor(node.Incarnation))
             return;
         var empty = new WatchingNode(node, new CrontabDeclaration("", []), _ => true);
-        Crontabs.Declare(empty);
-        Reconcile(empty, new CrontabReport(0, node.Incarnation, 0, 0, now, LocalResults.None) { IsComplete = true });
-        Crontabs.Forget(empty);
+        table.Declare(empty);
+        Reconcile(
+            round,
+            empty,
+            new CrontabReport(0, node.Incarnation, 0, 0, round.Now, LocalResults.None) { IsComplete = true }
+        );
+        table.Forget(empty);
     }
 
-    private void ForgetCrontabsOf(Incarnation gone)
+    public void ForgetCrontabsOf(Incarnation gone)
     {
-        if (Crontabs.Find(gone) is not { } node)
+        if (table.Find(gone) is not { } node)
             return;
-        Crontabs.Forget(node);
-        foreach (var job in Crontabs.JobsOf(node.Node.Name))
+        table.Forget(node);
+        foreach (var job in table.JobsOf(node.Node.Name))
             partition.Feed.MarkChanged(job);
     }
 
-    private void ElectOnceLine(JobId id)
+    private void ElectOnceLine(PartitionRound round, JobId id)
     {
         var job = partition.Jobs.Find(id);
-        var holders = Crontabs.GetVariantsByNode(id);
-        Crontabs.Contested.Remove(id);
+        var holders = table.GetVariantsByNode(id);
+        contested.Remove(id);
         if (job is { Definition.Crontab: null })
             return;
         var current = job is { Deleted: false } ? job.Definition : null;
-        if (Crontabs.WhyInactive(current) is not null)
+        if (table.WhyInactive(current) is not null)
             return;
         if (
             OnceLines.Elect(
                 current,
                 holders,
-                Crontabs.HasDeclared,
-                node => Targeting.Find(context.Nodes, node) is not null,
-                AwaitsDeclarations
+                table.HasDeclared,
+                node => Targeting.Find(round.Context.Nodes, node) is not null,
+                AwaitsDeclarations(round.Now)
             )
             is not { } elected
         )
         {
-            DeleteJob(id);
+            round.DeleteJob(id);
             return;
         }
 
         if (current is null)
-            CreateOnceJob(elected);
+            CreateOnceJob(round, elected);
         else
-            SaveLineJob(elected, now);
+            round.SaveLineJob(elected, round.Now);
         // Each node must report whether its variant is the active one.
         if (current is not null && current.Crontab!.Digest != elected.Crontab!.Digest)
             foreach (var node in holders.Keys)
-                AskToSync(Crontabs.Find(node));
+                AskToSync(table.Find(node));
         if (holders.Values.Any(variant => variant.Crontab!.Digest != elected.Crontab!.Digest))
-            Crontabs.Contested.Add(id);
+            contested.Add(id);
     }
 
     // A node whose clock is slightly ahead may have run the next due time already, under the line's earlier name.
-    private void CreateOnceJob(JobDefinition onceLine)
+    private void CreateOnceJob(PartitionRound round, JobDefinition onceLine)
     {
-        var declared = Crontabs
+        var declared = table
             .NodesWith(onceLine.Name)
             .Select(node => (Node: node, Line: node.Own[onceLine.Name]))
             .ToList();
         var since = declared
             .Select(one => one.Line.Since)
-            .Where(at => at < now + MisfirePolicy.Threshold)
-            .Append(now)
+            .Where(at => at < round.Now + MisfirePolicy.Threshold)
+            .Append(round.Now)
             .Max();
-        SaveLineJob(
+        round.SaveLineJob(
             onceLine,
             since,
-            declared.Select(one => GetOwnPause(one.Node, one.Line)).FirstOrDefault(pause => pause is not null)
+            declared.Select(one => GetOwnPause(round, one.Node, one.Line)).FirstOrDefault(pause => pause is not null)
         );
     }
-
-    /// <summary>Creates or updates the job of a line. A line that reappears gets its pause back.</summary>
-    public void SaveLineJob(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
-    {
-        var job = partition.Jobs.Find(line.Name);
-        if (job is { Definition.Crontab: null } || (job is { Deleted: false } && job.Definition.Equals(line)))
-            return;
-        var trashed = job is { Deleted: false } ? null : partition.Deleted.Find(line.Name, now);
-        var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed?.Pause ?? onNode };
-        Decide(line.Name, before => JobDecisions.Decide(before, put, context with { Now = at }));
-    }
-
-    public void DeleteJob(JobId id) =>
-        Decide(id, before => JobDecisions.Decide(before, new JobCommand.Delete(id), context));
 
     private bool IsMirrorOn(string node, JobId id) =>
         partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
@@ -273,34 +268,34 @@ internal sealed partial class PartitionRound
     /// Runs after the round's messages. Repeats contested elections, and moves the jobs of long-absent nodes to the
     /// trash.
     /// </summary>
-    public void ReviewCrontabs()
+    public void Review(PartitionRound round)
     {
-        if (Crontabs.Contested.Count > 0)
-            foreach (var id in Crontabs.Contested.ToList())
-                ElectOnceLine(id);
-        if (!now.HasReached(Crontabs.NextSweep, SweepInterval))
+        if (contested.Count > 0)
+            foreach (var id in contested.ToList())
+                ElectOnceLine(round, id);
+        if (!round.Now.HasReached(nextSweep, SweepInterval))
             return;
-        Crontabs.NextSweep = now + SweepInterval;
-        var before = Crontabs.AbsentSince;
-        Crontabs.AbsentSince = Crontabs
-            .AllJobs.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(Crontabs.HasDeclared))
-            .ToDictionary(id => id, id => before.GetValueOrDefault(id, now));
-        foreach (var (id, since) in Crontabs.AbsentSince.Where(absent => before.ContainsKey(absent.Key)))
-            RemoveIfAbandoned(partition.Jobs.Find(id)!, since);
+        nextSweep = round.Now + SweepInterval;
+        var before = absentSince;
+        absentSince = table
+            .AllJobs.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(table.HasDeclared))
+            .ToDictionary(id => id, id => before.GetValueOrDefault(id, round.Now));
+        foreach (var (id, since) in absentSince.Where(absent => before.ContainsKey(absent.Key)))
+            RemoveIfAbandoned(round, partition.Jobs.Find(id)!, since);
     }
 
     // A failover resets the absence time, but a mirror's first unreported due time still shows it.
-    private void RemoveIfAbandoned(JobState job, DateTimeOffset absentSince)
+    private void RemoveIfAbandoned(PartitionRound round, JobState job, DateTimeOffset since)
     {
         var unreported = job is { Definition.IsLocal: true, Pause: null } ? job.Definition.NextDue(job.Cursor) : null;
-        if (now - Instants.Earliest(absentSince, unreported) < AbsentNodeRetention)
+        if (round.Now - Instants.Earliest(since, unreported) < AbsentNodeRetention)
             return;
         if (job.Definition.IsLocal)
-            Apply(job.Name, decision => Mirrors.EndUnknown(decision, _ => true, job.Cursor));
-        DeleteJob(job.Name);
+            round.Apply(job.Name, decision => Mirrors.EndUnknown(decision, _ => true, job.Cursor));
+        round.DeleteJob(job.Name);
     }
 
-    private void AskAffectedToSync(JobState? job, JobEvent e)
+    public void AskAffectedToSync(JobState? job, JobEvent e)
     {
         if (job?.Definition.Crontab is { IsLocal: true } source)
         {
@@ -311,11 +306,11 @@ internal sealed partial class PartitionRound
                     or JobEvent.ExecutionKilled
                     or JobEvent.ExecutionPlanned { Trigger: Trigger.Manual }
             )
-                AskToSync(Crontabs.Find(source.Nodes[0]));
+                AskToSync(table.Find(source.Nodes[0]));
         }
         else if (job?.Definition.Crontab is not null && e is JobEvent.Paused or JobEvent.Resumed)
         {
-            foreach (var node in Crontabs.NodesWith(e.Job))
+            foreach (var node in table.NodesWith(e.Job))
                 AskToSync(node);
         }
         else if (e is JobEvent.Put or JobEvent.Deleted or JobEvent.Paused or JobEvent.Resumed)
@@ -329,13 +324,16 @@ internal sealed partial class PartitionRound
     {
         if (job is not { Crontab: null } || ImportedLines.KeyOf(job) is not { } key)
             return;
-        foreach (var node in Crontabs.NodesWith(key))
+        foreach (var node in table.NodesWith(key))
             AskToSync(node);
     }
 
-    private void AskToSync(WatchingNode? node)
+    public void AskToSync(WatchingNode? node)
     {
-        if (node is not null && (askedToSync ??= []).Add(node.Node.Incarnation))
+        if (node is not null && askedInRound.Add(node.Node.Incarnation))
             partition.Nodes.QueueOrder(node.Node.Incarnation, new Order.SyncCrontabs());
     }
+
+    private bool AwaitsDeclarations(DateTimeOffset now) =>
+        !now.HasReached(partition.ActiveSince + DeclarationTimeout, DeclarationTimeout);
 }

@@ -1,0 +1,118 @@
+using Akka.Event;
+using Dcron.Actors.Protocol;
+
+namespace Dcron.Actors.Scheduler.Partitions;
+
+/// <summary>Keeps the attempts of a departed process open until a successor adopts them or the wait expires.</summary>
+internal sealed class PartitionAdoption(
+    KnownNodes nodes,
+    TimeSpan doubtGrace,
+    ReturnGraceLog graceLog,
+    ILoggingAdapter log
+)
+{
+    private readonly UncertainNodes uncertain = new();
+    private bool isEndingWait;
+
+    public ReturnGraces ReturnGraces { get; } = new();
+
+    public DateTimeOffset? NextDeadline => uncertain.Next;
+
+    /// <inheritdoc cref="UncertainNodes.IsAwaited"/>
+    public bool IsAwaited(Incarnation on) => uncertain.IsAwaited(on);
+
+    /// <summary>
+    /// Until when a departed process's attempts stay open for a successor to adopt. Null if they are not awaited.
+    /// </summary>
+    public DateTimeOffset? AwaitedUntil(Incarnation on) =>
+        uncertain.GetDeadline(on) is { } until && ReturnGraces.GetGrace(on) > TimeSpan.Zero ? until : null;
+
+    /// <param name="affectedJobs">The jobs with open attempts on the process or on its predecessors.</param>
+    public void UpdateReturnGraces(NodeReady ready, List<JobState> affectedJobs)
+    {
+        var self = ready.Node.Incarnation;
+        // The ledger of a dead process may arrive after that of its successor.
+        if (nodes.HasSuccessor(self))
+            return;
+        ReturnGraces.Record(
+            self,
+            ready.Node,
+            ready.ReturnGrace,
+            hasWork: affectedJobs.Exists(job => JobTable.HasUnfinishedAttemptOn(job, self))
+        );
+        foreach (var predecessor in ready.Predecessors)
+        {
+            if (affectedJobs.Exists(job => JobTable.HasUnfinishedAttemptOn(job, predecessor)))
+                ReturnGraces.Record(predecessor, ready.Node, ready.ReturnGrace, hasWork: true);
+            else
+                ReturnGraces.Forget(predecessor);
+        }
+    }
+
+    // An operator declared that these nodes will not return. Skip eligible ones: they have returned, or will adopt
+    // their commands after a restart.
+    public void HandleDownNodes(PartitionRound round, DownNodes down)
+    {
+        foreach (var record in ReturnGraces.FindByNodes(down.Nodes))
+        {
+            if (nodes.IsEligible(record.Supervisor))
+                continue;
+            if (uncertain.IsAwaited(record.Process))
+                graceLog.LogNodeDowned(log, record);
+            ReturnGraces.Withdraw(record);
+            // After the withdrawal, the successor's departure would no longer settle this process, so settle it now.
+            if (record.Supervisor != record.Process)
+                round.NodeChanges.HandleNodeGone(new NodeGone(record.Process));
+            uncertain.Expire(record.Process, round.Now);
+        }
+    }
+
+    public void StartWaiting(NodeGone gone, DateTimeOffset now)
+    {
+        var until = now + GetGracePeriod(gone.On);
+        uncertain.Add(gone, until);
+        if (ReturnGraces.Find(gone.On) is { } process)
+            graceLog.LogWaitStarted(log, process, until);
+    }
+
+    /// <summary>Cancels the wait, because the node has returned.</summary>
+    public void CancelWait(Incarnation on) => uncertain.CancelWait(on);
+
+    /// <summary>Marks attempts as lost if their node did not return in time.</summary>
+    public void ExpireWaits(PartitionRound round)
+    {
+        foreach (var gone in uncertain.TakeDue(round.Now))
+            StopWaiting(round, gone);
+    }
+
+    private void StopWaiting(PartitionRound round, NodeGone gone)
+    {
+        if (ReturnGraces.Find(gone.On) is { } process && round.NodeChanges.HasOpenAttemptsOn(gone.On))
+            graceLog.LogWaitExpired(log, process);
+        isEndingWait = true;
+        round.NodeChanges.ApplyToJobsOn(gone.On, d =>
+            Results.HandleNodeGone(d, gone.On, gone.StoppedBy, InDoubtPolicy.Expired)
+        );
+        isEndingWait = false;
+        ReturnGraces.Forget(gone.On);
+    }
+
+    // Only after a wait: a node that is back at once records a more exact reason, which a record with a start time
+    // could replace (see Evidence).
+    public DateTimeOffset? GetStartOfExpiredAttempt(JobEvent e, Dictionary<AttemptId, DateTimeOffset> started) =>
+        isEndingWait && e is JobEvent.AttemptFinished lost && started.TryGetValue(lost.Attempt, out var at) ? at : null;
+
+    /// <summary>How long the attempts of a process stay open once it is gone.</summary>
+    private TimeSpan GetGracePeriod(Incarnation on) =>
+        ReturnGraces.GetGrace(on) is var grace && grace > doubtGrace ? grace : doubtGrace;
+
+    public TimeSpan GetLongestGracePeriod(JobState job) =>
+        job
+            .Open.SelectMany(open => open.Attempts)
+            .Select(attempt => GetGracePeriod(attempt.On))
+            .Append(doubtGrace)
+            .Max();
+
+    public InDoubtPolicy GetDoubtMode(Incarnation on) =>
+        ReturnGraces.GetGrace(on) > TimeSpan.Zero ? InDoubtPolicy.AwaitsAll : InDoubtPolicy.AwaitsUnconfirmed;
+}

@@ -1,0 +1,77 @@
+namespace Dcron.Actors.Scheduler.Partitions;
+
+/// <summary>Applies slot grants and concurrency limits, and reports each round's changes in slot usage.</summary>
+internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantine quarantine, JobFeed feed)
+{
+    // These three describe the current round.
+    private readonly List<JobSlots> changes = [];
+    private long lastAppliedGrant;
+    private bool reportsAllSlots;
+
+    public SlotState State { get; } = new(limits);
+
+    public void BeginRound()
+    {
+        changes.Clear();
+        lastAppliedGrant = 0;
+        reportsAllSlots = false;
+    }
+
+    /// <summary>The report of the current round. Null if there is nothing to report.</summary>
+    public SlotsReported? BuildReport(int partition, long startSequenceNr)
+    {
+        if (reportsAllSlots)
+            return new(partition, startSequenceNr, lastAppliedGrant, [.. State.Reported]) { Limits = State.Limits };
+        if (changes.Count > 0 || lastAppliedGrant > 0)
+            return new(partition, Began: null, lastAppliedGrant, [.. changes]) { Limits = State.Limits };
+        return null;
+    }
+
+    public void Track(JobId id, JobState? after, PlanningContext context)
+    {
+        if (!State.IsInUse)
+            return;
+        if (State.UpdateUsage(id, after, context, isSuspended: quarantine.FaultOf(id) is not null) is { } changed)
+            changes.Add(changed);
+    }
+
+    /// <summary>Places the attempts that were granted a slot. Those that cannot be placed wait again.</summary>
+    public void HandleSlotsGranted(PartitionRound round, SlotsGranted granted)
+    {
+        lastAppliedGrant = granted.Number;
+        foreach (var attempt in granted.Attempts)
+            State.Grant(attempt);
+        round.PlanDueJobs(granted.Attempts.Select(a => a.Execution.Job).Distinct().ToList());
+        State.ClearGrants();
+    }
+
+    public void HandleLimitsChanged(PartitionRound round, LimitsChanged changed)
+    {
+        var before = State.Limits;
+        var after = changed.Limits;
+        if (ReferenceEquals(before, after))
+            return;
+        State.Limits = after;
+        // Grant numbers start again in the scheduler's new queue.
+        lastAppliedGrant = 0;
+        reportsAllSlots = true;
+        foreach (
+            var job in jobs
+                .All.Where(job =>
+                    !before.GetLimitNames(job.Definition).SequenceEqual(after.GetLimitNames(job.Definition))
+                )
+                .ToList()
+        )
+        {
+            jobs.LeaveFastPath(job.Name);
+            feed.MarkChanged(job.Name);
+            // Attempts that were armed ahead hold no slot, and would start beyond a new limit.
+            var isNewlyLimited = after.GetLimitNames(job.Definition).Except(before.GetLimitNames(job.Definition)).Any();
+            round.Decide(job.Name, state => round.ApplyRuleAndPlan(state, decision =>
+                {
+                    if (isNewlyLimited)
+                        Results.RevokeUnstarted(decision, on: null, "a new concurrency limit applies to it");
+                }));
+        }
+    }
+}
